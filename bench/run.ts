@@ -1,19 +1,45 @@
-import { readdirSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { didYouMean } from '../src/base/nearest-name.ts'
 
-const names = readdirSync(import.meta.dirname)
-  .filter((file) => file.endsWith('.ts') && file !== 'run.ts')
-  .map((file) => file.slice(0, -'.ts'.length))
-  .sort()
-const [name] = process.argv.slice(2)
+/** These run `kafkette bench NAME` from a fresh build. */
+const COMMANDS = {
+  throughput: 'Produce or fetch throughput of a cluster, optionally against Apache Kafka',
+  latency: 'Acknowledgement and end-to-end latency at a fixed rate',
+  failover: 'Unavailability when a partition leader is killed under load',
+  startup: 'Time until a new cluster acknowledges its first record',
+  start: 'Alias of startup; a leading number is the number of runs',
+}
+/** These are the scripts in this folder. */
+const SCRIPTS = {
+  fixture: 'Startup, reset, fork and memory of a test cluster',
+  partitions: 'Creating, listing and restarting many partitions on one broker',
+  recovery: 'Recovery of a large log after SIGKILL',
+  groups: 'Time until a large consumer group is stable',
+  connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
+  sim: 'Simulated schedules per minute',
+  log: 'Micro-benchmark: appends to and reads from one partition log',
+  wire: 'Micro-benchmark: message codecs and record batches',
+}
+const ALL = { ...COMMANDS, ...SCRIPTS }
+const LIST = Object.entries(ALL)
+  .map(([name, description]) => `  ${name.padEnd(12)}${description}\n`)
+  .join('')
+
+const [name, ...args] = process.argv.slice(2)
 
 if (name === undefined || name === '--help') {
-  process.stdout.write(`Usage: npm run bench NAME\n\nBenchmarks: ${names.join(', ')}\n`)
-} else if (names.includes(name)) {
+  process.stdout.write(`Usage: npm run bench NAME -- [OPTIONS]\n\n${LIST}`)
+} else if (Object.hasOwn(SCRIPTS, name)) {
   await import(`./${name}.ts`)
+} else if (Object.hasOwn(COMMANDS, name)) {
+  const { buildPackage, BUILT_MAIN } = await import('./support/contenders.ts')
+  buildPackage()
+  const runs = name === 'start' && /^\d+$/.test(args[0] ?? '') ? ['--runs'] : []
+  process.argv = [process.execPath, fileURLToPath(BUILT_MAIN), 'bench', name, ...runs, ...args]
+  await import(BUILT_MAIN.href)
 } else {
   process.stderr.write(
-    `Unknown benchmark "${name}"${didYouMean(name, names)}\nBenchmarks: ${names.join(', ')}\n`,
+    `Unknown benchmark "${name}"${didYouMean(name, Object.keys(ALL))}\n\n${LIST}`,
   )
   process.exitCode = 2
 }

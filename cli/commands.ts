@@ -49,7 +49,8 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'broker-api-versions': async () =>
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
-  'Performance tests:': {
+  'Benchmarks:': {
+    bench: async () => (await import('./commands/bench.ts')).benchCommand(),
     'producer-perf-test': async () =>
       (await import('./commands/producer-perf-test.ts')).producerPerfTestCommand(),
     'consumer-perf-test': async () =>

@@ -11,25 +11,29 @@ export interface StopRequest {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
-const INTERRUPTED = 130
+export const INTERRUPTED = 130
 
 /**
  * Listens for Ctrl-C, SIGTERM, a closed terminal and, optionally, the end of standard input. A
  * second signal exits immediately with code 130.
  */
-export function listenForShutdown(options: { readonly stopsOnStdinEnd: boolean }): StopRequest {
+export function listenForShutdown(options: {
+  readonly stopsOnStdinEnd: boolean
+  /** Ignores a second signal for this long, because npm forwards the terminal's Ctrl-C. */
+  readonly repeatGraceMs?: number
+}): StopRequest {
   const { promise, resolve } = Promise.withResolvers<string>()
   const abort = new AbortController()
-  let isRequested = false
+  let requestedMs = Infinity
   const request = (reason: string): void => {
-    isRequested = true
+    requestedMs = Math.min(requestedMs, performance.now())
     abort.abort()
     resolve(reason)
   }
   const ignoresHangup = isDetached()
   const onSignal = (name: NodeJS.Signals): void => {
     if (name === 'SIGHUP' && ignoresHangup) return
-    if (isRequested) process.exit(INTERRUPTED)
+    if (performance.now() - requestedMs >= (options.repeatGraceMs ?? 0)) process.exit(INTERRUPTED)
     request(name)
   }
   const onStdinEnd = (): void => request('standard input closed')

@@ -5,12 +5,16 @@ import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.t
 import { kafketteDistribution, type Distribution } from '../../chaos/process/distribution.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-const BUILT_MAIN = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url))
+export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)
+
+export function buildPackage(): void {
+  execFileSync('npm', ['run', 'build'], { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
+}
 
 /** Returns a fresh build of Kafkette, and Apache Kafka if Java and Maven are installed. */
 export async function contenders(withKafka: boolean): Promise<readonly Distribution[]> {
-  execFileSync('npm', ['run', 'build'], { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
-  const kafkette = kafketteDistribution(BUILT_MAIN)
+  buildPackage()
+  const kafkette = kafketteDistribution(fileURLToPath(BUILT_MAIN))
   if (!withKafka) return [kafkette]
   try {
     return [kafkette, (await ApacheKafka.find()).withProductionFlags()]

@@ -1,18 +1,23 @@
-// Reads a process's resource usage from /proc. Every function returns NaN if that is unavailable.
-import { readdirSync, readFileSync } from 'node:fs'
+// Reads a process's resource usage from /proc, or else from `ps`. Every function returns NaN if
+// that is unavailable, as it is on Windows.
+import { spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
 const KIB = 1024
 /** The indexes of utime and stime in /proc/PID/stat, counted from the end of the command name. */
 const CPU_FIELDS = [11, 12]
 const TICK_MS = 10
+const HAS_PROC = existsSync('/proc/self/status')
 
 export function residentMib(pid: number): number {
+  if (!HAS_PROC) return usageFromPs(pid).residentMib
   const [, kib] = /^VmRSS:\s*(\d+)/m.exec(readProc(pid, 'status')) ?? []
   return Number(kib) / KIB
 }
 
 /** User and system CPU time since the process started. */
 export function cpuMs(pid: number): number {
+  if (!HAS_PROC) return usageFromPs(pid).cpuMs
   const stat = readProc(pid, 'stat')
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return CPU_FIELDS.reduce((sum, at) => sum + Number(fields[at]) * TICK_MS, 0)
@@ -24,6 +29,16 @@ export function openFiles(pid: number): number {
   } catch {
     return Number.NaN
   }
+}
+
+/** The time is `[[days-]hours:]minutes:seconds`. macOS and the BSDs add hundredths of a second. */
+export function usageFromPs(pid: number): { readonly residentMib: number; readonly cpuMs: number } {
+  const args = ['-o', 'rss=', '-o', 'time=', '-p', String(pid)]
+  const { stdout } = spawnSync('ps', args, { encoding: 'utf8' })
+  const [, kib, days = 0, hours = 0, minutes, seconds] =
+    /(\d+)\s+(?:(?:(\d+)-)?(\d+):)?(\d+):([\d.]+)/.exec(stdout ?? '') ?? []
+  const totalMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes)
+  return { residentMib: Number(kib) / KIB, cpuMs: (totalMinutes * 60 + Number(seconds)) * 1000 }
 }
 
 function readProc(pid: number, file: string): string {

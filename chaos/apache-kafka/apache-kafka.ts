@@ -1,7 +1,9 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { resolve } from 'node:path'
 import type { Distribution, ToolName } from '../process/distribution.ts'
 import type { Command } from '../process/launched-process.ts'
 import { jarsDirectory, kafkaVersion } from './jars.ts'
-import { findJava } from './requirements.ts'
+import { findJava, MissingRequirementError } from './requirements.ts'
 
 const MAIN_CLASSES: Readonly<Record<ToolName, string>> = {
   server: 'kafka.Kafka',
@@ -24,12 +26,13 @@ const PRODUCTION_JVM = [
 
 /** A Java runtime and the jars of Apache Kafka. */
 export class ApacheKafka implements Distribution {
-  readonly name = `Apache Kafka ${kafkaVersion()}`
+  readonly name: string
   readonly java: string
   /** The directory that contains the jars. */
   readonly jars: string
 
-  private constructor(java: string, jars: string) {
+  private constructor(java: string, jars: string, version = kafkaVersion()) {
+    this.name = `Apache Kafka ${version}`
     this.java = java
     this.jars = jars
   }
@@ -40,6 +43,20 @@ export class ApacheKafka implements Distribution {
     onNotice: (text: string) => void = (text) => process.stderr.write(`${text}\n`),
   ): Promise<ApacheKafka> {
     return new ApacheKafka(findJava(env), await jarsDirectory(env, onNotice))
+  }
+
+  /** Uses an unpacked release. Throws `MissingRequirementError` without Java or the jars. */
+  static installedIn(home: string, env: NodeJS.ProcessEnv = process.env): ApacheKafka {
+    const jars = resolve(home, 'libs')
+    const [version] = (existsSync(jars) ? readdirSync(jars) : []).flatMap(
+      (file) => /^kafka_[\d.]+-([\d.]+(?:-SNAPSHOT)?)\.jar$/.exec(file)?.[1] ?? [],
+    )
+    if (version === undefined) {
+      throw new MissingRequirementError(
+        `"${home}" is not an Apache Kafka installation: expected libs/kafka_2.13-VERSION.jar in it.`,
+      )
+    }
+    return new ApacheKafka(findJava(env), jars, version)
   }
 
   command(tool: ToolName): Command {

@@ -1,7 +1,8 @@
+import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Command } from './launched-process.ts'
 
-const SOURCE_MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL(`../../cli/main${extname(import.meta.url)}`, import.meta.url))
 
 export type ToolName = 'server' | 'storage' | 'connect-distributed' | 'connect-standalone'
 
@@ -11,7 +12,7 @@ export interface Distribution {
   command(tool: ToolName): Command
 }
 
-/** Runs Kafkette from source, unless `main` is the entry point of a build. */
-export function kafketteDistribution(main = SOURCE_MAIN): Distribution {
+/** Runs the sources or the package that this file is part of, unless `main` names another build. */
+export function kafketteDistribution(main = MAIN): Distribution {
   return { name: 'Kafkette', command: (tool) => [process.execPath, main, tool] }
 }

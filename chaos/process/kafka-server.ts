@@ -74,6 +74,10 @@ export class KafkaServer {
       name: `${distribution.name} ${tool} (node ${id})`,
       cwd: dirname(logDir),
       detached: true,
+      // Kafkette would read these as broker settings, and Apache Kafka would not.
+      env: Object.fromEntries(
+        Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_')),
+      ),
     })
   }
 }

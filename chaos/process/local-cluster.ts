@@ -29,6 +29,7 @@ export class LocalCluster implements AsyncDisposable {
   readonly ports: readonly NodePorts[]
   readonly bootstrapServers: string
   readonly controllers: string
+  readonly logDirs: readonly string[]
   readonly #directory = temporaryDirectory()
   readonly #servers: readonly KafkaServer[]
   #processes: readonly LaunchedProcess[] = []
@@ -43,8 +44,10 @@ export class LocalCluster implements AsyncDisposable {
     this.controllers = ports.map(({ controllerPort }) => `${HOST}:${controllerPort}`).join()
     const voters = ports.map(({ id, controllerPort }) => ({ id, port: controllerPort }))
     const cluster = { brokers: ports.length, voters, properties }
+    const logDirOf = ({ id }: NodePorts): string => join(this.#directory, `data-${id}`)
+    this.logDirs = ports.map(logDirOf)
     this.#servers = ports.map((node) => {
-      const logDir = join(this.#directory, `data-${node.id}`)
+      const logDir = logDirOf(node)
       return new KafkaServer({
         ...node,
         distribution,
@@ -70,23 +73,35 @@ export class LocalCluster implements AsyncDisposable {
     })
   }
 
-  /** Resolves when every node lists all brokers. Rejects with the output of a node that failed. */
+  /** Formats and launches the nodes, and waits until they are ready. */
   static async start(
     distribution: Distribution,
     options: LocalClusterOptions = {},
   ): Promise<LocalCluster> {
     const cluster = await LocalCluster.create(distribution, options)
     cluster.launch()
-    const ready = cluster.#servers.map((server, index) => {
-      const isReady = async () => (await server.liveBrokerIds()).length === cluster.ports.length
-      return cluster.process(index).waitUntil('join the cluster', isReady, STARTUP)
+    return await cluster.#stopOnError(() => cluster.untilReady())
+  }
+
+  /** Resolves when every node lists all brokers. Rejects with the output of a node that failed. */
+  async untilReady(intervalMs = STARTUP.intervalMs): Promise<void> {
+    const ready = this.#servers.map((server, index) => {
+      const isReady = async () => (await server.liveBrokerIds()).length === this.ports.length
+      return this.process(index).waitUntil('join the cluster', isReady, { ...STARTUP, intervalMs })
     })
-    return await cluster.#stopOnError(() => Promise.all(ready))
+    await Promise.all(ready)
   }
 
   /** Launches every node and returns immediately. Earlier processes must have exited. */
   launch(): void {
     this.#processes = this.#servers.map((server) => server.launch())
+  }
+
+  /** Launches one node again and returns immediately. Its earlier process must have exited. */
+  relaunch(index: number): void {
+    this.#processes = this.#servers.map((server, at) =>
+      at === index ? server.launch() : this.process(at),
+    )
   }
 
   /** The most recently launched process of a node. */

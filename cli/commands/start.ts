@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
+import { addSetting } from '../setting-flag.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
@@ -171,15 +172,6 @@ async function startUnlessAborted(
 function parseUnsigned(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer')
   return Number(text)
-}
-
-function addSetting(
-  text: string,
-  earlier: Readonly<Record<string, string>> | undefined,
-): Readonly<Record<string, string>> {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new InvalidArgumentError('expected name=value')
-  return { ...earlier, [text.slice(0, at).trim()]: text.slice(at + 1).trim() }
 }
 
 function addUser(

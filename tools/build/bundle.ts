@@ -12,6 +12,9 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'connect/main/task-thread',
   'connect/main/connector-thread',
+  'bench/load/generator-process',
+  'bench/load/pacer-thread',
+  'bench/cluster/embedded-startup-process',
 ]
 /**
  * Automatic code splitting would make `import 'kafkette'` load dozens of small chunks, which is

@@ -24,5 +24,7 @@ export function nodeDirectory(major: NodeMajor) {
 
 /** Adds the versions that this repository pins. */
 export function pinned(...names: string[]) {
-  return names.map((name) => `${name}@${manifest.devDependencies[name]}`)
+  return names.map(
+    (name) => `${name}@${manifest.devDependencies[name] ?? manifest.dependencies[name]}`,
+  )
 }

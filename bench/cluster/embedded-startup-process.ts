@@ -1,12 +1,11 @@
-// The child process of bench/start.ts. It starts clusters in turn and prints their timings as JSON.
-import { enableCompileCache } from 'node:module'
+// A child process of the startup benchmark. It starts clusters in turn and prints their timings.
 import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 
-/** `readyMs` and `ackedMs` count from the call to `startCluster`. The others are durations. */
-export interface StartTimes {
+/** `readyMs` and `firstAckMs` count from the call to `startCluster`. The others are durations. */
+type StartTimes = {
   readonly importMs: number
   readonly readyMs: number
-  readonly ackedMs: number
+  readonly firstAckMs: number
   readonly stopMs: number
 }
 
@@ -17,7 +16,6 @@ const KINDS: Readonly<Record<string, StartClusterOptions>> = {
 }
 const CLUSTERS = 5
 
-enableCompileCache()
 const [kind = 'inline'] = process.argv.slice(2)
 const importFromMs = performance.now()
 const { startCluster } = await import('../../fixture/index.ts')
@@ -28,20 +26,20 @@ for (let round = 0; round < (kind === 'inline' ? CLUSTERS : 1); round += 1) {
   const cluster = await startCluster(KINDS[kind])
   const readyMs = performance.now() - fromMs
   await sendOne(cluster)
-  const ackedMs = performance.now() - fromMs
+  const firstAckMs = performance.now() - fromMs
+  const [record] = await cluster.read('t')
+  if (record?.value !== 'first') throw new Error('The acknowledged record is not in the log')
+  const stopFromMs = performance.now()
   await cluster.stop()
-  times.push({ importMs, readyMs, ackedMs, stopMs: performance.now() - fromMs - ackedMs })
+  times.push({ importMs, readyMs, firstAckMs, stopMs: performance.now() - stopFromMs })
 }
 process.stdout.write(`${JSON.stringify(times)}\n`)
 
 /** Creates a topic with three replicas and produces one record with acks=all. */
 async function sendOne({ bootstrapServers }: Cluster): Promise<void> {
   const { createClient } = await import('../../src/client/index.ts')
-  const { NodeClock } = await import('../../src/real/node-clock.ts')
-  const { NodeNetwork } = await import('../../src/real/node-network.ts')
-  const { NodeRandom } = await import('../../src/real/node-random.ts')
-  const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
-  const client = createClient({ bootstrapServers, ports })
+  const { realPorts } = await import('../support/real-ports.ts')
+  const client = createClient({ bootstrapServers, ports: realPorts() })
   await client.admin().createTopics([{ name: 't', partitions: 1, replicationFactor: 3 }])
   await client.producer({ acks: 'all' }).send({ topic: 't', value: Buffer.from('first') })
   await client.close()

@@ -1,0 +1,93 @@
+import { hasErrorCode } from '../../src/base/errors.ts'
+import { OffsetSpec, type Admin } from '../../src/client/index.ts'
+import { produceApi } from '../../src/wire/messages/00-produce.ts'
+import { checkErrorCode, REQUEST_TIMEOUT_MS } from '../load/client.ts'
+import type { Route } from '../load/job.ts'
+import type { Target } from './target.ts'
+
+/** Kafka's controller limits the number of metadata records that one request may cause. */
+export const PARTITIONS_PER_REQUEST = 2000
+const PARTITIONS_PER_PRODUCE = 200
+/** Later versions identify a topic by its ID. */
+export const BY_TOPIC_NAME = { limits: { max: 12 } }
+
+export type Leader = Route & { readonly id: number }
+
+export interface BenchTopic {
+  readonly name: string
+  readonly partitions: number
+  readonly leaders: readonly Leader[]
+}
+
+/** Grows a new topic to `partitions`, and waits until every partition's leader serves requests. */
+export async function openTopic(
+  target: Target,
+  name: string,
+  partitions: number,
+): Promise<BenchTopic> {
+  const { admin } = target
+  for (let count = PARTITIONS_PER_REQUEST; count < partitions; count += PARTITIONS_PER_REQUEST) {
+    await admin.createPartitions(name, Math.min(partitions, count + PARTITIONS_PER_REQUEST))
+  }
+  let leaderIds: readonly number[] = []
+  await target.until(`elect the leaders of ${name}`, async () => {
+    leaderIds = await leadersOf(admin, name)
+    return leaderIds.length === partitions && !leaderIds.includes(-1)
+  })
+  await endOffsets(admin, name, partitions)
+  const leaders = (await admin.describeCluster()).brokers.map(({ id, host, port }) => ({
+    id,
+    host,
+    port,
+    partitions: leaderIds.flatMap((leader, partition) => (leader === id ? partition : [])),
+  }))
+  return { name, partitions, leaders: leaders.filter((leader) => leader.partitions.length > 0) }
+}
+
+/** By partition; -1 stands for no leader. Empty until the topic appears in the metadata. */
+export async function leadersOf(admin: Admin, topic: string): Promise<readonly number[]> {
+  try {
+    const [metadata] = await admin.describeTopics([topic])
+    return metadata!.partitions.map(({ leader }) => leader)
+  } catch (error) {
+    if (hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE')) return []
+    throw error
+  }
+}
+
+/**
+ * Writes a batch to every partition with acks=all. This opens the log files and starts the
+ * followers, which would otherwise take up much of a short run.
+ */
+export async function primeTopic(admin: Admin, topic: BenchTopic, records: Buffer): Promise<void> {
+  const size = Math.max(1, Math.min(PARTITIONS_PER_PRODUCE, Math.floor(2 ** 24 / records.length)))
+  for (const { id, partitions } of topic.leaders) {
+    for (let from = 0; from < partitions.length; from += size) {
+      const partitionData = partitions.slice(from, from + size).map((index) => ({ index, records }))
+      const topicData = [{ name: topic.name, partitionData }]
+      const request = { transactionalId: null, acks: -1, timeoutMs: REQUEST_TIMEOUT_MS, topicData }
+      const { body } = await admin.request(produceApi, request, id, BY_TOPIC_NAME)
+      for (const { errorCode } of body.responses.flatMap((each) => each.partitionResponses)) {
+        checkErrorCode('Produce', errorCode)
+      }
+    }
+  }
+}
+
+/** The high watermarks, by partition. */
+export async function endOffsets(
+  admin: Admin,
+  topic: string,
+  partitions: number,
+): Promise<readonly number[]> {
+  const queries = Array.from({ length: partitions }, (_, partition) => ({
+    topic,
+    partition,
+    timestampMs: OffsetSpec.LATEST,
+  }))
+  const offsets = queries.map(() => -1)
+  for (const { partition, offset } of (await admin.listOffsets(queries)).values()) {
+    offsets[partition] = offset
+  }
+  return offsets
+}

@@ -1,0 +1,155 @@
+import { KafketteError } from '../../src/base/errors.ts'
+import type { Generator } from '../load/generator.ts'
+import { FIRST_OFFSET, type GeneratorResult, type Job, type ProduceJob } from '../load/job.ts'
+import { batchValues, encodeBatch } from '../load/payload.ts'
+import { latencyFigures } from '../report/metrics.ts'
+import type { Run } from '../report/report.ts'
+import { openTopic, PARTITIONS_PER_REQUEST, primeTopic, type BenchTopic } from './bench-topic.ts'
+import type { LoadCase } from './load-case.ts'
+import { planRoutes } from './routes.ts'
+import type { Target } from './target.ts'
+import { expectedEndOffsets, verifyBatches, type Written } from './verify.ts'
+
+const GIB = 2 ** 30
+const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588
+/** Filling a topic with small batches could otherwise take minutes. */
+const FILL = { durationMs: 10_000, connections: 8 }
+const RSS_INTERVAL_MS = 500
+
+export interface LoadRunOptions {
+  readonly target: Target
+  readonly generator: Generator
+  readonly settings: LoadCase
+  /** Adds a consumer to a produce workload. */
+  readonly measuresEndToEnd: boolean
+  /** A warm-up run does not wait for the brokers to be quiet. */
+  readonly isWarmUp: boolean
+}
+
+type Measurement = GeneratorResult & { readonly brokerCpuMs: number; readonly rssMib: number }
+
+/** Runs one case on a fresh topic, verifies the log and deletes the topic. */
+export function runLoad(options: LoadRunOptions): Promise<Run> {
+  const { target, settings } = options
+  const { recordSize: recordBytes, batchSize: batchBytes, compression } = settings
+  const payload = { recordBytes, batchBytes, compression }
+  const values = batchValues(payload)
+  // Compression can make a batch slightly larger.
+  const batchSizes = [compression, 'none' as const].map((each) => encodeBatch(values, each).length)
+  const maxMessageBytes = Math.max(DEFAULT_MAX_MESSAGE_BYTES, 2 * Math.max(...batchSizes))
+  const newTopic = {
+    partitions: Math.min(settings.partitions, PARTITIONS_PER_REQUEST),
+    replicationFactor: settings.replicationFactor,
+    configs: { 'max.message.bytes': String(maxMessageBytes), 'cleanup.policy': 'delete' },
+  }
+  return target.withTopic(newTopic, async (name) => {
+    const topic = await openTopic(target, name, settings.partitions)
+    await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
+    const job: ProduceJob = {
+      kind: 'produce',
+      client: settings.client,
+      bootstrapServers: target.bootstrapServers,
+      topic: name,
+      payload,
+      routes: planRoutes(topic.leaders, settings.connections),
+      partitions: settings.partitions,
+      acks: settings.acks,
+      inFlight: settings.inFlight,
+      durationMs: settings.durationMs,
+      maxBatches: Math.floor(settings.maxBytes / settings.replicationFactor / batchSizes[0]!),
+      rate: settings.rate,
+      consumers: options.measuresEndToEnd ? planRoutes(topic.leaders, 1) : [],
+    }
+    return await (settings.workload === 'fetch' ? fetch : produce)(options, topic, job, values)
+  })
+}
+
+async function produce(
+  options: LoadRunOptions,
+  topic: BenchTopic,
+  job: ProduceJob,
+  values: readonly Buffer[],
+): Promise<Run> {
+  const measurement = await measure(options, job)
+  const verification = await verifyBatches(
+    options.target,
+    topic,
+    writtenBy(job, measurement, values),
+  )
+  return { ...toRun(measurement, job), verification }
+}
+
+async function fetch(
+  options: LoadRunOptions,
+  topic: BenchTopic,
+  job: ProduceJob,
+  values: readonly Buffer[],
+): Promise<Run> {
+  const { target, settings } = options
+  const fillRoutes = planRoutes(topic.leaders, Math.min(FILL.connections, topic.partitions))
+  const fill: ProduceJob = {
+    ...job,
+    client: 'raw',
+    routes: fillRoutes,
+    durationMs: FILL.durationMs,
+  }
+  const written = writtenBy(fill, await measure({ ...options, isWarmUp: true }, fill), values)
+  const verification = await verifyBatches(target, topic, written)
+  const endOffsets = expectedEndOffsets(written)
+  // A small --max-bytes can leave partitions without a batch.
+  const filled = topic.leaders
+    .map((leader) => ({
+      ...leader,
+      partitions: leader.partitions.filter((partition) => endOffsets[partition]! > FIRST_OFFSET),
+    }))
+    .filter(({ partitions }) => partitions.length > 0)
+  const consumer = planRoutes(filled, settings.connections)
+  const routes = Array.from({ length: settings.fanOut }, () => consumer).flat()
+  const fetchJob = { ...job, kind: 'fetch', routes, endOffsets } as const
+  const measurement = await measure(options, fetchJob)
+  if (measurement.records === 0) {
+    throw new KafketteError('LOAD', 'no record was fetched during the run; use a longer --duration')
+  }
+  return { ...toRun(measurement, fetchJob), verification }
+}
+
+/** Connecting and disconnecting are not part of the measurement. */
+async function measure(
+  { target, generator, isWarmUp }: LoadRunOptions,
+  job: Job,
+): Promise<Measurement> {
+  await generator.prepare(job)
+  if (!isWarmUp) await target.untilQuiet()
+  let rssMib = 0
+  const sampleRss = (): void => {
+    rssMib = Math.max(rssMib, target.residentMib())
+  }
+  const sampler = setInterval(sampleRss, RSS_INTERVAL_MS)
+  const cpuBeforeMs = target.cpuMs()
+  const result = await generator.run().finally(() => clearInterval(sampler))
+  const brokerCpuMs = target.cpuMs() - cpuBeforeMs
+  sampleRss()
+  await generator.close()
+  return { ...result, brokerCpuMs, rssMib }
+}
+
+function writtenBy(job: ProduceJob, result: GeneratorResult, values: readonly Buffer[]): Written {
+  const ackedOffsets = job.acks === '0' ? null : result.ackedOffsets!
+  return { values, sentBatches: result.sentBatches!, ackedOffsets }
+}
+
+function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' | 'routes'>): Run {
+  const { records, elapsedMs, brokerCpuMs } = measurement
+  const bytes = records * job.payload.recordBytes
+  const figures = {
+    mbPerSecond: bytes / elapsedMs / 1000,
+    recordsPerSecond: (records / elapsedMs) * 1000,
+    ...latencyFigures('latency', measurement.latency),
+    ...latencyFigures('endToEnd', measurement.endToEnd ?? null),
+    brokerCpuPercent: (brokerCpuMs / elapsedMs) * 100,
+    brokerCpuSecondsPerGib: brokerCpuMs / 1000 / (bytes / GIB),
+    brokerRssMib: measurement.rssMib,
+    generatorCpuPercent: (measurement.cpuMs / elapsedMs) * 100,
+  }
+  return { figures, details: { elapsedMs, records, connections: job.routes.length } }
+}

@@ -1,0 +1,119 @@
+import { spawnSync } from 'node:child_process'
+import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
+import { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
+import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
+import { kafketteDistribution, type Distribution } from '../../chaos/process/distribution.ts'
+import type { Properties } from '../../chaos/process/properties.ts'
+import { settings as checkSettingNames } from '../../fixture/cluster-options.ts'
+import type { CaseResult, Report } from '../report/report.ts'
+import { Target } from './target.ts'
+
+/** By default, both brokers keep a deleted topic's files for a minute, well into later runs. */
+const PROMPT_DELETION = { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '100' }
+
+export interface SessionOptions {
+  readonly bootstrapServer?: string
+  readonly against?: 'kafka'
+  readonly kafkaHome?: string
+  /** Broker properties for every cluster that the session starts. */
+  readonly set?: Properties
+  readonly runs: number
+}
+
+export interface SessionHooks {
+  readonly version: string
+  /** Aborting it ends the benchmark, which cleans up and rejects. */
+  readonly signal: AbortSignal
+  readonly progress: (line: string) => void
+}
+
+/** What all benchmarks share: the clusters to measure, progress output and the report's heading. */
+export class Session {
+  readonly options: SessionOptions
+  readonly signal: AbortSignal
+  readonly progress: (line: string) => void
+  /** Empty for an external cluster. Kafkette comes first. */
+  readonly distributions: readonly Distribution[]
+  readonly properties: Properties
+  readonly #heading: Pick<Report, 'startedAt' | 'environment'>
+
+  private constructor(options: SessionOptions, hooks: SessionHooks, kafka: ApacheKafka | null) {
+    this.options = options
+    this.signal = hooks.signal
+    this.progress = hooks.progress
+    this.distributions = [
+      ...(this.isExternal ? [] : [kafketteDistribution()]),
+      ...(kafka === null ? [] : [kafka.withProductionFlags()]),
+    ]
+    this.properties = this.isExternal ? {} : { ...PROMPT_DELETION, ...options.set }
+    const environment = {
+      cpu: cpus()[0]?.model.trim() ?? 'unknown',
+      cores: availableParallelism(),
+      memoryBytes: totalmem(),
+      os: `${type()} ${release()} ${process.arch}`,
+      node: process.versions.node,
+      kafkette: hooks.version,
+      java: kafka === null ? null : javaVersion(kafka),
+    }
+    this.#heading = { startedAt: new Date().toISOString(), environment }
+  }
+
+  /** Throws `ConfigError` for a bad property, and `MissingRequirementError` without Kafka. */
+  static async open(options: SessionOptions, hooks: SessionHooks): Promise<Session> {
+    checkSettingNames(options.set ?? {})
+    const kafka = options.against === undefined ? null : await findKafka(options, hooks)
+    return new Session(options, hooks, kafka)
+  }
+
+  get isExternal(): boolean {
+    return this.options.bootstrapServer !== undefined
+  }
+
+  /** Starts a cluster of each distribution, or connects to the external one, during `action`. */
+  async withTargets<T>(
+    brokers: number | null,
+    action: (targets: readonly Target[]) => Promise<T>,
+  ): Promise<T> {
+    const { bootstrapServer } = this.options
+    const targets: Target[] = []
+    try {
+      if (bootstrapServer !== undefined) targets.push(await Target.connect(bootstrapServer, this))
+      for (const distribution of this.distributions) {
+        this.signal.throwIfAborted()
+        this.progress(`Starting ${distribution.name} (brokers: ${brokers})`)
+        const options = { brokers: brokers ?? 1, properties: this.properties }
+        targets.push(await Target.start(distribution, options, this))
+      }
+      return await action(targets)
+    } finally {
+      await Promise.all(targets.map((target) => target.close()))
+    }
+  }
+
+  report(benchmark: Report['benchmark'], cases: readonly CaseResult[], settings = {}): Report {
+    const { runs, bootstrapServer = null } = this.options
+    return {
+      format: 1,
+      benchmark,
+      ...this.#heading,
+      settings: { runs, bootstrapServer, brokerProperties: this.properties, ...settings },
+      cases,
+    }
+  }
+}
+
+async function findKafka({ kafkaHome }: SessionOptions, hooks: SessionHooks): Promise<ApacheKafka> {
+  const home = kafkaHome ?? process.env['KAFKA_HOME'] ?? ''
+  if (home !== '') return ApacheKafka.installedIn(home)
+  try {
+    return await ApacheKafka.find(process.env, hooks.progress)
+  } catch (error) {
+    if (!(error instanceof MissingRequirementError && error.message.includes('Maven'))) throw error
+    throw new MissingRequirementError(`${error.message} Or pass an installation to --kafka-home.`)
+  }
+}
+
+function javaVersion({ java }: ApacheKafka): string {
+  const { stderr } = spawnSync(java, ['-version'], { encoding: 'utf8' })
+  return /version "([^"]+)"/.exec(stderr)?.[1] ?? 'unknown'
+}

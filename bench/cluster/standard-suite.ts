@@ -1,0 +1,30 @@
+import type { CaseOptions, SuiteEntry } from './load-case.ts'
+
+const KIB = 1024
+const MIB = 1024 * KIB
+
+const BASE: CaseOptions = {
+  workload: 'produce',
+  recordSize: [KIB],
+  batchSize: [64 * KIB],
+  replicationFactor: 1,
+  partitions: [8],
+  connections: [8],
+}
+
+const CASES: Readonly<Record<string, CaseOptions>> = {
+  'produce 1 KiB records': {},
+  'produce 100 B records': { recordSize: [100] },
+  'produce 1 KiB records in 1 MiB batches': { batchSize: [MIB] },
+  'produce 100 B records in 1 MiB batches': { recordSize: [100], batchSize: [MIB] },
+  'produce with 64 partitions and connections': { partitions: [64], connections: [64] },
+  'produce single 100 B records': { recordSize: [100], batchSize: [0] },
+  'fetch with 8 connections': { workload: 'fetch' },
+  'fetch with fan-out to 8': { workload: 'fetch', connections: [1], fanOut: 8 },
+  'produce with replication factor 3': { replicationFactor: 3 },
+}
+
+/** The cases of `kafkette bench throughput --suite`. */
+export const STANDARD_SUITE: readonly SuiteEntry[] = Object.entries(CASES).map(
+  ([name, options]) => ({ name, options: { ...BASE, ...options } }),
+)

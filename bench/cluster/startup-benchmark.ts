@@ -1,0 +1,133 @@
+import { tmpdir } from 'node:os'
+import { extname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Distribution } from '../../chaos/process/distribution.ts'
+import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
+import { LocalCluster } from '../../chaos/process/local-cluster.ts'
+import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { encodeBatch } from '../load/payload.ts'
+import type { Figures } from '../report/metrics.ts'
+import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
+import { alternate } from './alternate.ts'
+import { openTopic, primeTopic } from './bench-topic.ts'
+import type { Session } from './session.ts'
+import { Target } from './target.ts'
+import { verifyNumbered } from './verify.ts'
+
+/** Node's default, which must not move with the child's temporary directory. */
+const COMPILE_CACHE = join(tmpdir(), 'node-compile-cache')
+const POLL_MS = 10
+const MAX_REPLICATION_FACTOR = 3
+const EMBEDDED_PROGRAM = fileURLToPath(
+  new URL(`embedded-startup-process${extname(import.meta.url)}`, import.meta.url),
+)
+/** By kind of cluster, the cases and the index of their cluster within the process. */
+const EMBEDDED_CASES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  inline: {
+    'startCluster(), 3 brokers in memory, first in its process': 0,
+    'startCluster(), 3 brokers in memory, second in its process': 1,
+    'startCluster(), 3 brokers in memory, fifth in its process': 4,
+  },
+  'inline-disk': { 'startCluster(), 3 brokers on disk': 0 },
+  process: { 'startCluster(), 3 broker processes': 0 },
+}
+
+export interface StartupSettings {
+  readonly brokers: number
+  /** Whether to measure `startCluster()` too. */
+  readonly embedded: boolean
+}
+
+/** Every kind of cluster is started once before it is measured, to fill the caches. */
+export async function runStartupBenchmark(
+  session: Session,
+  { brokers, embedded }: StartupSettings,
+): Promise<Report> {
+  const { distributions } = session
+  const name = brokers === 1 ? '1 server process' : `${brokers} server processes`
+  session.progress(name)
+  for (const distribution of distributions) await startServers(session, distribution, brokers)
+  const runs = await alternate(session, distributions, (each) =>
+    startServers(session, each, brokers),
+  )
+  const sides = distributions.map(({ name }, index) => ({ name, warmUp: null, runs: runs[index]! }))
+  const cases = [caseResult({ name, settings: { brokers } }, sides)]
+  for (const kind of embedded ? Object.keys(EMBEDDED_CASES) : []) {
+    cases.push(...(await measureEmbedded(session, kind)))
+  }
+  return session.report('startup', cases)
+}
+
+/** Formatting the storage is not part of the measurement. */
+async function startServers(
+  session: Session,
+  distribution: Distribution,
+  brokers: number,
+): Promise<Run> {
+  const { properties } = session
+  await using cluster = await LocalCluster.create(distribution, { brokers, properties })
+  const startMs = performance.now()
+  cluster.launch()
+  await cluster.untilReady(POLL_MS)
+  const readyMs = performance.now() - startMs
+  const target = Target.of(distribution.name, cluster, session)
+  try {
+    const replicationFactor = Math.min(brokers, MAX_REPLICATION_FACTOR)
+    return await target.withTopic({ partitions: 1, replicationFactor }, async (name) => {
+      // This is the value of record number 0.
+      const value = Buffer.alloc(4)
+      const topic = await openTopic(target, name, 1)
+      await primeTopic(target.admin, topic, encodeBatch([value], 'none'))
+      const figures = {
+        readyMs,
+        firstAckMs: performance.now() - startMs,
+        brokerCpuMs: target.cpuMs(),
+        brokerRssMib: target.residentMib(),
+      }
+      const place = { topic: name, leader: topic.leaders[0]!.id }
+      return {
+        figures,
+        verification: await verifyNumbered(target, place, value, Float64Array.of(0)),
+      }
+    })
+  } finally {
+    await target.close()
+  }
+}
+
+async function measureEmbedded(session: Session, kind: string): Promise<readonly CaseResult[]> {
+  const cases = Object.entries(EMBEDDED_CASES[kind]!)
+  const name = session.distributions[0]!.name
+  const processes: (readonly Figures[])[] = []
+  session.progress(cases[0]![0])
+  await startEmbedded(kind)
+  await alternate(session, [{ name }], async () => {
+    const clusters = await startEmbedded(kind)
+    processes.push(clusters)
+    return { figures: clusters[0]! }
+  })
+  return cases.map(([title, index]) => {
+    const runs = processes.map((clusters) => ({ figures: clusters[index]! }))
+    return caseResult({ name: title, settings: { brokers: 3 } }, [{ name, warmUp: null, runs }])
+  })
+}
+
+async function startEmbedded(kind: string): Promise<readonly Figures[]> {
+  // A child that is killed cannot remove its own data.
+  const directory = temporaryDirectory()
+  try {
+    const child = new LaunchedProcess([process.execPath, EMBEDDED_PROGRAM, kind], {
+      name: 'startCluster()',
+      env: {
+        NODE_COMPILE_CACHE: COMPILE_CACHE,
+        ...process.env,
+        TMPDIR: directory,
+        TEMP: directory,
+      },
+    })
+    await child.succeeded()
+    return JSON.parse(child.stdout) as readonly Figures[]
+  } finally {
+    removeDirectory(directory)
+  }
+}

@@ -1,0 +1,214 @@
+import { randomBytes } from 'node:crypto'
+import { readdirSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Distribution } from '../../chaos/process/distribution.ts'
+import type { LaunchedProcess } from '../../chaos/process/launched-process.ts'
+import { LocalCluster, type LocalClusterOptions } from '../../chaos/process/local-cluster.ts'
+import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+import { Admin, type NewTopic } from '../../src/client/index.ts'
+import { CLIENT_ID, RETRY_BACKOFF_MS } from '../load/client.ts'
+import { cpuMs, residentMib } from '../support/process-figures.ts'
+import { realPorts } from '../support/real-ports.ts'
+
+/** Long enough to create or delete 10,000 partitions. */
+const PATIENT_MS = 600_000
+const CONNECT_TIMEOUT_MS = 10_000
+const DELETE_TIMEOUT_MS = 30_000
+const POLL_MS = 20
+/** A cluster is quiet when each broker uses at most this much CPU time in one window. */
+const QUIET = { windowMs: 200, cpuMs: 20, timeoutMs: 5000 }
+
+interface Hooks {
+  readonly signal: AbortSignal
+  readonly progress: (line: string) => void
+}
+
+/** A cluster under measurement: either broker processes that it owns, or an external cluster. */
+export class Target {
+  readonly name: string
+  readonly bootstrapServers: string
+  /** Closed when the benchmark is aborted or a broker dies, which rejects any pending call. */
+  readonly admin: Admin
+  readonly #cluster: LocalCluster | null
+  readonly #hooks: Hooks
+  /** The processes that should be running. */
+  readonly #running = new Set<LaunchedProcess>()
+  #creation: Promise<unknown> = Promise.resolve()
+  #crash: KafketteError | null = null
+
+  private constructor(name: string, servers: string, cluster: LocalCluster | null, hooks: Hooks) {
+    this.name = name
+    this.bootstrapServers = servers
+    this.admin = createAdmin(servers, PATIENT_MS)
+    this.#cluster = cluster
+    this.#hooks = hooks
+    cluster?.ports.forEach((_, index) => this.#watch(cluster.process(index)))
+    hooks.signal.addEventListener('abort', this.#onAbort)
+  }
+
+  static async start(
+    distribution: Distribution,
+    options: LocalClusterOptions,
+    hooks: Hooks,
+  ): Promise<Target> {
+    return Target.of(distribution.name, await LocalCluster.start(distribution, options), hooks)
+  }
+
+  /** Takes over a launched cluster. */
+  static of(name: string, cluster: LocalCluster, hooks: Hooks): Target {
+    return new Target(name, cluster.bootstrapServers, cluster, hooks)
+  }
+
+  static async connect(servers: string, hooks: Hooks): Promise<Target> {
+    const admin = createAdmin(servers, CONNECT_TIMEOUT_MS)
+    hooks.signal.addEventListener('abort', () => void admin.close())
+    try {
+      await admin.listTopics()
+    } catch (error) {
+      const message = `cannot reach a PLAINTEXT listener at ${servers}: ${messageOf(error)}`
+      throw new KafketteError('CONNECTION', message)
+    } finally {
+      await admin.close()
+    }
+    return new Target(servers, servers, null, hooks)
+  }
+
+  /** The total CPU time of the brokers, or NaN if it is unavailable. */
+  cpuMs(): number {
+    return this.#sum(cpuMs)
+  }
+
+  /** The total RSS of the brokers, or NaN if it is unavailable. */
+  residentMib(): number {
+    return this.#sum(residentMib)
+  }
+
+  /** Creates a topic with a random name, and deletes it however `action` ends. */
+  async withTopic<T>(
+    topic: Omit<NewTopic, 'name'>,
+    action: (name: string) => Promise<T>,
+  ): Promise<T> {
+    const name = `${CLIENT_ID}-${randomBytes(8).toString('hex')}`
+    this.#hooks.signal.throwIfAborted()
+    let result: T
+    try {
+      this.#creation = this.admin.createTopics([{ ...topic, name }])
+      await this.#creation
+      result = await action(name)
+    } catch (error) {
+      // The whole directory of a local cluster is about to be removed.
+      if (this.#cluster === null) await this.#deleteAfterError(name)
+      // A broker's exit explains the failure better than the closed connection that it causes.
+      else await sleep(QUIET.windowMs)
+      throw this.#crash ?? error
+    }
+    await this.#delete(name)
+    return result
+  }
+
+  /** Waits until the brokers have finished background work, such as compiling or deleting. */
+  async untilQuiet(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < QUIET.timeoutMs; waitedMs += QUIET.windowMs) {
+      const beforeMs = this.cpuMs()
+      if (Number.isNaN(beforeMs)) return
+      await sleep(QUIET.windowMs, null, { signal: this.#hooks.signal })
+      if (this.cpuMs() - beforeMs <= QUIET.cpuMs * this.#running.size) return
+    }
+  }
+
+  /** Polls `isDone`. Rejects after the timeout, if a broker dies, or if the benchmark is aborted. */
+  async until(
+    goal: string,
+    isDone: () => boolean | Promise<boolean>,
+    timeoutMs = PATIENT_MS,
+  ): Promise<void> {
+    const deadlineMs = performance.now() + timeoutMs
+    while (!(await isDone())) {
+      if (this.#crash !== null) throw this.#crash
+      if (performance.now() > deadlineMs) {
+        throw new TimeoutError(`${this.name} did not ${goal} within ${timeoutMs} ms`)
+      }
+      await sleep(POLL_MS, null, { signal: this.#hooks.signal })
+    }
+  }
+
+  /** Signals a broker of a local cluster, and resolves when it has exited. */
+  async stopBroker(id: number, signal: NodeJS.Signals): Promise<void> {
+    const broker = this.#cluster!.process(id - 1)
+    this.#running.delete(broker)
+    await broker.stop(signal)
+  }
+
+  async restartBroker(id: number): Promise<void> {
+    this.#hooks.signal.throwIfAborted()
+    this.#cluster!.relaunch(id - 1)
+    this.#watch(this.#cluster!.process(id - 1))
+    await this.#cluster!.untilReady()
+  }
+
+  async close(): Promise<void> {
+    this.#hooks.signal.removeEventListener('abort', this.#onAbort)
+    this.#running.clear()
+    await this.admin.close()
+    await this.#cluster?.stop()
+  }
+
+  /** An external topic can be deleted only once the request that creates it has completed. */
+  readonly #onAbort = (): void => {
+    const close = (): Promise<void> => this.admin.close()
+    void (this.#cluster === null ? this.#creation.then(close, close) : close())
+  }
+
+  #watch(broker: LaunchedProcess): void {
+    this.#running.add(broker)
+    void broker.exited.then(() => {
+      if (!this.#running.delete(broker)) return
+      this.#crash ??= broker.exitError()
+      void this.admin.close()
+    })
+  }
+
+  #sum(figureOf: (pid: number) => number): number {
+    if (this.#cluster === null) return Number.NaN
+    return [...this.#running].reduce((sum, { pid }) => sum + figureOf(pid), 0)
+  }
+
+  /** Removing the files also discards their dirty pages, so no writeback disturbs the next run. */
+  async #delete(topic: string): Promise<void> {
+    if (this.#cluster === null) return await deleteExternalTopic(this.bootstrapServers, topic)
+    await this.admin.deleteTopics([topic], { ifExists: true })
+    const { logDirs } = this.#cluster
+    await this.until(`remove the files of ${topic}`, () =>
+      logDirs.every((directory) => !readdirSync(directory).some((name) => name.startsWith(topic))),
+    )
+  }
+
+  async #deleteAfterError(topic: string): Promise<void> {
+    await this.#delete(topic).catch((error: unknown) => this.#hooks.progress(messageOf(error)))
+  }
+}
+
+/** Uses a new client, which an abort does not close. */
+async function deleteExternalTopic(servers: string, topic: string): Promise<void> {
+  const admin = createAdmin(servers, DELETE_TIMEOUT_MS)
+  try {
+    await admin.deleteTopics([topic], { ifExists: true })
+  } catch (error) {
+    throw new KafketteError('CLEANUP', `could not delete topic ${topic}: ${messageOf(error)}`)
+  } finally {
+    await admin.close()
+  }
+}
+
+function createAdmin(servers: string, timeoutMs: number): Admin {
+  const [timeout, backoff] = [String(timeoutMs), String(RETRY_BACKOFF_MS)]
+  const properties = {
+    'bootstrap.servers': servers,
+    'client.id': CLIENT_ID,
+    'default.api.timeout.ms': timeout,
+    'request.timeout.ms': timeout,
+    'reconnect.backoff.ms': backoff,
+    'retry.backoff.ms': backoff,
+  }
+  return new Admin(properties, realPorts())
+}

@@ -1,0 +1,86 @@
+import { describeValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
+import { KEY_METRICS, METRICS, metricTitle, type MetricName } from './metrics.ts'
+import type { CaseResult, Report } from './report.ts'
+import { barChart, curveChart, type ChartData } from './svg-charts.ts'
+
+const PERCENTILES = { p50: 'P50', p90: 'P90', p99: 'P99', 'p99.9': 'P999', max: 'Max' } as const
+const DISTRIBUTIONS = { latency: 'latency', endToEnd: 'end-to-end latency' } as const
+
+export interface Chart {
+  readonly title: string
+  readonly svg: string
+}
+
+/** Curves for the settings with a list of values, and bars for all other cases. */
+export function reportCharts({ cases, benchmark }: Report): readonly Chart[] {
+  const single = cases.filter(({ sweeps = [] }) => sweeps.length === 0)
+  const hasDistributions = benchmark === 'latency' || cases.length === 1
+  return [
+    ...(hasDistributions ? single.flatMap(distributions) : []),
+    ...bars(single),
+    ...curves(cases.filter((each) => !single.includes(each))),
+  ]
+}
+
+function bars(cases: readonly CaseResult[]): readonly Chart[] {
+  const labels = cases.map(({ name }) => name)
+  const compared = cases.filter(({ ratios }) => ratios !== null)
+  return keyMetrics(cases).flatMap((metric) => {
+    const data = { title: metricTitle(metric), labels, series: seriesOf(cases, metric) }
+    const charts = [{ title: data.title, svg: barChart(data) }]
+    if (compared.length < 2) return charts
+    const [ours, theirs] = compared[0]!.sides.map(({ name }) => name)
+    const name = `${ours} against ${theirs}; above 1 is better`
+    const ratio = {
+      title: `${METRICS[metric].label} ratio`,
+      labels: compared.map((each) => each.name),
+      series: [{ name, values: compared.map(({ ratios }) => ratios![metric]) }],
+    }
+    return [...charts, { title: ratio.title, svg: barChart(ratio, 1) }]
+  })
+}
+
+/** The last listed setting is the x axis. Each combination of the others gets its own charts. */
+function curves(cases: readonly CaseResult[]): readonly Chart[] {
+  const sweepsOf = ({ sweeps }: CaseResult): readonly Sweep[] => sweeps as readonly Sweep[]
+  const groups = Map.groupBy(cases, (each) => {
+    const fixed = sweepsOf(each)
+      .slice(0, -1)
+      .map((sweep) => describeValue(sweep, Number(each.settings[sweep])))
+    return [each.group ?? '', ...fixed].filter((part) => part !== '').join(', ')
+  })
+  return [...groups].flatMap(([name, group]) => {
+    const sweep = sweepsOf(group[0]!).at(-1)!
+    const { label, format } = SWEEPS[sweep]
+    const labels = group.map(({ settings }) => format(Number(settings[sweep])))
+    return keyMetrics(group).map((metric) => {
+      const title = `${metricTitle(metric)} by ${label}${name === '' ? '' : `: ${name}`}`
+      return { title, svg: curveChart({ title, labels, series: seriesOf(group, metric) }, label) }
+    })
+  })
+}
+
+function distributions({ name, sides }: CaseResult): readonly Chart[] {
+  return (['latency', 'endToEnd'] as const)
+    .filter((prefix) => sides[0]!.summary[`${prefix}P50Ms`])
+    .map((prefix) => {
+      const title = `${DISTRIBUTIONS[prefix]} (ms): ${name}`
+      const series = sides.map(({ name, summary }) => ({
+        name,
+        values: Object.values(PERCENTILES).map((suffix) => summary[`${prefix}${suffix}Ms`]),
+      }))
+      const data = { title, labels: Object.keys(PERCENTILES), series }
+      return { title, svg: curveChart(data, 'percentile') }
+    })
+}
+
+function keyMetrics(cases: readonly CaseResult[]): readonly MetricName[] {
+  return KEY_METRICS.filter((metric) => cases.some(({ sides }) => sides[0]!.summary[metric]))
+}
+
+function seriesOf(cases: readonly CaseResult[], metric: MetricName): ChartData['series'] {
+  return cases[0]!.sides.map(({ name }, index) => ({
+    name,
+    values: cases.map(({ sides }) => sides[index]?.summary[metric]),
+  }))
+}

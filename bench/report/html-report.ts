@@ -1,0 +1,63 @@
+import { reportCharts } from './charts.ts'
+import { element, escapeMarkup } from './markup.ts'
+import type { Report } from './report.ts'
+import { headingLines, sections, type Section } from './sections.ts'
+
+const STYLE = `
+:root { color-scheme: light dark; --paper: #fff; --ink: #1f2328; --muted: #59636e; --grid: #d8dee4 }
+@media (prefers-color-scheme: dark) {
+  :root { --paper: #0d1117; --ink: #e6edf3; --muted: #9198a1; --grid: #30363d }
+}
+body { margin: 2rem auto; padding: 0 1rem; max-width: 76rem; background: var(--paper);
+  color: var(--ink); font: 15px/1.5 system-ui, sans-serif }
+h2 { margin: 2rem 0 .5rem; font-size: 1.15rem; overflow-wrap: anywhere }
+p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
+.charts { display: grid; gap: 1rem; align-items: start;
+  grid-template-columns: repeat(auto-fill, minmax(min(100%, 34rem), 1fr)) }
+.chart { box-sizing: border-box; width: 100%; height: auto; border: 1px solid var(--grid) }
+.scroll { margin: .5rem 0; overflow-x: auto }
+table { border-collapse: collapse; font-variant-numeric: tabular-nums }
+th, td { padding: .25rem .75rem; border-bottom: 1px solid var(--grid); text-align: right; white-space: pre }
+th:first-child, td:first-child { padding-left: 0; text-align: left }`
+
+/** One page without scripts or external resources. */
+export function htmlReport(report: Report): string {
+  const title = `Kafkette ${report.benchmark} benchmark`
+  const all = sections(report).map(sectionMarkup)
+  // The summary, or the only case, comes before the charts.
+  const overview = all.pop()!
+  const charts = reportCharts(report).map(({ svg }) => svg)
+  return [
+    '<!doctype html>',
+    '<html lang="en">',
+    '<meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1">',
+    textElement('title', title),
+    element('style', {}, STYLE),
+    textElement('h1', title),
+    ...[report.startedAt, ...headingLines(report)].map((line) => textElement('p', line)),
+    overview,
+    textElement('h2', 'Charts'),
+    element('div', { class: 'charts' }, charts.join('\n')),
+    ...all,
+    '</html>\n',
+  ].join('\n')
+}
+
+function sectionMarkup({ title, description, head, rows, notes }: Section): string {
+  const row = (tag: string, cells: readonly string[]): string =>
+    element('tr', {}, ...cells.map((cell) => textElement(tag, cell)))
+  const table = element('table', {}, row('th', head), ...rows.map((cells) => row('td', cells)))
+  return element(
+    'section',
+    {},
+    textElement('h2', title),
+    textElement('p', description),
+    element('div', { class: 'scroll' }, table),
+    ...notes.map((note) => textElement('p', note)),
+  )
+}
+
+function textElement(name: string, text: string): string {
+  return element(name, {}, escapeMarkup(text))
+}

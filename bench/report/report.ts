@@ -1,0 +1,111 @@
+// The result of a benchmark. This is the format of `--json`; the tables and charts derive from it.
+import { METRIC_NAMES, METRICS, type Figures, type MetricName } from './metrics.ts'
+
+export interface Report {
+  readonly format: 1
+  readonly benchmark: 'throughput' | 'latency' | 'failover' | 'startup'
+  readonly startedAt: string
+  readonly environment: {
+    readonly cpu: string
+    readonly cores: number
+    readonly memoryBytes: number
+    readonly os: string
+    readonly node: string
+    readonly kafkette: string
+    readonly java: string | null
+  }
+  readonly settings: {
+    readonly runs: number
+    readonly bootstrapServer: string | null
+    readonly brokerProperties: Readonly<Record<string, string>>
+    readonly warmUpMs?: number
+    readonly maxWarmUpMs?: number
+  }
+  readonly cases: readonly CaseResult[]
+}
+
+export interface CaseResult {
+  readonly name: string
+  /** The cases of one group differ only in the settings that `sweeps` names. */
+  readonly group?: string
+  readonly sweeps?: readonly string[]
+  readonly settings: Readonly<Record<string, string | number | boolean | null>>
+  readonly sides: readonly (Side & { readonly summary: Summary })[]
+  /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
+  readonly ratios: Summary | null
+}
+
+export interface Side {
+  readonly name: string
+  /** Null if there was none, or if an earlier case's warm-up applies. */
+  readonly warmUp: WarmUp | null
+  readonly runs: readonly Run[]
+}
+
+export interface WarmUp {
+  readonly loadedMs: number
+  readonly isPlateau: boolean
+  /** By round. */
+  readonly mbPerSecond: readonly number[]
+}
+
+export interface Run {
+  readonly figures: Figures
+  readonly details?: Readonly<Record<string, number>>
+  readonly verification?: Verification
+}
+
+export interface Verification {
+  /** The records that were written and are accounted for by the log's offsets. */
+  readonly records: number
+  readonly acknowledgedRecords: number
+  /** The records that were also fetched and compared. */
+  readonly readBackRecords: number
+}
+
+export interface Spread {
+  readonly median: number
+  readonly min: number
+  readonly max: number
+}
+
+/** Null stands for a metric that is unavailable. */
+export type Summary = Readonly<Partial<Record<MetricName, Spread | null>>>
+
+export function caseResult(
+  heading: Omit<CaseResult, 'sides' | 'ratios'>,
+  sides: readonly Side[],
+): CaseResult {
+  const [first, second] = sides
+  const pairs = second?.runs.map((run, index) => ratiosOf(first!.runs[index]!.figures, run.figures))
+  return {
+    ...heading,
+    sides: sides.map((side) => ({
+      ...side,
+      summary: summarize(side.runs.map(({ figures }) => figures)),
+    })),
+    ratios: pairs === undefined ? null : summarize(pairs),
+  }
+}
+
+function ratiosOf(ours: Figures, theirs: Figures): Figures {
+  const entries = METRIC_NAMES.flatMap((name) => {
+    const [a, b, { better }] = [ours[name], theirs[name], METRICS[name]]
+    if (a === undefined || b === undefined || better === null) return []
+    return [[name, better === 'higher' ? a / b : b / a] as const]
+  })
+  return Object.fromEntries(entries)
+}
+
+function summarize(runs: readonly Figures[]): Summary {
+  const names = METRIC_NAMES.filter((name) => runs.some((run) => run[name] !== undefined))
+  return Object.fromEntries(names.map((name) => [name, spreadOf(runs.map((run) => run[name]!))]))
+}
+
+function spreadOf(values: readonly number[]): Spread | null {
+  const sorted = values.filter((value) => Number.isFinite(value)).sort((a, b) => a - b)
+  if (sorted.length === 0) return null
+  const middle = (sorted.length - 1) / 2
+  const median = (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2
+  return { median, min: sorted[0]!, max: sorted.at(-1)! }
+}

@@ -1,0 +1,16 @@
+import Table from 'cli-table3'
+import type { Report } from './report.ts'
+import { headingLines, sections } from './sections.ts'
+
+export function textReport(report: Report): string {
+  const parts = sections(report).map(({ title, description, head, rows, notes }) => {
+    const table = new Table({
+      head: [...head],
+      colAligns: head.map((_, column) => (column === 0 ? 'left' : 'right')),
+      style: { head: [], border: [], compact: true },
+    })
+    table.push(...rows.map((row) => [...row]))
+    return [title, description, table.toString(), ...notes].filter((line) => line !== '').join('\n')
+  })
+  return `${[headingLines(report).join('\n'), ...parts].join('\n\n')}\n`
+}

@@ -1,0 +1,96 @@
+import { readFileSync } from 'node:fs'
+import { Command } from 'commander'
+import {
+  expandCases,
+  type CaseOptions,
+  type LoadBenchmark,
+  type NamedCase,
+  type SuiteEntry,
+} from '../../bench/cluster/load-case.ts'
+import { STANDARD_SUITE } from '../../bench/cluster/standard-suite.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { decodeConfigText } from '../../src/base/properties-text.ts'
+import { caseOptions } from './options.ts'
+
+export interface CaseFlags {
+  readonly suite?: string | true
+  readonly only?: readonly string[]
+  readonly bootstrapServer?: string
+}
+
+/** Returns the cases of a command line and its suite. Throws `ConfigError`. */
+export function casesOf(benchmark: LoadBenchmark, flags: CaseFlags): readonly NamedCase[] {
+  const shared = toCaseOptions(benchmark, flags)
+  const isExternal = flags.bootstrapServer !== undefined
+  return entriesOf(benchmark, flags).flatMap(({ name, options }) => {
+    const repeated = Object.keys(options).find((key) => key in shared)
+    if (repeated !== undefined) {
+      const flag = repeated.replace(/Ms$/, '').replaceAll(/[A-Z]/g, '-$&').toLowerCase()
+      throw new ConfigError(`--${flag} cannot be used here, because the case "${name}" sets it`)
+    }
+    if (isExternal && options.brokers !== undefined) {
+      throw new ConfigError(`the case "${name}" cannot set --brokers with --bootstrap-server`)
+    }
+    return expandCases(benchmark, { name, options: { ...shared, ...options } }, isExternal)
+  })
+}
+
+function entriesOf(benchmark: LoadBenchmark, { suite, only }: CaseFlags): readonly SuiteEntry[] {
+  if (suite === undefined) {
+    if (only !== undefined) throw new ConfigError('--only requires --suite')
+    return [{ name: '', options: {} }]
+  }
+  const entries = suite === true ? STANDARD_SUITE : readSuite(benchmark, suite)
+  const unmatched = only?.find((text) => !entries.some(({ name }) => name.includes(text)))
+  if (unmatched !== undefined) {
+    const names = entries.map(({ name }) => `"${name}"`).join(', ')
+    throw new ConfigError(`--only "${unmatched}" matches none of the cases: ${names}`)
+  }
+  return entries.filter(({ name }) => only?.some((text) => name.includes(text)) ?? true)
+}
+
+/** Each line is `NAME: OPTIONS`. Empty lines and lines that start with `#` are skipped. */
+function readSuite(benchmark: LoadBenchmark, file: string): readonly SuiteEntry[] {
+  let text: string
+  try {
+    text = decodeConfigText(readFileSync(file))
+  } catch (error) {
+    throw new ConfigError(`cannot read the suite ${file}: ${messageOf(error)}`)
+  }
+  const names = new Set<string>()
+  const entries = text.split(/\r\n?|\n/).flatMap((untrimmed, index) => {
+    const line = untrimmed.trim()
+    if (line === '' || line.startsWith('#')) return []
+    try {
+      const entry = parseEntry(benchmark, line)
+      if (names.has(entry.name)) throw new ConfigError(`the name "${entry.name}" is used twice`)
+      names.add(entry.name)
+      return entry
+    } catch (error) {
+      throw new ConfigError(`${file}:${index + 1}: ${messageOf(error).replace(/^error: /, '')}`)
+    }
+  })
+  if (entries.length === 0) throw new ConfigError(`the suite ${file} contains no cases`)
+  return entries
+}
+
+function parseEntry(benchmark: LoadBenchmark, line: string): SuiteEntry {
+  const [, name, args] = /^(.*\S)\s*:([^:]*)$/.exec(line) ?? []
+  if (name === undefined) throw new ConfigError(`expected "NAME: OPTIONS", found "${line}"`)
+  const parser = new Command()
+    .helpOption(false)
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined })
+  for (const option of caseOptions(benchmark)) parser.addOption(option)
+  parser.parse(args?.match(/\S+/g) ?? [], { from: 'user' })
+  return { name, options: toCaseOptions(benchmark, parser.opts()) }
+}
+
+function toCaseOptions(benchmark: LoadBenchmark, flags: object): CaseOptions {
+  const names = new Set(caseOptions(benchmark).map((option) => option.attributeName()))
+  return Object.fromEntries(
+    Object.entries(flags)
+      .filter(([name]) => names.has(name))
+      .map(([name, value]) => [name === 'duration' ? 'durationMs' : name, value]),
+  )
+}

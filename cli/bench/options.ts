@@ -1,0 +1,154 @@
+import { Option } from 'commander'
+import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
+import { choiceOption, parseChoice } from '../log-flags.ts'
+import { addSetting } from '../setting-flag.ts'
+import { duration, integer, list, size } from './values.ts'
+
+const MIB = 1024 * 1024
+const MAX_BATCH_BYTES = 32 * MIB
+const MAX_BROKERS = 20
+const EXTERNAL = 'bootstrapServer'
+
+function option<T>(flags: string, description: string, parse: (text: string) => T): Option {
+  return new Option(flags, description).argParser(parse)
+}
+
+/** Which clusters to measure, how often, and where the results go. */
+export function commonOptions(runs: string): readonly Option[] {
+  return [
+    choiceOption('--against <other>', 'alternate runs with Apache Kafka; requires Java 17', [
+      'kafka',
+    ]).conflicts(EXTERNAL),
+    new Option(
+      '--kafka-home <directory>',
+      'an Apache Kafka installation (default: KAFKA_HOME, or else download it with Maven)',
+    ),
+    new Option('--bootstrap-server <servers>', 'measure this cluster instead of starting one'),
+    new Option('--set <name=value>', 'set a broker property on both sides; may be repeated')
+      .argParser(addSetting)
+      .conflicts(EXTERNAL),
+    option('--runs <count>', `measured runs per side (default: ${runs})`, integer(1, 1000)),
+    new Option('--json', 'print JSON instead of tables'),
+    new Option('--html <file>', 'also write a page with charts'),
+  ]
+}
+
+/** The settings of one case, which a suite file may also contain. */
+export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
+  const defaults = DEFAULTS[benchmark]
+  const isThroughput = benchmark === 'throughput'
+  const fetchOptions = [
+    choiceOption('--workload <kind>', 'what to measure; default: produce', ['produce', 'fetch']),
+    option(
+      '--fan-out <count>',
+      'consumers that each fetch all data; makes --connections default to 1',
+      integer(1, 10_000),
+    ),
+  ]
+  return [
+    ...(isThroughput ? fetchOptions : []),
+    option(
+      '--record-size <sizes>',
+      `bytes in a record's value (default: ${formatBytes(defaults.recordSize)})`,
+      list(size(1, MAX_BATCH_BYTES)),
+    ),
+    option(
+      '--batch-size <sizes>',
+      `limit for an uncompressed batch; 0 sends single records (default: ${formatBytes(defaults.batchSize)})`,
+      list(size(0, MAX_BATCH_BYTES)),
+    ),
+    option(
+      '--partitions <counts>',
+      `partitions of the topic (default: ${defaults.partitions})`,
+      list(integer(1, 100_000)),
+    ),
+    option(
+      '--connections <counts>',
+      `client connections (default: ${defaults.connections})`,
+      list(integer(1, 10_000)),
+    ),
+    option('--in-flight <count>', 'Produce requests per connection (default: 5)', integer(1, 1000)),
+    ...producerOptions(isThroughput ? ['0', '1', 'all'] : ['1', 'all'], defaults.rate),
+    option('--replication-factor <count>', 'replicas (default: 1)', integer(1, MAX_BROKERS)),
+    brokersOption(1, 'the replication factor'),
+    option(
+      '--duration <time>',
+      `length of a run (default: ${defaults.durationMs / 1000}s)`,
+      duration(1),
+    ),
+    option(
+      '--max-bytes <size>',
+      'a run writes at most this much, counting all replicas (default: 2 GiB; for fetch, 1 GiB)',
+      size(1024, 1024 * 1024 * MIB),
+    ),
+  ]
+}
+
+export function suiteOptions(benchmark: LoadBenchmark): readonly Option[] {
+  return [
+    benchmark === 'throughput'
+      ? new Option('--suite [file]', 'run the standard cases, or those of a file')
+      : new Option('--suite <file>', 'run the cases of a file'),
+    new Option('--only <text...>', 'run the cases of the suite whose names contain one of these'),
+    option(
+      '--warm-up <time>',
+      'minimum warm-up; 0 disables it (default: 3s, or 20s with --against)',
+      duration(0),
+    ),
+    option(
+      '--max-warm-up <time>',
+      'limit if throughput keeps rising (default: 10s, or 60s with --against)',
+      duration(0),
+    ),
+  ]
+}
+
+export function failoverOptions(): readonly Option[] {
+  return [
+    choiceOption('--signal <name>', 'crash or controlled shutdown; default: kill', [
+      'kill',
+      'term',
+    ]).conflicts(EXTERNAL),
+    new Option('--controller', 'put the partition leader on the active controller').conflicts(
+      EXTERNAL,
+    ),
+    option('--record-size <size>', "bytes in a record's value (default: 100)", size(4, MIB / 2)),
+    ...producerOptions(['1', 'all'], 1000),
+    option('--replication-factor <count>', 'replicas (default: 3)', integer(2, MAX_BROKERS)),
+    brokersOption(3, '3, or the replication factor'),
+    option('--timeout <time>', 'limit for the election of a new leader (default: 2m)', duration(1)),
+  ]
+}
+
+export function startupOptions(): readonly Option[] {
+  return [brokersOption(1, '1'), new Option('--no-embedded', 'do not measure startCluster()')]
+}
+
+function producerOptions(acks: readonly string[], rate: number | null): readonly Option[] {
+  return [
+    choiceOption('--acks <acks>', 'required acknowledgements; default: all', acks).argParser(
+      (text) => parseChoice(text.replace(/^-1$/, 'all'), acks),
+    ),
+    choiceOption('--compression <codec>', 'default: none', [
+      'none',
+      'gzip',
+      'snappy',
+      'lz4',
+      'zstd',
+    ]),
+    choiceOption('--client <name>', 'load generator; default: raw', ['raw', 'kafkajs']),
+    option(
+      '--rate <count>',
+      `records per second, on a fixed schedule (default: ${rate ?? 'unlimited'})`,
+      integer(1, 100_000_000),
+    ),
+  ]
+}
+
+function brokersOption(min: number, byDefault: string): Option {
+  return option(
+    '--brokers <count>',
+    `brokers to start (default: ${byDefault})`,
+    integer(min, MAX_BROKERS),
+  ).conflicts(EXTERNAL)
+}

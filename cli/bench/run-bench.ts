@@ -1,0 +1,117 @@
+import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import {
+  runFailoverBenchmark,
+  type FailoverSettings,
+} from '../../bench/cluster/failover-benchmark.ts'
+import { runLoadBenchmark } from '../../bench/cluster/load-benchmark.ts'
+import type { LoadBenchmark } from '../../bench/cluster/load-case.ts'
+import { Session, type SessionOptions } from '../../bench/cluster/session.ts'
+import { runStartupBenchmark } from '../../bench/cluster/startup-benchmark.ts'
+import { htmlReport } from '../../bench/report/html-report.ts'
+import type { Report } from '../../bench/report/report.ts'
+import { textReport } from '../../bench/report/text-report.ts'
+import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
+import { VERSION } from '../environment.ts'
+import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import { casesOf, type CaseFlags } from './cases.ts'
+
+const REPEAT_GRACE_MS = 1000
+
+interface CommonFlags extends Partial<SessionOptions> {
+  readonly json?: boolean
+  readonly html?: string
+}
+
+export type LoadFlags = CommonFlags &
+  CaseFlags & { readonly warmUp?: number; readonly maxWarmUp?: number }
+export type FailoverFlags = CommonFlags & Partial<FailoverSettings> & { readonly timeout?: number }
+export type StartupFlags = CommonFlags & { readonly brokers?: number; readonly embedded: boolean }
+
+export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Promise<void> {
+  const cases = casesOf(benchmark, flags)
+  const options = { cases, warmUpMs: flags.warmUp, maxWarmUpMs: flags.maxWarmUp }
+  await run({ runs: 3, ...flags }, (session) => runLoadBenchmark(benchmark, session, options))
+}
+
+export async function benchFailover(flags: FailoverFlags): Promise<void> {
+  const isExternal = flags.bootstrapServer !== undefined
+  const { replicationFactor = 3 } = flags
+  const settings: FailoverSettings = {
+    client: flags.client ?? 'raw',
+    recordSize: flags.recordSize ?? 100,
+    compression: flags.compression ?? 'none',
+    acks: flags.acks ?? 'all',
+    rate: flags.rate ?? 1000,
+    replicationFactor,
+    brokers: isExternal ? null : (flags.brokers ?? Math.max(3, replicationFactor)),
+    signal: isExternal ? null : (flags.signal ?? 'kill'),
+    controller: isExternal ? null : (flags.controller ?? false),
+    timeoutMs: flags.timeout ?? 120_000,
+  }
+  if (isExternal && (flags.runs ?? 1) > 1) {
+    throw new ConfigError(
+      'failover makes one run with --bootstrap-server, because you stop the broker',
+    )
+  }
+  const runs = isExternal ? 1 : 3
+  await run({ runs, ...flags }, (session) => runFailoverBenchmark(session, settings))
+}
+
+export async function benchStartup(flags: StartupFlags): Promise<void> {
+  if (flags.bootstrapServer !== undefined) {
+    throw new ConfigError('startup has to start its own brokers; remove --bootstrap-server')
+  }
+  const settings = { brokers: flags.brokers ?? 1, embedded: flags.embedded }
+  await run({ runs: 5, ...flags }, (session) => runStartupBenchmark(session, settings))
+}
+
+async function run(
+  flags: CommonFlags & SessionOptions,
+  benchmark: (session: Session) => Promise<Report>,
+): Promise<void> {
+  if (flags.kafkaHome !== undefined && flags.against === undefined) {
+    throw new ConfigError('--kafka-home requires --against kafka')
+  }
+  if (flags.html !== undefined) checkWritable(flags.html)
+  const progress = (line: string): void => void process.stderr.write(`${line}\n`)
+  const { signal, release } = listenForShutdown({
+    stopsOnStdinEnd: false,
+    repeatGraceMs: REPEAT_GRACE_MS,
+  })
+  try {
+    const report = await benchmark(
+      await Session.open(flags, { version: VERSION, signal, progress }),
+    )
+    progress('')
+    process.stdout.write(
+      flags.json === true ? `${JSON.stringify(report, null, 2)}\n` : textReport(report),
+    )
+    if (flags.html !== undefined) writePage(flags.html, htmlReport(report))
+  } catch (error) {
+    if (!signal.aborted) throw error
+    progress('Interrupted')
+    process.exitCode = INTERRUPTED
+  } finally {
+    release()
+  }
+}
+
+/** Fails before the benchmark rather than after it. */
+function checkWritable(file: string): void {
+  try {
+    const exists = existsSync(file)
+    if (file === '' || (exists && statSync(file).isDirectory())) throw new Error('it is not a file')
+    accessSync(exists ? file : `${dirname(file)}/`, constants.W_OK)
+  } catch (error) {
+    throw new ConfigError(`cannot write --html "${file}": ${messageOf(error)}`)
+  }
+}
+
+function writePage(file: string, page: string): void {
+  try {
+    writeFileSync(file, page)
+  } catch (error) {
+    throw new KafketteError('OUTPUT', `cannot write --html "${file}": ${messageOf(error)}`)
+  }
+}

@@ -1,0 +1,51 @@
+// Parsers for the option values of `kafkette bench`. They throw `InvalidArgumentError`.
+import { InvalidArgumentError } from 'commander'
+import { formatBytes } from '../../bench/cluster/load-case.ts'
+import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
+
+type Parser<T> = (text: string) => T
+
+const UNIT_PREFIXES = ['', 'k', 'm', 'g', 't']
+const MAX_DURATION_MS = 86_400_000
+
+export function integer(min: number, max: number): Parser<number> {
+  return (text) => {
+    const value = /^\d+$/.test(text) ? Number(text) : Number.NaN
+    if (value >= min && value <= max) return value
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`)
+  }
+}
+
+/** KiB, MiB and GiB, or K, M and G, are powers of 1024. KB, MB and GB are powers of 1000. */
+export function size(min: number, max: number): Parser<number> {
+  return (text) => {
+    const [, count, prefix = '', suffix] =
+      /^(\d+(?:\.\d+)?) ?(?:([kmgt])(ib|b)?|b)?$/.exec(text.toLowerCase()) ?? []
+    const base = suffix === 'b' ? 1000 : 1024
+    const value = Math.round(Number(count) * base ** UNIT_PREFIXES.indexOf(prefix))
+    if (value >= min && value <= max) return value
+    throw new InvalidArgumentError(
+      `Expected a size from ${formatBytes(min)} to ${formatBytes(max)}, such as 100 or 64KiB.`,
+    )
+  }
+}
+
+/** Returns milliseconds. A bare number would be ambiguous, so only 0 needs no unit. */
+export function duration(minMs: number): Parser<number> {
+  return (text) => {
+    let valueMs = Number.NaN
+    try {
+      valueMs = text === '0' ? 0 : parseDurationMs(text as Duration)
+    } catch {
+      // Reported below.
+    }
+    if (valueMs >= minMs && valueMs <= MAX_DURATION_MS) return valueMs
+    throw new InvalidArgumentError(
+      `Expected a duration from ${minMs}ms to 24h with a unit, such as 500ms or 10s.`,
+    )
+  }
+}
+
+export function list(parse: Parser<number>): Parser<readonly number[]> {
+  return (text) => [...new Set(text.split(',').map((item) => parse(item.trim())))]
+}

@@ -1,0 +1,58 @@
+import { Command, type Option } from 'commander'
+import {
+  caseOptions,
+  commonOptions,
+  failoverOptions,
+  startupOptions,
+  suiteOptions,
+} from '../bench/options.ts'
+import type { FailoverFlags, LoadFlags, StartupFlags } from '../bench/run-bench.ts'
+
+// Imported lazily to keep --help and usage errors fast.
+const load = () => import('../bench/run-bench.ts')
+
+export function benchCommand(): Command {
+  const bench = new Command('bench')
+    .description(
+      'Measure throughput, latency, failover or startup, optionally against Apache Kafka.',
+    )
+    .addHelpText('after', EXAMPLES)
+    .exitOverride()
+    .showHelpAfterError('(run with --help for the options)')
+  const add = (name: string, description: string, options: readonly Option[]): Command => {
+    const command = bench.command(name, { isDefault: name === 'throughput' })
+    for (const option of options) command.addOption(option)
+    return command.description(description)
+  }
+  for (const [name, description] of [
+    ['throughput', 'Measure produce or fetch throughput. This is the default.'],
+    ['latency', 'Measure acknowledgement and end-to-end latency at a fixed rate.'],
+  ] as const) {
+    add(name, description, [...commonOptions('3'), ...caseOptions(name), ...suiteOptions(name)])
+      .addHelpText('after', LISTS)
+      .action(async (flags: LoadFlags) => (await load()).benchLoad(name, flags))
+  }
+  add('failover', 'Kill a partition leader under load and measure the unavailability.', [
+    ...commonOptions('3'),
+    ...failoverOptions(),
+  ]).action(async (flags: FailoverFlags) => (await load()).benchFailover(flags))
+  add('startup', 'Measure the time until a new cluster acknowledges its first record.', [
+    ...commonOptions('5').map((option) => option.hideHelp(option.long === '--bootstrap-server')),
+    ...startupOptions(),
+  ])
+    .alias('start')
+    .action(async (flags: StartupFlags) => (await load()).benchStartup(flags))
+  return bench
+}
+
+const LISTS = `
+<sizes> and <counts> accept a comma-separated list, which gives one result per value.`
+
+const EXAMPLES = `
+Examples:
+  kafkette bench
+  kafkette bench throughput --against kafka --suite --html report.html
+  kafkette bench throughput --workload fetch --fan-out 8
+  kafkette bench throughput --bootstrap-server localhost:9092 --partitions 1,10,100
+  kafkette bench latency --rate 5000 --replication-factor 3 --json
+  kafkette bench failover --signal term`
