@@ -27,19 +27,18 @@ interface Hooks {
 export class Target {
   readonly name: string
   readonly bootstrapServers: string
-  /** Closed when the benchmark is aborted or a broker dies, which rejects any pending call. */
-  readonly admin: Admin
   readonly #cluster: LocalCluster | null
   readonly #hooks: Hooks
   /** The processes that should be running. */
   readonly #running = new Set<LaunchedProcess>()
+  #admin: Admin
   #creation: Promise<unknown> = Promise.resolve()
   #crash: KafketteError | null = null
 
   private constructor(name: string, servers: string, cluster: LocalCluster | null, hooks: Hooks) {
     this.name = name
     this.bootstrapServers = servers
-    this.admin = createAdmin(servers, PATIENT_MS)
+    this.#admin = createAdmin(servers, PATIENT_MS)
     this.#cluster = cluster
     this.#hooks = hooks
     cluster?.ports.forEach((_, index) => this.#watch(cluster.process(index)))
@@ -73,6 +72,11 @@ export class Target {
     return new Target(servers, servers, null, hooks)
   }
 
+  /** Closed when the benchmark is aborted or a broker dies, which rejects any pending call. */
+  get admin(): Admin {
+    return this.#admin
+  }
+
   /** The total CPU time of the brokers, or NaN if it is unavailable. */
   cpuMs(): number {
     return this.#sum(cpuMs)
@@ -90,6 +94,7 @@ export class Target {
   ): Promise<T> {
     const name = `${CLIENT_ID}-${randomBytes(8).toString('hex')}`
     this.#hooks.signal.throwIfAborted()
+    if (this.#crash !== null) throw this.#crash
     let result: T
     try {
       this.#creation = this.admin.createTopics([{ ...topic, name }])
@@ -103,6 +108,9 @@ export class Target {
       throw this.#crash ?? error
     }
     await this.#delete(name)
+    // The client would keep asking for the deleted topic's metadata during later runs.
+    await this.#admin.close()
+    this.#admin = createAdmin(this.bootstrapServers, PATIENT_MS)
     return result
   }
 

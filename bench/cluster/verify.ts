@@ -139,8 +139,7 @@ async function readBack(
   valueAt: (offset: number) => Buffer | null,
 ): Promise<void> {
   let next = from
-  while (next < to) {
-    const fetchOffset = next
+  for (let fetchOffset = from; fetchOffset < to; fetchOffset = next) {
     const partitionMaxBytes = FETCH_LIMITS.partitionMaxBytes / 4
     const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes }] }]
     const request = { maxWaitMs: FETCH_LIMITS.maxWaitMs, minBytes: 1, topics }

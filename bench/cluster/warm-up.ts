@@ -2,7 +2,7 @@ import type { WarmUp } from '../report/report.ts'
 
 /** A smaller rise is within the noise of short runs. */
 const PLATEAU_RISE = 1.03
-const THIRDS = 3
+const MAX_WINDOW_ROUNDS = 5
 
 export interface WarmUpLimits {
   readonly minMs: number
@@ -30,9 +30,9 @@ export async function warmUp(
   }
 }
 
-/** Compares the last third of the rounds with the third before it, so a slow rise still shows. */
+/** Compares the last rounds with those before them, so that a slow rise shows despite noise. */
 function hasStoppedRising(rates: readonly number[]): boolean {
-  const count = Math.floor(rates.length / THIRDS)
+  const count = Math.min(MAX_WINDOW_ROUNDS, Math.floor(rates.length / 3))
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
   return (
     count > 0 && sum(rates.slice(-count)) <= PLATEAU_RISE * sum(rates.slice(-2 * count, -count))

@@ -62,6 +62,10 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
     for (const consumer of this.#consumers) consumer.start()
     this.#startMs = performance.now()
     if (this.#pacer === null) {
+      // Every connection gets a request before any gets more, in case the byte limit is small.
+      for (const producer of this.#producers) {
+        this.#send(producer, Math.min(1, this.#maxBatches - this.#sent), performance.now(), 0)
+      }
       for (const producer of this.#producers) this.onCapacity(producer, performance.now())
     } else {
       this.#pacer.start(this.#recordIntervalMs * this.#recordsPerBatch, () => this.#sendDue())
@@ -104,7 +108,7 @@ export class ProduceLoad implements Load, ProduceListener, FetchListener {
 
   onCapacity(producer: ProducerConnection, nowMs: number): void {
     if (this.#pacer !== null) this.#sendDue()
-    else if (nowMs - this.#startMs >= this.#job.durationMs && this.#sent > 0) {
+    else if (nowMs - this.#startMs >= this.#job.durationMs) {
       this.#maxBatches = this.#sent
     } else {
       this.#send(producer, Math.min(producer.capacity, this.#maxBatches - this.#sent), nowMs, 0)

@@ -97,7 +97,8 @@ function describeChecks({ warmUp, runs }: Side): readonly string[] {
   }
   const total = (key: 'records' | 'acknowledgedRecords' | 'readBackRecords'): number =>
     runs.reduce((sum, { verification }) => sum + (verification?.[key] ?? 0), 0)
-  if (total('records') > 0) {
+  if (total('records') === 1) notes.push('the record was read back from the log')
+  else if (total('records') > 0) {
     const kind = total('acknowledgedRecords') > 0 ? 'acknowledged' : 'sent'
     const [all, read] = [total('records'), total('readBackRecords')].map(formatNumber)
     notes.push(`all ${all} ${kind} records are in the log; ${read} were read back`)

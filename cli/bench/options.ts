@@ -79,7 +79,7 @@ export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
     option(
       '--max-bytes <size>',
       'a run writes at most this much, counting all replicas (default: 2 GiB; for fetch, 1 GiB)',
-      size(1024, 1024 * 1024 * MIB),
+      size(1024, 2 ** 50),
     ),
   ]
 }

@@ -52,6 +52,7 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
     '$B --topic perf --num-records 5 --producer-acks 1 --record-size 10',
     /^Avg latency/m,
   ],
+  ['bench', '$B --warm-up 0 --runs 1 --max-bytes 1MiB', /acknowledged records are in the log/],
   ['completion', 'bash', /console-consumer/],
   [
     'start',

@@ -1,0 +1,23 @@
+// `kafkette bench` starts programs and reads files by path, which bundling could break.
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { UserProject } from './support/user-project.ts'
+
+it('measures latency with kafkajs, in a project that has not installed it', async () => {
+  const project = await UserProject.install()
+  const output = await project.run(
+    'kafkette bench latency --client kafkajs --warm-up 0 --runs 1 --duration 100ms --html report.html',
+  )
+  expect(output).toContain('all 100 acknowledged records are in the log')
+  expect(project.read('report.html')).toContain('<svg')
+  const pom = 'node_modules/kafkette/dist/chaos/apache-kafka/pom.xml'
+  expect(existsSync(join(project.path, pom))).toBe(true)
+})
+
+it('measures the startup of servers and of startCluster()', async () => {
+  const project = await UserProject.shared()
+  const output = await project.run('kafkette bench startup --runs 1')
+  expect(output).toMatch(/1 server process +│ +[\d,]+ │/)
+  expect(output).toMatch(/3 broker processes +│ +[\d,]+ │/)
+})

@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest'
+import { reportCharts } from '../../../../bench/report/charts.ts'
+import { htmlReport } from '../../../../bench/report/html-report.ts'
+import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
+import { textReport } from '../../../../bench/report/text-report.ts'
+
+function side(name: string, rates: readonly number[], latencyP99Ms: number) {
+  const figures = { latencyP99Ms, brokerRssMib: Number.NaN, generatorCpuPercent: 99 }
+  const runs = rates.map((mbPerSecond) => ({ figures: { mbPerSecond, ...figures } }))
+  return { name, runs, warmUp: { loadedMs: 2000, isPlateau: false, mbPerSecond: [1, 2] } }
+}
+
+const SIDES = [side('ours', [100, 400, 300], 2), side('theirs', [100, 100, 200], 8)]
+
+/** Returns the report as it is after saving it as JSON. */
+function reportOf(cases: readonly CaseResult[]): Report {
+  const environment = {
+    cpu: 'cpu',
+    cores: 2,
+    memoryBytes: 1,
+    os: 'os',
+    node: '24',
+    kafkette: '1',
+    java: null,
+  }
+  const settings = { runs: 3, bootstrapServer: null, brokerProperties: {} }
+  const report = { format: 1, benchmark: 'throughput', startedAt: '', environment, settings, cases }
+  return JSON.parse(JSON.stringify(report)) as Report
+}
+
+it('pairs the runs, and orients every ratio so that above 1 is better', () => {
+  expect(caseResult({ name: 'produce', settings: {} }, SIDES).ratios).toEqual({
+    mbPerSecond: { median: 1.5, min: 1, max: 4 },
+    latencyP99Ms: { median: 4, min: 4, max: 4 },
+    brokerRssMib: null,
+  })
+})
+
+it('prints the spread, unavailable figures and the reasons to doubt a result', () => {
+  const text = textReport(reportOf([caseResult({ name: 'produce', settings: {} }, SIDES)]))
+  expect(text).toMatch(/throughput \(MB\/s\) .* 300 \(100-400\) .* 100 \(100-200\) .* 1\.5 \(1-4\)/)
+  expect(text).toMatch(/broker RSS \(MiB\) .* unavailable/)
+  expect(text).toContain('ours: did not reach a plateau in 2 s of warm-up')
+  expect(text).toContain('ours: the load generator used most of a core')
+})
+
+it('draws a curve for a list of values, and bars for the other cases', () => {
+  const points = [1, 10].map((partitions) =>
+    caseResult({ name: 'p', group: '', sweeps: ['partitions'], settings: { partitions } }, SIDES),
+  )
+  const others = ['a', 'b'].map((name) => caseResult({ name, settings: {} }, SIDES))
+  const charts = reportCharts(reportOf([...points, ...others]))
+  expect(charts.map(({ title }) => title)).toEqual([
+    'throughput (MB/s)',
+    'throughput ratio',
+    'latency p99 (ms)',
+    'latency p99 ratio',
+    'throughput (MB/s) by partitions',
+    'latency p99 (ms) by partitions',
+  ])
+  expect(charts.at(-1)!.svg.match(/<circle/g)).toHaveLength(4)
+  expect(charts.map(({ svg }) => svg).join()).not.toMatch(/NaN|undefined|Infinity/)
+})
+
+it('writes a page that loads nothing and treats names as text', () => {
+  const name = '"><script src=x>&'
+  const page = htmlReport(reportOf([caseResult({ name, settings: {} }, [side(name, [1], 1)])]))
+  expect(page).toContain('&quot;&gt;&lt;script src=x&gt;&amp;')
+  expect(page).toContain('<svg')
+  expect(page).not.toMatch(/<(script|link|img)|url\(|@import/)
+})
