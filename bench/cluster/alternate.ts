@@ -6,14 +6,14 @@ import type { Session } from './session.ts'
 export async function alternate<Side extends { readonly name: string }>(
   session: Session,
   sides: readonly Side[],
-  runOnce: (side: Side) => Promise<Run>,
+  runOnce: (side: Side, isLast: boolean) => Promise<Run>,
 ): Promise<readonly (readonly Run[])[]> {
   const { runs } = session.options
   const bySide = sides.map((): Run[] => [])
   for (let number = 1; number <= runs; number += 1) {
     for (const [index, side] of sides.entries()) {
       session.signal.throwIfAborted()
-      const run = await runOnce(side)
+      const run = await runOnce(side, number === runs && index === sides.length - 1)
       bySide[index]!.push(run)
       session.progress(`  ${side.name}, run ${number} of ${runs}: ${describeFigures(run.figures)}`)
     }

@@ -8,6 +8,7 @@ import { caseResult, type CaseResult, type Report, type WarmUp } from '../report
 import { alternate } from './alternate.ts'
 import type { LoadBenchmark, LoadCase, NamedCase } from './load-case.ts'
 import { runLoad, type LoadRunOptions } from './load-run.ts'
+import { hasFreePageReporting, MemoryReserve } from './memory-reserve.ts'
 import type { Session } from './session.ts'
 import type { Target } from './target.ts'
 import { warmUp, type WarmUpLimits } from './warm-up.ts'
@@ -25,6 +26,7 @@ export interface LoadOptions {
   readonly cases: readonly NamedCase[]
   readonly warmUpMs?: number
   readonly maxWarmUpMs?: number
+  readonly reservesMemory: boolean
 }
 
 /** Cases with the same number of brokers share their clusters. */
@@ -36,10 +38,13 @@ export async function runLoadBenchmark(
   const { cases } = options
   const limits = warmUpLimits(session, options)
   if (!session.isExternal) checkFreeSpace(cases)
+  const reservesMemory = options.reservesMemory && !session.isExternal && hasFreePageReporting()
+  using reserve = reservesMemory ? new MemoryReserve() : null
   await using generator = new Generator(session.signal)
   const results = new Map<NamedCase, CaseResult>()
   for (const [brokers, group] of Map.groupBy(cases, ({ settings }) => settings.brokers)) {
     await session.withTargets(brokers, async (targets) => {
+      if (reserve !== null) await fillReserve(session, reserve, group)
       const warmed = new Set<string>()
       for (const each of group) {
         const { settings } = each
@@ -53,9 +58,14 @@ export async function runLoadBenchmark(
           }
           warmed.add(codePathOf(settings))
         }
-        const runs = await alternate(session, targets, async (target) => {
+        const runs = await alternate(session, targets, async (target, isLastRun) => {
           for (const other of targets) if (other !== target) await other.untilQuiet()
-          return await runLoad({ ...run, target, isWarmUp: false })
+          return await runLoad({
+            ...run,
+            target,
+            isWarmUp: false,
+            isLast: isLastRun && each === group.at(-1),
+          })
         })
         const sides = targets.map((target, index) => ({
           name: target.name,
@@ -67,7 +77,29 @@ export async function runLoadBenchmark(
     })
   }
   const ordered = cases.map((each) => results.get(each)!)
-  return session.report(benchmark, ordered, { warmUpMs: limits.minMs, maxWarmUpMs: limits.maxMs })
+  return session.report(benchmark, ordered, {
+    warmUpMs: limits.minMs,
+    maxWarmUpMs: limits.maxMs,
+    reservesMemory,
+  })
+}
+
+/** Covers the largest run, and the heap of each JVM, which grows into the same memory. */
+async function fillReserve(
+  session: Session,
+  reserve: MemoryReserve,
+  cases: readonly NamedCase[],
+): Promise<void> {
+  const sizes = cases.map(({ settings }) => {
+    const { maxBytes, rate, durationMs, recordSize, replicationFactor, brokers } = settings
+    const scheduled = ((rate ?? Infinity) * durationMs * recordSize * replicationFactor) / 1000
+    const heaps = session.options.against === undefined ? 0 : brokers! * GIB
+    return Math.min(maxBytes, scheduled) * DISK.factor + heaps
+  })
+  session.progress(
+    'Reserving memory for the page cache, because this VM returns free memory to its host',
+  )
+  await reserve.fill(Math.max(...sizes), session.signal)
 }
 
 async function warmUpTarget(

@@ -24,6 +24,8 @@ export interface LoadRunOptions {
   readonly measuresEndToEnd: boolean
   /** A warm-up run does not wait for the brokers to be quiet. */
   readonly isWarmUp: boolean
+  /** Whether the clusters are stopped after this run. */
+  readonly isLast?: boolean
 }
 
 type Measurement = GeneratorResult & { readonly brokerCpuMs: number; readonly rssMib: number }
@@ -42,7 +44,7 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
     replicationFactor: settings.replicationFactor,
     configs: { 'max.message.bytes': String(maxMessageBytes), 'cleanup.policy': 'delete' },
   }
-  return target.withTopic(newTopic, async (name) => {
+  const run = async (name: string): Promise<Run> => {
     const topic = await openTopic(target, name, settings.partitions)
     await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
     const job: ProduceJob = {
@@ -61,7 +63,8 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
       consumers: options.measuresEndToEnd ? planRoutes(topic.leaders, 1) : [],
     }
     return await (settings.workload === 'fetch' ? fetch : produce)(options, topic, job, values)
-  })
+  }
+  return target.withTopic(newTopic, run, { isLast: options.isLast })
 }
 
 async function produce(

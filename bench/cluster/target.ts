@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { readdirSync } from 'node:fs'
+import { opendirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Distribution } from '../../chaos/process/distribution.ts'
 import type { LaunchedProcess } from '../../chaos/process/launched-process.ts'
@@ -87,10 +87,14 @@ export class Target {
     return this.#sum(residentMib)
   }
 
-  /** Creates a topic with a random name, and deletes it however `action` ends. */
+  /**
+   * Creates a topic with a random name, and deletes it however `action` ends. With `isLast`, a local
+   * cluster's topic is left for `close` to remove, which is much faster for a large topic.
+   */
   async withTopic<T>(
     topic: Omit<NewTopic, 'name'>,
     action: (name: string) => Promise<T>,
+    { isLast = false } = {},
   ): Promise<T> {
     const name = `${CLIENT_ID}-${randomBytes(8).toString('hex')}`
     this.#hooks.signal.throwIfAborted()
@@ -107,6 +111,7 @@ export class Target {
       else await sleep(QUIET.windowMs)
       throw this.#crash ?? error
     }
+    if (isLast && this.#cluster !== null) return result
     await this.#delete(name)
     // The client would keep asking for the deleted topic's metadata during later runs.
     await this.#admin.close()
@@ -187,12 +192,25 @@ export class Target {
     await this.admin.deleteTopics([topic], { ifExists: true })
     const { logDirs } = this.#cluster
     await this.until(`remove the files of ${topic}`, () =>
-      logDirs.every((directory) => !readdirSync(directory).some((name) => name.startsWith(topic))),
+      logDirs.every((directory) => !hasEntry(directory, topic)),
     )
   }
 
   async #deleteAfterError(topic: string): Promise<void> {
     await this.#delete(topic).catch((error: unknown) => this.#hooks.progress(messageOf(error)))
+  }
+}
+
+/** Stops at the first match, because this is polled while thousands of partitions are deleted. */
+function hasEntry(path: string, prefix: string): boolean {
+  const directory = opendirSync(path)
+  try {
+    for (let entry = directory.readSync(); entry !== null; entry = directory.readSync()) {
+      if (entry.name.startsWith(prefix)) return true
+    }
+    return false
+  } finally {
+    directory.closeSync()
   }
 }
 

@@ -9,7 +9,7 @@ const STYLE = `
   :root { --paper: #0d1117; --ink: #e6edf3; --muted: #9198a1; --grid: #30363d }
 }
 body { margin: 2rem auto; padding: 0 1rem; max-width: 76rem; background: var(--paper);
-  color: var(--ink); font: 15px/1.5 system-ui, sans-serif }
+  color: var(--ink); font: 14px/1.5 system-ui, sans-serif }
 h2 { margin: 2rem 0 .5rem; font-size: 1.15rem; overflow-wrap: anywhere }
 p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
 .charts { display: grid; gap: 1rem; align-items: start;
@@ -18,6 +18,7 @@ p { margin: .25rem 0; color: var(--muted); overflow-wrap: anywhere }
 .scroll { margin: .5rem 0; overflow-x: auto }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums }
 th, td { padding: .25rem .75rem; border-bottom: 1px solid var(--grid); text-align: right; white-space: pre }
+th { white-space: pre-line; vertical-align: bottom }
 th:first-child, td:first-child { padding-left: 0; text-align: left }`
 
 /** One page without scripts or external resources. */

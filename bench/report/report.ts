@@ -20,6 +20,7 @@ export interface Report {
     readonly brokerProperties: Readonly<Record<string, string>>
     readonly warmUpMs?: number
     readonly maxWarmUpMs?: number
+    readonly reservesMemory?: boolean
   }
   readonly cases: readonly CaseResult[]
 }

@@ -19,7 +19,7 @@ const LOG_SPAN = 50
 
 const palette = (paper: string, ink: string, grid: string, series: readonly string[]): string =>
   `.chart .paper{fill:${paper}}.chart text{fill:${ink}}.chart .grid{stroke:${grid}}` +
-  `.chart .rule{stroke:${ink}}` +
+  `.chart .rule{stroke:${ink}}.chart .reference{stroke:${ink};stroke-opacity:.45;stroke-dasharray:3}` +
   series.map((colour, index) => `.chart .s${index}{fill:${colour};stroke:${colour}}`).join('')
 const STYLE =
   '.chart text{font-family:system-ui,sans-serif;font-size:12px}' +
@@ -54,7 +54,8 @@ export function barChart(data: ChartData, reference?: number): string {
       line('grid', x(tick), PLOT_TOP, x(tick), bottom),
       text(formatNumber(tick), x(tick), bottom + 16, 'middle'),
     ])
-  if (reference !== undefined) grid.push(line('rule', x(reference), PLOT_TOP, x(reference), bottom))
+  if (reference !== undefined)
+    grid.push(line('reference', x(reference), PLOT_TOP, x(reference), bottom))
   const rows = labels.flatMap((label, row) => {
     const top = PLOT_TOP + row * (barsHeight + BAR.rowGap) + BAR.rowGap / 2
     const bars = data.series.flatMap(({ values }, index) => {

@@ -100,6 +100,7 @@ export function suiteOptions(benchmark: LoadBenchmark): readonly Option[] {
       'limit if throughput keeps rising (default: 10s, or 60s with --against)',
       duration(0),
     ),
+    new Option('--no-reserve-memory', 'let a virtual machine return free memory to its host'),
   ]
 }
 

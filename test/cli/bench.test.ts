@@ -76,7 +76,7 @@ describe('with its own cluster', () => {
     ['Ctrl-C', 130, /Interrupted\n$/],
     ['the death of a broker', 1, /kafkette: Kafkette server \(node 1\) was killed by SIGKILL/],
   ])('leaves no process or directory behind after %s', async (_, code, message) => {
-    await using run = bench('latency --warm-up 0 --duration 1h')
+    await using run = bench('latency --warm-up 0 --duration 1h --rate 10 --max-bytes 1MiB')
     await run.text(/Case 1 of 1/, 'stderr')
     const children = childrenOf(run)
     expect(children).toHaveLength(2)
