@@ -37,7 +37,7 @@ export const SWEEPS = {
   connections: { label: 'connections', format: String },
 } as const
 export type Sweep = keyof typeof SWEEPS
-export const SWEEP_NAMES = Object.keys(SWEEPS) as readonly Sweep[]
+const SWEEP_NAMES = Object.keys(SWEEPS) as readonly Sweep[]
 
 export type CaseOptions = Partial<Omit<LoadCase, Sweep> & Record<Sweep, readonly number[]>>
 

@@ -29,7 +29,6 @@ const PATIENT_RETRY: RetryOptions = {
   initialRetryTime: RETRY_BACKOFF_MS,
   maxRetryTime: RETRY_BACKOFF_MS,
   retries: REQUEST_TIMEOUT_MS / RETRY_BACKOFF_MS,
-  restartOnFailure: () => Promise.resolve(false),
 }
 
 // kafkajs includes only gzip.
@@ -146,6 +145,7 @@ async function openConsumer(
 ): Promise<ConsumerConnection> {
   const { topic } = job
   const started = Promise.withResolvers<void>()
+  const joined = Promise.withResolvers<unknown>()
   const consumer = kafkaOf(job, PATIENT_RETRY).consumer({
     groupId: `${CLIENT_ID}-${randomUUID()}`,
     partitionAssigners: [fixedAssigner(topic, partitions)],
@@ -157,13 +157,19 @@ async function openConsumer(
     maxBytesPerPartition: FETCH_LIMITS.partitionMaxBytes,
     retry: PATIENT_RETRY,
   })
-  consumer.on(consumer.events.CRASH, ({ payload }) => listener.onError(payload.error))
+  // kafkajs crashes and restarts a consumer whose coordinator is still loading.
+  let isJoined = false
+  consumer.on(consumer.events.GROUP_JOIN, joined.resolve)
+  consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
+    if (isJoined) listener.onError(error)
+    else if (!restart) joined.reject(error)
+  })
   consumer.on(consumer.events.REQUEST, ({ payload }) => {
     if (payload.apiName === 'Fetch') listener.onResponse(payload.duration)
   })
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
-  await consumer.run({
+  const running = consumer.run({
     autoCommit: false,
     eachBatch: async ({ batch }) => {
       await started.promise
@@ -176,6 +182,8 @@ async function openConsumer(
       }
     },
   })
+  await Promise.all([running, joined.promise])
+  isJoined = true
   return {
     start: started.resolve,
     close: () => {

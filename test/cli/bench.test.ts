@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Report } from '../../bench/report/report.ts'
-import { startCluster, type Cluster } from '../../fixture/index.ts'
+import { faults, startCluster, type Cluster } from '../../fixture/index.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { CliProcess, isAlive, kafketteWith } from '../support/process/cli-process.ts'
 
@@ -147,6 +147,8 @@ describe('with an external cluster', () => {
   it.each(['raw', 'kafkajs'])(
     'sends every scheduled record and consumes it with %s',
     async (client) => {
+      // A new Apache Kafka cluster responds like this to the first consumer group.
+      k.fault(faults.error('JoinGroup', 'COORDINATOR_LOAD_IN_PROGRESS'))
       const { cases } = await report(
         `latency ${server} ${SHORT} --client ${client} --duration 100ms`,
       )
