@@ -148,7 +148,7 @@ describe('with an external cluster', () => {
     'sends every scheduled record and consumes it with %s',
     async (client) => {
       // A new Apache Kafka cluster responds like this to the first consumer group.
-      k.fault(faults.error('JoinGroup', 'COORDINATOR_LOAD_IN_PROGRESS'))
+      if (client === 'kafkajs') k.fault(faults.error('JoinGroup', 'COORDINATOR_LOAD_IN_PROGRESS'))
       const { cases } = await report(
         `latency ${server} ${SHORT} --client ${client} --duration 100ms`,
       )

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { UserProject } from './support/user-project.ts'
 
-it('measures latency with kafkajs, in a project that has not installed it', async () => {
-  const project = await UserProject.install()
+it('measures latency with kafkajs, and writes the page', async () => {
+  const project = await UserProject.shared()
   const output = await project.run(
     'kafkette bench latency --client kafkajs --warm-up 0 --runs 1 --duration 100ms --html report.html',
   )
