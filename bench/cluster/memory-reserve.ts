@@ -1,6 +1,6 @@
 // A virtual machine with free page reporting returns each free 2 MiB block of memory to its host
 // within seconds. Writing to the page cache then costs a page fault on the host, which takes several
-// times longer than everything the broker does, and a run's speed depends on how much memory the
+// times longer than the write itself, and a run's speed depends on how much memory the
 // previous run has just freed. Only wholly free blocks are returned, and Linux allocates from partly
 // used blocks first, so keeping a small file's pages scattered over the blocks prevents this.
 import {
