@@ -76,6 +76,7 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
         clientId: context.clientId,
         rackId: request.rackId,
         listenerName: context.listenerName,
+        zeroCopy: context.zeroCopy,
         entries: valid.map(({ entry }) => entry),
       },
       finish,

@@ -9,6 +9,7 @@ import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
 import type { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { ZeroCopy } from '../replica/fetch/fetch-result.ts'
 import type { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
@@ -100,6 +101,8 @@ export interface RequestContext {
   readonly listenerName: string
   readonly listener: ListenerKind
   readonly services: NodeServices
+  /** Absent if the response must contain its records. */
+  readonly zeroCopy?: ZeroCopy
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
 }

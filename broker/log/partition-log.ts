@@ -3,6 +3,7 @@ import { CorruptionError, type DiskError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
 import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
+import type { FileRegion } from '../../src/ports/disk.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { batchBaseOffset } from '../../src/wire/record-batch.ts'
 import type { AbortedTransaction } from './aborted-transactions.ts'
@@ -246,6 +247,19 @@ export class PartitionLog {
     } catch (error) {
       const failure = this.#log.reportFailure(error)
       return { error: ErrorCode.KAFKA_STORAGE_ERROR, failure, records: EMPTY, firstOffset: offset }
+    }
+  }
+
+  /**
+   * Locates the bytes that `read` would return with `allowsPartialBatch`, without reading them.
+   * Returns null if the caller should use `read`. Throws `DiskError` and `CorruptionError`.
+   */
+  findRegion(request: ReadRequest): FileRegion | null {
+    if (request.offset < this.#log.logStartOffset) return null
+    try {
+      return this.#log.segments.containing(request.offset)?.findRegion(request) ?? null
+    } catch (error) {
+      throw this.#log.reportFailure(error)
     }
   }
 

@@ -55,12 +55,16 @@ export class SegmentList {
   read(request: SegmentRead): Buffer {
     const endOffset = Math.min(request.endOffset, this.active.endOffset)
     if (request.offset >= endOffset) return EMPTY
-    for (const segment of this.from(request.offset)) {
+    return this.containing(request.offset)?.read({ ...request, endOffset }) ?? EMPTY
+  }
+
+  /** The segment with the first batch that reaches `offset`, or null. */
+  containing(offset: Offset): Segment | null {
+    for (const segment of this.from(offset)) {
       // Compaction can leave empty segments and gaps at the end of a segment.
-      if (segment.sizeBytes === 0 || request.offset >= segment.endOffset) continue
-      return segment.read({ ...request, endOffset })
+      if (segment.sizeBytes > 0 && offset < segment.endOffset) return segment
     }
-    return EMPTY
+    return null
   }
 
   /** Aborted transactions with records in [from, to). */

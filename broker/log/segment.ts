@@ -7,7 +7,7 @@ import {
   type DiskErrorCode,
 } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
-import type { Disk, DiskFile } from '../../src/ports/disk.ts'
+import type { Disk, DiskFile, FileRegion } from '../../src/ports/disk.ts'
 import {
   BATCH_HEADER_BYTES,
   batchBaseOffset,
@@ -16,6 +16,7 @@ import {
   batchSizeBytes,
 } from '../../src/wire/record-batch.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
+import { findBatchRegion } from './batch-region.ts'
 import {
   headerProblem,
   scanBatches,
@@ -270,6 +271,15 @@ export class Segment {
     const hasPartial = complete.length > 0 && complete.length < bytes.length
     if (!hasPartial || request.allowsPartialBatch !== true) return complete
     return this.#endsBefore(start + complete.length, request.endOffset) ? bytes : complete
+  }
+
+  findRegion({ offset, endOffset, maxBytes, minOneBatch }: SegmentRead): FileRegion | null {
+    const start = this.positionOf(offset)
+    // A following `read` then needs no second search.
+    this.#hints.put(offset, start)
+    const { sizeBytes: segmentBytes, endOffset: segmentEnd } = this
+    const request = { start, segmentBytes, segmentEnd, offset, endOffset, maxBytes, minOneBatch }
+    return findBatchRegion(this.log, request, this.#hints)
   }
 
   /** Position of the first batch that reaches `offset`, or the segment size if there is none. */

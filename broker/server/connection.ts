@@ -7,6 +7,7 @@ import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
 import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
 import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
+import { ResponseWriter } from './response-writer.ts'
 
 export interface ServerConnectionOptions {
   readonly connection: Connection
@@ -45,6 +46,7 @@ interface InFlightRequest {
 export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
   readonly #decoder: FrameDecoder
+  readonly #writer: ResponseWriter
   readonly #queue: Buffer[] = []
   #queuedBytes = 0
   readonly #origin: RequestOrigin
@@ -70,7 +72,9 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   constructor(options: ServerConnectionOptions) {
     this.#options = options
     this.#isHeld = options.isHeld
+    this.#writer = new ResponseWriter(options.connection)
     this.#origin = {
+      zeroCopy: this.#writer,
       listenerName: options.listenerName,
       client: options.connection.remote,
       whenDisconnected: (end) => {
@@ -242,16 +246,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       this.#options.connection.write(outcome.last)
       return this.close()
     }
-    if (!this.#write(outcome)) this.#isWriteBlocked = true
-  }
-
-  /** The records of a Fetch response are in pooled buffers, which are free once they are sent. */
-  #write(chunks: readonly Buffer[]): boolean {
-    const { connection } = this.#options
-    if (chunks.length === 1) return connection.write(chunks)
-    return connection.write(chunks, () => {
-      for (const chunk of chunks) bufferPool.release(chunk)
-    })
+    if (!this.#writer.write(outcome)) this.#isWriteBlocked = true
   }
 
   #throttleReading(): void {

@@ -6,6 +6,7 @@ export interface RequestOrigin {
   readonly client: Address
   /** See `RequestContext`. Absent for forwarded requests, which have no connection. */
   readonly whenDisconnected?: RequestContext['whenDisconnected']
+  readonly zeroCopy?: RequestContext['zeroCopy']
   /** A live view of the requests that wait behind this one on its connection. */
   readonly queuedFrames?: readonly Buffer[]
   /** Call before handling a request to let the next Produce request start before its response. */

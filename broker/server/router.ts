@@ -77,6 +77,8 @@ export class Router implements FrameRoute {
       client: origin.client,
       listener: this.#listener,
       services: this.#services,
+      // An interceptor may hold a response or read its records.
+      zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
     }
     this.#services.events.emit('request.received', {

@@ -27,8 +27,17 @@ export interface DiskSpace {
   readonly usableBytes: number
 }
 
+/** Bytes of a file that have not been read. They are valid until the file is next changed. */
+export interface FileRegion {
+  readonly file: DiskFile
+  readonly position: number
+  readonly length: number
+}
+
 export interface DiskFile {
   readonly path: string
+  /** The operating system's descriptor, if a network may read the file directly. */
+  descriptor?(): number
   /** Includes bytes that are not yet durable. */
   size(): number
   /** Returns the position of the first appended byte. A failed append leaves the size unchanged. */

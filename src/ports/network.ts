@@ -1,3 +1,5 @@
+import type { FileRegion } from './disk.ts'
+
 export interface Address {
   readonly host: string
   readonly port: number
@@ -39,6 +41,8 @@ export interface ConnectionHandler {
 export interface Connection {
   readonly local: Address
   readonly remote: Address
+  /** Absent if the connection can never send a file without copying it. */
+  readonly files?: FileSender
   /**
    * Queues the chunks, which must not be modified afterwards. Returns false if the caller should
    * wait for `onDrain`, or if the connection is closed. A network that is finished with the chunks
@@ -52,6 +56,13 @@ export interface Connection {
   close(): void
   /** Resets the connection. Queued data may be lost, and the peer sees an error. */
   destroy(): void
+}
+
+export interface FileSender {
+  /** Whether `send` avoids a copy. If not, reading the file and writing the bytes is faster. */
+  readonly isAvailable: boolean
+  /** Like `Connection.write`. Destroys the connection if the region cannot be read. */
+  send(region: FileRegion): boolean
 }
 
 export interface Listener {

@@ -1,8 +1,11 @@
 import { Socket } from 'node:net'
-import { ConnectionError } from '../base/errors.ts'
-import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
+import { bufferPool } from '../base/buffer-pool.ts'
+import { ConnectionError, DiskError } from '../base/errors.ts'
+import type { FileRegion } from '../ports/disk.ts'
+import type { Address, Connection, ConnectionHandler, FileSender } from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
-import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
+import { loadSendFile } from './send-file.ts'
+import { descriptorOf, readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
 
 /** How long `close` waits for the peer to close its side. */
@@ -20,8 +23,9 @@ const JOINED_BYTES_MAX = 4000
  * it reads and discards data until the peer closes too: closing a socket with unread data would
  * reset the connection, and the peer could lose the last response.
  */
-export class NodeConnection implements Connection, SocketReader {
+export class NodeConnection implements Connection, FileSender, SocketReader {
   handler: ConnectionHandler | null = null
+  readonly files: FileSender = this
   readonly #socket: Socket
   readonly #highWaterBytes: number
   #local: Address
@@ -75,6 +79,26 @@ export class NodeConnection implements Connection, SocketReader {
     return false
   }
 
+  get isAvailable(): boolean {
+    return !('encrypted' in this.#socket) && loadSendFile() !== null
+  }
+
+  /** Whatever the socket does not take immediately is copied, because the file may change. */
+  send(region: FileRegion): boolean {
+    if (this.#isEnding || this.#socket.destroyed) return false
+    try {
+      const sent = this.#sendDirectly(region)
+      if (sent === region.length) return true
+      const length = region.length - sent
+      const rest = region.file.read(region.position + sent, length, bufferPool.take(length))
+      if (rest.length === length) return this.write([rest], () => bufferPool.release(rest))
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+    }
+    this.destroy()
+    return false
+  }
+
   pauseReading(): void {
     if (this.#isEnding) return
     this.#isPaused = true
@@ -112,6 +136,14 @@ export class NodeConnection implements Connection, SocketReader {
   destroy(): void {
     this.#isEnding = true
     if (!this.#socket.destroyed) resetSocket(this.#socket)
+  }
+
+  /** Returns the number of bytes sent. After an error, the ordinary read or write reports it. */
+  #sendDirectly({ file, position, length }: FileRegion): number {
+    this.#flush()
+    const socket = this.#socket.writableLength === 0 ? descriptorOf(this.#socket) : -1
+    if (socket < 0 || file.descriptor === undefined) return 0
+    return Math.max(0, loadSendFile()?.(socket, file.descriptor(), position, length) ?? 0)
   }
 
   #adopt(accepted: Socket): Socket {

@@ -207,6 +207,10 @@ class NodeDiskFile implements DiskFile {
     file.hold()
   }
 
+  descriptor(): number {
+    return this.#open().descriptor
+  }
+
   size(): number {
     return this.#open().size
   }

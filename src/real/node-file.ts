@@ -63,6 +63,10 @@ export class NodeFile {
     return this.#size
   }
 
+  get descriptor(): number {
+    return this.#fd
+  }
+
   /** False once the descriptor is closed. */
   get isHeld(): boolean {
     return this.#holders > 0 || this.#isSyncing
@@ -114,7 +118,8 @@ export class NodeFile {
   }
 
   read(position: number, length: number, used?: Buffer): Buffer {
-    assert(position >= 0 && length >= 0, `invalid read of ${length} bytes at ${position}`)
+    if (!(position >= 0 && length >= 0))
+      assert(false, `invalid read of ${length} bytes at ${position}`)
     const wanted = Math.min(length, this.#size - position)
     if (wanted <= 0) return Buffer.alloc(0)
     const isEnough = used !== undefined && used.length >= wanted

@@ -26,6 +26,12 @@ export function readOptions(reader: SocketReader): OnReadOpts {
   }
 }
 
+/** The descriptor of a connected plaintext socket, or -1. Node does not document it either. */
+export function descriptorOf(socket: Socket): number {
+  if ('encrypted' in socket) return -1
+  return (Reflect.get(socket, '_handle') as { fd?: number } | null)?.fd ?? -1
+}
+
 /**
  * Moves an accepted connection, which must be paused, to a new socket with the `onread` option.
  * `net.Server` does not offer that option, so this uses the undocumented handle. Returns null for a

@@ -1,5 +1,6 @@
 import type { BrokerId, LeaderEpoch, Offset, ProducerId } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
+import type { FileRegion } from '../../../src/ports/disk.ts'
 import type { ErrorCode } from '../../../src/wire/error-codes.ts'
 
 /** A Fetch request, independent of its version. */
@@ -21,6 +22,18 @@ export interface FetchInput {
   /** A consumer is redirected only to brokers that have this listener. */
   readonly listenerName: string
   readonly entries: readonly FetchEntry[]
+  /** If set, the records of a result may be a placeholder. */
+  readonly zeroCopy?: ZeroCopy
+}
+
+/** Lets a response refer to records in a log file, which the connection then sends from there. */
+export interface ZeroCopy {
+  readonly isAvailable: boolean
+  /**
+   * Returns a buffer of the region's length, to put in the response instead of the records. Its
+   * content is meaningless. The response must be sent in the current step.
+   */
+  placeholderFor(region: FileRegion): Buffer
 }
 
 export interface FetchEntry {

@@ -82,6 +82,7 @@ export class FetchService {
         maxBytes: limit,
         minOneBatch,
         updatesFollower,
+        zeroCopy: input.zeroCopy,
       })
       if (result.records.length > 0) minOneBatch = false
       bytesLeft = Math.max(0, bytesLeft - result.records.length)

@@ -8,6 +8,7 @@ import {
   NO_RECORDS,
   type FetchEntry,
   type FetchPartitionResult,
+  type ZeroCopy,
 } from './fetch-result.ts'
 
 /** The kind of reader determines how much of the log is visible. */
@@ -29,6 +30,7 @@ export interface PartitionRead {
   readonly minOneBatch: boolean
   /** True for the first read of a request, false for the read after the purgatory. */
   readonly updatesFollower: boolean
+  readonly zeroCopy?: ZeroCopy
 }
 
 export function visibleEnd(partition: Partition, reader: PartitionReader): Offset {
@@ -120,7 +122,12 @@ function readRecords(partition: Partition, request: PartitionRead): Buffer {
   const endOffset = visibleEnd(partition, request.reader)
   const offset = request.entry.fetchOffset
   if (offset >= endOffset) return NO_RECORDS
-  const { maxBytes, minOneBatch } = request
+  const { maxBytes, minOneBatch, reader, zeroCopy } = request
+  // Listing the aborted transactions of a read_committed fetch needs the records.
+  if (zeroCopy?.isAvailable === true && !(reader.kind === 'consumer' && reader.isCommittedOnly)) {
+    const region = partition.log.findRegion({ offset, maxBytes, minOneBatch, endOffset })
+    if (region !== null) return zeroCopy.placeholderFor(region)
+  }
   const { failure, records } = partition.log.read({
     offset,
     maxBytes,

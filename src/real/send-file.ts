@@ -1,0 +1,33 @@
+import type * as Koffi from 'koffi'
+import { lazyPackage } from '../base/lazy-package.ts'
+
+/** Returns the number of bytes sent, or -1 if the socket is full or the call fails. */
+export type SendFile = (socket: number, file: number, position: number, length: number) => number
+
+const koffi = lazyPackage<typeof Koffi>('koffi')
+
+let loaded: SendFile | null | undefined
+
+/**
+ * Linux's sendfile, which Node does not expose. Returns null on other systems, or if the optional
+ * package koffi is not installed or cannot be loaded.
+ */
+export function loadSendFile(): SendFile | null {
+  if (loaded === undefined) loaded = process.platform === 'linux' ? bindSendFile() : null
+  return loaded
+}
+
+function bindSendFile(): SendFile | null {
+  // On 32-bit systems, the offset's size depends on how the C library was built.
+  if (process.arch !== 'x64' && process.arch !== 'arm64') return null
+  try {
+    const sendfile = koffi().load(null).func('long sendfile(int, int, int64_t *, size_t)')
+    const offset = new BigInt64Array(1)
+    return (socket, file, position, length) => {
+      offset[0] = BigInt(position)
+      return sendfile(socket, file, offset, length) as number
+    }
+  } catch {
+    return null
+  }
+}
