@@ -1,4 +1,4 @@
-import { DatePattern } from '../../connect/api/data/date-pattern.ts'
+import { DatePattern } from '../../src/base/dates/date-pattern.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { ToolError } from '../tool-errors.ts'
 
@@ -42,5 +42,5 @@ function formatZone(field: string, date: Date): string {
   const twoDigits = (value: number): string => String(Math.floor(value)).padStart(2, '0')
   const hours = `${offset < 0 ? '-' : '+'}${twoDigits(Math.abs(offset) / 60)}`
   if (field === 'X') return hours
-  return `${hours}${field.startsWith('XXX') ? ':' : ''}${twoDigits(Math.abs(offset) % 60)}`
+  return `${hours}${/^X{3}/.test(field) ? ':' : ''}${twoDigits(Math.abs(offset) % 60)}`
 }

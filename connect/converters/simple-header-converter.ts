@@ -1,6 +1,6 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
 import type { HeaderConverter, HeaderConverterPlugin } from '../api/plugin-types.ts'
-import { formatConnectDate } from '../api/data/calendar.ts'
+import { formatConnectDate } from '../../src/base/dates/calendar.ts'
 import { decimalText, javaText } from '../api/data/java-text.ts'
 import { Decimal, exactMsOf, Instant } from '../api/data/logical.ts'
 import type { Schema } from '../api/data/schema.ts'

@@ -1,4 +1,4 @@
-import { formatDateStrings } from '../api/data/calendar.ts'
+import { formatDateStrings } from '../../src/base/dates/calendar.ts'
 
 /** A herder operation that a request may have to wait for (Java's Stage). */
 export interface Stage {

@@ -1,6 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
-import { DatePattern } from '../api/data/date-pattern.ts'
+import { DatePattern } from '../../src/base/dates/date-pattern.ts'
 import { exactInteger } from '../api/data/java-number.ts'
 import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-definition.ts'

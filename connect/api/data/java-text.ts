@@ -1,4 +1,4 @@
-import { formatDateStrings } from './calendar.ts'
+import { formatDateStrings } from '../../../src/base/dates/calendar.ts'
 import { getFloatHint } from './float-hints.ts'
 import { Decimal, exactMsOf, Instant } from './logical.ts'
 import type { Schema } from './schema.ts'

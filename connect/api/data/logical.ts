@@ -1,7 +1,7 @@
 import { hasBrand } from '../../../src/base/brand.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { DataError } from '../errors.ts'
-import { splitDays } from './calendar.ts'
+import { splitDays } from '../../../src/base/dates/calendar.ts'
 import { Schema, type SchemaOptions } from './schema.ts'
 import type { Value } from './value.ts'
 

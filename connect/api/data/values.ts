@@ -1,4 +1,4 @@
-import { DatePattern } from './date-pattern.ts'
+import { DatePattern } from '../../../src/base/dates/date-pattern.ts'
 import {
   dateSchema,
   Decimal,

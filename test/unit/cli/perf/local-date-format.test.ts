@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { localDateFormat } from '../../../../cli/perf/local-date-format.ts'
 
 const MODULE = new URL('../../../../cli/perf/local-date-format.ts', import.meta.url)
-const PATTERN = "yyyy-MM-dd'T'HH:mm:ss:SSS'Z'Z X XX XXX zzzz"
+const PATTERN = `yyyy-MM-dd'T'HH:mm:ss:SSS'Z'Z X XX ${'X'.repeat(3)} zzzz`
 
 // A child process, because a test worker cannot change its time zone reliably.
 it.each([

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatDateStrings, daysFromCivil } from '../../../../../connect/api/data/calendar.ts'
+import { formatDateStrings, daysFromCivil } from '../../../../../src/base/dates/calendar.ts'
 import { javaText } from '../../../../../connect/api/data/java-text.ts'
 import {
   Decimal,

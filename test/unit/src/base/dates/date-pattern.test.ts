@@ -1,7 +1,7 @@
 // Compares date formatting and parsing with vectors that tools/connect-vectors recorded from Java's
 // SimpleDateFormat.
 import { describe, expect, it } from 'vitest'
-import { DatePattern } from '../../../../../connect/api/data/date-pattern.ts'
+import { DatePattern } from '../../../../../src/base/dates/date-pattern.ts'
 import { readVectors } from '../../../../support/connect/connect-vectors.ts'
 
 interface Vectors {
