@@ -112,14 +112,21 @@ export class LogWriter {
   }
 
   writeStaged(): void {
-    const { active } = this.#log.segments
-    if (!active.hasStaged) return
     try {
-      active.writeStaged()
+      this.#log.segments.active.writeStaged()
     } catch (error) {
       throw this.#log.reportFailure(error)
     }
     this.#maybeFlush()
+  }
+
+  writeStagedInBackground(done: (error: DiskError | null) => void): boolean {
+    const isQueued = this.#log.segments.active.writeStagedInBackground((error) => {
+      if (error !== null) this.#log.reportFailure(error)
+      done(error)
+    })
+    if (isQueued) this.#maybeFlush()
+    return isQueued
   }
 
   appendAsFollower(

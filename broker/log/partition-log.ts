@@ -218,6 +218,11 @@ export class PartitionLog {
     this.#writer.writeStaged()
   }
 
+  /** Returns false if the caller must use `writeStaged`. See `DiskFile.appendInBackground`. */
+  writeStagedInBackground(done: (error: DiskError | null) => void): boolean {
+    return this.#writer.writeStagedInBackground(done)
+  }
+
   /**
    * Appends fetched batches with their offsets and epochs. They must start at the log end offset,
    * or later in a compacted log (otherwise OFFSET_OUT_OF_RANGE), and have valid CRCs (otherwise

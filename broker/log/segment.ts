@@ -166,16 +166,20 @@ export class Segment {
     this.#staged.push(records)
   }
 
-  get hasStaged(): boolean {
-    return this.#staged.length > 0
-  }
-
-  /** After a `DiskError`, the batches stay staged. */
+  /** Also waits for background writes. After a `DiskError`, the batches stay staged. */
   writeStaged(): void {
-    if (this.#staged.length === 0) return
+    if (this.#staged.length === 0 && this.log.appendInBackground === undefined) return
     this.log.append(this.#staged)
     this.#staged = []
     this.#persistSoon()
+  }
+
+  /** See `DiskFile.appendInBackground`. */
+  writeStagedInBackground(done: (error: DiskError | null) => void): boolean {
+    if (this.log.appendInBackground?.(this.#staged, done) !== true) return false
+    this.#staged = []
+    this.#persistSoon()
+    return true
   }
 
   /**

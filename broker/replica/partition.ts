@@ -1,5 +1,5 @@
 import { assert } from '../../src/base/assert.ts'
-import { CorruptionError } from '../../src/base/errors.ts'
+import { CorruptionError, type DiskError } from '../../src/base/errors.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
@@ -75,7 +75,10 @@ export class Partition {
   #leaderId: BrokerId = -1
   #leaderEpoch: LeaderEpoch = -1
   #partitionEpoch = -1
-  #hasStaged = false
+  /** The first staged offset, or null if `writeStaged` is not due. */
+  #stagedFrom: Offset | null = null
+  /** The first offset of each background write in progress. It limits the high watermark. */
+  readonly #unwritten: Offset[] = []
   #assignment: Assignment = NO_ASSIGNMENT
 
   constructor(options: PartitionOptions) {
@@ -213,21 +216,42 @@ export class Partition {
     transaction: AppendedTransaction = {},
   ): AppendResult {
     const result = this.stageAsLeader(records, requiredAcks, origin, transaction)
-    if (this.#hasStaged) this.writeStaged()
+    if (this.hasStaged) this.writeStaged()
     return result
   }
 
   /** Whether `writeStaged` must be called before the end of the step. */
   get hasStaged(): boolean {
-    return this.#hasStaged
+    return this.#stagedFrom !== null
   }
 
   /** Writes the staged records and makes them visible. Throws `StorageFailure`. */
   writeStaged(): void {
-    this.#hasStaged = false
+    this.#stagedFrom = null
     this.log.writeStaged()
     this.advanceHighWatermark()
     this.markChanged()
+  }
+
+  /**
+   * Like `writeStaged`, but the high watermark passes the records in a later step. Returns false if
+   * the caller must use `writeStaged`. Followers would fetch the records at once and block on the
+   * write, so this is only for a partition that has none.
+   */
+  writeStagedInBackground(onFailure: (error: DiskError) => void): boolean {
+    if (this.#stagedFrom === null || this.#role?.followers.size !== 0) return false
+    const isQueued = this.log.writeStagedInBackground((error) => {
+      this.context.steps.run(() => {
+        if (error !== null) return onFailure(error)
+        this.#unwritten.shift()
+        this.advanceHighWatermark()
+        this.markChanged()
+      })
+    })
+    if (!isQueued) return false
+    this.#unwritten.push(this.#stagedFrom)
+    this.#stagedFrom = null
+    return true
   }
 
   /**
@@ -243,6 +267,7 @@ export class Partition {
     const role = this.#role
     if (role === null) return rejectedAppend(this, ErrorCode.NOT_LEADER_OR_FOLLOWER)
     const { clock } = this.context
+    const endBefore = this.log.logEndOffset
     const isUnderMinIsr = role.inSync.committed.size < this.effectiveMinInsyncReplicas
     if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
     const result = this.log.stageAsLeader(records, {
@@ -259,7 +284,7 @@ export class Partition {
       return result
     }
     if (result.isDuplicate) this.emit('partition.repeat-answered', { offset: result.baseOffset })
-    this.#hasStaged = true
+    this.#stagedFrom ??= endBefore
     return result
   }
 
@@ -334,7 +359,7 @@ export class Partition {
     const role = this.#role
     if (role === null) return false
     const upTo = role.committedUpTo(
-      this.log.logEndOffset,
+      Math.min(this.log.logEndOffset, this.#unwritten[0] ?? Infinity),
       this.effectiveMinInsyncReplicas,
       this.#nowMs(),
     )

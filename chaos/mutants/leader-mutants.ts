@@ -39,7 +39,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
       transactionVersion: transaction.transactionVersion,
     })
     if (requiredAcks === -1 && isUnderMinIsr) {
-      this.#hasStaged = true
+      this.#stagedFrom ??= endBefore
       return this.#rejectUnderMinIsr()
     }
 `,

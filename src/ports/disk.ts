@@ -1,4 +1,4 @@
-import type { DiskErrorCode } from '../base/errors.ts'
+import type { DiskError, DiskErrorCode } from '../base/errors.ts'
 
 /**
  * The files of one node. Reads, writes and directory operations are synchronous and act on the page
@@ -36,12 +36,21 @@ export interface FileRegion {
 
 export interface DiskFile {
   readonly path: string
-  /** The operating system's descriptor, if a network may read the file directly. */
-  descriptor?(): number
+  /** The operating system's descriptor, for a network that reads the bytes before `end` itself. */
+  descriptor?(end: number): number
   /** Includes bytes that are not yet durable. */
   size(): number
   /** Returns the position of the first appended byte. A failed append leaves the size unchanged. */
   append(chunks: readonly Uint8Array[]): number
+  /**
+   * Like `append`, but the bytes may not be in the page cache until `done` is called, which is
+   * always asynchronous. Other operations on the file wait for them as necessary. After a failure,
+   * every later operation fails too. Returns false, and does nothing, if `append` would be faster.
+   */
+  appendInBackground?(
+    chunks: readonly Uint8Array[],
+    done: (error: DiskError | null) => void,
+  ): boolean
   /**
    * Reads `length` bytes, or fewer at the end of the file. The result may share memory with the
    * disk; do not modify it. To save an allocation, pass a spare buffer or the result of an earlier

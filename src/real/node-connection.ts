@@ -17,6 +17,17 @@ const LINGER_MS = 250
 const TURN_BYTES = 512 * 1024
 /** Up to this size, copying the chunks into one buffer is cheaper than a vectored write. */
 const JOINED_BYTES_MAX = 4000
+const SMALL_READ_BYTES_MAX = 4096
+
+export interface ConnectionOptions {
+  /** `write` returns false when more bytes than this are unsent. */
+  readonly highWaterBytes: number
+  /**
+   * Sends the responses to small requests at the end of the event loop's turn. Waking a client on
+   * the same machine costs more than such a request, and one wake-up then serves all its sockets.
+   */
+  readonly batchesSmallResponses: boolean
+}
 
 /**
  * A connection over a socket. Writes in the same tick are sent in one system call. After `close`,
@@ -28,6 +39,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   readonly files: FileSender = this
   readonly #socket: Socket
   readonly #highWaterBytes: number
+  readonly #batchesSmallResponses: boolean
   #local: Address
   #remote: Address
   #error: Error | null = null
@@ -37,16 +49,21 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   #isPaused = false
   #isYielding = false
   #turnBytes = 0
+  #lastReadBytes = 0
   /** The writes of the current tick. */
   #chunks: Uint8Array[] = []
   #chunksBytes = 0
   #onSent: (() => void)[] = []
 
   /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
-  constructor(peer: Socket | Address, highWaterBytes: number) {
+  constructor(
+    peer: Socket | Address,
+    { highWaterBytes, batchesSmallResponses }: ConnectionOptions,
+  ) {
     const isOutgoing = !(peer instanceof Socket)
     const socket = isOutgoing ? new Socket({ onread: readOptions(this) }) : this.#adopt(peer)
     this.#socket = socket
+    this.#batchesSmallResponses = batchesSmallResponses && !isOutgoing
     this.#highWaterBytes = highWaterBytes
     this.#local = localOf(socket)
     this.#remote = isOutgoing ? peer : remoteOf(socket)
@@ -68,7 +85,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
 
   write(chunks: readonly Uint8Array[], onSent?: () => void): boolean {
     if (this.#isEnding || this.#socket.destroyed) return false
-    if (this.#chunks.length === 0) nextTick(this.#flush)
+    if (this.#chunks.length === 0) this.#scheduleFlush(chunks)
     for (const chunk of chunks) {
       this.#chunks.push(chunk)
       this.#chunksBytes += chunk.length
@@ -113,6 +130,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   onRead(bytes: Buffer, isFull: boolean): void {
     const { handler } = this
     if (this.#isEnding || handler === null) return
+    this.#lastReadBytes = bytes.length
     this.#turnBytes = isFull ? this.#turnBytes + bytes.length : 0
     if (this.#turnBytes >= TURN_BYTES) this.#yieldTurn()
     if (handler.onBorrowedData === undefined) handler.onData(Buffer.from(bytes))
@@ -143,7 +161,10 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     this.#flush()
     const socket = this.#socket.writableLength === 0 ? descriptorOf(this.#socket) : -1
     if (socket < 0 || file.descriptor === undefined) return 0
-    return Math.max(0, loadSendFile()?.(socket, file.descriptor(), position, length) ?? 0)
+    return Math.max(
+      0,
+      loadSendFile()?.(socket, file.descriptor(position + length), position, length) ?? 0,
+    )
   }
 
   #adopt(accepted: Socket): Socket {
@@ -183,6 +204,12 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
       const isClean = this.#isEnding || this.#isEndedByPeer || this.#error === null
       this.handler?.onClose(isClean ? null : this.#connectionError(this.#error))
     })
+  }
+
+  #scheduleFlush(chunks: readonly Uint8Array[]): void {
+    const isSmall = chunks.length === 1 && this.#lastReadBytes <= SMALL_READ_BYTES_MAX
+    if (this.#batchesSmallResponses && isSmall) setImmediate(this.#flush)
+    else nextTick(this.#flush)
   }
 
   readonly #flush = (): void => {

@@ -207,8 +207,8 @@ class NodeDiskFile implements DiskFile {
     file.hold()
   }
 
-  descriptor(): number {
-    return this.#open().descriptor
+  descriptor(end: number): number {
+    return this.#open().descriptor(end)
   }
 
   size(): number {
@@ -217,6 +217,13 @@ class NodeDiskFile implements DiskFile {
 
   append(chunks: readonly Uint8Array[]): number {
     return this.#open().append(chunks)
+  }
+
+  appendInBackground(
+    chunks: readonly Uint8Array[],
+    done: (error: DiskError | null) => void,
+  ): boolean {
+    return this.#open().appendInBackground(chunks, done)
   }
 
   read(position: number, length: number, used?: Buffer): Buffer {

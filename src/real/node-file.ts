@@ -11,7 +11,10 @@ import {
   writevSync,
 } from 'node:fs'
 import { assert } from '../base/assert.ts'
+import { totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
+import { backgroundWriter } from './background-writer.ts'
+import { nextTick } from './system-timers.ts'
 
 const CHUNKS_PER_WRITE = 1024
 /** Node accepts this descriptor, and the operating system fails every call on it with EBADF. */
@@ -38,6 +41,9 @@ export class NodeFile {
   readonly #calls: WriteCalls
   #fd: number
   #size: number
+  /** The bytes at the end of the file that are still being written in the background. */
+  #unwrittenBytes = 0
+  #backgroundFailure: DiskError | null = null
   #holders = 0
   #isSyncing = false
   /** Replaces the result of a running fsync whose descriptor `suspend` has closed. */
@@ -63,7 +69,9 @@ export class NodeFile {
     return this.#size
   }
 
-  get descriptor(): number {
+  /** The descriptor, from which the bytes before `end` can be read. */
+  descriptor(end: number): number {
+    this.#requireWritten(Math.min(end, this.#size))
     return this.#fd
   }
 
@@ -88,6 +96,7 @@ export class NodeFile {
 
   /** Closes the descriptor until `resume`, so that Windows can rename the file or its directory. */
   suspend(): void {
+    this.#finishWrites()
     if (this.#isSyncing) {
       this.#suspendedSync ??= { error: null }
       // This sync also covers the requests that are waiting for the next one.
@@ -107,6 +116,7 @@ export class NodeFile {
   }
 
   append(chunks: readonly Uint8Array[]): number {
+    this.#requireWritten()
     const position = this.#size
     try {
       this.#size += this.#writeAll(chunks, position)
@@ -117,11 +127,32 @@ export class NodeFile {
     return position
   }
 
+  appendInBackground(
+    chunks: readonly Uint8Array[],
+    done: (error: DiskError | null) => void,
+  ): boolean {
+    if (this.#backgroundFailure !== null) return false
+    const length = totalBytes(chunks)
+    const isQueued = backgroundWriter.write(this.#fd, this.#size, chunks, (error) => {
+      this.#unwrittenBytes -= length
+      if (error !== null)
+        this.#backgroundFailure ??= diskErrorOf(error, `cannot append to ${this.#path}`)
+      const failure = this.#backgroundFailure
+      // This may run inside another operation that is waiting for the write.
+      nextTick(() => done(failure))
+    })
+    if (!isQueued) return false
+    this.#size += length
+    this.#unwrittenBytes += length
+    return true
+  }
+
   read(position: number, length: number, used?: Buffer): Buffer {
     if (!(position >= 0 && length >= 0))
       assert(false, `invalid read of ${length} bytes at ${position}`)
     const wanted = Math.min(length, this.#size - position)
     if (wanted <= 0) return Buffer.alloc(0)
+    this.#requireWritten(position + wanted)
     const isEnough = used !== undefined && used.length >= wanted
     const bytes = isEnough ? used.subarray(0, wanted) : Buffer.allocUnsafe(wanted)
     let filled = 0
@@ -142,6 +173,7 @@ export class NodeFile {
       size >= 0 && size <= this.#size,
       `${this.#path}: cannot truncate to ${size} of ${this.#size}`,
     )
+    this.#requireWritten()
     try {
       ftruncateSync(this.#fd, size)
     } catch (error) {
@@ -155,7 +187,18 @@ export class NodeFile {
     if (!this.#isSyncing) this.#sync()
   }
 
+  /** Blocks until the background writes of the bytes before `end` have finished. */
+  #finishWrites(end = this.#size): void {
+    while (this.#size - this.#unwrittenBytes < end) backgroundWriter.waitForNext()
+  }
+
+  #requireWritten(end = this.#size): void {
+    this.#finishWrites(end)
+    if (this.#backgroundFailure !== null) throw this.#backgroundFailure
+  }
+
   #sync(): void {
+    this.#finishWrites()
     this.#syncing = this.#waiting
     this.#waiting = []
     this.#isSyncing = true
@@ -168,13 +211,14 @@ export class NodeFile {
       this.#isSyncing = false
       if (this.#waiting.length > 0) this.#sync()
       else if (!this.isHeld) this.#close()
-      completeAll(callbacks, result.error)
+      completeAll(callbacks, this.#backgroundFailure?.code ?? result.error)
     })
   }
 
   /** Closes synchronously, which is faster than the thread pool. A failed close undoes no write. */
   #close(): void {
     if (this.#fd === NO_DESCRIPTOR) return
+    this.#finishWrites()
     try {
       closeSync(this.#fd)
     } catch (error) {

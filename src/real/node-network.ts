@@ -8,7 +8,7 @@ import type {
   Listener,
   Network,
 } from '../ports/network.ts'
-import { NodeConnection } from './node-connection.ts'
+import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
 import { setImmediate } from './system-timers.ts'
 import { createTlsServer, type TlsServer } from './tls-server.ts'
 
@@ -21,16 +21,19 @@ export interface NodeNetworkOptions {
   readonly unref?: boolean
   /** `write` returns false when more bytes than this are unsent. Default: 1 MiB. */
   readonly highWaterBytes?: number
+  /** See `ConnectionOptions`. Default: false. */
+  readonly batchesSmallResponses?: boolean
 }
 
 /** A network of real TCP sockets. */
 export class NodeNetwork implements Network {
   readonly #unref: boolean
-  readonly #highWaterBytes: number
+  readonly #connectionOptions: ConnectionOptions
 
   constructor(options: NodeNetworkOptions = {}) {
     this.#unref = options.unref ?? false
-    this.#highWaterBytes = options.highWaterBytes ?? HIGH_WATER_BYTES
+    const { highWaterBytes = HIGH_WATER_BYTES, batchesSmallResponses = false } = options
+    this.#connectionOptions = { highWaterBytes, batchesSmallResponses }
   }
 
   listen(
@@ -85,7 +88,7 @@ export class NodeNetwork implements Network {
   }
 
   #connection(peer: Socket | Address): NodeConnection {
-    const connection = new NodeConnection(peer, this.#highWaterBytes)
+    const connection = new NodeConnection(peer, this.#connectionOptions)
     if (this.#unref) connection.socket.unref()
     return connection
   }

@@ -9,6 +9,7 @@ import { readyCodecs } from './ready-codecs.ts'
 /** Files that are started by name, as a process or a thread. */
 const PROGRAMS = [
   'cli/main',
+  'src/real/write-thread',
   'fixture/brokers/broker-process',
   'connect/main/task-thread',
   'connect/main/connector-thread',

@@ -114,15 +114,23 @@ export class ProduceService {
     const results = inputs.map((input) =>
       input.entries.map((entry) => entry.rejection ?? this.#stage(entry, input, staged)),
     )
+    // Only acks=all waits for the high watermark, which a background write holds back.
+    const canWait = inputs.every(({ requiredAcks }) => requiredAcks === -1)
     for (const partition of staged) {
       try {
-        partition.writeStaged()
+        if (!canWait || !this.#writeInBackground(partition)) partition.writeStaged()
       } catch (error) {
         const failure = withKafkaFields(this.#storageError(partition, error), partition)
         for (const each of results) replaceSuccesses(each, failure)
       }
     }
     inputs.forEach((input, index) => this.#complete(input, results[index] ?? []))
+  }
+
+  #writeInBackground(partition: Partition): boolean {
+    return partition.writeStagedInBackground((error) => {
+      this.#options.lifecycle.onStorageFailure(partition, error)
+    })
   }
 
   #complete(input: AppendInput, results: AppendResult[]): void {
