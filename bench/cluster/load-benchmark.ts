@@ -8,13 +8,16 @@ import { caseResult, type CaseResult, type Report, type WarmUp } from '../report
 import { alternate } from './alternate.ts'
 import type { LoadBenchmark, LoadCase, NamedCase } from './load-case.ts'
 import { runLoad, type LoadRunOptions } from './load-run.ts'
-import { hasFreePageReporting, MemoryReserve } from './memory-reserve.ts'
 import type { Session } from './session.ts'
 import type { Target } from './target.ts'
 import { warmUp, type WarmUpLimits } from './warm-up.ts'
 
-/** A JVM needs far longer than V8 to compile its hot paths. Both sides get the same limits. */
-const WARM_UP = { alone: { minMs: 3000, maxMs: 10_000 }, jvm: { minMs: 20_000, maxMs: 60_000 } }
+/** A JVM's throughput can stay flat for many seconds while it compiles, and then rise again. */
+const WARM_UP = {
+  alone: { minMs: 3000, maxMs: 10_000 },
+  compared: { minMs: 20_000, maxMs: 40_000 },
+  jvm: { minMs: 60_000, maxMs: 120_000 },
+}
 const ROUND_MS = 2000
 /** Many partitions or connections use the same code as a few, but take long to set up. */
 const WARM_UP_SCALE = 64
@@ -26,7 +29,6 @@ export interface LoadOptions {
   readonly cases: readonly NamedCase[]
   readonly warmUpMs?: number
   readonly maxWarmUpMs?: number
-  readonly reservesMemory: boolean
 }
 
 /** Cases with the same number of brokers share their clusters. */
@@ -36,15 +38,14 @@ export async function runLoadBenchmark(
   options: LoadOptions,
 ): Promise<Report> {
   const { cases } = options
-  const limits = warmUpLimits(session, options)
+  const isCompared = session.options.against !== undefined
+  const limits = warmUpLimits(isCompared ? WARM_UP.compared : WARM_UP.alone, options)
+  const jvmLimits = warmUpLimits(WARM_UP.jvm, options)
   if (!session.isExternal) checkFreeSpace(cases)
-  const reservesMemory = options.reservesMemory && !session.isExternal && hasFreePageReporting()
-  using reserve = reservesMemory ? new MemoryReserve() : null
   await using generator = new Generator(session.signal)
   const results = new Map<NamedCase, CaseResult>()
   for (const [brokers, group] of Map.groupBy(cases, ({ settings }) => settings.brokers)) {
     await session.withTargets(brokers, async (targets) => {
-      if (reserve !== null) await fillReserve(session, reserve, group)
       const warmed = new Set<string>()
       for (const each of group) {
         const { settings } = each
@@ -52,8 +53,9 @@ export async function runLoadBenchmark(
         session.progress(`Case ${results.size + 1} of ${cases.length}: ${each.name}`)
         const warmUps = new Map<Target, WarmUp>()
         if (limits.maxMs > 0 && !warmed.has(codePathOf(settings))) {
-          const own = warmed.size === 0 ? limits : shortened(limits)
           for (const target of targets) {
+            const full = target === targets[0] ? limits : jvmLimits
+            const own = warmed.size === 0 ? full : shortened(full)
             warmUps.set(target, await warmUpTarget(session, { ...run, target }, own))
           }
           warmed.add(codePathOf(settings))
@@ -80,26 +82,7 @@ export async function runLoadBenchmark(
   return session.report(benchmark, ordered, {
     warmUpMs: limits.minMs,
     maxWarmUpMs: limits.maxMs,
-    reservesMemory,
   })
-}
-
-/** Covers the largest run, and the heap of each JVM, which grows into the same memory. */
-async function fillReserve(
-  session: Session,
-  reserve: MemoryReserve,
-  cases: readonly NamedCase[],
-): Promise<void> {
-  const sizes = cases.map(({ settings }) => {
-    const { maxBytes, rate, durationMs, recordSize, replicationFactor, brokers } = settings
-    const scheduled = ((rate ?? Infinity) * durationMs * recordSize * replicationFactor) / 1000
-    const heaps = session.options.against === undefined ? 0 : brokers! * GIB
-    return Math.min(maxBytes, scheduled) * DISK.factor + heaps
-  })
-  session.progress(
-    'Reserving memory for the page cache, because this VM returns free memory to its host',
-  )
-  await reserve.fill(Math.max(...sizes), session.signal)
 }
 
 async function warmUpTarget(
@@ -136,8 +119,10 @@ function shortened({ minMs, maxMs }: WarmUpLimits): WarmUpLimits {
   return { minMs: minMs / 4, maxMs: maxMs / 3 }
 }
 
-function warmUpLimits(session: Session, { warmUpMs, maxWarmUpMs }: LoadOptions): WarmUpLimits {
-  const defaults = session.options.against === undefined ? WARM_UP.alone : WARM_UP.jvm
+function warmUpLimits(
+  defaults: WarmUpLimits,
+  { warmUpMs, maxWarmUpMs }: LoadOptions,
+): WarmUpLimits {
   const minMs = warmUpMs ?? Math.min(defaults.minMs, maxWarmUpMs ?? Infinity)
   const maxMs = maxWarmUpMs ?? (minMs === 0 ? 0 : Math.max(defaults.maxMs, minMs))
   if (maxMs < minMs) throw new ConfigError('--max-warm-up must not be shorter than --warm-up')

@@ -12,15 +12,19 @@ const BASE: CaseOptions = {
   connections: [8],
 }
 
+const SINGLE: CaseOptions = { recordSize: [100], batchSize: [0] }
+
+/** Each cluster starts with single records, whose high request rate warms a JIT compiler fastest. */
 const CASES: Readonly<Record<string, CaseOptions>> = {
+  'produce single 100 B records': SINGLE,
   'produce 1 KiB records': {},
   'produce 100 B records': { recordSize: [100] },
   'produce 1 KiB records in 1 MiB batches': { batchSize: [MIB] },
   'produce 100 B records in 1 MiB batches': { recordSize: [100], batchSize: [MIB] },
   'produce with 64 partitions and connections': { partitions: [64], connections: [64] },
-  'produce single 100 B records': { recordSize: [100], batchSize: [0] },
   'fetch with 8 connections': { workload: 'fetch' },
   'fetch with fan-out to 8': { workload: 'fetch', connections: [1], fanOut: 8 },
+  'produce single 100 B records to 3 replicas': { ...SINGLE, replicationFactor: 3 },
   'produce with replication factor 3': { replicationFactor: 3 },
 }
 

@@ -20,7 +20,6 @@ export interface Report {
     readonly brokerProperties: Readonly<Record<string, string>>
     readonly warmUpMs?: number
     readonly maxWarmUpMs?: number
-    readonly reservesMemory?: boolean
   }
   readonly cases: readonly CaseResult[]
 }

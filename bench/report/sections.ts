@@ -24,9 +24,6 @@ export function headingLines({ environment, settings, cases }: Report): readonly
     `${cpu}, ${cores} cores, ${formatNumber(memoryBytes / 2 ** 30)} GiB, ${os}`,
     `Kafkette ${kafkette}, Node ${node}${java === null ? '' : `, Java ${java}`}`,
     ...(properties.length === 0 ? [] : [`Broker properties: ${properties.join(', ')}`]),
-    ...(settings.reservesMemory === true
-      ? ["Free memory was kept from returning to the VM's host."]
-      : []),
     settings.runs === 1
       ? 'Figures come from one run.'
       : `Figures are the median (min-max) of ${settings.runs} runs.`,

@@ -92,15 +92,14 @@ export function suiteOptions(benchmark: LoadBenchmark): readonly Option[] {
     new Option('--only <text...>', 'run the cases of the suite whose names contain one of these'),
     option(
       '--warm-up <time>',
-      'minimum warm-up; 0 disables it (default: 3s, or 20s with --against)',
+      'minimum warm-up; 0 disables it (default: 3s; with --against, 20s and 60s for the JVM)',
       duration(0),
     ),
     option(
       '--max-warm-up <time>',
-      'limit if throughput keeps rising (default: 10s, or 60s with --against)',
+      'limit if throughput keeps rising (default: 10s; with --against, 40s and 120s for the JVM)',
       duration(0),
     ),
-    new Option('--no-reserve-memory', 'let a virtual machine return free memory to its host'),
   ]
 }
 

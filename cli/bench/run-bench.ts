@@ -27,19 +27,13 @@ export type LoadFlags = CommonFlags &
   CaseFlags & {
     readonly warmUp?: number
     readonly maxWarmUp?: number
-    readonly reserveMemory: boolean
   }
 export type FailoverFlags = CommonFlags & Partial<FailoverSettings> & { readonly timeout?: number }
 export type StartupFlags = CommonFlags & { readonly brokers?: number; readonly embedded: boolean }
 
 export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Promise<void> {
   const cases = casesOf(benchmark, flags)
-  const options = {
-    cases,
-    warmUpMs: flags.warmUp,
-    maxWarmUpMs: flags.maxWarmUp,
-    reservesMemory: flags.reserveMemory,
-  }
+  const options = { cases, warmUpMs: flags.warmUp, maxWarmUpMs: flags.maxWarmUp }
   await run({ runs: 3, ...flags }, (session) => runLoadBenchmark(benchmark, session, options))
 }
 
