@@ -76,7 +76,11 @@ export class BackgroundWriter {
   #start(): void {
     this.#isStarted = true
     // Node's permission model may forbid threads.
-    if (availableParallelism() < 2 || process.permission?.has('worker') === false) return
+    if (
+      availableParallelism() < 2 ||
+      ('permission' in process && !process.permission.has('worker'))
+    )
+      return
     const { MessageChannel, Worker } = process.getBuiltinModule('node:worker_threads')
     const { port1: port, port2 } = new MessageChannel()
     const ring = Buffer.from(new SharedArrayBuffer(RING_BYTES))

@@ -58,48 +58,54 @@ async function fetchAll(port: number, partition: number, count: number) {
   return (await Promise.all(reads)).map((value) => value && digest(value))
 }
 
-it('replicates and serves pipelined batches of mixed sizes, and keeps them after SIGKILL', async () => {
-  using folder = new ServerFolder()
-  const files = await folder.combined(2, {
-    'num.partitions': `${PARTITIONS.length}`,
-    'default.replication.factor': '2',
-    'min.insync.replicas': '2',
-  })
-  const start = async () => {
-    const servers = files.map(({ path }) => kafketteWith({ CLUSTER_ID }, 'server', path))
-    for (const server of servers) cleanup.use(server)
-    await Promise.all(servers.map((server) => server.text(/ready/)))
-    return servers
-  }
-  await using cleanup = new AsyncDisposableStack()
-  const servers = await start()
-  const leaders = await eventually(async () => {
-    const body = { topics: [{ name: 't' }], allowAutoTopicCreation: true }
-    const { topics } = await connectTo(files[0]!.port)(metadataApi, 12, body)
-    const ports = PARTITIONS.map((index) => {
-      const found = topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === index)
-      return files[found!.leaderId - 1]!.port
+// One replica writes large batches in the background, and two replicas fetch from each other.
+it.each([1, 2])(
+  'keeps pipelined batches of mixed sizes on %d replicas after SIGKILL',
+  async (replicas) => {
+    using folder = new ServerFolder()
+    const files = await folder.combined(replicas, {
+      'num.partitions': `${PARTITIONS.length}`,
+      'default.replication.factor': `${replicas}`,
+      'min.insync.replicas': `${replicas}`,
     })
-    for (const { port } of files) {
-      const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0 }))
-      const response = await connectTo(port)(fetchApi, 12, { topics: [{ topic: 't', partitions }] })
-      expect(response.responses[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([
-        0, 0, 0, 0,
-      ])
+    const start = async () => {
+      const servers = files.map(({ path }) => kafketteWith({ CLUSTER_ID }, 'server', path))
+      for (const server of servers) cleanup.use(server)
+      await Promise.all(servers.map((server) => server.text(/ready/)))
+      return servers
     }
-    return ports
-  })
-  const values = PARTITIONS.map(() => [...SIZES, ...SIZES].map((size) => randomBytes(size)))
-  const offsets = PARTITIONS.map((index) => produceAll(leaders[index]!, index, values[index]!))
-  expect(await Promise.all(offsets)).toEqual(values.map((each) => [...each.keys()]))
-
-  for (const server of servers) await server.stop('SIGKILL')
-  await start()
-  const expected = values.map((each) => each.map(digest))
-  for (const { port } of files) {
-    await eventually(async () => {
-      const read = PARTITIONS.map((index) => fetchAll(port, index, values[index]!.length))
-      expect(await Promise.all(read)).toEqual(expected)
+    await using cleanup = new AsyncDisposableStack()
+    const servers = await start()
+    const leaders = await eventually(async () => {
+      const body = { topics: [{ name: 't' }], allowAutoTopicCreation: true }
+      const { topics } = await connectTo(files[0]!.port)(metadataApi, 12, body)
+      const ports = PARTITIONS.map((index) => {
+        const found = topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === index)
+        return files[found!.leaderId - 1]!.port
+      })
+      for (const { port } of files) {
+        const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0 }))
+        const response = await connectTo(port)(fetchApi, 12, {
+          topics: [{ topic: 't', partitions }],
+        })
+        expect(response.responses[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([
+          0, 0, 0, 0,
+        ])
+      }
+      return ports
     })
-  }
-})
+    const values = PARTITIONS.map(() => [...SIZES, ...SIZES].map((size) => randomBytes(size)))
+    const offsets = PARTITIONS.map((index) => produceAll(leaders[index]!, index, values[index]!))
+    expect(await Promise.all(offsets)).toEqual(values.map((each) => [...each.keys()]))
+
+    for (const server of servers) await server.stop('SIGKILL')
+    await start()
+    const expected = values.map((each) => each.map(digest))
+    for (const { port } of files) {
+      await eventually(async () => {
+        const read = PARTITIONS.map((index) => fetchAll(port, index, values[index]!.length))
+        expect(await Promise.all(read)).toEqual(expected)
+      })
+    }
+  },
+)

@@ -1,7 +1,8 @@
 // Consecutive Produce requests on one connection share a write and a round of replication. Clients
 // must see the same order and the same guarantees as if the requests ran one at a time.
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DiskError } from '../../src/base/errors.ts'
+import { FolderDisk } from '../../src/sim/folder-disk.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
@@ -11,7 +12,7 @@ import { correlationIdOf, decodeResponse, encodeRequest } from '../../src/wire/r
 import { SimClient } from '../support/sim/sim-client.ts'
 import { SimCluster } from '../support/sim/sim-cluster.ts'
 
-function setUp(properties: Record<string, string> = {}) {
+function setUp(properties: Record<string, string> = {}, replicas = 3) {
   const cluster = new SimCluster({ seed: 1, brokers: 3, controllers: 1, properties })
   const { world } = cluster
   const call = <T>(action: (done: (value: T) => void) => void): T => {
@@ -23,7 +24,7 @@ function setUp(properties: Record<string, string> = {}) {
   expect(cluster.waitReady()).toBe(true)
   const { ports } = world.node('client')
   const client = new SimClient(ports, cluster.bootstrap())
-  call<void>((done) => client.createTopic('t', 1, done))
+  call<void>((done) => client.createTopic('t', 1, done, replicas))
   world.runFor(500)
   call<void>((done) => client.refresh(done))
   const leaderIndex = client.partition('t', 0)!.leaderId - 1
@@ -63,6 +64,45 @@ function outcomes(frames: readonly Buffer[]): number[][] {
     return [correlationId, errorCode, baseOffset]
   })
 }
+
+describe('a Produce request whose write runs in the background', () => {
+  /** Makes the simulated disk defer the completion of appends, on a topic with one replica. */
+  function setUpDeferred() {
+    const writes: ((error: DiskError | null) => void)[] = []
+    const open = Reflect.get(FolderDisk.prototype, 'open')
+    const spy = vi.spyOn(FolderDisk.prototype, 'open')
+    spy.mockImplementation(function (this: FolderDisk, path) {
+      const file = open.call(this, path)
+      file.appendInBackground = (chunks, done) => {
+        file.append(chunks)
+        writes.push(done)
+        return true
+      }
+      return file
+    })
+    onTestFinished(() => spy.mockRestore())
+    const context = setUp({ 'log.dirs': '/logs/1,/logs/2', 'metadata.log.dir': '/meta' }, 1)
+    return { ...context, writes }
+  }
+
+  it('is neither acknowledged nor visible until the write finishes', () => {
+    const { produce, send, frames, values, writes } = setUpDeferred()
+    send(produce(1))
+    send(produce(2))
+    expect([frames, values()]).toEqual([[], []])
+    writes[0]!(null)
+    expect(values()).toEqual(['v1'])
+    expect(outcomes(frames)).toEqual([[1, 0, 0]])
+  })
+
+  it('is not acknowledged if the write fails', () => {
+    const { produce, send, frames, writes } = setUpDeferred()
+    send(produce(1))
+    writes[0]!(new DiskError('ENOSPC', 'the disk is full'))
+    send()
+    expect(outcomes(frames).map(([, error]) => error)).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER])
+  })
+})
 
 describe('pipelined Produce requests', () => {
   it('are appended with one write', () => {

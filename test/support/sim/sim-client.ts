@@ -33,14 +33,14 @@ export class SimClient {
     this.#bootstrap = bootstrap
   }
 
-  createTopic(name: string, partitions: number, done: () => void): void {
+  createTopic(name: string, partitions: number, done: () => void, replicationFactor = 3): void {
     const body = {
       timeoutMs: TIMEOUT_MS,
       topics: [
         {
           name,
           numPartitions: partitions,
-          replicationFactor: 3,
+          replicationFactor,
           configs: [{ name: 'min.insync.replicas', value: '2' }],
         },
       ],
@@ -48,7 +48,7 @@ export class SimClient {
     this.#ask(this.#anyAddress(), createTopicsApi, 7, body, (response) => {
       const code = response?.topics[0]?.errorCode
       if (code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS) done()
-      else this.#later(() => this.createTopic(name, partitions, done))
+      else this.#later(() => this.createTopic(name, partitions, done, replicationFactor))
     })
   }
 

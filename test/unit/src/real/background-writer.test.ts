@@ -1,0 +1,74 @@
+import { randomBytes } from 'node:crypto'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { availableParallelism, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { DiskError } from '../../../../src/base/errors.ts'
+import { NodeDisk } from '../../../../src/real/node-disk.ts'
+import { eventually } from '../../../support/eventually.ts'
+
+const MIB = 1024 * 1024
+const root = mkdtempSync(join(tmpdir(), 'kafkette-'))
+const disk = new NodeDisk(root)
+
+function open(name: string) {
+  const file = disk.open(name)
+  const results: (DiskError | null)[] = []
+  const queue = (bytes: Buffer) => file.appendInBackground!([bytes], (error) => results.push(error))
+  return { file, results, queue, stored: () => readFileSync(join(root, name)) }
+}
+
+afterAll(() => rmSync(root, { recursive: true, force: true }))
+
+// With one core, there is no background thread.
+describe.skipIf(availableParallelism() < 2)('background appends', () => {
+  beforeAll(async () => {
+    const { file, queue } = open('first')
+    await eventually(() => expect(queue(Buffer.alloc(MIB))).toBe(true))
+    file.close()
+  })
+
+  it('keep their order among ordinary appends, also when the queue is full', async () => {
+    const { file, results, queue, stored } = open('order')
+    const chunks = Array.from({ length: 40 }, (_, index) =>
+      randomBytes(index % 20 === 19 ? 9 : 600_000 + index * 20_011),
+    )
+    let queued = 0
+    for (const chunk of chunks) {
+      const copy = Buffer.from(chunk)
+      if (queue(copy)) queued += 1
+      else file.append([copy])
+      copy.fill(0)
+    }
+    expect(queued).toBeGreaterThan(20)
+    expect(results).toEqual([])
+    await eventually(() => expect(results).toEqual(Array.from({ length: queued }, () => null)))
+    expect(stored().equals(Buffer.concat(chunks))).toBe(true)
+    file.close()
+  })
+
+  it('finish before a read, a truncation or a close', () => {
+    const { file, queue, stored } = open('waits')
+    const bytes = randomBytes(4 * MIB)
+    expect(queue(bytes)).toBe(true)
+    expect(file.read(4 * MIB - 8, 8)).toEqual(bytes.subarray(-8))
+    expect(queue(bytes)).toBe(true)
+    file.truncate(10)
+    expect(queue(bytes)).toBe(true)
+    file.close()
+    expect(stored().equals(Buffer.concat([bytes.subarray(0, 10), bytes]))).toBe(true)
+  })
+
+  it('report a failure to every later write, append and fsync', async () => {
+    const { file, results, queue } = open('fails')
+    // The lowest free descriptor is reused, so the file's descriptor becomes read-only.
+    const descriptor = file.descriptor!(0)
+    closeSync(descriptor)
+    expect(openSync(join(root, 'fails'), 'r')).toBe(descriptor)
+    expect([queue(Buffer.alloc(MIB)), queue(Buffer.alloc(MIB))]).toEqual([true, true])
+    expect(() => file.append([])).toThrow('cannot append')
+    expect(await new Promise((resolve) => file.fsync(resolve))).toBe('EBADF')
+    expect(results.map((error) => error?.code)).toEqual(['EBADF', 'EBADF'])
+    file.close()
+  })
+})
