@@ -59,6 +59,8 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #spent: Buffer[] = []
   /** Prevents a synchronous response from re-entering `#next`. */
   #isDispatching = false
+  /** Holds back outcomes. A close would wake other connections, whose appends must not join ours. */
+  #isCombining = false
   #isWriteBlocked = false
   #isPaused = false
   /** Whether the budget tracks this connection. Small requests bypass the budget. */
@@ -174,7 +176,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#isDispatching = true
     while (this.#canDispatch()) {
       const isRun = this.#queue.length > 1 && route.produces?.accepts(this.#queue[0] as Buffer)
-      if (isRun === true) route.produces?.combine(this.#dispatchProduces)
+      if (isRun === true) this.#combineProduces()
       else this.#dispatch()
       while (this.#spent.length > 0) bufferPool.release(this.#spent.pop() as Buffer)
     }
@@ -191,10 +193,20 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     return hasRoom && this.#options.route.produces?.accepts(frame) === true
   }
 
-  readonly #dispatchProduces = (): void => {
-    const { produces } = this.#options.route
-    do this.#dispatch()
-    while (this.#canDispatch() && produces?.accepts(this.#queue[0] as Buffer) === true)
+  #combineProduces(): void {
+    const produces = present(this.#options.route.produces, 'the Produce pipeline')
+    try {
+      produces.combine(() => {
+        this.#isCombining = true
+        do this.#dispatch()
+        while (this.#canDispatch() && produces.accepts(this.#queue[0] as Buffer))
+        this.#isCombining = false
+      })
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error
+      this.fail(error)
+    }
+    this.#sendReady()
   }
 
   #dispatch(): void {
@@ -229,13 +241,17 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     }
     // Within `#next`, the time has just been recorded.
     if (!this.#isDispatching) this.#lastActivityMs = this.#options.clock.monoMs()
+    if (!this.#isCombining) this.#sendReady()
+    this.#next()
+  }
+
+  #sendReady(): void {
     let ready = this.#inFlight[0]?.outcome ?? null
     while (ready !== null && !this.#isClosed) {
       this.#inFlight.shift()
       this.#send(ready)
       ready = this.#inFlight[0]?.outcome ?? null
     }
-    this.#next()
   }
 
   #send(outcome: RouteOutcome | WireError): void {

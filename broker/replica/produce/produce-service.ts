@@ -111,9 +111,25 @@ export class ProduceService {
 
   #appendAll(inputs: readonly AppendInput[]): void {
     const staged: Partition[] = []
-    const results = inputs.map((input) =>
-      input.entries.map((entry) => entry.rejection ?? this.#stage(entry, input, staged)),
-    )
+    const results: AppendResult[][] = []
+    try {
+      for (const input of inputs) {
+        results.push(
+          input.entries.map((each) => each.rejection ?? this.#stage(each, input, staged)),
+        )
+      }
+    } finally {
+      // Staged records must never outlive the step, even if a later batch throws.
+      this.#writeAll(staged, inputs, results)
+    }
+    inputs.forEach((input, index) => this.#complete(input, results[index] ?? []))
+  }
+
+  #writeAll(
+    staged: readonly Partition[],
+    inputs: readonly AppendInput[],
+    results: AppendResult[][],
+  ): void {
     // Only acks=all waits for the high watermark, which a background write holds back.
     const canWait = inputs.every(({ requiredAcks }) => requiredAcks === -1)
     for (const partition of staged) {
@@ -124,7 +140,6 @@ export class ProduceService {
         for (const each of results) replaceSuccesses(each, failure)
       }
     }
-    inputs.forEach((input, index) => this.#complete(input, results[index] ?? []))
   }
 
   #writeInBackground(partition: Partition): boolean {

@@ -2,9 +2,45 @@
 // own connection.
 import { describe, expect, it } from 'vitest'
 import { connectionLimitOf } from '../../../../broker/server/connection-limit.ts'
+import { ServerConnection } from '../../../../broker/server/connection.ts'
+import { RequestBudget } from '../../../../broker/server/request-budget.ts'
+import { WireError } from '../../../../src/base/errors.ts'
+import type { Connection } from '../../../../src/ports/network.ts'
 import { heartbeatFrame, ServerWorld } from '../../../support/broker/server-world.ts'
 
 const heldGroups = (server: ServerWorld): string[] => server.held.map(({ groupId }) => groupId)
+
+describe('ServerConnection, combined Produce requests', () => {
+  it('closes only after the combined appends, because closing wakes other connections', () => {
+    const steps: string[] = []
+    const { clock, events } = new ServerWorld().world.node('server').ports
+    const connection = new ServerConnection({
+      connection: { remote: { host: 'client', port: 1 }, close: () => {} } as Connection,
+      listenerName: 'PLAINTEXT',
+      route: {
+        route: () => {
+          throw new WireError('malformed')
+        },
+        produces: {
+          accepts: () => true,
+          combine: (dispatch) => {
+            dispatch()
+            steps.push('appended')
+          },
+        },
+      },
+      clock,
+      events,
+      maxFrameBytes: 1000,
+      budget: new RequestBudget(clock, -1),
+      maxIdleMs: -1,
+      onClosed: () => steps.push('closed'),
+      isHeld: false,
+    })
+    connection.onData(Buffer.concat([...heartbeatFrame(1), ...heartbeatFrame(2)]))
+    expect(steps).toEqual(['appended', 'closed'])
+  })
+})
 
 describe('ServerConnection, requests', () => {
   it('dispatches one request at a time and responds in request order', () => {
