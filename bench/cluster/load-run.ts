@@ -6,6 +6,7 @@ import { latencyFigures } from '../report/metrics.ts'
 import type { Run } from '../report/report.ts'
 import { openTopic, PARTITIONS_PER_REQUEST, primeTopic, type BenchTopic } from './bench-topic.ts'
 import type { LoadCase } from './load-case.ts'
+import { touchPageCache } from './page-cache.ts'
 import { planRoutes } from './routes.ts'
 import type { Target } from './target.ts'
 import { expectedEndOffsets, verifyBatches, type Written } from './verify.ts'
@@ -118,11 +119,14 @@ async function fetch(
 
 /** Connecting and disconnecting are not part of the measurement. */
 async function measure(
-  { target, generator, isWarmUp }: LoadRunOptions,
+  { target, generator, settings, isWarmUp }: LoadRunOptions,
   job: Job,
 ): Promise<Measurement> {
   await generator.prepare(job)
   if (!isWarmUp) await target.untilQuiet()
+  const isSaturating = job.kind === 'produce' && job.rate === null
+  if (!isWarmUp && isSaturating && settings.brokers !== null)
+    await touchPageCache(settings.maxBytes)
   let rssMib = 0
   const sampleRss = (): void => {
     rssMib = Math.max(rssMib, target.residentMib())
