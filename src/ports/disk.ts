@@ -27,7 +27,7 @@ export interface DiskSpace {
   readonly usableBytes: number
 }
 
-/** Bytes of a file that have not been read. They are valid until the file is next changed. */
+/** Bytes of a file that have not been read. They are valid until it is truncated or closed. */
 export interface FileRegion {
   readonly file: DiskFile
   readonly position: number
@@ -38,6 +38,8 @@ export interface DiskFile {
   readonly path: string
   /** The operating system's descriptor, for a network that reads the bytes before `end` itself. */
   descriptor?(end: number): number
+  /** Counts truncations, so that such a network can tell whether a region is still valid. */
+  readonly truncations?: number
   /** Includes bytes that are not yet durable. */
   size(): number
   /** Returns the position of the first appended byte. A failed append leaves the size unchanged. */

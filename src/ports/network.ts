@@ -61,7 +61,7 @@ export interface Connection {
 export interface FileSender {
   /** Whether `send` avoids a copy. If not, reading the file and writing the bytes is faster. */
   readonly isAvailable: boolean
-  /** Like `Connection.write`. Destroys the connection if the region cannot be read. */
+  /** Like `Connection.write`. Destroys the connection if the region becomes invalid before it is sent. */
   send(region: FileRegion): boolean
 }
 

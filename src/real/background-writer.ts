@@ -28,7 +28,7 @@ interface PendingWrite {
  * Writes to files on a thread of its own, which starts with the first large write. Node's thread
  * pool is unsuitable: slow fsyncs can occupy all of it, and a caller cannot block on its results.
  */
-export class BackgroundWriter {
+class BackgroundWriter {
   readonly #pending: PendingWrite[] = []
   #thread: WriteThreadData | null = null
   #isStarted = false

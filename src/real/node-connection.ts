@@ -1,11 +1,11 @@
 import { Socket } from 'node:net'
-import { bufferPool } from '../base/buffer-pool.ts'
-import { ConnectionError, DiskError } from '../base/errors.ts'
+import { ConnectionError } from '../base/errors.ts'
 import type { FileRegion } from '../ports/disk.ts'
 import type { Address, Connection, ConnectionHandler, FileSender } from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
 import { loadSendFile } from './send-file.ts'
-import { descriptorOf, readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
+import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
+import { SocketWriter } from './socket-writer.ts'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
 
 /** How long `close` waits for the peer to close its side. */
@@ -15,8 +15,6 @@ const LINGER_MS = 250
  * libuv would otherwise read one busy socket up to 32 times in a row.
  */
 const TURN_BYTES = 512 * 1024
-/** Up to this size, copying the chunks into one buffer is cheaper than a vectored write. */
-const JOINED_BYTES_MAX = 4000
 const SMALL_READ_BYTES_MAX = 4096
 
 export interface ConnectionOptions {
@@ -38,6 +36,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   handler: ConnectionHandler | null = null
   readonly files: FileSender = this
   readonly #socket: Socket
+  readonly #writer: SocketWriter
   readonly #highWaterBytes: number
   readonly #batchesSmallResponses: boolean
   #local: Address
@@ -50,10 +49,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   #isYielding = false
   #turnBytes = 0
   #lastReadBytes = 0
-  /** The writes of the current tick. */
-  #chunks: Uint8Array[] = []
-  #chunksBytes = 0
-  #onSent: (() => void)[] = []
+  #isFlushDue = false
 
   /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
   constructor(
@@ -63,6 +59,10 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     const isOutgoing = !(peer instanceof Socket)
     const socket = isOutgoing ? new Socket({ onread: readOptions(this) }) : this.#adopt(peer)
     this.#socket = socket
+    this.#writer = new SocketWriter(socket, {
+      onEmpty: () => this.#checkDrain(),
+      onLost: () => this.destroy(),
+    })
     this.#batchesSmallResponses = batchesSmallResponses && !isOutgoing
     this.#highWaterBytes = highWaterBytes
     this.#local = localOf(socket)
@@ -85,35 +85,20 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
 
   write(chunks: readonly Uint8Array[], onSent?: () => void): boolean {
     if (this.#isEnding || this.#socket.destroyed) return false
-    if (this.#chunks.length === 0) this.#scheduleFlush(chunks)
-    for (const chunk of chunks) {
-      this.#chunks.push(chunk)
-      this.#chunksBytes += chunk.length
-    }
-    if (onSent !== undefined) this.#onSent.push(onSent)
-    if (this.#socket.writableLength + this.#chunksBytes <= this.#highWaterBytes) return true
-    this.#wantsDrain = true
-    return false
+    if (!this.#isFlushDue) this.#scheduleFlush(chunks)
+    this.#writer.addChunks(chunks, onSent)
+    return this.#hasRoom()
   }
 
   get isAvailable(): boolean {
     return !('encrypted' in this.#socket) && loadSendFile() !== null
   }
 
-  /** Whatever the socket does not take immediately is copied, because the file may change. */
   send(region: FileRegion): boolean {
     if (this.#isEnding || this.#socket.destroyed) return false
-    try {
-      const sent = this.#sendDirectly(region)
-      if (sent === region.length) return true
-      const length = region.length - sent
-      const rest = region.file.read(region.position + sent, length, bufferPool.take(length))
-      if (rest.length === length) return this.write([rest], () => bufferPool.release(rest))
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error
-    }
-    this.destroy()
-    return false
+    this.#writer.addRegion(region)
+    this.#writer.flush()
+    return !this.#isEnding && this.#hasRoom()
   }
 
   pauseReading(): void {
@@ -145,9 +130,8 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     if (this.#isEnding || this.#socket.destroyed) return
     this.#isEnding = true
     this.#isPaused = false
-    this.#flush()
     this.#socket.once('finish', () => this.#linger())
-    this.#socket.end()
+    this.#writer.end()
     this.#socket.resume()
   }
 
@@ -156,15 +140,10 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     if (!this.#socket.destroyed) resetSocket(this.#socket)
   }
 
-  /** Returns the number of bytes sent. After an error, the ordinary read or write reports it. */
-  #sendDirectly({ file, position, length }: FileRegion): number {
-    this.#flush()
-    const socket = this.#socket.writableLength === 0 ? descriptorOf(this.#socket) : -1
-    if (socket < 0 || file.descriptor === undefined) return 0
-    return Math.max(
-      0,
-      loadSendFile()?.(socket, file.descriptor(position + length), position, length) ?? 0,
-    )
+  #hasRoom(): boolean {
+    if (this.#writer.unsentBytes <= this.#highWaterBytes) return true
+    this.#wantsDrain = true
+    return false
   }
 
   #adopt(accepted: Socket): Socket {
@@ -207,36 +186,19 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   }
 
   #scheduleFlush(chunks: readonly Uint8Array[]): void {
+    this.#isFlushDue = true
     const isSmall = chunks.length === 1 && this.#lastReadBytes <= SMALL_READ_BYTES_MAX
     if (this.#batchesSmallResponses && isSmall) setImmediate(this.#flush)
     else nextTick(this.#flush)
   }
 
   readonly #flush = (): void => {
-    const socket = this.#socket
-    if (this.#chunks.length === 0 || socket.destroyed) return
-    const isJoined = this.#chunks.length > 1 && this.#chunksBytes <= JOINED_BYTES_MAX
-    const chunks = isJoined ? [Buffer.concat(this.#chunks, this.#chunksBytes)] : this.#chunks
-    const callbacks = this.#onSent
-    this.#chunks = []
-    this.#chunksBytes = 0
-    this.#onSent = []
-    const written = (error?: Error | null): void => {
-      // After an error, the operating system may still be reading the chunks.
-      if (error || socket.destroyed) return
-      for (const callback of callbacks) callback()
-      this.#checkDrain()
-    }
-    const last = chunks.pop() as Uint8Array
-    if (chunks.length > 0) socket.cork()
-    for (const chunk of chunks) socket.write(chunk)
-    socket.write(last, written)
-    if (chunks.length > 0) socket.uncork()
+    this.#isFlushDue = false
+    this.#writer.flush()
   }
 
   #checkDrain(): void {
-    if (!this.#wantsDrain || this.#isEnding) return
-    if (this.#socket.writableLength + this.#chunksBytes > 0) return
+    if (!this.#wantsDrain || this.#isEnding || this.#writer.unsentBytes > 0) return
     this.#wantsDrain = false
     this.handler?.onDrain?.()
   }

@@ -207,6 +207,10 @@ class NodeDiskFile implements DiskFile {
     file.hold()
   }
 
+  get truncations(): number {
+    return this.#file.truncations
+  }
+
   descriptor(end: number): number {
     return this.#open().descriptor(end)
   }

@@ -37,6 +37,7 @@ export const NODE_WRITE_CALLS: WriteCalls = {
  * released and no fsync is in progress.
  */
 export class NodeFile {
+  truncations = 0
   readonly #path: string
   readonly #calls: WriteCalls
   #fd: number
@@ -174,6 +175,7 @@ export class NodeFile {
       `${this.#path}: cannot truncate to ${size} of ${this.#size}`,
     )
     this.#requireWritten()
+    this.truncations += 1
     try {
       ftruncateSync(this.#fd, size)
     } catch (error) {

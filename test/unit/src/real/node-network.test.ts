@@ -1,7 +1,12 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { Listener } from '../../../../src/ports/network.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
+import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { connectTo, listenOn } from '../../../support/ports/network-contract.ts'
 import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
@@ -95,6 +100,43 @@ describe('a network of the machine', () => {
     await until(() => pieces.reduce((sum, { length }) => sum + length, 0) === chunk.length)
     await until(() => chunk[0] === 2)
     expect(pieces.some((piece) => piece.includes(2))).toBe(false)
+  })
+
+  /** Queues a file region that is larger than the socket's buffers, between two buffers. */
+  async function sendRegion() {
+    const root = mkdtempSync(join(tmpdir(), 'kafkette-'))
+    const file = new NodeDisk(root).open('log')
+    onTestFinished(() => {
+      file.close()
+      rmSync(root, { recursive: true })
+    })
+    const bytes = randomBytes(24 * 1024 * 1024)
+    file.append([bytes])
+    const { listener, accepted } = await listenOn(harness)
+    const socket = connect(listener.address).on('error', () => {})
+    open.push(socket)
+    await until(() => accepted.length === 1)
+    const connection = accepted[0]!.connection!
+    connection.write([bytes.subarray(0, 5)])
+    expect(connection.files!.send({ file, position: 5, length: bytes.length - 10 })).toBe(false)
+    connection.write([bytes.subarray(-5)])
+    connection.close()
+    const pieces: Buffer[] = []
+    socket.on('data', (piece: Buffer) => pieces.push(piece))
+    const received = until(() => socket.closed).then(() => Buffer.concat(pieces))
+    return { file, bytes, received }
+  }
+
+  it('sends a file region in order, and closes only afterwards', async () => {
+    const { bytes, received } = await sendRegion()
+    expect((await received).equals(bytes)).toBe(true)
+  })
+
+  it('resets the connection if a region is truncated before it is sent', async () => {
+    const { file, bytes, received } = await sendRegion()
+    file.truncate(bytes.length - 100)
+    file.append([Buffer.alloc(100)])
+    expect((await received).length).toBeLessThan(bytes.length - 100)
   })
 
   it('coalesces the writes of one turn', async () => {
