@@ -12,15 +12,13 @@ import type { SourceConnectorPlugin } from '../connect/index.ts'
 import { ConfigDef } from '../src/base/config-def.ts'
 import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
-import { NodeClock } from '../src/real/node-clock.ts'
-import { NodeNetwork } from '../src/real/node-network.ts'
-import { NodeRandom } from '../src/real/node-random.ts'
 import type { Distribution } from '../chaos/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
 import { printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
+import { realPorts } from './support/real-ports.ts'
 
 const STARTS = 3
 const LINES = 300_000
@@ -60,7 +58,7 @@ const stops = new Map<object, AbortSignal>()
 
 const lines = Number(process.argv.find((each) => /^\d+$/.test(each)) ?? LINES)
 const root = mkdtempSync(join(tmpdir(), 'kafkette-bench-'))
-const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
+const ports = realPorts()
 try {
   await using cluster = await startCluster()
   const byContender = new Map<string, Figures>()

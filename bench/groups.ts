@@ -10,9 +10,7 @@ import { startCluster } from '../fixture/index.ts'
 import { createClient } from '../src/client/index.ts'
 import { kafkajsMember, nativeMember, type MakeMember } from './support/group-members.ts'
 import { AssignmentTracker } from './support/assignment-tracker.ts'
-import { NodeClock } from '../src/real/node-clock.ts'
-import { NodeNetwork } from '../src/real/node-network.ts'
-import { NodeRandom } from '../src/real/node-random.ts'
+import { realPorts } from './support/real-ports.ts'
 
 const REPEATS = 3
 const LIMIT_MS = 60_000
@@ -35,7 +33,7 @@ const [external] = process.argv.slice(3)
 await using cluster =
   external === undefined ? await startCluster({ brokers: 3, properties: PROPERTIES }) : null
 const bootstrapServers = external ?? cluster?.bootstrapServers ?? ''
-const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
+const ports = realPorts()
 const client = createClient({ bootstrapServers, ports })
 const table: Record<string, Record<string, number>> = {}
 for (const { members, partitions } of SIZES) {

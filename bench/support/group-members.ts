@@ -1,8 +1,6 @@
 import { Kafka, logLevel } from 'kafkajs'
 import { Consumer } from '../../src/client/index.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
+import { realPorts } from './real-ports.ts'
 
 const POLL_MS = 100
 
@@ -20,7 +18,7 @@ export type MakeMember = (
 
 /** Kafkette's consumer, polled continuously. */
 export function nativeMember(properties: Readonly<Record<string, string>>): MakeMember {
-  const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
+  const ports = realPorts()
   return ({ bootstrapServers, groupId, topic }, onOwned) => {
     const consumer = new Consumer(
       { 'bootstrap.servers': bootstrapServers, 'group.id': groupId, ...properties },

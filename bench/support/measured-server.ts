@@ -2,9 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Distribution } from '../../chaos/process/distribution.ts'
 import { LocalCluster } from '../../chaos/process/local-cluster.ts'
 import { Admin, OffsetSpec } from '../../src/client/index.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
+import { realPorts } from './real-ports.ts'
 
 const POLL_MS = 20
 const TIMEOUT_MS = 600_000
@@ -26,7 +24,7 @@ export function createServer(distribution: Distribution): Promise<LocalCluster> 
 
 /** Creates an admin client with short backoffs, and timeouts long enough for a large node. */
 export function adminOf(server: LocalCluster): Admin & AsyncDisposable {
-  const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
+  const ports = realPorts()
   const admin = new Admin(
     {
       'bootstrap.servers': server.bootstrapServers,
