@@ -5,7 +5,7 @@ import {
   batchLastOffset,
   batchSizeBytes,
 } from '../../src/wire/record-batch.ts'
-import { headerProblem, type BatchBounds } from './batch-scan.ts'
+import { headerProblem, isInSegmentRange, type BatchBounds } from './batch-scan.ts'
 import type { PositionHints } from './position-hints.ts'
 
 /** Below these sizes, copying the data is cheaper than reading each batch header separately. */
@@ -48,7 +48,7 @@ export function findBatchRegion(
     if (headerProblem(header, 0, available - length) !== null) return null
     const lastOffset = batchLastOffset(header, 0)
     if (batchBaseOffset(header, 0) < nextOffset) return null
-    if (lastOffset < request.offset || lastOffset >= request.segmentEnd) return null
+    if (!isInSegmentRange(lastOffset, request)) return null
     if (lastOffset >= request.endOffset) break
     const end = length + batchSizeBytes(header, 0)
     if (count === 0 && end > maxBytes && !request.minOneBatch) return null

@@ -134,7 +134,7 @@ export interface BatchBounds {
  */
 export function measureCompleteBatches(
   bytes: Buffer,
-  { offset, endOffset, segmentEnd }: BatchBounds,
+  bounds: BatchBounds,
 ): { readonly sizeBytes: number; readonly nextOffset: number; readonly problem: string | null } {
   let at = 0
   let nextOffset = -1
@@ -147,14 +147,19 @@ export function measureCompleteBatches(
     const lastOffsetDelta = bytes.readInt32BE(at + LAST_OFFSET_DELTA_POSITION)
     const baseOffset = bytes.readInt32BE(at) * TWO_32 + bytes.readUInt32BE(at + 4)
     const lastOffset = baseOffset + lastOffsetDelta
-    if (baseOffset < nextOffset || lastOffset < offset || lastOffset >= segmentEnd) {
+    if (baseOffset < nextOffset || !isInSegmentRange(lastOffset, bounds)) {
       return { sizeBytes: at, nextOffset, problem: `a base offset of ${baseOffset}` }
     }
-    if (lastOffset >= endOffset) break
+    if (lastOffset >= bounds.endOffset) break
     at += sizeBytes
     nextOffset = lastOffset + 1
   }
   return { sizeBytes: at, nextOffset, problem: null }
+}
+
+/** The CRC does not cover a batch's base offset, so a read checks that the offsets are plausible. */
+export function isInSegmentRange(lastOffset: number, { offset, segmentEnd }: BatchBounds): boolean {
+  return lastOffset >= offset && lastOffset < segmentEnd
 }
 
 /** The header, or null if one of its fields is invalid. */
