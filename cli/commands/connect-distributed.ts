@@ -11,7 +11,7 @@ import { colors } from '../../src/real/colors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import { keepHeapSmall } from '../connect/small-heap.ts'
+import { keepHeapSmall } from '../small-heap.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
 import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
@@ -63,7 +63,7 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   process.stdout.write(
     `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
-  keepHeapSmall()
+  keepHeapSmall('worker')
   const reason = await stop.requested
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()

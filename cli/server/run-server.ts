@@ -7,6 +7,7 @@ import { colors } from '../../src/real/colors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printError, printWarning } from '../print-problem.ts'
 import { listenForShutdown } from '../shutdown.ts'
+import { keepHeapSmall } from '../small-heap.ts'
 import { formatIfNew } from './auto-format.ts'
 import { loggingFromVariables } from './kafka-variables.ts'
 import { loadServerProperties } from './server-properties.ts'
@@ -51,6 +52,7 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   clearTimeout(slowStart)
   if (isUp && options.readyFile !== null) writeReadyFile(options.readyFile)
   if (isUp) process.stdout.write(readyText(server, options.isJson, performance.now() - startedMs))
+  if (isUp) keepHeapSmall('broker')
   const reason = await Promise.race([stop.requested, death])
   say(options, colors.dim(`stopping (${reason}) ...`))
   await server.stop()

@@ -1,0 +1,30 @@
+import { flushCompileCache } from 'node:module'
+import { saveCodeCache } from '../src/real/code-cache.ts'
+
+/** Unlike heap sizes, these flags can be set at run time. See `docs/reference/benchmarks.md`. */
+const FLAGS = {
+  broker: [
+    // Replication keeps requests alive long enough for the young generation to grow to 128 MiB.
+    '--semi-space-growth-factor=1',
+    // By default, the old generation may grow to four times its live data between collections.
+    '--heap-growing-percent=50',
+  ],
+  worker: [
+    // Keeps the young generation from growing to 128 MiB.
+    '--optimize-for-size',
+    // Without this, the first flag causes so many full collections that throughput more than halves.
+    '--heap-growing-percent=150',
+    // Unacknowledged records look long-lived, so V8 would allocate later ones in the old generation.
+    '--no-allocation-site-pretenuring',
+  ],
+}
+const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/
+
+/** Trades CPU time for lower memory use, unless the user has sized the young generation. */
+export function keepHeapSmall(role: keyof typeof FLAGS): void {
+  if (OWN_CHOICE.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '))) return
+  // Save the caches first: the next start would reject code cached under different flags.
+  saveCodeCache()
+  flushCompileCache()
+  process.getBuiltinModule('node:v8').setFlagsFromString(FLAGS[role].join(' '))
+}
