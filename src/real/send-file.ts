@@ -4,9 +4,15 @@ import { lazyPackage } from '../base/lazy-package.ts'
 /** Returns the number of bytes sent, or -1 if the socket is full or the call fails. */
 export type SendFile = (socket: number, file: number, position: number, length: number) => number
 
+const IPPROTO_TCP = 6
+const TCP_CONGESTION = 13
+/** Every Linux kernel has this algorithm, and lets any process select it. */
+const UNPACED_ALGORITHM = 'reno'
+
 const koffi = lazyPackage<typeof Koffi>('koffi')
 
 let loaded: SendFile | null | undefined
+let setSocketOption: ((...args: readonly (number | string)[]) => unknown) | null = null
 
 /**
  * Linux's sendfile, which Node does not expose. Returns null on other systems, or if the optional
@@ -17,11 +23,22 @@ export function loadSendFile(): SendFile | null {
   return loaded
 }
 
+/**
+ * Stops pacing a socket. With BBR as the system's default, the timers that pace the packets take a
+ * third of the CPU time of sendfile. Does nothing unless `loadSendFile` has succeeded.
+ */
+export function disablePacing(socket: number): void {
+  const name = UNPACED_ALGORITHM
+  setSocketOption?.(socket, IPPROTO_TCP, TCP_CONGESTION, name, name.length)
+}
+
 function bindSendFile(): SendFile | null {
   // On 32-bit systems, the offset's size depends on how the C library was built.
   if (process.arch !== 'x64' && process.arch !== 'arm64') return null
   try {
-    const sendfile = koffi().load(null).func('long sendfile(int, int, int64_t *, size_t)')
+    const libc = koffi().load(null)
+    setSocketOption = libc.func('int setsockopt(int, int, int, const char *, unsigned int)')
+    const sendfile = libc.func('long sendfile(int, int, int64_t *, size_t)')
     const offset = new BigInt64Array(1)
     return (socket, file, position, length) => {
       offset[0] = BigInt(position)

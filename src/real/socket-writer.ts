@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { DiskError } from '../base/errors.ts'
 import type { FileRegion } from '../ports/disk.ts'
-import { loadSendFile } from './send-file.ts'
+import { disablePacing, loadSendFile } from './send-file.ts'
 import { descriptorOf } from './socket-reader.ts'
 import { nextTick } from './system-timers.ts'
 
@@ -32,6 +32,7 @@ export class SocketWriter {
   readonly #queue: Item[] = []
   #queuedBytes = 0
   #isEnding = false
+  #hasSentFile = false
 
   constructor(socket: Socket, hooks: SocketWriterHooks) {
     this.#socket = socket
@@ -133,6 +134,11 @@ export class SocketWriter {
     const socket = descriptorOf(this.#socket)
     const sendFile = loadSendFile()
     if (socket < 0 || sendFile === null || file.descriptor === undefined) return 0
+    // A connection within one host has no congestion to control.
+    const isFirstLocal =
+      !this.#hasSentFile && this.#socket.remoteAddress === this.#socket.localAddress
+    if (isFirstLocal) disablePacing(socket)
+    this.#hasSentFile = true
     return Math.max(0, sendFile(socket, file.descriptor(position + length), position, length))
   }
 }

@@ -3,9 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, createServer, type Server, type Socket } from 'node:net'
+import koffi from 'koffi'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { Listener } from '../../../../src/ports/network.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
+import type { NodeConnection } from '../../../../src/real/node-connection.ts'
+import { descriptorOf } from '../../../../src/real/socket-reader.ts'
 import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { connectTo, listenOn } from '../../../support/ports/network-contract.ts'
@@ -124,13 +127,31 @@ describe('a network of the machine', () => {
     const pieces: Buffer[] = []
     socket.on('data', (piece: Buffer) => pieces.push(piece))
     const received = until(() => socket.closed).then(() => Buffer.concat(pieces))
-    return { file, bytes, received }
+    return { file, bytes, received, connection, reader: socket }
   }
 
   it('sends a file region in order, and closes only afterwards', async () => {
     const { bytes, received } = await sendRegion()
     expect((await received).equals(bytes)).toBe(true)
   })
+
+  it.runIf(process.platform === 'linux')(
+    'does not pace a local connection that sends a region',
+    async () => {
+      const { received, connection, reader } = await sendRegion()
+      reader.pause()
+      const getOption = koffi.load(null).func('int getsockopt(int, int, int, void *, void *)')
+      const name = Buffer.alloc(16)
+      const { socket } = connection as NodeConnection
+      const algorithm = () => {
+        getOption(descriptorOf(socket), 6, 13, name, Int32Array.of(name.length))
+        return name.toString().replaceAll('\0', '')
+      }
+      await expect.poll(algorithm).toBe('reno')
+      reader.resume()
+      await received
+    },
+  )
 
   it('resets the connection if a region is truncated before it is sent', async () => {
     const { file, bytes, received } = await sendRegion()
