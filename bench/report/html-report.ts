@@ -1,5 +1,5 @@
 import { reportCharts } from './charts.ts'
-import { element, escapeMarkup } from './markup.ts'
+import { element, escapeMarkup } from '../../src/base/markup.ts'
 import type { Report } from './report.ts'
 import { headingLines, sections, type Section } from './sections.ts'
 

@@ -1,6 +1,6 @@
 // Static SVG charts that follow the viewer's colour scheme. Whiskers show the min and max.
 import { scaleLinear, scaleLog, scalePoint } from 'd3-scale'
-import { element, escapeMarkup } from './markup.ts'
+import { element, escapeMarkup } from '../../src/base/markup.ts'
 import { formatNumber } from './metrics.ts'
 import type { Spread } from './report.ts'
 

@@ -2,7 +2,9 @@ import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Command } from './launched-process.ts'
 
-const MAIN = fileURLToPath(new URL(`../../cli/main${extname(import.meta.url)}`, import.meta.url))
+export const MAIN = fileURLToPath(
+  new URL(`../../cli/main${extname(import.meta.url)}`, import.meta.url),
+)
 
 export type ToolName = 'server' | 'storage' | 'connect-distributed' | 'connect-standalone'
 

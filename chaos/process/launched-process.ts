@@ -16,6 +16,8 @@ export interface LaunchOptions {
   readonly detached?: boolean
   /** Only the most recent output is kept. Defaults to 8192. */
   readonly maxOutputChars?: number
+  /** Replaces Node's `spawn`. */
+  readonly spawn?: typeof spawn
 }
 
 export interface ProcessResult {
@@ -47,7 +49,7 @@ export class LaunchedProcess implements AsyncDisposable {
       this[stream] = (this[stream] + text).slice(-maxOutputChars)
       this.output = (this.output + text).slice(-maxOutputChars)
     }
-    const child = spawn(program, args, { cwd, env, detached })
+    const child = (options.spawn ?? spawn)(program, args, { cwd, env, detached })
     this.#name = name
     this.child = child
     track(this)

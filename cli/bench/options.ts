@@ -2,7 +2,7 @@ import { Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { addSetting } from '../setting-flag.ts'
-import { duration, integer, list, size } from './values.ts'
+import { duration, integer, list, size } from '../option-values.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB

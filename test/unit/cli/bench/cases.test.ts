@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { casesOf } from '../../../../cli/bench/cases.ts'
-import { duration, size } from '../../../../cli/bench/values.ts'
+import { duration, size } from '../../../../cli/option-values.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-suite-'))
 afterAll(() => rmSync(directory, { recursive: true }))

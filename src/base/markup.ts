@@ -4,7 +4,7 @@ export function escapeMarkup(text: string): string {
   return text.replaceAll(/[&<>"]/g, (character) => `&${ENTITIES[character]};`)
 }
 
-/** Builds an HTML or SVG element. Attributes are escaped; the children are markup. */
+/** Builds an HTML or XML element. Attributes are escaped; the children are markup. */
 export function element(
   name: string,
   attributes: Readonly<Record<string, string | number>>,

@@ -1,7 +1,7 @@
 // Parsers for the option values of `kafkette bench`. They throw `InvalidArgumentError`.
 import { InvalidArgumentError } from 'commander'
-import { formatBytes } from '../../bench/cluster/load-case.ts'
-import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
+import { formatBytes } from '../bench/cluster/load-case.ts'
+import { parseDurationMs, type Duration } from '../fixture/duration.ts'
 
 type Parser<T> = (text: string) => T
 
