@@ -49,6 +49,10 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'broker-api-versions': async () =>
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
+  'Failure testing:': {
+    chaos: async () => (await import('./commands/chaos.ts')).chaosCommand(),
+    scenario: async () => (await import('./commands/scenario.ts')).scenarioCommand(),
+  },
   'Benchmarks:': {
     bench: async () => (await import('./commands/bench.ts')).benchCommand(),
     'producer-perf-test': async () =>

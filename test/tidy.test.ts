@@ -123,13 +123,23 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
   scenarios: ['src', 'checker', 'fixture', 'chaos'],
   // Only dump-log decodes bytes itself; the other tools use the client.
-  cli: ['src/base', 'src/ports', 'src/real', 'src/client', 'fixture', 'bench', ...CONNECT_ENTRIES],
+  cli: [
+    'src/base',
+    'src/ports',
+    'src/real',
+    'src/client',
+    'fixture',
+    'bench',
+    'scenarios',
+    ...CONNECT_ENTRIES,
+  ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],
   examples: [
     'fixture/index.ts',
     'connect/index.ts',
     'connect/plugin-api.ts',
     'connect/testing/index.ts',
+    'scenarios/index.ts',
   ],
 }
 

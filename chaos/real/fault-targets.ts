@@ -5,9 +5,9 @@ import { nodeNameOf } from './stage-layout.ts'
 import type { StageNode } from './stage-node.ts'
 
 export interface TargetContext {
-  readonly nodes: readonly StageNode[]
+  readonly nodes: readonly Pick<StageNode, 'id' | 'name' | 'isVoter'>[]
   readonly clients: readonly string[]
-  readonly snapshot: ClusterSnapshot
+  readonly snapshot: Pick<ClusterSnapshot, 'controller' | 'partitions'>
   /** Returns a node ID, or -1 if no coordinator is available. */
   readonly coordinatorOf: (type: CoordinatorType, key: string) => Promise<number>
 }

@@ -128,6 +128,11 @@ export function displayName(name: string): string {
   return probe?.says ?? DISPLAY_NAMES[name] ?? name
 }
 
+/** The inverse of `displayName` for the names in the table. */
+export function identifierOf(text: string): string {
+  return Object.keys(DISPLAY_NAMES).find((name) => DISPLAY_NAMES[name] === text) ?? text
+}
+
 /** Labels a failed invariant by name and code, and a failed expectation by its quoted text. */
 export function failureLabel(name: string): string {
   return name.includes(' ') ? `"${displayName(name)}"` : invariantLabel(name)

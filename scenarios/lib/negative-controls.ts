@@ -1,12 +1,14 @@
-import { fileURLToPath } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
-import { plantedStart } from '../../chaos/mutants/planted-process.ts'
+import type * as Planting from '../../chaos/mutants/planted-process.ts'
+import { MAIN } from '../../chaos/process/distribution.ts'
 import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
 import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from './plan-run.ts'
 import type { Scenario, NegativeControl } from './scenario.ts'
 
-const RUN = fileURLToPath(new URL('../run.ts', import.meta.url))
+/** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
+const PLANTING = new URL('../../chaos/mutants/planted-process.ts', import.meta.url).href
+const IS_CLONE = import.meta.url.endsWith('.ts')
 
 /** The result of a twin: a negative control that is expected to fail. */
 export interface NegativeControlReport {
@@ -40,7 +42,12 @@ export async function runNegativeControl(
 
 /** A mutant needs its own process, which only simulation mode provides. */
 export function canRunNegativeControl(twin: NegativeControl, { mode }: RunChoice): boolean {
-  return twin.plant === undefined || mode === 'sim'
+  return twin.plant === undefined || (mode === 'sim' && IS_CLONE)
+}
+
+/** Whether the control is unavailable only because this is the installed package. */
+export function needsClone(twin: NegativeControl, { mode }: RunChoice): boolean {
+  return twin.plant !== undefined && mode === 'sim' && !IS_CLONE
 }
 
 type Attempt = Pick<NegativeControlReport, 'isAsItShould' | 'detail'>
@@ -111,8 +118,18 @@ async function runWithMutant(
   plant: string,
   seed: number,
 ): Promise<ChildReport | string> {
-  const { execArgv, env } = plantedStart(plant)
-  const args = [...execArgv, RUN, name, '--mode', 'sim', '--seed', String(seed), '--json']
+  const { execArgv, env } = ((await import(PLANTING)) as typeof Planting).plantedStart(plant)
+  const args = [
+    ...execArgv,
+    MAIN,
+    'scenario',
+    name,
+    '--mode',
+    'sim',
+    '--seed',
+    String(seed),
+    '--json',
+  ]
   const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
   const { stdout, stderr } = await child.exited
   try {

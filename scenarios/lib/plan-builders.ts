@@ -197,10 +197,12 @@ export function replicaOf(name: string, partition: number, index: number): strin
 /** The active controller. */
 export const CONTROLLER = 'controller'
 
+/** The n-th node that is a standby controller. */
 export function otherController(index: number): string {
   return `other-controller(${index})`
 }
 
+/** The coordinator of a consumer group. */
 export function coordinatorOf(groupId: string): string {
   return `coordinator(${groupId})`
 }

@@ -128,7 +128,7 @@ function invariants(report: PlanReport): readonly string[] {
 export function checkLine(isMet: boolean | null, name: string, detail: string): string {
   const mark =
     isMet === null ? colors.dim('--  ') : isMet ? colors.green('ok  ') : colors.red('FAIL')
-  return `${mark} ${capitalize(displayName(name))}: ${detail}`
+  return `${mark} ${capitalize(displayName(name))}${detail === '' ? '' : `: ${detail}`}`
 }
 
 function shortened(text: string): string {

@@ -1,9 +1,8 @@
 import Table from 'cli-table3'
 import { colors } from '../../src/real/colors.ts'
-import type { Tally } from './checks.ts'
+import type { Round, Tally } from './checks.ts'
 import { displayName } from './display-names.ts'
 import { checkLine } from './plan-report-text.ts'
-import type { Round } from './round.ts'
 import type { ScenarioResult } from './scenario.ts'
 import type { TimelineEntry } from './live-timeline.ts'
 

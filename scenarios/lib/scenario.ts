@@ -1,4 +1,4 @@
-// How to write a scenario
+// How to add a scenario to the catalogue
 //
 // Create a file named after the scenario in a subfolder of scenarios/, export the result of
 // `scenario()`, and register it in scenarios/catalogue.ts. A scenario is plain data, so the same
@@ -30,12 +30,11 @@ import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../checker/plan/p
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
-import type { Check, Tally } from './checks.ts'
+import type { Check, Round, Tally } from './checks.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
-import type { Round } from './round.ts'
 import type { LiveTimeline } from './live-timeline.ts'
 
 export const SECTIONS = {

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../scenarios/catalogue.ts'
 
-const RUN = fileURLToPath(new URL('../../scenarios/run.ts', import.meta.url))
+const RUN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const LIMIT_MS = 120_000
 
 interface Ended {
@@ -24,7 +24,7 @@ function scenario(parameters: readonly string[], env: NodeJS.ProcessEnv = CI_ENV
   return new Promise((resolve) => {
     execFile(
       process.execPath,
-      [RUN, ...parameters],
+      [RUN, 'scenario', ...parameters],
       { timeout: LIMIT_MS, env, maxBuffer: 64 * 1024 * 1024 },
       (error, stdout, stderr) => {
         resolve({
@@ -86,7 +86,9 @@ describe('npm run scenario', () => {
     const { code, stderr } = await scenario(['zombie-leader', '--mode', 'kafka', '--json'], env)
     expect(code).toBe(2)
     expect(stderr.trim().split('\n')).toEqual([
-      expect.stringMatching(/^Apache Kafka requires Java 17 .* Install .* --bootstrap-server /),
+      expect.stringMatching(
+        /^kafkette: Apache Kafka requires Java 17 .* Install .* --bootstrap-server /,
+      ),
     ])
   })
 
@@ -105,7 +107,7 @@ describe('npm run scenario', () => {
     rmSync(directory, { recursive: true })
     expect(code).toBe(2)
     expect(stderr.trim().split('\n')).toEqual([
-      expect.stringMatching(/^Maven is required .* Install /),
+      expect.stringMatching(/^kafkette: Maven is required .* Install /),
     ])
   })
 })

@@ -13,6 +13,7 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'connect/main/task-thread',
   'connect/main/connector-thread',
+  'scenarios/lib/transfer/copy-main',
   'bench/load/generator-process',
   'bench/load/pacer-thread',
   'bench/cluster/embedded-startup-process',

@@ -1,7 +1,8 @@
+import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
 
-const MAIN = fileURLToPath(new URL('copy-main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL(`copy-main${extname(import.meta.url)}`, import.meta.url))
 
 export interface CopyTask {
   readonly bootstrapServers: string

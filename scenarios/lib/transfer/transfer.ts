@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createProgress, type Progress } from '../../../chaos/campaign/progress.ts'
+import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
@@ -27,7 +26,7 @@ const LIMIT_MS = 3_600_000
  * and coordinators are repeatedly killed.
  */
 export async function transfer(story: LiveTimeline, count: number): Promise<ScenarioResult> {
-  const directory = mkdtempSync(join(tmpdir(), 'kafkette-transfer-'))
+  const directory = temporaryDirectory()
   const copiers: CopyProcess[] = []
   try {
     await using cluster = await startCluster({
@@ -52,7 +51,7 @@ export async function transfer(story: LiveTimeline, count: number): Promise<Scen
       await client.close()
     }
   } finally {
-    rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+    removeDirectory(directory)
   }
 }
 

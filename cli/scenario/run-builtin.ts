@@ -1,73 +1,56 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Command, CommanderError } from 'commander'
-import { ConfigError, messageOf } from '../src/base/errors.ts'
-import { didYouMean } from '../src/base/nearest-name.ts'
-import { colors } from '../src/real/colors.ts'
-import { MissingRequirementError } from '../chaos/apache-kafka/requirements.ts'
-import { SCENARIOS } from './catalogue.ts'
-import { displayName } from './lib/display-names.ts'
-import { jittered } from './lib/jitter.ts'
-import { listJson, listText } from './lib/list.ts'
-import { reportJson, reportText, type Report } from './lib/play-report.ts'
+import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
+import { didYouMean } from '../../src/base/nearest-name.ts'
+import { colors } from '../../src/real/colors.ts'
+import { SCENARIOS } from '../../scenarios/catalogue.ts'
+import { displayName } from '../../scenarios/lib/display-names.ts'
+import { jittered } from '../../scenarios/lib/jitter.ts'
+import { listJson, listText } from '../../scenarios/lib/list.ts'
+import { reportJson, reportText, type Report } from '../../scenarios/lib/play-report.ts'
 import {
   failureReason,
   planReportJson,
   planReportText,
   timelineMarkdown,
   verdictLine,
-} from './lib/plan-report-text.ts'
-import { runScenario, type PlanReport, type RunChoice } from './lib/plan-run.ts'
-import { runOptions, type RunFlags, type RunOptions } from './lib/run-options.ts'
-import type { Play, Scenario, ScenarioResult } from './lib/scenario.ts'
-import { LiveTimeline } from './lib/live-timeline.ts'
-import { canRunNegativeControl, runNegativeControl } from './lib/negative-controls.ts'
+} from '../../scenarios/lib/plan-report-text.ts'
+import { runScenario, type PlanReport, type RunChoice } from '../../scenarios/lib/plan-run.ts'
+import { runOptions, type RunFlags, type RunOptions } from '../../scenarios/lib/run-options.ts'
+import type { Play, Scenario, ScenarioResult } from '../../scenarios/lib/scenario.ts'
+import { LiveTimeline } from '../../scenarios/lib/live-timeline.ts'
+import {
+  canRunNegativeControl,
+  needsClone,
+  runNegativeControl,
+} from '../../scenarios/lib/negative-controls.ts'
+import { printWarning } from '../print-problem.ts'
+import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
 
 const FAILURE_EXIT_CODE = 1
-const USAGE_EXIT_CODE = 2
 
-const program = new Command('scenario')
-  .usage('NAME [-- OPTIONS]')
-  .description('Run a failure scenario and print its timeline, metrics and verdict.')
-  .argument('[name]', 'scenario to run; omit it to list all scenarios')
-  .option('--list', 'list all scenarios')
-  .option('--mode <mode>', 'sim (simulator), real (broker processes) or kafka (Apache Kafka)')
-  .option('--seed <n>', 'seed for all random choices (default: 1)')
-  .option('--seeds <a..b>', 'run once per seed, with randomly shifted fault times')
-  .option('--twins', 'run the negative controls: broken variants that must fail')
-  .option(
-    '--bootstrap-server <host:port>',
-    'run the workload against an existing cluster, without broker faults',
-  )
-  .option('--out <directory>', 'write verdict.json, history.jsonl and story.md to this directory')
-  .option('--records <n>', 'number of records to copy (exactly-once-transfer with --mode real)')
-  .option('--verbose', 'print the complete timeline')
-  .option('--json', 'print the report as one line of JSON')
-  .exitOverride()
-  .action(main)
-
-try {
-  await program.parseAsync()
-} catch (error) {
-  const isHelp = error instanceof CommanderError && error.exitCode === 0
-  const isUsage =
-    error instanceof CommanderError ||
-    error instanceof ConfigError ||
-    error instanceof MissingRequirementError
-  // Commander prints its own errors.
-  if (!(error instanceof CommanderError)) process.stderr.write(`${messageOf(error)}\n`)
-  process.exitCode = isHelp ? 0 : isUsage ? USAGE_EXIT_CODE : FAILURE_EXIT_CODE
-}
-
-async function main(name: string | undefined, flags: RunFlags): Promise<void> {
+/** Lists the catalogue, or runs one of its scenarios and sets the exit code. */
+export async function runBuiltin(name: string | undefined, flags: RunFlags): Promise<void> {
   if (name === undefined || flags.list === true) {
     process.stdout.write(`${flags.json === true ? listJson(SCENARIOS) : listText(SCENARIOS)}\n`)
     return
   }
   const scenario = scenarioNamed(name)
   const options = runOptions(scenario, flags)
-  const hasPassed = await runAs(scenario, options)
-  process.exitCode = hasPassed ? 0 : FAILURE_EXIT_CODE
+  // A simulation never yields to a signal handler, and has nothing to clean up.
+  const stop = options.mode === 'sim' ? null : listenForShutdown({ stopsOnStdinEnd: false })
+  void stop?.requested.then(() => {
+    process.stderr.write('kafkette: interrupted\n')
+    // The `exit` handlers kill the child processes and remove the temporary directories.
+    process.exit(INTERRUPTED)
+  })
+  try {
+    process.exitCode = (await runAs(scenario, options)) ? 0 : FAILURE_EXIT_CODE
+  } catch (error) {
+    throw hasErrorCode(error, 'MISSING_REQUIREMENT') ? new ConfigError(messageOf(error)) : error
+  } finally {
+    stop?.release()
+  }
 }
 
 function scenarioNamed(name: string): Scenario {
@@ -141,9 +124,12 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
 async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolean> {
   const choice = choiceOf(options)
   const twins = scenario.twins.filter((twin) => canRunNegativeControl(twin, choice))
+  for (const { name } of scenario.twins.filter((twin) => needsClone(twin, choice))) {
+    printWarning(`skipping "${displayName(name)}": its mutant is available only in a clone`)
+  }
   if (twins.length === 0) {
     throw new ConfigError(
-      `Scenario "${scenario.name}" has no negative controls in ${options.mode} mode`,
+      `Scenario "${scenario.name}" has no negative controls to run in ${options.mode} mode`,
     )
   }
   const reports = []

@@ -1,0 +1,80 @@
+import { Command, InvalidArgumentError } from 'commander'
+import type { RunFlags as BuiltinFlags } from '../../scenarios/lib/run-options.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { parseSeed, runOptions, type RunFlags } from '../scenario/run-flags.ts'
+
+type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
+
+const FILE_ONLY = ['runs', 'only', 'shrink', 'repeats', 'junit'] as const
+const BUILTIN_ONLY = ['seeds', 'twins', 'bootstrapServer', 'out', 'records'] as const
+
+export function scenarioCommand(): Command {
+  const command = new Command('scenario')
+    .description('Run a built-in failure scenario, or your own from a file.')
+    .usage('[NAME | FILE] [options]')
+    .argument('[name]', 'a scenario or a file; omit it to list the built-in scenarios')
+    .option('--list', 'list the built-in scenarios')
+    .option('--seed <n>', 'seed for all random choices (default: 1)')
+    .option('--json', 'print the report as one line of JSON')
+    .option('--verbose', "print the complete timeline; for a file, the application's output")
+    .optionsGroup('Built-in scenarios:')
+    .option('--mode <mode>', 'sim (simulator), real (broker processes) or kafka (Apache Kafka)')
+    .option('--seeds <a..b>', 'run once per seed, with randomly shifted fault times')
+    .option('--twins', 'run the negative controls: broken variants that must fail')
+    .option(
+      '--bootstrap-server <host:port>',
+      'run the workload against an existing cluster, without broker faults',
+    )
+    .option('--out <directory>', 'write verdict.json, history.jsonl and story.md to this directory')
+    .option('--records <n>', 'number of records to copy (exactly-once-transfer with --mode real)')
+    .optionsGroup('Scenario files:')
+  for (const option of runOptions()) command.addOption(option)
+  return command.addHelpText('after', EXAMPLES).action(run)
+}
+
+/** The runners are imported lazily, because they load the broker and the whole catalogue. */
+async function run(name: string | undefined, flags: Flags): Promise<void> {
+  ignoreKafkajsWarning()
+  if (name === undefined || flags.list === true || !/[/\\]|\.[cm]?[jt]s$/.test(name)) {
+    reject(FILE_ONLY, flags, 'a scenario file')
+    return (await import('../scenario/run-builtin.ts')).runBuiltin(name, flags)
+  }
+  reject(BUILTIN_ONLY, flags, 'a built-in scenario')
+  if ((flags.mode ?? 'real') !== 'real') {
+    throw new ConfigError(`a scenario file runs only in mode real, not ${flags.mode}`)
+  }
+  await (await import('../scenario/run-file.ts')).runFile(name, { ...flags, seed: seedOf(flags) })
+}
+
+function reject(names: readonly (keyof Flags)[], flags: Flags, kind: string): void {
+  const name = names.find((each) => flags[each] !== undefined)
+  if (name === undefined) return
+  const flag = name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
+  throw new ConfigError(`--${flag} applies only to ${kind}`)
+}
+
+function seedOf({ seed }: Flags): number | undefined {
+  try {
+    return seed === undefined ? undefined : parseSeed(seed)
+  } catch (error) {
+    throw error instanceof InvalidArgumentError
+      ? new ConfigError(`--seed: ${messageOf(error)}`)
+      : error
+  }
+}
+
+/** kafkajs 2.2.4 schedules a timer with a negative delay, which Node would warn about in every run. */
+function ignoreKafkajsWarning(): void {
+  const printers = process.listeners('warning')
+  process.removeAllListeners('warning').on('warning', (warning) => {
+    if (warning.name !== 'TimeoutNegativeWarning') for (const print of printers) print(warning)
+  })
+}
+
+const EXAMPLES = `
+The exit code is 0 for a pass, 1 for a violation and 2 for a setup error.
+
+Examples:
+  kafkette scenario failover
+  kafkette scenario zombie-leader --mode sim --seed 7
+  kafkette scenario ./orders.scenario.ts --runs 10 --junit report.xml`

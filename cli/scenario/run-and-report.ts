@@ -1,0 +1,82 @@
+import { writeFileSync } from 'node:fs'
+import { formatEntry } from '../../scenarios/application/report-text.ts'
+import { formatJUnit, formatReport, runScenario } from '../../scenarios/index.ts'
+import type { Scenario, ScenarioReport } from '../../scenarios/index.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { colors } from '../../src/real/colors.ts'
+import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import type { RunFlags } from './run-flags.ts'
+
+const EXIT_CODES = { pass: 0, fail: 1, error: 2 } as const
+/** npm forwards the terminal's Ctrl-C, so the process gets it twice. */
+const REPEAT_GRACE_MS = 500
+
+/**
+ * Runs a scenario, prints its report and sets the exit code. `words` is the command line without
+ * the flags that select the runs, which go before any `--`.
+ */
+export async function runAndReport(
+  scenario: Scenario,
+  flags: RunFlags,
+  words: readonly string[],
+): Promise<void> {
+  const { seed, runs, only, shrink, repeats, junit } = flags
+  // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
+  if (junit !== undefined) writeReport(junit, '')
+  const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
+  let report: ScenarioReport
+  try {
+    report = await runScenario(scenario, {
+      seed,
+      runs,
+      only,
+      shrink,
+      repeats,
+      signal: stop.signal,
+      onProgress: ({ text, atMs }) =>
+        process.stderr.write(`${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`),
+      onOutput: flags.verbose === true ? (text) => process.stderr.write(text) : undefined,
+      rerun: (...selection) => rerunCommand(words, ...selection),
+    })
+  } catch (error) {
+    if (!stop.signal.aborted) throw error
+    process.stderr.write('kafkette: interrupted; the application and the cluster have stopped\n')
+    process.exitCode = INTERRUPTED
+    return
+  } finally {
+    stop.release()
+  }
+  process.stdout.write(
+    flags.json === true ? `${JSON.stringify(report)}\n` : `\n${formatReport(report)}\n`,
+  )
+  if (junit !== undefined) writeReport(junit, formatJUnit(report))
+  process.exitCode = EXIT_CODES[report.verdict]
+}
+
+function writeReport(path: string, text: string): void {
+  try {
+    writeFileSync(path, text)
+  } catch (error) {
+    throw new ConfigError(`--junit: ${messageOf(error)}`)
+  }
+}
+
+function rerunCommand(
+  words: readonly string[],
+  seed: number,
+  only: readonly number[] | null,
+): string {
+  const selection = [
+    '--seed',
+    String(seed),
+    ...(only === null ? [] : ['--only', only.join() || 'none']),
+  ]
+  const at = words.includes('--') ? words.indexOf('--') : words.length
+  return ['npx', 'kafkette', ...words.toSpliced(at, 0, ...selection)].map(quoteWord).join(' ')
+}
+
+function quoteWord(word: string): string {
+  if (/^[\w@+=:,./-]+$/.test(word)) return word
+  if (process.platform === 'win32') return `"${word.replaceAll('"', '\\"')}"`
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`
+}

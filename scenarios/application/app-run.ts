@@ -1,0 +1,334 @@
+import { parseDurationMs } from '../../fixture/duration.ts'
+import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { definiteViolation, type Delivery } from './delivery.ts'
+import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
+import { InputFeed } from './input-feed.ts'
+import { OutputWatch } from './output-watch.ts'
+import { quote } from './record-id.ts'
+import type { CheckReport, RunReport, TimelineEntry, Violation } from './report.ts'
+import { EVIDENCE_APIS } from './request-evidence.ts'
+import { formatMs, RunClock } from './run-clock.ts'
+import type { CustomExpectation, Input, Scenario, ScheduledFault } from './scenario.ts'
+import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
+import { AppStage } from './stage.ts'
+import { AppFailure, Supervisor } from './supervisor.ts'
+import { Traffic } from './traffic.ts'
+import { deliveriesOf, expectationsOf, inputOf, isInline, requestsOf } from './validate.ts'
+
+/** Longer than the clients' default session timeouts, which a group may have to wait for. */
+const DEFAULT_TIMEOUT = '60s'
+/** After the first Fetch, how long to wait for the application to fetch the other partitions. */
+const ASSIGNMENT_MS = 2000
+/** The time between SIGTERM and SIGKILL once the verdict no longer depends on the application. */
+const FINAL_GRACE_MS = 200
+
+export interface AppRunOptions {
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly faults: readonly NumberedFault[]
+  readonly signal?: AbortSignal
+  readonly onProgress?: (entry: TimelineEntry) => void
+  readonly onOutput?: (text: string) => void
+}
+
+export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
+
+/** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
+export function runApp(options: AppRunOptions): Promise<RunOutcome> {
+  return new AppRun(options).run()
+}
+
+class AppRun {
+  readonly #options: AppRunOptions
+  readonly #clock: RunClock
+  readonly #traffic: Traffic
+  readonly #timeoutMs: number
+  readonly #faults: readonly ReturnType<typeof emptyReport>[]
+  readonly #checks: CheckReport[] = []
+  #stage: AppStage | null = null
+  #supervisor: Supervisor | null = null
+  #feed: InputFeed | null = null
+  /** The deliveries at the moment when a violation ended the schedule early. */
+  #violated: readonly Delivery[] | null = null
+
+  constructor(options: AppRunOptions) {
+    this.#options = options
+    this.#clock = new RunClock(options.signal)
+    this.#traffic = new Traffic(this.#clock)
+    this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
+    this.#faults = options.faults.map(emptyReport)
+  }
+
+  async run(): Promise<RunOutcome> {
+    const { scenario, seed, signal } = this.#options
+    let violation: Violation | null = null
+    let error: string | null = null
+    try {
+      const onEvent = this.#traffic.onEvent.bind(this.#traffic)
+      this.#stage = await AppStage.start(scenario, seed, this.#clock.signal, onEvent)
+      violation = await this.#clock.unlessAborted(this.#test(this.#stage))
+      if (violation === null) error = this.#findMissedFault()
+    } catch (thrown) {
+      const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
+      if (reason instanceof AppFailure && this.#hasFaultFired()) {
+        violation = plainViolation('crashed', capitalize(reason.message), this.#evidence())
+      } else error = messageOf(reason)
+    }
+    const stopError = await this.#close()
+    signal?.throwIfAborted()
+    if (violation === null) error ??= stopError
+    return {
+      seed,
+      verdict: violation !== null ? 'fail' : error === null ? 'pass' : 'error',
+      tookMs: this.#clock.nowMs(),
+      error,
+      violation,
+      faults: this.#faults.map((fault) => ({ ...fault })),
+      checks: [...this.#checks],
+      crashes: this.#supervisor?.crashes ?? 0,
+    }
+  }
+
+  async #test(stage: AppStage): Promise<Violation | null> {
+    const { scenario, faults } = this.#options
+    const common = { stage, clock: this.#clock, timeoutMs: this.#timeoutMs }
+    const supervisor = await this.#startApp(stage)
+    const input = inputOf(scenario)
+    const expectations = deliveriesOf(scenario)
+    const outputs = expectations.map(({ output }) => output)
+    const isSingleStage = (): boolean =>
+      isInline(scenario) && !this.#traffic.hasProducedOutside(outputs)
+    const watch = new OutputWatch({
+      ...common,
+      input: input?.topic ?? '',
+      expectations,
+      isSingleStage,
+    })
+    if (input !== null) await this.#startFeed(stage, supervisor, input)
+    const silence = await watch.awaitFirstOutput()
+    if (silence !== null) throw new KafketteError('APPLICATION', supervisor.withOutput(silence))
+    const ready = Promise.resolve(scenario.ready?.(stage.cluster)).then(() => true)
+    if ((await this.#clock.within(this.#timeoutMs, ready)) === undefined) {
+      const text = `"ready" did not resolve within ${formatMs(this.#timeoutMs)}`
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    this.#progress('The application is running')
+    await new Schedule({
+      ...common,
+      traffic: this.#traffic,
+      supervisor,
+      feed: this.#feed,
+      log: (text, fault) => this.#log(text, fault),
+      hasViolation: (fault) => this.#checkSoFar(watch, fault),
+    }).run(faults, this.#faults)
+    if (this.#violated !== null)
+      return this.#judge(this.#violated).find((each) => each !== null) ?? null
+    if (!(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
+      await stage.cluster.until.quiet({ timeoutMs: 1 })
+    }
+    this.#progress('The cluster is healthy; checking the results')
+    if (this.#feed === null) await supervisor.stop(this.#timeoutMs)
+    const violations = this.#feed === null ? [] : await this.#drain(this.#feed, watch, supervisor)
+    for (const each of expectationsOf(scenario)) {
+      if ('check' in each) violations.push(await this.#check(each, stage))
+    }
+    return violations.find((each) => each !== null) ?? null
+  }
+
+  async #startApp(stage: AppStage): Promise<Supervisor> {
+    const { scenario, seed, faults, onOutput } = this.#options
+    const { cluster } = stage
+    this.#progress(`Started ${cluster.brokers.length} brokers at ${cluster.bootstrapServers}`)
+    if (isInline(scenario)) {
+      const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
+      this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), stage.appIds)
+    }
+    await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
+    const supervisor = new Supervisor({
+      scenario,
+      stage,
+      seed,
+      onOutput,
+      clock: this.#clock,
+      timeoutMs: this.#timeoutMs,
+      hasFaultFired: () => this.#hasFaultFired(),
+      log: (text) => this.#log(text, null),
+    })
+    this.#supervisor = supervisor
+    supervisor.start()
+    if (
+      !(await this.#clock.until(this.#timeoutMs, async () => (await stage.countRequests()) > 0))
+    ) {
+      const text =
+        `the application did not connect within ${formatMs(this.#timeoutMs)}; ` +
+        'it must take its brokers from KAFKA_BOOTSTRAP_SERVERS or cluster.bootstrapServers'
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    return supervisor
+  }
+
+  /** The feed waits for the application's fetches, because it may start at the latest offset. */
+  async #startFeed(stage: AppStage, supervisor: Supervisor, input: Input): Promise<void> {
+    const { cluster } = stage
+    const { topic } = input
+    const clock = this.#clock
+    const hasFetched = async (partition?: number): Promise<boolean> =>
+      (await stage.countRequests({ api: 'Fetch', topic, partition })) > 0
+    if (!(await clock.until(this.#timeoutMs, hasFetched))) {
+      const text = `the application did not fetch from ${quote(topic)} within ${formatMs(this.#timeoutMs)}`
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    const partitions = (await cluster.admin.topics.describeByMetadata([topic]))[0]?.partitions ?? []
+    await clock.until(ASSIGNMENT_MS, async () =>
+      (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
+    )
+    const steps = this.#faults.length + 1
+    const { scenario } = this.#options
+    const [delivery] = isInline(scenario) ? deliveriesOf(scenario) : []
+    const countForwarded = delivery === undefined ? null : this.#traffic.sentCounter(delivery)
+    this.#feed = new InputFeed({
+      cluster,
+      clock,
+      input,
+      partitions: partitions.length,
+      steps,
+      countForwarded,
+    })
+    this.#feed.advance()
+    this.#feed.run().catch((error: unknown) => clock.abort(error))
+  }
+
+  /**
+   * A missing record may still be waiting for a retry in the application. It is certainly lost only
+   * if the application has been killed since, or if a broker had acknowledged it.
+   */
+  async #checkSoFar(watch: OutputWatch, fault: ScheduledFault): Promise<boolean> {
+    const isKill = fault.fault === 'kill'
+    const deliveries = await watch.compareSoFar(isKill)
+    const isCertain = deliveries.some((delivery) => {
+      if (definiteViolation(delivery) !== null) return true
+      if (!isKill || delivery.lost.length === 0) return false
+      return (
+        fault.target === 'app' || explainDelivery(delivery, this.#evidence())?.cause === 'weak-acks'
+      )
+    })
+    if (isCertain) this.#violated = deliveries
+    return isCertain
+  }
+
+  #judge(deliveries: readonly Delivery[]): (Violation | null)[] {
+    return deliveries.map((delivery) => {
+      const violation = explainDelivery(delivery, this.#evidence())
+      const { guarantee, output } = delivery.expectation
+      const name = `${guarantee} delivery to ${quote(output)}`
+      this.#checks.push({ name, passed: violation === null, detail: describeCounts(delivery) })
+      return violation
+    })
+  }
+
+  async #drain(
+    feed: InputFeed,
+    watch: OutputWatch,
+    supervisor: Supervisor,
+  ): Promise<(Violation | null)[]> {
+    await feed.finish()
+    const { deliveries, isStalled } = await watch.drain(feed.positions)
+    const violations = this.#judge(deliveries)
+    if (!isStalled) return violations
+    const text = `The application made no progress for ${formatMs(this.#timeoutMs)}, although the cluster was healthy and input remained`
+    return [plainViolation('stalled', supervisor.withOutput(text), this.#evidence())]
+  }
+
+  async #check({ name, check }: CustomExpectation, stage: AppStage): Promise<Violation | null> {
+    let report: CheckReport
+    try {
+      const result = await check(stage.cluster)
+      const detail =
+        result === false ? 'it returned false' : typeof result === 'string' ? result : ''
+      report = { name, passed: result !== false, detail }
+    } catch (error) {
+      report = { name, passed: false, detail: messageOf(error) }
+    }
+    this.#checks.push(report)
+    if (report.passed) return null
+    return plainViolation(
+      'check',
+      `Check ${quote(name)} failed: ${report.detail}`,
+      this.#evidence(),
+    )
+  }
+
+  /** A run proves nothing about the faults that did not fire. */
+  #findMissedFault(): string | null {
+    const { faults } = this.#options
+    const missed = this.#faults.filter(({ firedMs }) => firedMs === null)
+    const required = missed.find(({ number }) =>
+      faults.some((each) => each.number === number && each.fault.optional !== true),
+    )
+    const shown = required ?? (missed.length === faults.length ? missed[0] : undefined)
+    if (shown === undefined) return null
+    const reason = `fault ${shown.number} (${shown.description}) did not fire: ${shown.missed}`
+    return required === undefined ? `no fault fired; ${reason}` : reason
+  }
+
+  /** Returns the problem if the application did not stop properly. */
+  async #close(): Promise<string | null> {
+    this.#clock.abort(new KafketteError('STOPPED', 'the run has ended'))
+    this.#traffic.dropHeld()
+    const problems: string[] = []
+    const note = (error: unknown): void => void problems.push(messageOf(error))
+    await this.#supervisor?.stop(FINAL_GRACE_MS).catch(note)
+    await this.#stage?.cluster.stop().catch(note)
+    return problems[0] ?? null
+  }
+
+  #hasFaultFired(): boolean {
+    return this.#faults.some(({ firedMs }) => firedMs !== null)
+  }
+
+  #evidence(): RunEvidence {
+    const { aborted = [], positions = [] } = this.#feed ?? {}
+    return {
+      evidence: this.#traffic.evidence,
+      faults: this.#faults,
+      hasRequests: isInline(this.#options.scenario),
+      abortedCopyOf: ({ partition, offset }) =>
+        aborted.find(
+          ({ index }) =>
+            positions[index]?.partition === partition && positions[index].offset === offset,
+        ),
+    }
+  }
+
+  #log(text: string, fault: number | null): void {
+    this.#traffic.evidence.push({ kind: 'action', atMs: this.#clock.nowMs(), text, fault })
+    this.#progress(text)
+  }
+
+  #progress(text: string): void {
+    if (!this.#clock.signal.aborted) this.#options.onProgress?.({ atMs: this.#clock.nowMs(), text })
+  }
+}
+
+function describeCounts({
+  inputs,
+  outputs,
+  lost,
+  duplicated,
+  unexpected,
+  ...rest
+}: Delivery): string {
+  const counts = [
+    `${inputs} input records`,
+    `${outputs} output records`,
+    `${lost.length} missing`,
+    `${duplicated.length} duplicated`,
+    rest.expectation.guarantee === 'ordered' && `${rest.reordered.length} out of order`,
+    unexpected.length > 0 && `${unexpected.length} without an input`,
+  ]
+  return counts.filter((count) => count !== false).join(', ')
+}
+
+function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
+}

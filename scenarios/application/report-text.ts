@@ -1,0 +1,73 @@
+import { stripVTControlCharacters } from 'node:util'
+import type {
+  RunReport,
+  ScenarioReport,
+  ShrunkSchedule,
+  TimelineEntry,
+  Violation,
+} from './report.ts'
+import { formatMs } from './run-clock.ts'
+
+/** Formats a report as plain text. The last line is the verdict. */
+export function formatReport({ runs, verdict }: ScenarioReport): string {
+  return [...runs.map(formatRun), `verdict: ${verdict}`].join('\n\n')
+}
+
+export function formatRun(run: RunReport): string {
+  const { seed, verdict, tookMs, faults, checks, crashes, error, violation, shrunk } = run
+  const fired = faults.filter(({ firedMs }) => firedMs !== null).length
+  const summary = [
+    `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${fired} of ${faults.length} faults fired`,
+    ...(crashes > 0 ? [`  The application crashed and was restarted ${times(crashes)}`] : []),
+    ...faults
+      .filter(({ missed }) => missed !== null && verdict === 'pass')
+      .map(({ number, missed }) => `  Fault ${number} did not fire: ${missed}`),
+    ...checks.map(
+      ({ name, passed, detail }) =>
+        `  ${passed ? 'ok  ' : 'FAIL'} ${name}${detail === '' ? '' : `: ${detail.split('\n')[0]}`}`,
+    ),
+  ]
+  const sections = [
+    summary.join('\n'),
+    ...(error === null ? [] : [`Error: ${error}`]),
+    ...(violation === null ? [] : describeViolation(shrunk?.violation ?? violation)),
+    ...(shrunk === null ? [] : [describeShrunk(shrunk, faults.length)]),
+    ...(violation === null ? [] : [`Rerun: ${run.rerun}`]),
+  ]
+  // The application's output may contain colours and cursor movements.
+  return stripVTControlCharacters(sections.join('\n\n'))
+}
+
+export function formatEntry({ atMs, text }: TimelineEntry): string {
+  return `${(atMs / 1000).toFixed(2).padStart(7)} s  ${text}`
+}
+
+function describeViolation({ summary, count, timeline, remedy }: Violation): readonly string[] {
+  const others =
+    count > 1 ? `\nThe same happened to ${count - 1} other record${count > 2 ? 's' : ''}` : ''
+  return [
+    summary + others,
+    ...(timeline.length > 0 ? [timeline.map(formatEntry).join('\n')] : []),
+    ...(remedy === null ? [] : [`Remedy: ${remedy}`]),
+  ]
+}
+
+function describeShrunk(shrunk: ShrunkSchedule, total: number): string {
+  const { faults, isComplete, attempts, reproduced, repeats } = shrunk
+  const heading =
+    faults.length === 0
+      ? 'The violation occurs without any fault.'
+      : `The violation occurs with ${faults.length} of the ${total} faults:`
+  return [
+    heading,
+    ...faults.map(({ number, description }) => `  ${number}. ${description}`),
+    ...(isComplete || attempts === 0 ? [] : ['Shrinking ran out of time, so fewer may be enough.']),
+    ...(repeats > 0
+      ? [`This schedule reproduced it in ${reproduced} of ${repeats} further runs.`]
+      : []),
+  ].join('\n')
+}
+
+function times(count: number): string {
+  return count === 1 ? 'once' : `${count} times`
+}

@@ -1,0 +1,119 @@
+// The public types of a scenario's result. A report is plain data, and is also the JSON output.
+
+/** `fail` is a violated expectation. `error` means that the run could not test the application. */
+export type Verdict = 'pass' | 'fail' | 'error'
+
+export interface ScenarioReport {
+  readonly format: 1
+  readonly scenario: string
+  /** The verdict of the last run. The first run that does not pass is the last. */
+  readonly verdict: Verdict
+  readonly runs: readonly RunReport[]
+}
+
+/** The result for one seed. All times are in milliseconds since the run began. */
+export interface RunReport {
+  readonly seed: number
+  readonly verdict: Verdict
+  readonly tookMs: number
+  /** The reason for the verdict `error`. */
+  readonly error: string | null
+  /** The reason for the verdict `fail`. */
+  readonly violation: Violation | null
+  readonly faults: readonly FaultReport[]
+  readonly checks: readonly CheckReport[]
+  /** How often the application exited on its own and was restarted. */
+  readonly crashes: number
+  /** The smallest schedule that was found to cause the same violation; null without shrinking. */
+  readonly shrunk: ShrunkSchedule | null
+  /** A command or a call that repeats the run, with the shrunk schedule if there is one. */
+  readonly rerun: string
+}
+
+export interface FaultReport {
+  /** The position in the seed's full schedule, from 1. The option `only` takes these numbers. */
+  readonly number: number
+  readonly description: string
+  /** Null if the fault did not fire. */
+  readonly firedMs: number | null
+  /** When the fault had been undone and the cluster had recovered. */
+  readonly endedMs: number | null
+  /** The affected broker, if there is one. */
+  readonly broker: number | null
+  /** Why the fault did not fire. */
+  readonly missed: string | null
+}
+
+export interface CheckReport {
+  readonly name: string
+  readonly passed: boolean
+  readonly detail: string
+}
+
+export type ViolationKind =
+  | 'lost'
+  | 'duplicated'
+  | 'reordered'
+  | 'unexpected'
+  | 'stalled'
+  | 'crashed'
+  | 'check'
+
+/** The likely bug, as inferred from the application's requests. */
+export type Cause =
+  | 'commit-before-processing'
+  | 'unawaited-send'
+  | 'weak-acks'
+  | 'offset-reset'
+  | 'non-idempotent-retry'
+  | 'application-retry'
+  | 'offsets-outside-transaction'
+  | 'read-uncommitted'
+  | 'redelivery'
+  | 'concurrent-sends'
+  | 'unknown'
+
+export interface Violation {
+  readonly kind: ViolationKind
+  readonly summary: string
+  /** The record that the timeline follows. */
+  readonly record: ViolatingRecord | null
+  /** The number of records with this kind of violation. */
+  readonly count: number
+  /** The requests, faults and cluster events that involved the record. */
+  readonly timeline: readonly TimelineEntry[]
+  /** The numbers of the faults in the timeline. */
+  readonly suspects: readonly number[]
+  readonly cause: Cause
+  readonly remedy: string | null
+}
+
+export interface ViolatingRecord {
+  readonly id: string
+  readonly input: RecordPosition | null
+  readonly outputs: readonly RecordPosition[]
+}
+
+export interface RecordPosition {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+}
+
+export interface TimelineEntry {
+  readonly atMs: number
+  readonly text: string
+}
+
+export interface ShrunkSchedule {
+  readonly faults: readonly FaultReport[]
+  /** The violation in a run of this schedule. */
+  readonly violation: Violation
+  /** The number of runs that the search took. */
+  readonly attempts: number
+  /** False if the time limit ended the search, so that a smaller schedule may exist. */
+  readonly isComplete: boolean
+  /** The schedule caused the same violation in `reproduced` of `repeats` further runs. */
+  readonly reproduced: number
+  readonly repeats: number
+}

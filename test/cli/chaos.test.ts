@@ -1,0 +1,125 @@
+// Tests the command lines of `kafkette chaos` and `kafkette scenario FILE`, and their cleanup.
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, it } from 'vitest'
+import { usageFromPs } from '../../bench/support/process-figures.ts'
+import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
+
+const TOPICS = ['--input', 'orders', '--output', 'invoices']
+const FIXED = 'examples/chaos/acks-1/fixed.mjs'
+const directory = mkdtempSync(join(tmpdir(), 'kafkette-chaos-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+
+const chaos = (...args: string[]) => kafkette('chaos', ...TOPICS, ...args)
+/** A killed orphan may remain as a zombie, which has no memory. */
+const isRunning = (pid: number) => usageFromPs(pid).residentMib > 0
+
+function write(name: string, text: string) {
+  writeFileSync(join(directory, name), text)
+  return join(directory, name)
+}
+
+describe.concurrent('kafkette chaos', { timeout: 120_000 }, () => {
+  it.for([
+    [['node', 'app.js'], 'put the command after "--"'],
+    [['--expect', 'once', '--', 'true'], 'exactly-once'],
+    [['--match', 'id', '--', 'true'], 'header:NAME or json:PATH'],
+    [['--faults', 'app-kil', '--', 'true'], 'did you mean "app-kill"?'],
+    [['--records', 'absent.jsonl', '--', 'true'], 'cannot read the records in absent.jsonl'],
+    [['--junit', join(directory, 'absent/a.xml'), '--', 'true'], '--junit: ENOENT'],
+    [['--', 'no-such-program'], 'cannot run no-such-program: not found on the PATH'],
+    [
+      ['--', 'sh', '-c', 'echo no database >&2; exit 3'],
+      /exited with code 3 before[^]*no database/,
+    ],
+  ] as const)('exits with 2 for %j', async ([args, message], { expect }) => {
+    const command = chaos(...args)
+    expect((await command.end()).code).toBe(2)
+    expect(command.output).toMatch(message)
+    expect(command.output).not.toMatch(/^\s+at /m)
+  })
+
+  it('reports a crash loop as a violation, with a command that quotes its words', async ({
+    expect,
+  }) => {
+    const marker = join(directory, "it's started")
+    const script = `test -e "$0" && { echo corrupt state; exit 1; }; touch "$0"; exec "$1" ${FIXED}`
+    const junit = join(directory, 'crash.xml')
+    const flags = ['--faults', 'app-kill', '--shrink', '0', '--json', '--junit', junit]
+    const { code, stdout } = await chaos(
+      ...flags,
+      '--',
+      'sh',
+      '-c',
+      script,
+      marker,
+      process.execPath,
+    ).end()
+    const [{ violation, rerun }] = JSON.parse(stdout).runs
+    expect(violation).toMatchObject({ kind: 'crashed', summary: /4 restarts[^]*corrupt state/ })
+    expect(rerun).toContain(
+      `--faults app-kill --seed 1 -- sh -c '${script}' '${directory}/it'\\''s`,
+    )
+    expect(readFileSync(junit, 'utf8')).toContain('type="crashed"')
+    expect(code).toBe(1)
+  })
+
+  it.for(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)(
+    'leaves no process or directory after %s',
+    async (signal, { expect }) => {
+      const temporary = mkdtempSync(join(directory, 'tmp-'))
+      const script = `"$0" ${FIXED} & echo "pids $$ $!"; wait`
+      const args = [
+        '--verbose',
+        '--faults',
+        'app-pause',
+        '--',
+        'sh',
+        '-c',
+        script,
+        process.execPath,
+      ]
+      await using command = kafketteWith({ TMPDIR: temporary }, 'chaos', ...TOPICS, ...args)
+      const pids = (await command.text(/pids (\d+) (\d+)/, 'stderr')).slice(1).map(Number)
+      expect(pids.map(isRunning)).toEqual([true, true])
+      await command.text(/The application is paused/, 'stderr')
+      command.kill(signal)
+      const { code, stderr } = await command.end()
+      expect([code, stderr.includes('interrupted')]).toEqual(
+        signal === 'SIGKILL' ? [null, false] : [130, true],
+      )
+      await expect.poll(() => pids.filter(isRunning)).toEqual([])
+      expect(readdirSync(temporary).filter((name) => name.startsWith('kafkette'))).toEqual([])
+    },
+  )
+})
+
+describe.concurrent('kafkette scenario', { timeout: 120_000 }, () => {
+  it.for([
+    [['./absent.ts'], './absent.ts: ENOENT'],
+    [[write('none.mjs', 'export const a = 1')], 'expected "export default defineScenario'],
+    [[write('throws.mjs', '\nthrow new Error("oops")')], /Error: oops\n +at .*throws\.mjs:2/],
+    [[write('invalid.ts', 'export default { faults: [] }')], 'missing field "expect"'],
+    [['./a.ts', '--twins'], '--twins applies only to a built-in scenario'],
+    [['./a.ts', '--mode', 'sim'], 'runs only in mode real'],
+    [['failover', '--junit', 'a.xml'], '--junit applies only to a scenario file'],
+  ] as const)('exits with 2 for arguments %#', async ([args, message], { expect }) => {
+    const { code, stderr } = await kafkette('scenario', ...args).end()
+    expect(stderr).toMatch(message)
+    expect(code).toBe(2)
+  })
+
+  it('leaves no broker or directory after Ctrl-C in a built-in scenario', async ({ expect }) => {
+    const temporary = mkdtempSync(join(directory, 'tmp-'))
+    const ours = () => readdirSync(temporary).filter((name) => name.startsWith('kafkette'))
+    await using command = kafketteWith({ TMPDIR: temporary }, 'scenario', 'failover')
+    const [, port] = await command.text(/brokers at 127\.0\.0\.1:(\d+)/)
+    expect(ours()).toHaveLength(1)
+    command.kill('SIGINT')
+    expect((await command.end()).code).toBe(130)
+    expect(ours()).toEqual([])
+    const refusal = () => fetch(`http://127.0.0.1:${port}`).catch((error) => error.cause?.code)
+    await expect.poll(refusal).toBe('ECONNREFUSED')
+  })
+})
