@@ -1,5 +1,6 @@
 // Needs Java 17, Maven, and a `python` that has confluent-kafka.
 import { expect, it } from 'vitest'
+import { runChaosExample } from './support/chaos-example.ts'
 import { GUIDES, runGuide } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -11,6 +12,12 @@ it.each([
   project.copy(`examples/${example}`)
   const output = await project.run(`npx kafkette start --brokers 3 --control-port 0 -- ${command}`)
   expect(output).toMatch(summary)
+})
+
+it('finds the bug in examples/chaos/non-idempotent-retry', async () => {
+  const flags = '--expect exactly-once --faults lost-response'
+  const found = await runChaosExample('non-idempotent-retry', flags, 'python %.py')
+  expect(found).toEqual({ buggy: 'non-idempotent-retry', fixed: 'pass' })
 })
 
 it.each(GUIDES.filter(({ needsPython }) => needsPython))('$path runs as written', async (guide) => {

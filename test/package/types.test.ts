@@ -8,12 +8,15 @@ import { Struct, structSchema } from 'kafkette/connect'
 import { startConnector } from 'kafkette/connect/testing'
 import type {} from 'kafkette/jest'
 import { useCluster } from 'kafkette/node-test'
+import { defineScenario } from 'kafkette/scenario'
 
 export async function typesOnly(): Promise<Cluster[]> {
   // @ts-expect-error
   await startCluster({ brokers: 'three' })
   // @ts-expect-error
   await startConnector(new Struct(structSchema({})))
+  // @ts-expect-error
+  defineScenario({ faults: [{ fault: 'kil' }], expect: [] })
   // @ts-expect-error
   k.noSuchMethod()
   return [k, await useCluster()]

@@ -1,0 +1,66 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, it } from 'vitest'
+import { ROOT } from '../../tools/build/manifest.ts'
+import { runChaosExample } from './support/chaos-example.ts'
+import { UserProject } from './support/user-project.ts'
+
+describe.concurrent('the installed package', () => {
+  // languages.test.ts runs the Python example. tools/chaos-examples.ts runs the full schedules.
+  it.for([
+    ['commit-before-processing', 'at-least-once', 'app-kill', 'commit-before-processing'],
+    ['unawaited-send', 'at-least-once', 'app-kill', /unawaited-send|commit-before-processing/],
+    ['acks-1', 'at-least-once', 'leader-loss', 'weak-acks'],
+    ['offsets-outside-transaction', 'exactly-once', 'app-kill', 'offsets-outside-transaction'],
+    ['read-uncommitted', 'exactly-once', 'aborted-input', 'read-uncommitted'],
+  ] as const)(
+    'finds the bug in examples/chaos/%s',
+    async ([name, guarantee, faults, cause], { expect }) => {
+      const found = await runChaosExample(
+        name,
+        `--expect ${guarantee} --faults ${faults}`,
+        'node %.mjs',
+      )
+      expect(found).toEqual({ buggy: expect.stringMatching(cause), fixed: 'pass' })
+    },
+  )
+})
+
+it('runs the built-in scenarios in the simulator and on processes', async ({ expect }) => {
+  const project = await UserProject.shared()
+  expect(await project.run('kafkette scenario --list')).toMatch(/^ +zombie-leader +sim real kafka/m)
+  expect(await project.run('kafkette scenario failover')).toMatch(/^verdict: pass$/m)
+  const transfer = 'kafkette scenario exactly-once-transfer --mode real --records 200'
+  expect(await project.run(transfer)).toMatch(/^verdict: pass$/m)
+  // This scenario also loads kafkajs into the simulator.
+  const args = 'scenario kafkajs-in-the-box --mode sim --seed 2 --json'
+  const [installed, source] = await Promise.all(
+    [`kafkette ${args}`, `node '${ROOT}/cli/main.ts' ${args}`].map((script) =>
+      project.run(`${script} 2>/dev/null`),
+    ),
+  )
+  const { traceHash } = JSON.parse(source!) as { traceHash: string }
+  expect(JSON.parse(installed!)).toMatchObject({ verdict: 'pass', seed: 2, traceHash })
+})
+
+it('runs a copy of the failover scenario', async ({ expect }) => {
+  const project = await UserProject.shared()
+  const source = readFileSync(join(ROOT, 'scenarios/replication/failover.scenario.ts'), 'utf8')
+  project.write('my.scenario.ts', source.replaceAll("'../index.ts'", "'kafkette/scenario'"))
+  expect(await project.run('kafkette scenario ./my.scenario.ts')).toMatch(/^verdict: pass$/m)
+})
+
+it('has no mutants, and says so when a negative control needs one', async ({ expect }) => {
+  const project = await UserProject.shared()
+  const dist = join(project.path, 'node_modules/kafkette/dist')
+  const maps = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.map'),
+  )
+  const sources = maps.flatMap(
+    (file) => JSON.parse(readFileSync(join(dist, file), 'utf8')).sources as string[],
+  )
+  expect(sources.filter((file) => file.includes('scenarios/catalogue'))).toHaveLength(1)
+  expect(sources.filter((file) => file.includes('mutants/'))).toEqual([])
+  const output = await project.run('kafkette scenario stale-hw --twins', 2)
+  expect(output).toContain('its mutant is available only in a clone')
+})

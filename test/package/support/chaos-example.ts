@@ -1,0 +1,20 @@
+import type { ScenarioReport } from '../../../scenarios/index.ts'
+import { UserProject } from './user-project.ts'
+
+/**
+ * Runs both versions of an application in examples/chaos. In `command`, `%` stands for the version.
+ * Returns the cause of each violation, or else the verdict.
+ */
+export async function runChaosExample(name: string, flags: string, command: string) {
+  const project = await UserProject.shared()
+  project.copy(`examples/chaos/${name}`)
+  const outcomeOf = async (version: string, runs: number) => {
+    const options = `--input orders --output invoices ${flags} --runs ${runs} --shrink 0 --json`
+    const app = command.replace('%', version)
+    const output = await project.run(`kafkette chaos ${options} -- ${app} 2>/dev/null || true`)
+    const { violation, error, verdict } = (JSON.parse(output) as ScenarioReport).runs.at(-1)!
+    return violation?.cause ?? error ?? verdict
+  }
+  // A seed does not fix the application's timing, so the bug gets a few chances to show.
+  return { buggy: await outcomeOf('buggy', 3), fixed: await outcomeOf('fixed', 1) }
+}
