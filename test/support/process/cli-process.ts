@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import { LaunchedProcess, type ProcessResult } from '../../../chaos/process/launched-process.ts'
+import { currentMain } from '../../../tools/build/current-main.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
-export const MAIN = fileURLToPath(new URL('../../../cli/main.ts', import.meta.url))
+export const MAIN = currentMain()
 const TIMEOUT_MS = 55_000
 const NODE = [process.execPath, '--disable-warning=ExperimentalWarning'] as const
 
@@ -30,12 +31,12 @@ export class CliProcess extends LaunchedProcess {
   }
 }
 
-/** Runs `kafkette` from source. */
+/** Runs this checkout's `kafkette`. */
 export function kafkette(...args: readonly string[]): CliProcess {
   return new CliProcess(MAIN, args)
 }
 
-/** Runs `kafkette` from source with additional environment variables. */
+/** Runs this checkout's `kafkette` with additional environment variables. */
 export function kafketteWith(env: NodeJS.ProcessEnv, ...args: readonly string[]): CliProcess {
   return new CliProcess(MAIN, args, env)
 }
