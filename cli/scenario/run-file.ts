@@ -7,11 +7,15 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { runAndReport } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
 
+const EXIT_DELAY_MS = 1000
+
 /** Runs the scenario that a module exports by default. */
 export async function runFile(path: string, flags: RunFlags): Promise<void> {
   const scenario = await loadScenario(path)
   const name = scenario.name ?? basename(path).replace(/(\.scenario)?\.\w+$/, '')
   await runAndReport({ ...scenario, name }, flags, ['scenario', path])
+  // The scenario's code may have left a client or a timer open.
+  setTimeout(() => process.exit(), EXIT_DELAY_MS).unref()
 }
 
 async function loadScenario(path: string): Promise<Scenario> {
@@ -39,10 +43,8 @@ async function importFile(
       return isModule && specifier === href ? { ...resolved, format } : resolved
     },
   })
-  // The hook must not stay registered: on some Node versions, any hook changes how CommonJS loads.
-  const loading = import(href)
   try {
-    return (await loading) as Awaited<ReturnType<typeof importFile>>
+    return (await import(href)) as Awaited<ReturnType<typeof importFile>>
   } finally {
     hooks.deregister()
   }

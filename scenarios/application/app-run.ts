@@ -1,14 +1,14 @@
 import { parseDurationMs } from '../../fixture/duration.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
-import { definiteViolation, type Delivery } from './delivery.ts'
-import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
+import type { RunEvidence } from './explain.ts'
 import { InputFeed } from './input-feed.ts'
+import { Judge } from './judge.ts'
 import { OutputWatch } from './output-watch.ts'
 import { quote } from './record-id.ts'
-import type { CheckReport, RunReport, TimelineEntry, Violation } from './report.ts'
+import type { RunReport, TimelineEntry } from './report.ts'
 import { EVIDENCE_APIS } from './request-evidence.ts'
 import { formatMs, RunClock } from './run-clock.ts'
-import type { CustomExpectation, Input, Scenario, ScheduledFault } from './scenario.ts'
+import type { Input, Scenario } from './scenario.ts'
 import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
 import { AppStage } from './stage.ts'
 import { AppFailure, Supervisor } from './supervisor.ts'
@@ -44,12 +44,10 @@ class AppRun {
   readonly #traffic: Traffic
   readonly #timeoutMs: number
   readonly #faults: readonly ReturnType<typeof emptyReport>[]
-  readonly #checks: CheckReport[] = []
+  readonly #judge = new Judge(() => this.#evidence())
   #stage: AppStage | null = null
   #supervisor: Supervisor | null = null
   #feed: InputFeed | null = null
-  /** The deliveries at the moment when a violation ended the schedule early. */
-  #violated: readonly Delivery[] | null = null
 
   constructor(options: AppRunOptions) {
     this.#options = options
@@ -61,22 +59,23 @@ class AppRun {
 
   async run(): Promise<RunOutcome> {
     const { scenario, seed, signal } = this.#options
-    let violation: Violation | null = null
     let error: string | null = null
     try {
       const onEvent = this.#traffic.onEvent.bind(this.#traffic)
       this.#stage = await AppStage.start(scenario, seed, this.#clock.signal, onEvent)
-      violation = await this.#clock.unlessAborted(this.#test(this.#stage))
-      if (violation === null) error = this.#findMissedFault()
+      await this.#clock.unlessAborted(this.#test(this.#stage))
+      error = this.#findMissedFault()
     } catch (thrown) {
       const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
       if (reason instanceof AppFailure && this.#hasFaultFired()) {
-        violation = plainViolation('crashed', capitalize(reason.message), this.#evidence())
+        this.#judge.fail('crashed', capitalize(reason.message))
       } else error = messageOf(reason)
     }
+    const { violation } = this.#judge
+    const checks = [...this.#judge.checks]
     const stopError = await this.#close()
     signal?.throwIfAborted()
-    if (violation === null) error ??= stopError
+    error = violation === null ? (error ?? stopError) : null
     return {
       seed,
       verdict: violation !== null ? 'fail' : error === null ? 'pass' : 'error',
@@ -84,12 +83,12 @@ class AppRun {
       error,
       violation,
       faults: this.#faults.map((fault) => ({ ...fault })),
-      checks: [...this.#checks],
+      checks,
       crashes: this.#supervisor?.crashes ?? 0,
     }
   }
 
-  async #test(stage: AppStage): Promise<Violation | null> {
+  async #test(stage: AppStage): Promise<void> {
     const { scenario, faults } = this.#options
     const common = { stage, clock: this.#clock, timeoutMs: this.#timeoutMs }
     const supervisor = await this.#startApp(stage)
@@ -119,20 +118,19 @@ class AppRun {
       supervisor,
       feed: this.#feed,
       log: (text, fault) => this.#log(text, fault),
-      hasViolation: (fault) => this.#checkSoFar(watch, fault),
+      hasViolation: (fault) => this.#judge.checkSoFar(watch, fault),
     }).run(faults, this.#faults)
-    if (this.#violated !== null)
-      return this.#judge(this.#violated).find((each) => each !== null) ?? null
+    if (this.#judge.violation !== null) return
     if (!(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
+      // This throws an error that describes the state of the cluster.
       await stage.cluster.until.quiet({ timeoutMs: 1 })
     }
     this.#progress('The cluster is healthy; checking the results')
     if (this.#feed === null) await supervisor.stop(this.#timeoutMs)
-    const violations = this.#feed === null ? [] : await this.#drain(this.#feed, watch, supervisor)
+    else await this.#drain(this.#feed, watch, supervisor)
     for (const each of expectationsOf(scenario)) {
-      if ('check' in each) violations.push(await this.#check(each, stage))
+      if ('check' in each) await this.#judge.checkCustom(each, stage.cluster)
     }
-    return violations.find((each) => each !== null) ?? null
   }
 
   async #startApp(stage: AppStage): Promise<Supervisor> {
@@ -198,64 +196,12 @@ class AppRun {
     this.#feed.run().catch((error: unknown) => clock.abort(error))
   }
 
-  /**
-   * A missing record may still be waiting for a retry in the application. It is certainly lost only
-   * if the application has been killed since, or if a broker had acknowledged it.
-   */
-  async #checkSoFar(watch: OutputWatch, fault: ScheduledFault): Promise<boolean> {
-    const isKill = fault.fault === 'kill'
-    const deliveries = await watch.compareSoFar(isKill)
-    const isCertain = deliveries.some((delivery) => {
-      if (definiteViolation(delivery) !== null) return true
-      if (!isKill || delivery.lost.length === 0) return false
-      return (
-        fault.target === 'app' || explainDelivery(delivery, this.#evidence())?.cause === 'weak-acks'
-      )
-    })
-    if (isCertain) this.#violated = deliveries
-    return isCertain
-  }
-
-  #judge(deliveries: readonly Delivery[]): (Violation | null)[] {
-    return deliveries.map((delivery) => {
-      const violation = explainDelivery(delivery, this.#evidence())
-      const { guarantee, output } = delivery.expectation
-      const name = `${guarantee} delivery to ${quote(output)}`
-      this.#checks.push({ name, passed: violation === null, detail: describeCounts(delivery) })
-      return violation
-    })
-  }
-
-  async #drain(
-    feed: InputFeed,
-    watch: OutputWatch,
-    supervisor: Supervisor,
-  ): Promise<(Violation | null)[]> {
+  async #drain(feed: InputFeed, watch: OutputWatch, supervisor: Supervisor): Promise<void> {
     await feed.finish()
     const { deliveries, isStalled } = await watch.drain(feed.positions)
-    const violations = this.#judge(deliveries)
-    if (!isStalled) return violations
     const text = `The application made no progress for ${formatMs(this.#timeoutMs)}, although the cluster was healthy and input remained`
-    return [plainViolation('stalled', supervisor.withOutput(text), this.#evidence())]
-  }
-
-  async #check({ name, check }: CustomExpectation, stage: AppStage): Promise<Violation | null> {
-    let report: CheckReport
-    try {
-      const result = await check(stage.cluster)
-      const detail =
-        result === false ? 'it returned false' : typeof result === 'string' ? result : ''
-      report = { name, passed: result !== false, detail }
-    } catch (error) {
-      report = { name, passed: false, detail: messageOf(error) }
-    }
-    this.#checks.push(report)
-    if (report.passed) return null
-    return plainViolation(
-      'check',
-      `Check ${quote(name)} failed: ${report.detail}`,
-      this.#evidence(),
-    )
+    if (isStalled) this.#judge.fail('stalled', supervisor.withOutput(text))
+    this.#judge.checkDeliveries(deliveries)
   }
 
   /** A run proves nothing about the faults that did not fire. */
@@ -308,25 +254,6 @@ class AppRun {
   #progress(text: string): void {
     if (!this.#clock.signal.aborted) this.#options.onProgress?.({ atMs: this.#clock.nowMs(), text })
   }
-}
-
-function describeCounts({
-  inputs,
-  outputs,
-  lost,
-  duplicated,
-  unexpected,
-  ...rest
-}: Delivery): string {
-  const counts = [
-    `${inputs} input records`,
-    `${outputs} output records`,
-    `${lost.length} missing`,
-    `${duplicated.length} duplicated`,
-    rest.expectation.guarantee === 'ordered' && `${rest.reordered.length} out of order`,
-    unexpected.length > 0 && `${unexpected.length} without an input`,
-  ]
-  return counts.filter((count) => count !== false).join(', ')
 }
 
 function capitalize(text: string): string {

@@ -16,6 +16,7 @@ export interface Delivery {
   readonly expectation: DeliveryExpectation
   readonly inputs: number
   readonly outputs: number
+  readonly delivered: readonly Delivered[]
   readonly lost: readonly Delivered[]
   readonly duplicated: readonly Delivered[]
   /** Each record is in the output after `overtakenBy`, which follows it in the input. */
@@ -54,6 +55,7 @@ export function compareRecords(
     expectation,
     inputs: inputs.length,
     outputs: outputs.length,
+    delivered: records.filter((record) => record.outputs.length > 0),
     lost: records.filter((record) => record.outputs.length === 0),
     duplicated: records.filter((record) => record.outputs.length > 1),
     reordered,

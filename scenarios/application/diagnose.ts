@@ -18,9 +18,9 @@ const ACKS_ALL = -1
 
 export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'commit-before-processing':
-    'The offset was committed before the output had been sent. Send the output and wait for its acknowledgement first. If the application drops records on purpose, feed it only records that it forwards.',
+    'The offset was committed before the output had been sent. Send the output and wait for its acknowledgement first.',
   'unawaited-send':
-    'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit.',
+    'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit. If the application drops records on purpose, feed it only records that it forwards.',
   'weak-acks':
     'The producer did not wait for replication, so the record existed only on a leader that failed. Use acks=all, with min.insync.replicas of at least 2.',
   'offset-reset':
@@ -40,9 +40,17 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   unknown: null,
 }
 
-export function diagnoseLoss({ fetches, produces, commits }: RecordHistory): Cause {
+/** `others` are histories of delivered records, which show the application's usual order. */
+export function diagnoseLoss(
+  { fetches, produces, commits }: RecordHistory,
+  others: readonly RecordHistory[],
+): Cause {
   const last = produces.at(-1)
-  if (last === undefined) return fetches.length === 0 ? 'offset-reset' : 'commit-before-processing'
+  if (last === undefined) {
+    if (fetches.length === 0) return 'offset-reset'
+    // If the application normally sends before it commits, this send was still queued in its client.
+    return others.some(wasSentBeforeCommit) ? 'unawaited-send' : 'commit-before-processing'
+  }
   if (last.isTransactional) {
     const isSeparate = commits.some(({ isTransactional }) => !isTransactional)
     return isSeparate ? 'offsets-outside-transaction' : 'unknown'
@@ -69,6 +77,10 @@ export function diagnoseDuplicate(history: RecordHistory): Cause {
   if (retried.length === later.length) return 'application-retry'
   const isSeparate = last.isTransactional && !commits.some((commit) => commit.isTransactional)
   return isSeparate ? 'offsets-outside-transaction' : 'redelivery'
+}
+
+function wasSentBeforeCommit({ produces: [send], commits: [commit] }: RecordHistory): boolean {
+  return send !== undefined && commit !== undefined && send.atMs < commit.atMs
 }
 
 function isAcknowledged({ error, isDelivered }: ProduceEntry): boolean {

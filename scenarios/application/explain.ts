@@ -8,9 +8,12 @@ import {
 } from './delivery.ts'
 import { diagnoseDuplicate, diagnoseLoss, REMEDIES, type RecordHistory } from './diagnose.ts'
 import type { Evidence } from './evidence.ts'
+import type { AbortedCopy } from './input-feed.ts'
 import { EvidenceIndex, shorten } from './record-history.ts'
 import { describeMatch, idOf, quote } from './record-id.ts'
 import type { Cause, FaultReport, RecordPosition, Violation, ViolationKind } from './report.ts'
+
+const SAMPLE_RECORDS = 100
 
 export interface RunEvidence {
   readonly evidence: readonly Evidence[]
@@ -18,7 +21,7 @@ export interface RunEvidence {
   /** False if the brokers ran in other processes, so that the evidence has no requests. */
   readonly hasRequests: boolean
   /** Finds the aborted copy of an input record. */
-  readonly abortedCopyOf: (input: RecordPosition) => RecordPosition | undefined
+  readonly abortedCopyOf: (input: RecordPosition) => AbortedCopy | undefined
 }
 
 /** Returns null if the delivery meets its guarantee. */
@@ -27,17 +30,19 @@ export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation
   const { output } = expectation
   const match = outputMatchOf(expectation)
   const index = new EvidenceIndex(run.evidence, output, match)
+  const historyOf = (each: Delivered): RecordHistory =>
+    index.historyOf(each, run.abortedCopyOf(each.input))
   const explain = (
     kind: ViolationKind,
     [record, ...others]: readonly [Delivered, ...Delivered[]],
     problem: string,
     diagnose: (history: RecordHistory) => Cause,
   ): Omit<Violation, 'count'> => {
-    const historyOf = (each: Delivered): RecordHistory =>
-      index.historyOf(each, run.abortedCopyOf(each.input))
     const cause = run.hasRequests ? diagnose(historyOf(record)) : 'unknown'
     const histories = new Map([record, ...others].map((each) => [each.id, historyOf(each)]))
-    const found = index.timelineOf(histories, run.faults)
+    const culprit =
+      cause === 'read-uncommitted' ? run.abortedCopyOf(record.input)?.fault : undefined
+    const found = index.timelineOf(histories, run.faults, culprit)
     const { id, input, outputs } = record
     return {
       kind,
@@ -75,7 +80,9 @@ export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation
   const record = lost.find(({ id }) => index.wasSent(id)) ?? lost[0]
   if (record === undefined) return null
   const problem = `was lost: it is not in ${quote(output)}`
-  return { ...explain('lost', [record], problem, diagnoseLoss), count: lost.length }
+  const others = delivery.delivered.slice(0, SAMPLE_RECORDS).map(historyOf)
+  const violation = explain('lost', [record], problem, (history) => diagnoseLoss(history, others))
+  return { ...violation, count: lost.length }
 }
 
 /** A violation that concerns no single record. Its timeline lists the faults. */

@@ -35,6 +35,7 @@ export interface InjectorOptions {
 
 /** One firing of a fault. */
 export interface Firing {
+  readonly number: number
   readonly held: HeldRequest | null
   /** Reports an action. The first call marks the fault as fired. */
   readonly log: (text: string, broker?: number) => void
@@ -73,7 +74,7 @@ export class FaultInjector {
         await this.#awaitRejoin(firing.held)
         return null
       case 'aborted-input': {
-        const copy = (await this.#options.feed?.abortNext()) ?? null
+        const copy = (await this.#options.feed?.abortNext(firing.number)) ?? null
         if (copy === null) return 'no input record was left'
         firing.log(`A transaction is aborted after it wrote to ${describePosition(copy)}`)
         return null

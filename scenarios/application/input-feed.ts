@@ -23,6 +23,8 @@ const FINAL_RECORDS = 3
 /** A copy of the `index`-th record, written in a transaction that was aborted. */
 export interface AbortedCopy extends RecordPosition {
   readonly index: number
+  /** The number of the fault that wrote it. */
+  readonly fault: number
 }
 
 export interface FeedOptions {
@@ -95,11 +97,11 @@ export class InputFeed {
   }
 
   /** Writes the next record twice: aborted, then normally. Returns null if no record is left. */
-  abortNext(): Promise<AbortedCopy | null> {
+  abortNext(fault: number): Promise<AbortedCopy | null> {
     return this.#enqueue(async () => {
       const index = this.positions.length
       if (index >= this.#total) return null
-      const copy = { ...(await this.#writeAborted(this.#recordAt(index))), index }
+      const copy = { ...(await this.#writeAborted(this.#recordAt(index))), index, fault }
       this.aborted.push(copy)
       await this.#write(1)
       return copy

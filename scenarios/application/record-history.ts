@@ -73,10 +73,14 @@ export class EvidenceIndex {
     }
   }
 
-  /** The requests of the histories, and the faults and elections that overlap them. */
+  /**
+   * The requests of the histories, and the faults and elections that overlap them. `culprit` is the
+   * number of the responsible fault, if that is known.
+   */
   timelineOf(
     histories: ReadonlyMap<string, RecordHistory>,
     faults: readonly FaultReport[],
+    culprit: number | undefined,
   ): { readonly timeline: readonly TimelineEntry[]; readonly suspects: readonly number[] } {
     const texts = new Map<Evidence, string>()
     for (const [id, history] of histories) {
@@ -91,9 +95,10 @@ export class EvidenceIndex {
     }
     const times = [...texts.keys()].map(({ atMs }) => atMs)
     const [fromMs, toMs] = [Math.min(...times), Math.max(...times) + AFTERMATH_MS]
-    const suspects = faults.filter(
-      ({ firedMs, endedMs }) =>
-        firedMs !== null && firedMs <= toMs && (endedMs ?? Infinity) >= fromMs,
+    const suspects = faults.filter(({ number, firedMs, endedMs }) =>
+      culprit !== undefined
+        ? number === culprit
+        : firedMs !== null && firedMs <= toMs && (endedMs ?? Infinity) >= fromMs,
     )
     const numbers = suspects.map(({ number }) => number)
     const untilMs = Math.max(toMs, ...suspects.map(({ endedMs }) => endedMs ?? Infinity))

@@ -73,6 +73,7 @@ export class Schedule {
       return
     }
     const missed = await this.#injector.inject(fault, {
+      number: report.number,
       held: triggered.held,
       log: (text, broker) => {
         if (report.firedMs === null) supervisor.onFault()

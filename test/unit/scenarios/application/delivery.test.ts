@@ -28,7 +28,7 @@ function violationOf(
     topic('in', ...input),
     topic('out', ...output),
   )
-  const abortedCopyOf = () => ({ topic: 'in', partition: 0, offset: 9 })
+  const abortedCopyOf = () => ({ topic: 'in', partition: 0, offset: 9, index: 0, fault: 1 })
   return explainDelivery(delivery, { evidence, faults: [], hasRequests: true, abortedCopyOf })
 }
 
@@ -90,6 +90,17 @@ describe('the cause', () => {
     ['unknown', [fetch, send(), commit]],
   ])('of a loss is %s', (cause, evidence) => {
     expect(violationOf('at-least-once', ['a'], [], evidence)?.cause).toBe(cause)
+  })
+
+  it('of a record that was never sent depends on how the others were handled', () => {
+    const [both, second] = [
+      { ...fetch, to: 1 },
+      { ...commit, offset: 2 },
+    ]
+    const causeOf = (...evidence: object[]) =>
+      violationOf('ordered', ['ab'], ['a'], evidence)?.cause
+    expect(causeOf(both, send(), second)).toBe('unawaited-send')
+    expect(causeOf(both, second, send())).toBe('commit-before-processing')
   })
 
   const inTransaction = { ...commit, isTransactional: true }
