@@ -20,7 +20,7 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'commit-before-processing':
     'The offset was committed before the output had been sent. Send the output and wait for its acknowledgement first.',
   'unawaited-send':
-    'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit. If the application drops records on purpose, feed it only records that it forwards.',
+    'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit.',
   'weak-acks':
     'The producer did not wait for replication, so the record existed only on a leader that failed. Use acks=all, with min.insync.replicas of at least 2.',
   'offset-reset':

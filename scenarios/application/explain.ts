@@ -13,6 +13,8 @@ import { EvidenceIndex, shorten } from './record-history.ts'
 import { describeMatch, idOf, quote } from './record-id.ts'
 import type { Cause, FaultReport, RecordPosition, Violation, ViolationKind } from './report.ts'
 
+const FILTER_HINT =
+  'If the application drops records on purpose, feed it only records that it forwards.'
 const SAMPLE_RECORDS = 100
 
 export interface RunEvidence {
@@ -82,7 +84,9 @@ export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation
   const problem = `was lost: it is not in ${quote(output)}`
   const others = delivery.delivered.slice(0, SAMPLE_RECORDS).map(historyOf)
   const violation = explain('lost', [record], problem, (history) => diagnoseLoss(history, others))
-  return { ...violation, count: lost.length }
+  const mayBeFiltered = violation.remedy !== null && !index.wasSent(record.id)
+  const remedy = mayBeFiltered ? `${violation.remedy} ${FILTER_HINT}` : violation.remedy
+  return { ...violation, remedy, count: lost.length }
 }
 
 /** A violation that concerns no single record. Its timeline lists the faults. */

@@ -71,7 +71,7 @@ function follow(event: RecordedEvent, takeover: Takeover | undefined, story: Liv
     if (event.node !== `broker-${takeover.killed}` || to >= from) return
     takeover.truncatedRecords += from - to
     story.log(
-      `Broker ${takeover.killed} truncated ${from - to} unacknowledged records of ${TOPIC}-${partition}`,
+      `Broker ${takeover.killed} truncated ${from - to} unacknowledged record${from - to === 1 ? '' : 's'} of ${TOPIC}-${partition}`,
     )
   }
 }
