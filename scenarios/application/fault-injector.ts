@@ -196,6 +196,8 @@ export class FaultInjector {
         broker: id,
         topic: name,
         error: 'NOT_LEADER_OR_FOLLOWER',
+        // The leader still learns the followers' positions, and acknowledges what they already have.
+        applied: true,
         times: Infinity,
         optional: true,
       }),

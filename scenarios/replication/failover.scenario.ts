@@ -14,11 +14,13 @@ export const observed = {
   acked: [] as { readonly value: string; readonly partition: number; readonly atMs: number }[],
   failedSends: 0,
   consumed: [] as string[],
+  firstPids: [] as number[],
 }
 
 /** Idempotent kafkajs producers, a consumer group, and a Connect pipeline that copies a file. */
 async function app({ cluster, signal }: AppContext): Promise<Cleanup> {
-  Object.assign(observed, { acked: [], failedSends: 0, consumed: [] })
+  const firstPids = cluster.brokers.map(({ pid }) => pid)
+  Object.assign(observed, { acked: [], failedSends: 0, consumed: [], firstPids })
   const retry = { initialRetryTime: 50, maxRetryTime: 250, retries: 100 }
   const kafka = new Kafka({ ...cluster.clientConfig('kafkajs'), logLevel: logLevel.NOTHING, retry })
   const [source, sink] = [`${cluster.dataDir}/source.txt`, `${cluster.dataDir}/sink.txt`]
@@ -75,11 +77,17 @@ async function checkPipeline(cluster: Cluster): Promise<string> {
 }
 
 function checkTruncation(cluster: Cluster): string {
-  const events = cluster.events({ kind: 'replica.truncated' })
-  const cuts = events.filter(({ fields }) => fields.topic === 'orders' && fields.to < fields.from)
-  const brokers = [...new Set(cuts.map(({ node }) => node))]
-  assert.ok(brokers.length === 2, `expected two brokers to truncate, found ${brokers.length}`)
-  return brokers.join(', ')
+  const killed = cluster.brokers.filter(({ pid }) => !observed.firstPids.includes(pid))
+  assert.equal(killed.length, 2)
+  const counts = killed.map(({ id }) => {
+    const records = cluster
+      .events({ kind: 'replica.truncated', broker: id })
+      .filter(({ fields }) => fields.topic === 'orders')
+      .reduce((sum, { fields }) => sum + fields.from - fields.to, 0)
+    assert.ok(records > 0, `broker ${id} truncated nothing`)
+    return `${records} on broker ${id}`
+  })
+  return counts.join(', ')
 }
 
 function checkGroup(): string {
