@@ -8,13 +8,7 @@ export { assertScenario, runScenario, type RunOptions } from './application/run-
 export { randomFaults, type RandomFaultKind } from './application/random-faults.ts'
 export { formatReport } from './application/report-text.ts'
 export { formatJUnit } from './application/report-junit.ts'
-export {
-  CONTROLLER,
-  coordinatorOf,
-  followerOf,
-  leaderOf,
-  otherController,
-} from './lib/plan-builders.ts'
+export { CONTROLLER, coordinatorOf, followerOf, leaderOf, otherController } from './lib/targets.ts'
 export type { Cluster } from '../fixture/index.ts'
 export type * from './application/scenario.ts'
 export type * from './application/report.ts'

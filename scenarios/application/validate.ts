@@ -39,7 +39,9 @@ const MAX_DURATION_MS = 86_400_000
 const MANAGED_OPTIONS = ['topics', 'seed', 'signal', 'requestLog']
 
 const { optional } = v
+/** @internal The package's declarations must not refer to valibot, which is bundled. */
 export const fn = v.function(expected('a function'))
+/** @internal */
 export const duration = v.custom<Duration>(
   isDuration,
   expected("a duration up to 24h, such as '500ms'"),

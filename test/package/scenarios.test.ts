@@ -36,7 +36,7 @@ it('runs the built-in scenarios in the simulator and on processes', async ({ exp
   // This scenario also loads kafkajs into the simulator.
   const args = 'scenario kafkajs-in-the-box --mode sim --seed 2 --json'
   const [installed, source] = await Promise.all(
-    [`kafkette ${args}`, `node '${ROOT}/cli/main.ts' ${args}`].map((script) =>
+    [`kafkette ${args}`, `'${process.execPath}' '${ROOT}/cli/main.ts' ${args}`].map((script) =>
       project.run(`${script} 2>/dev/null`),
     ),
   )
