@@ -18,7 +18,7 @@ import { printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
-import { realPorts } from './support/real-ports.ts'
+import { realPorts } from '../chaos/real/real-ports.ts'
 
 const STARTS = 3
 const LINES = 300_000

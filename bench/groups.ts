@@ -10,7 +10,7 @@ import { startCluster } from '../fixture/index.ts'
 import { createClient } from '../src/client/index.ts'
 import { kafkajsMember, nativeMember, type MakeMember } from './support/group-members.ts'
 import { AssignmentTracker } from './support/assignment-tracker.ts'
-import { realPorts } from './support/real-ports.ts'
+import { realPorts } from '../chaos/real/real-ports.ts'
 
 const REPEATS = 3
 const LIMIT_MS = 60_000

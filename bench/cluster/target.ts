@@ -8,7 +8,7 @@ import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts
 import { Admin, type NewTopic } from '../../src/client/index.ts'
 import { CLIENT_ID, RETRY_BACKOFF_MS } from '../load/client.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
-import { realPorts } from '../support/real-ports.ts'
+import { realPorts } from '../../chaos/real/real-ports.ts'
 
 /** Long enough to create or delete 10,000 partitions. */
 const PATIENT_MS = 600_000

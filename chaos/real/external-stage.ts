@@ -1,11 +1,9 @@
 import { createClient } from '../../src/client/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { ProcessStage } from './process-stage.ts'
 import type { NodeAddresses, StageNode } from './stage-node.ts'
+import { realPorts } from './real-ports.ts'
 
 const TIMEOUT_MS = 10_000
 
@@ -21,7 +19,7 @@ export async function startExternalStage(
   const client = createClient({
     bootstrapServers,
     clientId: 'administrator',
-    ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+    ports: realPorts(),
     properties: { 'default.api.timeout.ms': String(TIMEOUT_MS) },
   })
   const admin = client.admin()

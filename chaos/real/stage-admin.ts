@@ -3,14 +3,12 @@ import { AlterOperation, ConfigResourceType } from '../../src/client/admin/admin
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
 import { faultTopic, type Fault } from '../../checker/plan/fault.ts'
 import type { TopicPlan } from '../../checker/plan/plan.ts'
 import { reassignmentOf } from '../../checker/plan/reassignment.ts'
+import { realPorts } from './real-ports.ts'
 
 const TIMEOUT_MS = 5000
 const PREFERRED = 0
@@ -24,7 +22,7 @@ export class StageAdmin {
     this.#client = createClient({
       bootstrapServers: bootstrap.map(({ host, port }) => `${host}:${port}`).join(','),
       clientId: 'administrator',
-      ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+      ports: realPorts(),
       properties: {
         'request.timeout.ms': '2000',
         'default.api.timeout.ms': '20000',

@@ -2,13 +2,11 @@ import { producerRecords } from '../../fixture/client/text-record.ts'
 import type { Cluster, RecordToProduce } from '../../fixture/index.ts'
 import { OWN_CLIENT_ID } from '../../fixture/watch/request-log.ts'
 import { Producer, type RecordMetadata } from '../../src/client/index.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
 import type { RecordPosition } from './report.ts'
 import type { RunClock } from './run-clock.ts'
 import type { Input } from './scenario.ts'
 import { MAX_RECORDS } from './validate.ts'
+import { realPorts } from '../../chaos/real/real-ports.ts'
 
 const DEFAULT_RATE = 50
 const TICK_MS = 20
@@ -147,7 +145,7 @@ export class InputFeed {
         'client.id': OWN_CLIENT_ID,
         'transactional.id': OWN_CLIENT_ID,
       },
-      { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+      realPorts(),
     )
     const write = async (): Promise<RecordPosition> => {
       await producer.initTransactions()

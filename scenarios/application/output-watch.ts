@@ -52,8 +52,6 @@ export class OutputWatch {
    */
   async compareSoFar(mayBeLost: boolean): Promise<readonly Delivery[]> {
     const { stage, clock, isSingleStage } = this.#options
-    const missingIn = (all: readonly Delivery[]): RecordPosition[] =>
-      all.flatMap(({ lost }) => lost.map(({ input }) => input))
     let deliveries = await this.compare()
     const missing = mayBeLost && isSingleStage() ? missingIn(deliveries) : []
     const uncommitted = new Set(await stage.findUncommitted(missing))
@@ -109,7 +107,7 @@ export class OutputWatch {
     let progressMs = clock.nowMs()
     for (;;) {
       const deliveries = await this.compare()
-      const missing = deliveries.flatMap(({ lost }) => lost.map(({ input }) => input))
+      const missing = missingIn(deliveries)
       const uncommitted = await stage.findUncommitted(deliveries.length > 0 ? missing : positions)
       // Further duplicates are not progress, or an application in a loop would never time out.
       const state = `${missing.length} ${uncommitted.length}`
@@ -124,4 +122,8 @@ export class OutputWatch {
       await clock.sleep(POLL_MS)
     }
   }
+}
+
+function missingIn(deliveries: readonly Delivery[]): readonly RecordPosition[] {
+  return deliveries.flatMap(({ lost }) => lost.map(({ input }) => input))
 }

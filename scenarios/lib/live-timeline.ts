@@ -36,11 +36,6 @@ export class LiveTimeline {
     this.#print(`${colors.dim(`${seconds(line.atMs)} s`)}  ${text}\n`)
   }
 
-  heading(text: string): void {
-    this.lines.push({ atMs: Math.round(this.nowMs()), text })
-    this.#print(`\n${colors.bold(text)}\n`)
-  }
-
   #print(text: string): void {
     if (this.#isSilent) return
     if (this.#bar !== null && process.stdout.isTTY) this.#bar.print(text.trimEnd())

@@ -2,10 +2,8 @@
 // input closes, so that it cannot outlive its parent.
 import { createClient } from '../../../src/client/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
 import type { CopyTask } from './copy-process.ts'
+import { realPorts } from '../../../chaos/real/real-ports.ts'
 
 const REPLACED_EXIT_CODE = 3
 
@@ -23,7 +21,7 @@ async function copy({ bootstrapServers, transactionalId, partitions, from, into 
   const client = createClient({
     bootstrapServers,
     clientId: transactionalId,
-    ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+    ports: realPorts(),
   })
   const producer = client.producer({
     'transactional.id': transactionalId,

@@ -3,9 +3,6 @@ import { createProgress, type Progress } from '../../../chaos/campaign/progress.
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
 import type { Check } from '../checks.ts'
 import type { ScenarioResult } from '../scenario.ts'
 import type { LiveTimeline } from '../live-timeline.ts'
@@ -13,6 +10,7 @@ import { until } from '../until.ts'
 import { CopyProcess } from './copy-process.ts'
 import { killInTurn, type Kills } from './kill-cycle.ts'
 import { readNumbers, writeNumbers, type NumbersFound } from './numbered-topic.ts'
+import { realPorts } from '../../../chaos/real/real-ports.ts'
 
 const FROM = 'numbers'
 const INTO = 'copies'
@@ -42,7 +40,7 @@ export async function transfer(story: LiveTimeline, count: number): Promise<Scen
     story.log(`Started ${BROKERS} broker processes with logs on disk`)
     const client = createClient({
       bootstrapServers: cluster.bootstrapServers,
-      ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+      ports: realPorts(),
     })
     try {
       return await new Transfer(story, cluster, client, count, copiers).run()
