@@ -49,6 +49,9 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'broker-api-versions': async () =>
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
+  'Monitoring and teaching:': {
+    'lag-monitor': async () => (await import('./commands/lag-monitor.ts')).lagMonitorCommand(),
+  },
   'Failure testing:': {
     chaos: async () => (await import('./commands/chaos.ts')).chaosCommand(),
     scenario: async () => (await import('./commands/scenario.ts')).scenarioCommand(),

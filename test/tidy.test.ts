@@ -12,9 +12,9 @@ const TEST_LIMIT = 800
 /** The top-level folders. Each imports only from itself and from earlier rows. */
 const LAYERS = [
   ['src'],
-  ['broker', 'connect', 'checker'],
+  ['broker', 'connect', 'monitor', 'checker'],
   ['fixture'],
-  ['chaos'],
+  ['chaos', 'dashboard'],
   ['scenarios', 'bench'],
   ['cli'],
   ['tools'],
@@ -105,6 +105,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
   'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],
+  monitor: [...CORE, 'src/client'],
+  'monitor/http': [...CORE, 'src/real', 'monitor'],
   checker: ['src/base'],
   'checker/plan': ['src/base'],
   'checker/history': [],
@@ -116,8 +118,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/client',
     'broker/index.ts',
     'broker/config/config.ts',
+    'monitor/index.ts',
     ...CONNECT_ENTRIES,
   ],
+  // The browser shares only these files with the server.
+  dashboard: ['fixture/dashboard/model'],
+  'fixture/dashboard/model': [],
   chaos: CHAOS,
   'chaos/state': [...CORE, 'broker', 'checker'],
   'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
@@ -129,6 +135,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real',
     'src/client',
     'fixture',
+    'monitor',
     'bench',
     'scenarios',
     ...CONNECT_ENTRIES,
@@ -149,6 +156,7 @@ const ALLOWED_CYCLE = 'connect/api/data'
 /** The folders outside the deterministic core, which alone may import `EDGE_ONLY` modules. */
 const EDGES = [
   'src/real',
+  'monitor/http',
   'fixture',
   'cli',
   'chaos/apache-kafka',
@@ -182,7 +190,7 @@ const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
 
 const files = execFileSync(
   'git',
-  ['ls-files', '--cached', '--others', '--exclude-standard', '*.ts'],
+  ['ls-files', '--cached', '--others', '--exclude-standard', '*.ts', '*.tsx'],
   { cwd: ROOT, encoding: 'utf8' },
 )
   .split('\n')
@@ -284,7 +292,7 @@ describe('tidy', () => {
   it('gives files descriptive kebab-case names', () => {
     const odd = files.filter((file) => {
       const name = file.split('/').at(-1) ?? ''
-      return !/^[a-z0-9]+(?:[-.][a-z0-9]+)*\.ts$/.test(name) || /^(utils|types)\.ts$/.test(name)
+      return !/^[a-z0-9]+(?:[-.][a-z0-9]+)*\.tsx?$/.test(name) || /^(utils|types)\.ts$/.test(name)
     })
     expect(odd).toEqual([])
   })

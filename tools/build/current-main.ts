@@ -6,6 +6,7 @@ const SOURCES = [
   'src',
   'broker',
   'connect',
+  'monitor',
   'checker',
   'fixture',
   'chaos',
