@@ -19,9 +19,18 @@ export function backoffMs(failures: number, options: BackoffOptions, random: Ran
   return Math.min(term, options.maxMs) * jitter
 }
 
+/** The connections that an operation needs. */
+export interface Closable {
+  readonly isClosed: boolean
+  /** Calls `listener` on close. Returns a function that removes it. */
+  onClose(listener: () => void): () => void
+}
+
 export interface RetryOptions<T> {
   /** Names the operation in error messages, for example `fetch committed offsets`. */
   readonly what: string
+  /** Closing it fails the operation with `ConnectionError`. */
+  readonly cluster: Closable
   readonly clock: Clock
   readonly random: Random
   readonly backoff: BackoffOptions
@@ -43,9 +52,9 @@ export interface Cancellable {
   abandon(): void
 }
 
-/** Retries until success, a non-retriable error or the timeout. Calls `done` once. */
+/** Retries until success, a non-retriable error, the timeout or close. Calls `done` once. */
 export function withRetries<T>(options: RetryOptions<T>): Cancellable {
-  const { clock } = options
+  const { clock, cluster } = options
   const deadlineMs = clock.monoMs() + options.timeoutMs
   let failures = 0
   let isDone = false
@@ -54,6 +63,7 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
 
   const stop = (): void => {
     isDone = true
+    removeCloseListener()
     if (timer !== null) clock.cancel(timer)
     if (deadline !== null) clock.cancel(deadline)
   }
@@ -88,12 +98,12 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
     options.timeoutMs === Infinity
       ? null
       : clock.after(options.timeoutMs, 'client.retry.deadline', onDeadline)
-  attempt()
-  return {
-    cancel: (error) =>
-      end(error ?? new ConnectionError(`${options.what}: the client was closed`), null),
-    abandon: stop,
-  }
+  const cancel = (error?: Error): void =>
+    end(error ?? new ConnectionError(`${options.what}: the client was closed`), null)
+  const removeCloseListener = cluster.onClose(cancel)
+  if (cluster.isClosed) timer = clock.after(0, 'client.refused', cancel)
+  else attempt()
+  return { cancel, abandon: stop }
 }
 
 export function timedOut(what: string, timeoutMs: number, last: Error | null): TimeoutError {

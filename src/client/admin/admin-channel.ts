@@ -8,7 +8,6 @@ import { parseClientConfig, type Properties } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import { isRetriableError } from '../kafka-error.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
 import { asPromise, withRetries } from '../retry.ts'
 
@@ -83,7 +82,6 @@ export class AdminChannel {
         what,
         ...this.cluster.retryDefaults,
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
-        isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
         done,
         attempt: (_remainingMs, finishAttempt) => {
           if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {

@@ -25,8 +25,8 @@ export interface LeaderCalls<Item extends TopicPartition, Req, Res, Value> {
 
 /**
  * Sends requests to the partition leaders and returns an outcome for each `topic-partition`: a
- * value, a non-retriable error, or a `TimeoutError` after `default.api.timeout.ms`. A failed
- * partition does not affect the others.
+ * value, a non-retriable error, a `TimeoutError` after `default.api.timeout.ms`, or a
+ * `ConnectionError` if the client is closed. A failed partition does not affect the others.
  */
 export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>(
   calls: LeaderCalls<Item, Req, Res, Value>,
@@ -41,6 +41,7 @@ export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>
       what,
       ...cluster.retryDefaults,
       timeoutMs,
+      // An attempt fails only while some partition has no final outcome.
       isRetriable: () => true,
       attempt: (_remainingMs, finishAttempt) => {
         updater.refresh(() => {
@@ -50,9 +51,11 @@ export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>
           )
         })
       },
-      done: () => {
+      done: (error) => {
         for (const key of items.map(keyOf).filter((each) => !outcomes.has(each))) {
-          outcomes.set(key, timedOut(`${what}, ${key}`, timeoutMs, lastErrors.get(key) ?? null))
+          const closed = cluster.isClosed ? error : null
+          const last = lastErrors.get(key) ?? null
+          outcomes.set(key, closed ?? timedOut(`${what}, ${key}`, timeoutMs, last))
         }
         resolve(outcomes)
       },

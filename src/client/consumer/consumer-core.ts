@@ -171,8 +171,7 @@ export class ConsumerCore {
     const state = this.subscription.require(partition)
     withRetries<Offset>({
       what: `find the position of ${partition.topic}-${partition.partition}`,
-      clock: this.#ports.clock,
-      random: this.#ports.random,
+      ...this.cluster.retryDefaults,
       backoff: { baseMs: 5, maxMs: this.cluster.retryBackoff.baseMs },
       timeoutMs,
       done,

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
 import { byTopic } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
-import { isRetriableError, KafkaError } from '../kafka-error.ts'
+import { KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
 
@@ -54,7 +54,6 @@ export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
     what: `look up offsets of ${queries.length} partitions`,
     ...cluster.retryDefaults,
     timeoutMs: lookup.timeoutMs,
-    isRetriable: (error) => !cluster.isClosed && isRetriableError(error),
     done: lookup.done,
     attempt: (_remainingMs, done) => {
       const remaining = queries.filter((query) => !results.has(keyOf(query)))
@@ -83,6 +82,7 @@ function awaitMetadata(
   if (hasMetadata()) return send()
   const end = (): void => {
     stop()
+    removeCloseListener()
     ports.clock.cancel(timer)
     send()
   }
@@ -90,6 +90,7 @@ function awaitMetadata(
     if (hasMetadata()) end()
   })
   const timer = ports.clock.after(retryBackoff.baseMs, 'client.offsets.first-answer', end)
+  const removeCloseListener = cluster.onClose(() => ports.clock.cancel(timer))
 }
 
 function sendToLeaders(

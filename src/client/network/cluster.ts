@@ -40,6 +40,7 @@ export class Cluster {
   readonly #bootstrap: readonly ClusterNode[]
   readonly #reconnect: BackoffOptions
   readonly #peers = new Map<BrokerId, Peer>()
+  readonly #closeListeners = new Set<() => void>()
   #isClosed = false
   /** The ApiVersions response with the highest features epoch. */
   #features: ApiVersions | null = null
@@ -74,8 +75,9 @@ export class Cluster {
   }
 
   /** The options that every `withRetries` call of this client shares. */
-  get retryDefaults(): Pick<RetryOptions<unknown>, 'clock' | 'random' | 'backoff'> {
-    return { clock: this.ports.clock, random: this.ports.random, backoff: this.retryBackoff }
+  get retryDefaults(): Pick<RetryOptions<unknown>, 'cluster' | 'clock' | 'random' | 'backoff'> {
+    const { clock, random } = this.ports
+    return { cluster: this, clock, random, backoff: this.retryBackoff }
   }
 
   get requestTimeoutMs(): number {
@@ -136,10 +138,17 @@ export class Cluster {
     this.ports.events?.emit(kind, { client: this.clientId, ...fields } as SinkEvents[Kind])
   }
 
-  /** Disconnects and fails pending requests with `ConnectionError`. Safe to call twice. */
+  /** Calls `listener` on close. Returns a function that removes it. */
+  onClose(listener: () => void): () => void {
+    this.#closeListeners.add(listener)
+    return () => this.#closeListeners.delete(listener)
+  }
+
+  /** Disconnects, and fails requests and retry loops with `ConnectionError`. Safe to call twice. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
+    for (const listener of [...this.#closeListeners]) listener()
     const channels = [...this.#peers.values()].flatMap((peer) => [...peer.channels.values()])
     this.#peers.clear()
     for (const channel of channels) channel.close()

@@ -83,7 +83,10 @@ export class MetadataUpdater {
     if (isEnabled) this.#refreshNow()
   }
 
-  /** Refreshes now, and calls `done` once a request sent after this call has updated the cache. */
+  /**
+   * Refreshes now, and calls `done` once a request sent after this call has updated the cache.
+   * That may never happen, so the caller must have its own timeout and end on close.
+   */
   refresh(done: () => void): void {
     this.#refreshWaiters.push({ after: this.#sentCount, done })
     this.#refreshNow()

@@ -14,6 +14,7 @@ function setUp(timeoutMs: number, attempt: Attempt) {
   const ended: unknown[] = []
   const running = withRetries<number>({
     what: 'the thing',
+    cluster: { isClosed: false, onClose: () => () => undefined },
     clock,
     random,
     backoff: { baseMs: 100, maxMs: 1000 },
