@@ -1,0 +1,3 @@
+export type { GroupStatus, PartitionStatus } from './evaluator.ts'
+export { LagMonitor } from './lag-monitor.ts'
+export type { LagMonitorOptions } from './settings.ts'
