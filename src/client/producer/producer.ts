@@ -206,6 +206,7 @@ export class Producer {
       this.#intake.close(error)
       this.#sender.close(error)
       this.#identity?.close()
+      this.#transactions?.close()
       this.#updater.close()
       this.#cluster.close()
       done()

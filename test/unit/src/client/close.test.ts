@@ -46,6 +46,16 @@ describe('closing a client', () => {
     })
   })
 
+  it('ends a transactional request that outlasts the close timeout', async () => {
+    const { world, pending, client } = unreachableClient()
+    const producer = client.producer({ 'transactional.id': 'tx' })
+    const outcome = producer.initTransactions().catch((error: unknown) => error)
+    await settle(world, producer.close({ timeoutMs: 1000 }))
+    expect(await settle(world, outcome, 1)).toMatchObject({ message: 'the producer is closed' })
+    await settleFor(world, 1)
+    expect(pending()).toEqual([])
+  })
+
   it('fails a later call without retrying it', async () => {
     const { world, client } = unreachableClient()
     const admin = client.admin()
