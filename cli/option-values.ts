@@ -1,4 +1,4 @@
-// Parsers for the option values of `kafkette bench`. They throw `InvalidArgumentError`.
+// Parsers for option values. They throw `InvalidArgumentError`.
 import { InvalidArgumentError } from 'commander'
 import { formatBytes } from '../bench/cluster/load-case.ts'
 import { parseDurationMs, type Duration } from '../fixture/duration.ts'
@@ -6,7 +6,7 @@ import { parseDurationMs, type Duration } from '../fixture/duration.ts'
 type Parser<T> = (text: string) => T
 
 const UNIT_PREFIXES = ['', 'k', 'm', 'g', 't']
-const MAX_DURATION_MS = 86_400_000
+const DAY_MS = 86_400_000
 
 export function integer(min: number, max: number): Parser<number> {
   return (text) => {
@@ -31,7 +31,7 @@ export function size(min: number, max: number): Parser<number> {
 }
 
 /** Returns milliseconds. A bare number would be ambiguous, so only 0 needs no unit. */
-export function duration(minMs: number): Parser<number> {
+export function duration(minMs: number, maxDays = 1): Parser<number> {
   return (text) => {
     let valueMs = Number.NaN
     try {
@@ -39,9 +39,10 @@ export function duration(minMs: number): Parser<number> {
     } catch {
       // Reported below.
     }
-    if (valueMs >= minMs && valueMs <= MAX_DURATION_MS) return valueMs
+    if (valueMs >= minMs && valueMs <= maxDays * DAY_MS) return valueMs
+    const max = maxDays === 1 ? '24h' : `${maxDays}d`
     throw new InvalidArgumentError(
-      `Expected a duration from ${minMs}ms to 24h with a unit, such as 500ms or 10s.`,
+      `Expected a duration from ${minMs}ms to ${max} with a unit, such as 500ms or 10s.`,
     )
   }
 }

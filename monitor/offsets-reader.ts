@@ -65,6 +65,8 @@ export class OffsetsReader {
       added.push({ topic: OFFSETS_TOPIC, partition })
     }
     if (added.length > 0) {
+      // A running poll would fail on the new partitions, which have no position until the seek.
+      this.#consumer.wakeup()
       this.#consumer.assign([...this.#consumer.assignment(), ...added])
       this.#consumer.seekToBeginning(added)
     }

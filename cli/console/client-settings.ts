@@ -50,7 +50,7 @@ export function withoutJavaOnly(properties: Properties): Properties {
 
 export function warnUnknownSettings(
   names: readonly { readonly name: string; readonly nearest: string | null }[],
-  io: ToolIo,
+  io: Pick<ToolIo, 'err'>,
 ): void {
   for (const { name, nearest } of names) {
     const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`

@@ -1,3 +1,4 @@
+import type { ServerOptions } from 'node:http'
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance, FastifyServerOptions } from 'fastify'
 
@@ -11,7 +12,10 @@ const NO_SCHEMA_COMPILERS = {
 
 /** Loads fastify and creates a server whose routes receive every request body as a Buffer. */
 export async function createHttpServer(
-  options: FastifyServerOptions & { readonly https?: TlsOptions | null },
+  options: FastifyServerOptions & {
+    readonly http?: ServerOptions
+    readonly https?: TlsOptions | null
+  },
 ): Promise<FastifyInstance> {
   const { fastify } = await import('fastify')
   const app = fastify({

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { brokerApiVersionsTool } from '../../../cli/commands/broker-api-versions.ts'
 import { runCluster } from '../../../cli/commands/cluster.ts'
 import { clientMetricsTool } from '../../../cli/commands/client-metrics.ts'
@@ -26,6 +26,9 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
+import { realPorts } from '../../../chaos/real/real-ports.ts'
+import { LagMonitor } from '../../../monitor/index.ts'
+import { eventually } from '../../support/eventually.ts'
 import { leaveTransactionOpen } from '../../support/client/hanging-transaction.ts'
 import { runLine, runPlainLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
 import { CASES, FILES } from './cases.ts'
@@ -149,6 +152,19 @@ describe.skipIf(runtime === null || tools.length === 0)(
       await groups?.stop()
       await cluster?.stop()
       rmSync(directory, { recursive: true, force: true })
+    })
+
+    it('lag-monitor finds the lag and the owners of classic and KIP-848 groups', async () => {
+      const monitor = new LagMonitor({ 'bootstrap.servers': cluster.bootstrapServers }, realPorts())
+      onTestFinished(() => monitor.close())
+      monitor.start()
+      await eventually(() => expect(monitor.isReady).toBe(true))
+      const owners = (group: string) =>
+        monitor.status(group)?.partitions.map(({ owner, client_id }) => `${client_id}${owner}`)
+      expect(owners('classic')?.sort()).toEqual(['one/127.0.0.1', 'two/127.0.0.1'])
+      expect(owners('modern')).toEqual(['three/127.0.0.1', 'three/127.0.0.1'])
+      expect(monitor.status(`empty-${NAMES[0]}`)).toMatchObject({ totallag: RECORDS - 1 })
+      expect(monitor.groups()).not.toContain('shared')
     })
 
     describe.each(tools)('%s', (tool) => {

@@ -1,0 +1,81 @@
+import { serveMonitor } from '../../monitor/http/server.ts'
+import { LagMonitor, type LagMonitorOptions } from '../../monitor/index.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { parsePropertiesText } from '../../src/base/properties-text.ts'
+import type { Properties } from '../../src/client/index.ts'
+import { readTextFile } from '../command-config.ts'
+import { warnUnknownSettings } from '../console/client-settings.ts'
+import { listenForShutdown } from '../shutdown.ts'
+import { ToolError } from '../tool-errors.ts'
+import { toolPorts } from '../tool-ports.ts'
+
+/** Durations are in milliseconds. */
+export interface LagMonitorFlags {
+  readonly bootstrapServer: string
+  readonly commandConfig?: string
+  readonly port: number
+  readonly host: string
+  readonly allowedHost?: readonly string[]
+  readonly clusterName: string
+  readonly json?: true
+  readonly offsetRefresh: number
+  readonly topicRefresh: number
+  readonly intervals: number
+  readonly minDistance: number
+  readonly expireGroup: number
+  readonly allowedLag: number
+  readonly minimumComplete: number
+  readonly groupAllowlist?: string
+  readonly groupDenylist?: string
+}
+
+/** Runs the monitor and its HTTP server until shutdown is requested. */
+export async function runMonitor(flags: LagMonitorFlags): Promise<void> {
+  const err = (line: string): void => void process.stderr.write(`${line}\n`)
+  const properties = { ...readConfig(flags), 'bootstrap.servers': flags.bootstrapServer }
+  const monitor = new LagMonitor(properties, toolPorts(err), optionsOf(flags))
+  warnUnknownSettings(monitor.unknownProperties, { err })
+  const { host, port, allowedHost = [], clusterName: cluster, json = false } = flags
+  const stop = listenForShutdown({ stopsOnStdinEnd: json })
+  try {
+    const server = await serveMonitor(monitor, { host, port, allowedHosts: allowedHost })
+    monitor.start()
+    const { url } = server
+    const groupsUrl = `${url}/v3/kafka/${encodeURIComponent(cluster)}/consumer`
+    process.stdout.write(
+      json
+        ? `${JSON.stringify({ url, cluster, pid: process.pid })}\n`
+        : `Monitoring ${flags.bootstrapServer}\n  groups   ${groupsUrl}\n  metrics  ${url}/metrics\n`,
+    )
+    await stop.requested
+    await server.close()
+  } finally {
+    await monitor.close()
+    stop.release()
+  }
+}
+
+function readConfig({ commandConfig }: LagMonitorFlags): Properties {
+  if (commandConfig === undefined) return {}
+  try {
+    return parsePropertiesText(readTextFile(commandConfig))
+  } catch (error) {
+    if (!(error instanceof ToolError)) throw error
+    throw new ConfigError(`cannot read --command-config: ${messageOf(error.cause)}`)
+  }
+}
+
+function optionsOf(flags: LagMonitorFlags): LagMonitorOptions {
+  return {
+    clusterName: flags.clusterName,
+    offsetRefreshMs: flags.offsetRefresh,
+    topicRefreshMs: flags.topicRefresh,
+    intervals: flags.intervals,
+    minDistanceMs: flags.minDistance,
+    expireGroupMs: flags.expireGroup,
+    allowedLag: flags.allowedLag,
+    minimumComplete: flags.minimumComplete,
+    groupAllowlist: flags.groupAllowlist ?? null,
+    groupDenylist: flags.groupDenylist ?? null,
+  }
+}
