@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { SecureContextOptions, TlsOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
@@ -31,6 +32,8 @@ export interface RestAppOptions {
   readonly routes: readonly RestRoute[]
   /** Null until the herder is ready; every path returns 404 until then. */
   readonly herder: () => Herder | null
+  /** Calls `proceed` when the server may handle a request that arrived on `socket`. */
+  readonly admit: (socket: Socket, proceed: () => void) => void
   readonly requestTimeoutMs: number
   readonly tls: TlsOptions | null
   /** The TLS options for requests forwarded over HTTPS. */
@@ -60,6 +63,7 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
   addGuard(app, options)
   await allowOrigins(app, options)
   addHeaders(app, parseHeaderRules(options.headerRules))
+  app.addHook('onRequest', (request, _, done) => options.admit(request.raw.socket, done))
   app.addHook('onRequest', async (request, reply) => {
     const path = pathOf(request)
     if (auth !== null && !auth.allows(request.method, path, headerOf(request, 'authorization'))) {

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import { messageOf } from '../../src/base/errors.ts'
 import { parseListener, type Listener } from '../config/listener-settings.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
@@ -45,6 +46,8 @@ export class RestServer implements RestApi {
   readonly #apps: RestApp[] = []
   #herder: Herder | null = null
   #log: WorkerLogger | null = null
+  /** The requests that arrived during a pause; null unless the server is paused. */
+  #held: { readonly socket: Socket; readonly proceed: () => void }[] | null = null
 
   constructor(options: RestServerOptions = {}) {
     this.#options = options
@@ -80,8 +83,20 @@ export class RestServer implements RestApi {
     this.#herder = herder
   }
 
-  /** Waits for in-flight requests to complete. */
+  /** Holds new requests until `resume`, as a suspended process would. */
+  pause(): void {
+    this.#held ??= []
+  }
+
+  resume(): void {
+    const held = this.#held ?? []
+    this.#held = null
+    for (const { proceed } of held) proceed()
+  }
+
+  /** Waits for in-flight requests to complete, and drops those that a pause holds. */
   async close(): Promise<void> {
+    for (const { socket } of this.#held?.splice(0) ?? []) socket.destroy()
     await Promise.all(this.#apps.splice(0).map((app) => app.close()))
   }
 
@@ -127,6 +142,10 @@ export class RestServer implements RestApi {
       routes,
       hosts: { bindHost: host, allowedHosts },
       herder: () => this.#herder,
+      admit: (socket, proceed) => {
+        if (this.#held === null) proceed()
+        else this.#held.push({ socket, proceed })
+      },
       requestTimeoutMs,
       tls: protocol === 'https' ? serverTls(properties, `${setting}.https.`) : null,
       clientTls: () => clientTls(properties),

@@ -28,6 +28,7 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
   const created = await createRestApp({
     routes: [...rootRoutes, ...connectorRoutes, ...connectorStateRoutes, ...internalRoutes],
     herder: () => scriptedHerder(answers),
+    admit: (_, proceed) => proceed(),
     requestTimeoutMs: 10_000,
     tls: null,
     clientTls: () => ({}),
