@@ -21,6 +21,13 @@ export type {
   ShareShardView,
   TransactionShardView,
 } from './inspect/node-view.ts'
+export {
+  readNodeStatus,
+  type MetadataStatus,
+  type NodeStatus,
+  type ReplicaStatus,
+  type TopicStatus,
+} from './inspect/node-status.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
 export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/leader-logs.ts'

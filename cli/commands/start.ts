@@ -32,10 +32,11 @@ export function startCommand(): Command {
     .addOption(
       choiceOption(
         '--clock <kind>',
-        'system clock, or a virtual clock that the control API advances',
+        'system clock, or a virtual clock that the control API advances (default: real, or virtual with a dashboard)',
         ['real', 'virtual'],
-      ).default('real'),
+      ),
     )
+    .option('--dashboard', 'serve a web page that shows the cluster and injects faults')
     .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
     .option('--json', 'print one line of JSON when ready; exit when standard input closes')
     .addOption(logLevelOption('warn'))
@@ -66,8 +67,13 @@ function addNetworkOptions(command: Command): Command {
       parseUnsigned,
     )
     .option(
+      '--dashboard-port <port>',
+      'serve the dashboard on this port (default: any free port)',
+      parseUnsigned,
+    )
+    .option(
       '--allowed-host <name>',
-      'another host name that the control API and Connect accept; may be repeated',
+      'another host name that the HTTP servers accept; may be repeated',
       (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
     )
     .option('--tls [mutual]', 'require TLS; "mutual" also requires a client certificate')
@@ -81,6 +87,7 @@ function addNetworkOptions(command: Command): Command {
 const EXAMPLES = `
 Examples:
   kafkette start --brokers 3
+  kafkette start --brokers 3 --connect 2 --dashboard
   kafkette start --brokers 3 --isolation process --data-dir ./data
   kafkette start --set num.partitions=6 --set log.retention.hours=1
   kafkette start --brokers 3 --port 0 --json --control-port 0
@@ -144,8 +151,10 @@ async function runCommand(
   const env = {
     ...cluster.env,
     ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }),
+    ...(cluster.dashboardUrl !== null && { KAFKETTE_DASHBOARD_URL: cluster.dashboardUrl }),
     ...(containerServers !== null && { KAFKETTE_CONTAINER_BOOTSTRAP_SERVERS: containerServers }),
   }
+  if (cluster.dashboardUrl !== null) process.stderr.write(`dashboard at ${cluster.dashboardUrl}\n`)
   try {
     process.exitCode = await startApplication(command, env, stop)
   } finally {

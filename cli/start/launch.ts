@@ -18,9 +18,11 @@ export interface StartFlags extends LogFlags {
   readonly connect?: number
   readonly connectPort?: number
   readonly controlPort?: number
+  readonly dashboard?: boolean
+  readonly dashboardPort?: number
   readonly dataDir?: string
   readonly isolation: Isolation
-  readonly clock: ClockKind
+  readonly clock?: ClockKind
   readonly tls?: true | 'mutual'
   readonly user?: Readonly<Record<string, string>>
   readonly set?: Readonly<Record<string, string>>
@@ -78,6 +80,7 @@ export async function launch(
 
 function toClusterOptions(flags: StartFlags): StartClusterOptions {
   const { tls, user } = flags
+  const dashboard = dashboardOptions(flags)
   return {
     brokers: flags.brokers,
     port: flags.port,
@@ -87,7 +90,9 @@ function toClusterOptions(flags: StartFlags): StartClusterOptions {
     connect: connectOptions(flags),
     security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
     isolation: flags.isolation,
-    clock: flags.clock,
+    dashboard,
+    // The dashboard has a button that advances the clock.
+    clock: flags.clock ?? (dashboard === false ? 'real' : 'virtual'),
     storage: 'disk',
     dataDir: flags.dataDir,
     requestLog: flags.controlPort !== undefined,
@@ -103,6 +108,13 @@ function connectOptions(flags: StartFlags): StartClusterOptions['connect'] {
   const { connect: workers, connectPort: port } = flags
   if (port !== undefined) return { workers: workers ?? 1, port, ...httpAccess(flags) }
   return workers === undefined ? undefined : { workers, ...httpAccess(flags), host: HOST }
+}
+
+/** Like the REST API, the dashboard stays on the loopback interface unless the user chose its port. */
+function dashboardOptions(flags: StartFlags): StartClusterOptions['dashboard'] {
+  const { dashboard, dashboardPort: port } = flags
+  if (port !== undefined) return { port, ...httpAccess(flags) }
+  return dashboard === true && { ...httpAccess(flags), host: HOST }
 }
 
 /** The HTTP servers accept remote connections if the brokers do. */

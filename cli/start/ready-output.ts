@@ -14,6 +14,7 @@ export function readyLine({ cluster, control, containerServers }: Started): stri
       controlUrl: control.url,
       controlHost: control.host,
     }),
+    ...(cluster.dashboardUrl !== null && { dashboardUrl: cluster.dashboardUrl }),
     ...(cluster.env['KAFKA_CONNECT_URL'] !== undefined && {
       connectUrl: cluster.env['KAFKA_CONNECT_URL'],
     }),
@@ -39,6 +40,9 @@ export function banner(started: Started): string {
       ? []
       : [`  Kafka Connect at ${connectUrl}${bindNote(cluster.connect.worker(1).host)}`]),
     ...(control === null ? [] : [`  control API at ${control.url}${bindNote(control.host)}`]),
+    ...(cluster.dashboardUrl === null
+      ? []
+      : [`  dashboard at ${colors.bold(cluster.dashboardUrl)}`]),
     `  data in ${cluster.dataDir ?? 'memory'}`,
     ...(fromVariables.length === 0
       ? []

@@ -1,13 +1,18 @@
 // Tests of the packed tarball. They install packages from the npm registry, and the `languages`
-// mode also needs Java, Maven and Python, so they are not part of `npm test`.
+// mode also needs Java, Maven and Python, and the `dashboard` mode Chromium and Prometheus, so they
+// are not part of `npm test`.
 import { defineConfig } from 'vitest/config'
 
 const LANGUAGES = ['test/package/languages.test.ts']
+const SUITES: Readonly<Record<string, string[]>> = {
+  languages: LANGUAGES,
+  dashboard: ['test/package/dashboard/*.test.ts'],
+}
 
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['verbose', './tools/count-reporter.ts'],
-    include: mode === 'languages' ? LANGUAGES : ['test/package/*.test.ts'],
+    include: SUITES[mode] ?? ['test/package/*.test.ts'],
     exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],
     maxWorkers: 2,

@@ -1,7 +1,5 @@
-import { writeFileSync } from 'node:fs'
 import { join, posix, relative, sep } from 'node:path'
 import { rolldown, type OutputChunk, type Plugin } from 'rolldown'
-import { bundledLicenses } from './bundled-licenses.ts'
 import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
 import { DIST, ENTRY_POINTS, manifest, ROOT } from './manifest.ts'
 import { readyCodecs } from './ready-codecs.ts'
@@ -86,8 +84,6 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
   for (const { name, fileName } of chunks) {
     if (CACHED_CHUNKS.has(name)) makeCacheable(DIST, fileName)
   }
-  const modules = chunks.flatMap(({ moduleIds }) => moduleIds)
-  writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), bundledLicenses(modules))
   return chunks
 }
 

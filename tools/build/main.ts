@@ -1,8 +1,10 @@
 // `npm run build`. For the layout of `dist`, see docs/decisions/0020-bundled-dependencies.md.
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeBundle } from './bundle.ts'
+import { bundledLicenses } from './bundled-licenses.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
+import { writeDashboard } from './dashboard.ts'
 import { writeDeclarations } from './declarations.ts'
 import { DIST, ROOT } from './manifest.ts'
 
@@ -13,5 +15,8 @@ for (const stale of [DIST, join(ROOT, 'node_modules/.cache/kafkette')]) {
   rmSync(stale, { recursive: true, force: true })
 }
 writeDeclarations()
-await writeCommonJsEntries(await writeBundle())
+const chunks = await writeBundle()
+const modules = [...chunks.flatMap(({ moduleIds }) => moduleIds), ...(await writeDashboard())]
+writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), bundledLicenses(modules))
+await writeCommonJsEntries(chunks)
 for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))

@@ -1,0 +1,119 @@
+import type { ComponentChildren, JSX } from 'preact'
+import { useId } from 'preact/hooks'
+import { useAction } from '../state/requests.ts'
+
+/** Reads the text of a form's field; empty if the form has no such field. */
+export type FormValues = (name: string) => string
+
+export type Choice = string | readonly [value: string | number, text: string]
+
+interface FieldProps {
+  readonly label: string
+  /** Identifies the field in `FormValues`. */
+  readonly name?: string
+  readonly initial?: string
+  readonly onChange?: (value: string) => void
+}
+
+interface FormProps {
+  readonly label: string
+  readonly onSubmit: (values: FormValues) => Promise<unknown>
+  readonly children: ComponentChildren
+}
+
+/** The fields keep their own values, so that new frames cannot disturb the viewer's typing. */
+export function Form({ label, onSubmit, children }: FormProps): JSX.Element {
+  const run = useAction()
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    const data = new FormData(event.currentTarget as HTMLFormElement)
+    void run(() => onSubmit((name) => (data.get(name) as string | null) ?? ''))
+  }
+  return (
+    <form class="fields" aria-label={label} onSubmit={submit}>
+      {children}
+    </form>
+  )
+}
+
+interface TextFieldProps extends FieldProps {
+  readonly type?: 'text' | 'search' | 'number' | 'datetime-local' | 'textarea'
+  readonly placeholder?: string
+  readonly isRequired?: boolean
+}
+
+export function TextField(props: TextFieldProps): JSX.Element {
+  const { label, name, initial, onChange, type = 'text', placeholder, isRequired } = props
+  const id = useId()
+  const common = {
+    id,
+    name,
+    placeholder,
+    required: isRequired,
+    defaultValue: initial,
+    onInput: (event: Event) => onChange?.((event.currentTarget as HTMLInputElement).value),
+  }
+  const limits =
+    type === 'number' ? { min: 0 } : { step: type === 'datetime-local' ? 1 : undefined }
+  return (
+    <div class={`field field-${type}`}>
+      <label for={id}>{label}</label>
+      {type === 'textarea' ? (
+        <textarea rows={2} {...common} />
+      ) : (
+        <input type={type} autocomplete="off" {...limits} {...common} />
+      )}
+    </div>
+  )
+}
+
+interface SelectFieldProps extends FieldProps {
+  readonly choices: readonly Choice[]
+}
+
+export function SelectField({
+  label,
+  name,
+  initial,
+  onChange,
+  choices,
+}: SelectFieldProps): JSX.Element {
+  const id = useId()
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select id={id} name={name} onChange={(event) => onChange?.(event.currentTarget.value)}>
+        {choices.map((choice) => {
+          const [value, text] = typeof choice === 'string' ? [choice, choice] : choice
+          // Preact sets `selected` only when the prop changes, so it acts as a default.
+          return (
+            <option key={value} value={value} selected={String(value) === initial}>
+              {text}
+            </option>
+          )
+        })}
+      </select>
+    </div>
+  )
+}
+
+interface CheckboxProps {
+  readonly label: string
+  readonly name?: string
+  readonly initial?: boolean
+  readonly onChange?: (isChecked: boolean) => void
+}
+
+export function Checkbox({ label, name, initial, onChange }: CheckboxProps): JSX.Element {
+  return (
+    <label class="checkbox">
+      <input
+        type="checkbox"
+        name={name}
+        defaultChecked={initial}
+        onChange={(event) => onChange?.(event.currentTarget.checked)}
+      />
+      {label}
+    </label>
+  )
+}

@@ -1,0 +1,55 @@
+import type { ComponentChildren, JSX } from 'preact'
+import { usePage } from './pager.tsx'
+
+export interface Column<Row> {
+  readonly title: string
+  readonly cell: (row: Row) => ComponentChildren
+  /** `number` is right-aligned, and `text` is user text that may wrap anywhere. */
+  readonly kind?: 'number' | 'text'
+}
+
+interface TableProps<Row> {
+  /** The plural that names the rows, such as `groups`. */
+  readonly noun: string
+  readonly rows: readonly Row[]
+  readonly columns: readonly Column<Row>[]
+  /** Shown instead of an empty table. */
+  readonly empty: string
+  readonly pageSize?: number
+  readonly keyOf?: (row: Row) => string | number
+}
+
+export function Table<Row>(props: TableProps<Row>): JSX.Element {
+  const { noun, rows, columns, empty, pageSize = 25, keyOf } = props
+  const { items, pager } = usePage(rows, pageSize, noun)
+  if (rows.length === 0) return <p class="empty">{empty}</p>
+  return (
+    <>
+      <div class="table-frame" role="group" aria-label={noun} tabIndex={0}>
+        <table aria-label={noun}>
+          <thead>
+            <tr>
+              {columns.map(({ title, kind }) => (
+                <th key={title} scope="col" class={kind === 'number' ? kind : undefined}>
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {items.map((row, index) => (
+              <tr key={keyOf?.(row) ?? index}>
+                {columns.map(({ title, kind, cell }) => (
+                  <td key={title} class={kind}>
+                    {cell(row)}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {pager}
+    </>
+  )
+}

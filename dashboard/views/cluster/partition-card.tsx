@@ -1,0 +1,118 @@
+import type { JSX } from 'preact'
+import type {
+  NodeState,
+  PartitionState,
+  ProcessState,
+  ReplicaState,
+} from '../../../fixture/dashboard/model/frame.ts'
+import { Badge } from '../../components/badge.tsx'
+import { formatNumber } from '../../format.ts'
+import { healthOf } from '../partition-totals.ts'
+import { axisOf, type Axis } from './log-layout.ts'
+import { ReplicaLog } from './replica-log.tsx'
+
+interface PartitionCardProps {
+  readonly partition: PartitionState
+  readonly nodes: readonly NodeState[]
+}
+
+export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Element {
+  const { id, leader, leaderEpoch, isr, replicas, election, minInsyncReplicas } = partition
+  const [axis, health] = [axisOf(replicas), healthOf(partition)]
+  return (
+    <article class={`card partition ${health}`} aria-label={id}>
+      <div class="heading">
+        <h3>{id}</h3>
+        <span class="muted">{`epoch ${leaderEpoch} · ISR [${isr.join(', ')}]`}</span>
+        {health === 'offline' && <Badge tone="bad">no leader</Badge>}
+        {health === 'under-min-isr' && <Badge tone="bad">below min ISR {minInsyncReplicas}</Badge>}
+        {election?.leader === leader && (
+          <Badge tone={election.isUnclean ? 'bad' : 'accent'}>
+            {`broker ${leader} elected${election.isUnclean ? ' uncleanly' : ''}`}
+          </Badge>
+        )}
+      </div>
+      <table aria-label={`Replicas of ${id}`}>
+        <thead>
+          <tr>
+            <th scope="col" colSpan={2}>
+              Replica
+            </th>
+            <th scope="col" class="axis">
+              <div>
+                <span>offset {formatNumber(axis.from)}</span>
+                <span>{formatNumber(axis.to)}</span>
+              </div>
+            </th>
+            <Abbreviation short="LEO" long="Log end offset" />
+            <Abbreviation short="HW" long="High watermark" />
+            <Abbreviation short="LSO" long="Last stable offset" />
+          </tr>
+        </thead>
+        <tbody>
+          {replicas.map((replica) => (
+            <ReplicaRow
+              key={replica.broker}
+              replica={replica}
+              partition={partition}
+              axis={axis}
+              process={nodes.find((node) => node.id === replica.broker)?.process ?? 'stopped'}
+            />
+          ))}
+        </tbody>
+      </table>
+      {replicas.map(
+        ({ broker, truncation }) =>
+          truncation !== undefined && (
+            <p key={broker} class="problem">
+              {`Broker ${broker} truncated its log from offset ${formatNumber(truncation.from)} to ${formatNumber(truncation.to)}.`}
+            </p>
+          ),
+      )}
+    </article>
+  )
+}
+
+function Abbreviation({ short, long }: Readonly<Record<'short' | 'long', string>>): JSX.Element {
+  return (
+    <th scope="col" class="number">
+      <abbr title={long}>{short}</abbr>
+    </th>
+  )
+}
+
+interface ReplicaRowProps {
+  readonly replica: ReplicaState
+  readonly partition: PartitionState
+  readonly axis: Axis
+  readonly process: ProcessState
+}
+
+function ReplicaRow({ replica, partition, axis, process }: ReplicaRowProps): JSX.Element {
+  const { broker, log } = replica
+  return (
+    <tr class={process}>
+      <th scope="row">Broker {broker}</th>
+      <td>{roleBadge(replica, partition, process)}</td>
+      <td class="log-cell">
+        <ReplicaLog replica={replica} axis={axis} />
+      </td>
+      <td class="number">{formatNumber(log?.end ?? null)}</td>
+      <td class="number">{formatNumber(log?.highWatermark ?? null)}</td>
+      <td class="number">{formatNumber(log?.lastStable ?? null)}</td>
+    </tr>
+  )
+}
+
+/** The controller decides the role, so a failed broker keeps it until it is fenced. */
+function roleBadge(
+  { broker, log }: ReplicaState,
+  { leader, isr }: PartitionState,
+  process: ProcessState,
+): JSX.Element {
+  if (broker === leader) return <Badge tone="accent">leader</Badge>
+  if (isr.includes(broker)) return <Badge tone="good">in ISR</Badge>
+  if (process !== 'running') return <Badge tone="bad">{process}</Badge>
+  if (log?.isLeader === true) return <Badge tone="bad">stale leader</Badge>
+  return <Badge tone="warn">not in ISR</Badge>
+}

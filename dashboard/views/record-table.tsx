@@ -1,0 +1,64 @@
+import type { JSX } from 'preact'
+import type { Payload, RecordRow } from '../../fixture/dashboard/model/responses.ts'
+import { Table } from '../components/table.tsx'
+import { formatBytes, formatCount, formatNumber, formatTimestamp } from '../format.ts'
+
+interface RecordTableProps {
+  readonly records: readonly RecordRow[]
+  readonly empty: string
+}
+
+export function RecordTable({ records, empty }: RecordTableProps): JSX.Element {
+  return (
+    <Table
+      noun="records"
+      rows={records}
+      keyOf={({ partition, offset }) => `${partition} ${offset}`}
+      pageSize={50}
+      empty={empty}
+      columns={[
+        { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
+        { title: 'Offset', kind: 'number', cell: ({ offset }) => formatNumber(offset) },
+        { title: 'Timestamp', cell: ({ timestampMs }) => formatTimestamp(timestampMs) },
+        { title: 'Key', kind: 'text', cell: ({ key }) => <Bytes payload={key} absent="none" /> },
+        { title: 'Value', kind: 'text', cell: (record) => <Value record={record} /> },
+      ]}
+    />
+  )
+}
+
+function Value({ record: { value, headers } }: { readonly record: RecordRow }): JSX.Element {
+  return (
+    <>
+      <Bytes payload={value} absent="tombstone" />
+      {headers.length > 0 && (
+        <details>
+          <summary>{formatCount(headers.length, 'header')}</summary>
+          {headers.map(({ name, value: payload }, index) => (
+            <p key={index}>
+              <b>{name}</b>: <Bytes payload={payload} absent="null" />
+            </p>
+          ))}
+        </details>
+      )}
+    </>
+  )
+}
+
+interface BytesProps {
+  readonly payload: Payload | null
+  /** Shown for null. */
+  readonly absent: string
+}
+
+export function Bytes({ payload, absent }: BytesProps): JSX.Element {
+  if (payload === null) return <i class="muted">{absent}</i>
+  const { text, isBinary, isTruncated, sizeBytes } = payload
+  if (sizeBytes === 0) return <i class="muted">empty</i>
+  return (
+    <>
+      <code>{isBinary ? `0x${text}` : text}</code>
+      {isTruncated && <i class="muted"> … {formatBytes(sizeBytes)} in total</i>}
+    </>
+  )
+}

@@ -1,0 +1,80 @@
+import { existsSync, mkdirSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import axe from 'axe-core'
+import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import { afterAll, expect, onTestFinished } from 'vitest'
+
+const BROWSER_NAMES = ['chromium', 'chromium-browser', 'google-chrome']
+const TIMEOUT_MS = 60_000
+const THEMES = ['light', 'dark']
+
+/** Text that would run a script or add an element if a page treated it as markup. */
+export const MARKUP = `</script><img src=x onerror="document.title='hacked'"><!--&amp;`
+
+let browser: Promise<Browser> | undefined
+afterAll(async () => (await browser)?.close())
+
+function findBrowser() {
+  const candidates = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .flatMap((directory) => BROWSER_NAMES.map((name) => join(directory, name)))
+  const found = process.env['CHROMIUM'] ?? candidates.find((path) => existsSync(path))
+  if (found === undefined) throw new Error('Install Chromium, or set CHROMIUM to its path')
+  return found
+}
+
+/** Opens a page until the test ends. A script error or a request to another origin fails it. */
+export async function openPage(url: string, options: BrowserContextOptions = {}) {
+  browser ??= chromium.launch({
+    executablePath: findBrowser(),
+    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'],
+  })
+  const context = await (
+    await browser
+  ).newContext({ viewport: { width: 1440, height: 900 }, ...options })
+  context.setDefaultTimeout(TIMEOUT_MS)
+  const page = await context.newPage()
+  const problems: string[] = []
+  page.on('pageerror', (error) => problems.push(error.stack ?? error.message))
+  page.on('console', (message) => {
+    if (message.text().includes('Content Security Policy')) problems.push(message.text())
+  })
+  page.on('request', (request) => {
+    if (new URL(request.url()).origin !== new URL(url).origin) problems.push(request.url())
+  })
+  onTestFinished(async () => {
+    await context.close()
+    expect(problems).toEqual([])
+  })
+  await page.goto(url)
+  return page
+}
+
+/**
+ * Runs axe in both themes, and checks that the page needs no horizontal scrolling and has no element
+ * from `MARKUP`. If SCREENSHOTS names a directory, it also saves a screenshot of each theme there.
+ */
+export async function checkPage(page: Page, name: string) {
+  await page.evaluate(axe.source)
+  const before = await page.evaluate<string>('document.documentElement.dataset.theme')
+  for (const theme of THEMES) {
+    await page.evaluate(`document.documentElement.dataset.theme = '${theme}'`)
+    const directory = process.env['SCREENSHOTS']
+    if (directory !== undefined) {
+      mkdirSync(directory, { recursive: true })
+      await page.screenshot({ path: join(directory, `${name}-${theme}.png`), fullPage: true })
+    }
+    // Only the contrast depends on the theme.
+    const rules = theme === THEMES[0] ? {} : { runOnly: ['color-contrast'] }
+    const { violations } = await page.evaluate<axe.AxeResults>(
+      `axe.run(${JSON.stringify({ resultTypes: ['violations'], ...rules })})`,
+    )
+    const found = violations.map(
+      ({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join()}`,
+    )
+    expect(found, `axe on ${name} in the ${theme} theme`).toEqual([])
+  }
+  await page.evaluate(`document.documentElement.dataset.theme = '${before}'`)
+  expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true)
+  expect(await page.locator('img').count()).toBe(0)
+}
