@@ -36,8 +36,15 @@ export function Form({ label, onSubmit, children }: FormProps): JSX.Element {
   )
 }
 
+const INPUTS = {
+  text: { type: 'text' },
+  search: { type: 'search' },
+  number: { type: 'number', min: 0 },
+  time: { type: 'datetime-local', step: 1 },
+} as const
+
 interface TextFieldProps extends FieldProps {
-  readonly type?: 'text' | 'search' | 'number' | 'datetime-local' | 'textarea'
+  readonly type?: keyof typeof INPUTS | 'textarea'
   readonly placeholder?: string
   readonly isRequired?: boolean
 }
@@ -53,15 +60,13 @@ export function TextField(props: TextFieldProps): JSX.Element {
     defaultValue: initial,
     onInput: (event: Event) => onChange?.((event.currentTarget as HTMLInputElement).value),
   }
-  const limits =
-    type === 'number' ? { min: 0 } : { step: type === 'datetime-local' ? 1 : undefined }
   return (
     <div class={`field field-${type}`}>
       <label for={id}>{label}</label>
       {type === 'textarea' ? (
         <textarea rows={2} {...common} />
       ) : (
-        <input type={type} autocomplete="off" {...limits} {...common} />
+        <input {...INPUTS[type]} autocomplete="off" {...common} />
       )}
     </div>
   )

@@ -50,7 +50,7 @@ export function RecordBrowser({ topic, revision }: RecordBrowserProps): JSX.Elem
       <Form label="Find records" onSubmit={submit}>
         <SelectField label="Show" choices={MODES} onChange={setMode} />
         {mode === 'offset' && <TextField label="Offset" name="offset" type="number" isRequired />}
-        {mode === 'time' && <TextField label="Time" name="time" type="datetime-local" isRequired />}
+        {mode === 'time' && <TextField label="Time" name="time" type="time" isRequired />}
         {mode === 'key' && <TextField label="Exact key" name="key" isRequired />}
         <TextField label="In partition" name="partition" type="number" placeholder="all" />
         <Checkbox label="read_committed" name="committedOnly" />
