@@ -15,7 +15,7 @@ export function lagMonitorCommand(): Command {
     .option(
       '--allowed-host <name>',
       'another host name that the HTTP server accepts; may be repeated',
-      (name: string, earlier: readonly string[] = []) => [...earlier, parseName(name)],
+      (name: string, earlier?: readonly string[]) => [...(earlier ?? []), parseName(name)],
     )
     .option('--cluster-name <name>', 'name in URLs and labels', DEFAULT_SETTINGS.clusterName)
     .option('--json', 'print one line of JSON when listening; exit when standard input closes')
