@@ -130,7 +130,12 @@ export class ProducerState {
   /** Applies an appended batch. Returns the transaction that it aborted, if any. */
   apply(header: BatchHeader, marker: EndMarker | null): AbortedTransaction | null {
     if (header.producerId < 0) return null
-    if (header.isTransactional) this.verifications.end(header.producerId)
+    // With transaction version 2, a marker has the epoch of the next transaction, whose
+    // verification may already have begun (UnifiedLog.updateProducers, KIP-890).
+    const pending = this.verifications.of(header.producerId)
+    const isNextStarted =
+      header.isControl && pending?.supportsEpochBump && pending.epoch === header.producerEpoch
+    if (header.isTransactional && !isNextStarted) this.verifications.end(header.producerId)
     if (header.isControl) return marker === null ? null : this.#endTransaction(header, marker)
     const producer = this.#producer(header.producerId)
     setEpoch(producer, header.producerEpoch)

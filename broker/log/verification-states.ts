@@ -24,7 +24,7 @@ export interface VerificationRequest {
 /**
  * The transactions being verified with their coordinator (KIP-890, part 1), kept only in the
  * leader's memory. The first batch or a marker clears the entry, so a batch verified before a
- * marker cannot start a transaction after it.
+ * marker cannot start a transaction after it. The marker of an earlier transaction leaves it.
  */
 export class VerificationStates {
   readonly #byProducer = new Map<ProducerId, Verification>()

@@ -82,7 +82,6 @@ describe('LagMonitor', () => {
       producer.beginTransaction()
       await done(producer.sendOffsetsToTransaction([{ ...PARTITION, offset }], group))
       await done(offset === 3 ? producer.commitTransaction() : producer.abortTransaction())
-      await run()
     }
     monitor.start()
     await run()

@@ -100,6 +100,21 @@ describe('a guard', () => {
     expect(begin(log)).not.toBe(guard)
   })
 
+  it('survives the marker of the previous transaction with transaction version 2', () => {
+    const log = fresh()
+    send(log, { guard: begin(log, 0, 0, true) })
+    const guard = begin(log, 0, 1, true)
+    expect(end(log, 1, 2)).toBe(ErrorCode.NONE)
+    expect(send(log, { epoch: 1, guard }).error).toBe(ErrorCode.NONE)
+  })
+
+  it('does not survive the marker of its own transaction with transaction version 2', () => {
+    const log = fresh()
+    const guard = begin(log, 0, 0, true)
+    expect(end(log, 1, 2)).toBe(ErrorCode.NONE)
+    expect(send(log, { guard }).error).toBe(ErrorCode.INVALID_TXN_STATE)
+  })
+
   it('is needed again in the next transaction', () => {
     const log = fresh()
     send(log, { guard: begin(log) })
