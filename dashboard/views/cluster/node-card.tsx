@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import type { NodeState } from '../../../fixture/dashboard/model/frame.ts'
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { ProcessButtons } from '../../components/process-buttons.tsx'
-import { formatNumber } from '../../format.ts'
+import { formatCount, formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 
 export function NodeCard({ node }: { readonly node: NodeState }): JSX.Element {
@@ -26,7 +26,7 @@ export function NodeCard({ node }: { readonly node: NodeState }): JSX.Element {
           {node.quorum === null ? 'unknown' : `ends at ${formatNumber(node.quorum.logEndOffset)}`}
         </Fact>
         {isBroker && (
-          <Fact name="Leads">{`${formatNumber(led.length)} of its ${formatNumber(hosted.length)} partitions`}</Fact>
+          <Fact name="Leads">{`${formatNumber(led.length)} of ${formatCount(hosted.length, 'partition')}`}</Fact>
         )}
       </dl>
       <ProcessButtons target={`broker ${id}`} path={`/brokers/${id}`} process={process} />

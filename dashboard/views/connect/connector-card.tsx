@@ -115,15 +115,22 @@ function DeadLetters({ topic }: { readonly topic: string }): JSX.Element {
             {
               title: 'Error',
               kind: 'text',
-              cell: (record) =>
-                errorHeader(record, 'exception.message') ??
-                'Unknown without errors.deadletterqueue.context.headers.enable',
+              cell: describeError,
             },
           ]}
         />
       )}
     </>
   )
+}
+
+/** The message alone often only names the stage, so the root cause follows it. */
+function describeError(record: RecordRow): string {
+  const message = errorHeader(record, 'exception.message')
+  if (message === undefined) return 'Unknown without errors.deadletterqueue.context.headers.enable'
+  const lines = errorHeader(record, 'exception.stacktrace')?.split('\n') ?? []
+  const cause = lines.findLast((line) => line.startsWith('Caused by: '))
+  return `${message} ${cause?.replace(/^Caused by: (\S+: )?/, '') ?? ''}`
 }
 
 function errorHeader({ headers }: RecordRow, field: string): string | undefined {
