@@ -106,8 +106,10 @@ it('the server finds its configuration descriptions', async ({ onTestFinished })
 })
 
 it('every command has a test', () => {
-  // examples.test.ts runs the workers, and scenarios.test.ts the failure tests.
+  // Other files in this folder run these commands.
   const tested = [
+    'demo',
+    'lag-monitor',
     'chaos',
     'scenario',
     'server',

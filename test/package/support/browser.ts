@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import axe from 'axe-core'
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core'
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, expect, onTestFinished } from 'vitest'
+import { launchChromium } from '../../../bench/support/chromium.ts'
 
-const BROWSER_NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 const TIMEOUT_MS = 60_000
 const THEMES = ['light', 'dark']
 
@@ -14,21 +14,9 @@ export const MARKUP = `</script><img src=x onerror="document.title='hacked'"><!-
 let browser: Promise<Browser> | undefined
 afterAll(async () => (await browser)?.close())
 
-function findBrowser() {
-  const candidates = (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .flatMap((directory) => BROWSER_NAMES.map((name) => join(directory, name)))
-  const found = process.env['CHROMIUM'] ?? candidates.find((path) => existsSync(path))
-  if (found === undefined) throw new Error('Install Chromium, or set CHROMIUM to its path')
-  return found
-}
-
 /** Opens a page until the test ends. A script error or a request to another origin fails it. */
 export async function openPage(url: string, options: BrowserContextOptions = {}) {
-  browser ??= chromium.launch({
-    executablePath: findBrowser(),
-    args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'],
-  })
+  browser ??= launchChromium()
   const context = await (
     await browser
   ).newContext({ viewport: { width: 1440, height: 900 }, ...options })

@@ -1,0 +1,31 @@
+import { expect, onTestFinished } from 'vitest'
+import { kafkaOf } from '../../support/client/kafkajs.ts'
+import { eventually } from '../../support/eventually.ts'
+import { UserProject } from './user-project.ts'
+
+/** Runs the installed `kafkette start --dashboard` until the test ends. */
+export async function startDashboard(flags: string) {
+  const project = await UserProject.shared()
+  // With --json, the cluster stops when its standard input closes.
+  const command = project.start(
+    `tail -f /dev/null | TMPDIR=$PWD kafkette start --dashboard --port 0 --json ${flags} >ready`,
+  )
+  onTestFinished(() => command[Symbol.asyncDispose]())
+  const { dashboardUrl: url, bootstrapServers } = await eventually(
+    () => JSON.parse(project.read('ready')) as { dashboardUrl: string; bootstrapServers: string },
+  )
+  const control = async (method: string, path: string, body: object = {}) => {
+    const response = await fetch(`${url}/control/${path}`, {
+      method,
+      ...(method !== 'GET' && {
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      }),
+    })
+    const result: unknown = await response.json()
+    expect(response.status, JSON.stringify(result)).toBe(200)
+    return result
+  }
+  const kafka = (clientId: string) => kafkaOf({ bootstrapServers }, { clientId })
+  return { url, project, control, kafka }
+}
