@@ -21,10 +21,13 @@ export type {
   ShareShardView,
   TransactionShardView,
 } from './inspect/node-view.ts'
+export type { BrokerMetrics, NodeMetrics, ReplicaMetrics } from './inspect/node-metrics.ts'
 export {
   readNodeStatus,
+  type GroupStatus,
   type MetadataStatus,
   type NodeStatus,
+  type PartitionStatus,
   type ReplicaStatus,
   type TopicStatus,
 } from './inspect/node-status.ts'

@@ -60,6 +60,9 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
     const { valid, invalid, failures } = resolvePartitions(context, fetch.partitions)
     const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
     const finish = (results: readonly FetchPartitionResult[]): void => {
+      for (const { topic, records } of results) {
+        context.services.replicas.stats.countSent(topic, records.length, replicaId >= 0)
+      }
       const all = failures.length === 0 ? results : [...results, ...failures]
       respond(responseOf(context, fetch.buildResponse(requested, all), replicaId >= 0))
     }

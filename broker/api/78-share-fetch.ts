@@ -171,6 +171,9 @@ function fetch(
       partitions: [...known.slice(first), ...known.slice(0, first)],
     },
     (results) => {
+      for (const { topic, records } of results) {
+        services.replicas.stats.countSent(topic, records.length, false)
+      }
       const read = results.map((result) => ({
         topicId: result.topicId,
         partition: result.partition,

@@ -17,6 +17,7 @@ import type { ShareLeader } from '../share/share-leader.ts'
 import type { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
 import type { BrokerLoggers } from '../telemetry/broker-loggers.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
+import type { RequestStats } from '../telemetry/request-stats.ts'
 
 /** `broker` listeners serve clients and followers; `controller` listeners serve the quorum. */
 export type ListenerKind = 'broker' | 'controller'
@@ -47,6 +48,7 @@ export interface NodeServices {
   readonly producerIds: ProducerIdSource
   readonly topicCreation: TopicCreation
   readonly telemetry: ClientTelemetry
+  readonly requestStats: RequestStats
   /** Every API of this listener with the versions served. */
   readonly apiVersions: (listener: ListenerKind) => readonly ServedApi[]
   /** False if ApiVersions imitates a release that does not report features. */

@@ -12,7 +12,7 @@ import {
   METADATA_VERSION,
   METADATA_VERSION_LEVEL,
 } from '../metadata/features.ts'
-import { LeaderRecoveryState, NO_LEADER_CHANGE } from '../metadata/partition-state.ts'
+import { LeaderRecoveryState, NO_LEADER, NO_LEADER_CHANGE } from '../metadata/partition-state.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
 import { elrSafetyRecords } from './eligible-replicas.ts'
@@ -29,11 +29,18 @@ import { fenceRecords } from './replica-changes.ts'
 /** Appends one atomic batch and returns its last offset. See `Raft.append` for the errors. */
 export type AppendRecords = (epoch: LeaderEpoch, records: readonly MetadataRecord[]) => Offset
 
+/** The committed partition leader elections that a node performed as the active controller. */
+export interface ElectionCounters {
+  elections: number
+  uncleanElections: number
+}
+
 export interface ActiveControllerOptions {
   readonly epoch: LeaderEpoch
   readonly context: ControlContext
   readonly clock: Clock
   readonly events: EventSink
+  readonly counters: ElectionCounters
   readonly append: AppendRecords
   /** The initial feature levels of a new cluster, other than metadata.version. */
   readonly features: ReadonlyMap<string, number>
@@ -257,7 +264,14 @@ export class ActiveController {
   }
 
   #emit(events: readonly PendingEvent[]): void {
-    for (const { kind, fields } of events) this.#options.events.emit(kind, fields)
+    const { counters } = this.#options
+    for (const event of events) {
+      if (event.kind === 'controller.leader-elected' && event.fields.leader !== NO_LEADER) {
+        counters.elections += 1
+        if (event.fields.isUnclean) counters.uncleanElections += 1
+      }
+      this.#options.events.emit(event.kind, event.fields)
+    }
   }
 }
 

@@ -80,7 +80,7 @@ import type {
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { ActiveController, type AppendRecords } from './active-controller.ts'
+import { ActiveController, type AppendRecords, type ElectionCounters } from './active-controller.ts'
 import { alterPartition } from './alter-partition.ts'
 import { heartbeat } from './broker-heartbeat.ts'
 import { registerBroker, unregisterBroker } from './broker-registration.ts'
@@ -131,6 +131,7 @@ export type Respond<Response> = (response: Input<Response>) => void
  * NOT_CONTROLLER.
  */
 export class Controller {
+  readonly elections: ElectionCounters = { elections: 0, uncleanElections: 0 }
   readonly #options: ControllerOptions
   #active: ActiveController | null = null
 
@@ -159,6 +160,7 @@ export class Controller {
       context: { ...this.#options, image },
       clock,
       events,
+      counters: this.elections,
       append,
       features,
       credentials,

@@ -78,23 +78,27 @@ export function readNodeStatus(view: NodeView): NodeStatus {
     quorum: { isVoter, role, epoch, logEndOffset },
     metadata: readMetadata(view.image),
     replicas: view.partitions().map(readReplica),
-    groups: [...view.groupShards()]
-      .flatMap((shard) => (shard.isActive ? [...shard.groups()] : []))
-      .map(({ groupId, type, state, generation, members, offsets }) => ({
-        groupId,
-        type,
-        state,
-        generation,
-        members: members.length,
-        offsets: [...offsets],
-      })),
+    groups: readGroups(view),
     transactions: [...view.transactionShards()].flatMap((shard) =>
       shard.isActive ? [...shard.transactions()] : [],
     ),
   }
 }
 
-function readMetadata(image: MetadataImage): MetadataStatus {
+export function readGroups(view: NodeView): readonly GroupStatus[] {
+  return [...view.groupShards()]
+    .flatMap((shard) => (shard.isActive ? [...shard.groups()] : []))
+    .map(({ groupId, type, state, generation, members, offsets }) => ({
+      groupId,
+      type,
+      state,
+      generation,
+      members: members.length,
+      offsets: [...offsets],
+    }))
+}
+
+export function readMetadata(image: MetadataImage): MetadataStatus {
   return {
     offset: image.lastOffset,
     brokers: [...image.brokers.values()].map(({ id, isFenced }) => ({ id, isFenced })),

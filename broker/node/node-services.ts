@@ -10,6 +10,7 @@ import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { BrokerLoggers } from '../telemetry/broker-loggers.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
 import type { ListenerKind, NodeServices, ServedApi } from '../api/request-context.ts'
+import type { RequestStats } from '../telemetry/request-stats.ts'
 import { Router, servedApis } from '../server/router.ts'
 
 const SIZE_PREFIX_BYTES = 4
@@ -25,6 +26,7 @@ export interface NodeServicesOptions {
   readonly cap: ProtocolCap | null
   readonly broker: BrokerServer | null
   readonly controller: ControllerServer | null
+  readonly requestStats: RequestStats
 }
 
 /**
@@ -87,6 +89,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       random: ports.random.fork('telemetry'),
       events: ports.events,
     }),
+    requestStats: options.requestStats,
     apiVersions: (listener) => served[listener],
     advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {

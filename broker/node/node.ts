@@ -8,6 +8,7 @@ import { ControllerServer } from './controller-server.ts'
 import { listenerPlan, type ListenerPlan, type NamedListener } from '../config/listener-config.ts'
 import { listenerSecurity } from '../config/listener-security.ts'
 import { LiveNodeView } from '../inspect/live-node-view.ts'
+import { readNodeMetrics, type NodeMetrics } from '../inspect/node-metrics.ts'
 import {
   writeCleanShutdownFiles,
   openDirectories,
@@ -25,6 +26,7 @@ import type { ListenerKind } from '../api/request-context.ts'
 import type { RequestInterceptor } from '../server/request-exchange.ts'
 import { ProtocolCap } from '../server/protocol-cap.ts'
 import { Router } from '../server/router.ts'
+import { RequestStats } from '../telemetry/request-stats.ts'
 
 export interface NodeOptions {
   /** The node's configs, as in server.properties. */
@@ -65,6 +67,7 @@ export class BrokerNode {
   readonly #controller: ControllerServer | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
+  readonly #requestStats = new RequestStats()
   #isStopping = false
   #wasReady = false
 
@@ -113,6 +116,16 @@ export class BrokerNode {
   /** A live view of the node. Always returns the same object. */
   view(): NodeView {
     return this.#view
+  }
+
+  /** A copy of the node's gauges, and of its counters since it started. */
+  metrics(): NodeMetrics {
+    return readNodeMetrics({
+      view: this.#view,
+      requests: this.#requestStats,
+      replicas: this.#broker?.replicas ?? null,
+      elections: this.#controller?.controller.elections ?? null,
+    })
   }
 
   /** Rolls the active segments and compacts every compacted log now. Calls `done` once. */
@@ -318,6 +331,7 @@ export class BrokerNode {
       cap,
       broker: this.#broker,
       controller: this.#controller,
+      requestStats: this.#requestStats,
     })
     const budget = new RequestBudget(clock.steady, this.config.long('queued.max.request.bytes'))
     const acceptor = (kind: ListenerKind, listener: NamedListener): Acceptor => {

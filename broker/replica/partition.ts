@@ -14,6 +14,7 @@ import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.t
 import type { BrokerRegistration, PartitionState } from '../metadata/image.ts'
 import type { IsrProposal, AlterPartitionResult } from './isr-state.ts'
 import { LeaderRole, type FollowerEligibility } from './leader-role.ts'
+import type { ReplicaStats } from './replica-stats.ts'
 import type { StepRunner } from './step-runner.ts'
 import type { TopicConfig } from './topic-config.ts'
 
@@ -30,6 +31,7 @@ export interface PartitionContext {
   /** Queues an AlterPartition request for an ISR change. */
   readonly proposeIsr: (partition: Partition, proposal: IsrProposal) => void
   readonly steps: StepRunner
+  readonly stats: ReplicaStats
 }
 
 export type AppendedTransaction = Pick<LeaderAppendOptions, 'guard' | 'transactionVersion'>
@@ -448,8 +450,14 @@ export class Partition {
     const after = role.inSync.committed
     const removed = [...before].filter((id) => !after.has(id))
     const added = [...after].filter((id) => !before.has(id))
-    if (removed.length > 0) this.emit('partition.isr-shrunk', { replicas: removed, isr })
-    if (added.length > 0) this.emit('partition.isr-expanded', { replicas: added, isr })
+    if (removed.length > 0) {
+      this.context.stats.isrShrinks += 1
+      this.emit('partition.isr-shrunk', { replicas: removed, isr })
+    }
+    if (added.length > 0) {
+      this.context.stats.isrExpands += 1
+      this.emit('partition.isr-expanded', { replicas: added, isr })
+    }
   }
 
   #isEligible(id: BrokerId, brokerEpoch: number | null): boolean {

@@ -23,6 +23,7 @@ import { PeriodicTasks } from './periodic-tasks.ts'
 import { ProduceService, type AppendInput } from './produce/produce-service.ts'
 import { TransactionalAppends } from './produce/transactional-appends.ts'
 import type { ReplicaManagerOptions } from './replica-manager-options.ts'
+import { ReplicaStats } from './replica-stats.ts'
 import { StepRunner } from './step-runner.ts'
 import { isStorageFailure, readVerified, type StorageFailure } from './storage-failure.ts'
 
@@ -31,6 +32,7 @@ import { isStorageFailure, readVerified, type StorageFailure } from './storage-f
  * each call that changes state as one step of the `StepRunner`.
  */
 export class ReplicaManager {
+  readonly stats = new ReplicaStats()
   readonly #options: ReplicaManagerOptions
   readonly #steps: StepRunner
   readonly #tasks: PeriodicTasks
@@ -70,6 +72,7 @@ export class ReplicaManager {
         ...options,
         steps,
         broker,
+        stats: this.stats,
         replicaLagTimeMaxMs: config.long('replica.lag.time.max.ms'),
         proposeIsr: (partition, proposal) => this.#isrUpdates.submit(partition, proposal),
       },
@@ -212,6 +215,7 @@ export class ReplicaManager {
     if (!this.#isStarted || this.#isClosed) return
     this.#steps.run(() => {
       this.#lifecycle.applyDelta(delta, image)
+      for (const { name } of delta.removedTopics) this.stats.removeTopic(name)
       this.#logs.work.run()
     })
   }

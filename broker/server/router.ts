@@ -92,6 +92,8 @@ export class Router implements FrameRoute {
       if (response === 'close') outcome = 'close'
       else if (response !== null)
         outcome = this.#encode(handler, apiVersion, correlationId, response)
+      const sent = typeof outcome === 'string' ? null : response
+      this.#services.requestStats.count(handler.api, apiVersion, request, sent)
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)
     }

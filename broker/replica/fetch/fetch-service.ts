@@ -67,13 +67,14 @@ export class FetchService {
     input: FetchInput,
     reader: PartitionReader,
     maxBytes: number,
-    updatesFollower: boolean,
+    isFirstRead: boolean,
   ): readonly FetchPartitionResult[] {
     let bytesLeft = maxBytes
     let minOneBatch = true
     return input.entries.map((entry) => {
       const { partition, error } = this.#find(entry)
       if (partition === null) return fetchFailure(entry, error)
+      if (isFirstRead) partition.context.stats.topic(partition.topic).fetchRequests += 1
       const limit = Math.min(entry.maxBytes, bytesLeft)
       if (limit < 0) return fetchFailure(entry, ErrorCode.UNKNOWN_SERVER_ERROR)
       const result = this.#readOrFail(partition, {
@@ -81,7 +82,7 @@ export class FetchService {
         entry,
         maxBytes: limit,
         minOneBatch,
-        updatesFollower,
+        updatesFollower: isFirstRead,
         zeroCopy: input.zeroCopy,
       })
       if (result.records.length > 0) minOneBatch = false

@@ -30,6 +30,7 @@ export function appendAsFollower(partition: Partition, data: FetchedData): Error
       partition.emit('replica.append-refused', { errorCode: appended.error })
       return appended.error
     }
+    partition.context.stats.replicationBytesIn += data.records.length
   }
   const highWatermark = Math.max(log.logStartOffset, Math.min(data.highWatermark, log.logEndOffset))
   const hasMoved = highWatermark !== log.highWatermark

@@ -13,8 +13,8 @@ import { isStorageFailure } from '../storage-failure.ts'
 import { DelayedCommit, DelayedProduce } from './delayed-produce.ts'
 import type { ProduceTransaction } from './transaction-verifier.ts'
 
-/** Kafka reports a log start offset of -1 with these errors. */
-const ERRORS_WITHOUT_LOG_START: ReadonlySet<number> = new Set([
+/** For these, Kafka reports a log start offset of -1 and counts no failed produce request. */
+const EXPECTED_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -92,7 +92,9 @@ export class ProduceService {
     transaction: AppendedTransaction = {},
   ): AppendResult {
     try {
-      return partition.appendAsLeader(batch, -1, 'coordinator', transaction)
+      const result = partition.appendAsLeader(batch, -1, 'coordinator', transaction)
+      countAppend(partition, batch.length, result)
+      return result
     } catch (error) {
       return this.#storageError(partition, error)
     }
@@ -175,6 +177,7 @@ export class ProduceService {
     const wasStaged = partition.hasStaged
     try {
       const result = partition.stageAsLeader(entry.records, requiredAcks, origin, transaction)
+      countAppend(partition, entry.records.length, result)
       if (partition.hasStaged && !wasStaged) staged.push(partition)
       return result.error === ErrorCode.NONE ? result : withKafkaFields(result, partition)
     } catch (failure) {
@@ -190,13 +193,23 @@ export class ProduceService {
   }
 }
 
+/** As in Kafka, a retried batch that the log deduplicates counts again. */
+function countAppend({ topic, context }: Partition, bytes: number, result: AppendResult): void {
+  const counters = context.stats.topic(topic)
+  counters.produceRequests += 1
+  if (result.error === ErrorCode.NONE) {
+    counters.messagesIn += result.lastOffset - result.baseOffset + 1
+    counters.bytesIn += bytes
+  } else if (!EXPECTED_ERRORS.has(result.error)) counters.failedProduceRequests += 1
+}
+
 /** Gives a failed append the fields that Kafka reports with its error. */
 function withKafkaFields(result: AppendResult, partition: Partition): AppendResult {
   return {
     ...result,
     // Kafka includes a message only together with record errors.
     message: result.recordErrors.length > 0 ? result.message : null,
-    logStartOffset: ERRORS_WITHOUT_LOG_START.has(result.error) ? -1 : result.logStartOffset,
+    logStartOffset: EXPECTED_ERRORS.has(result.error) ? -1 : result.logStartOffset,
     currentLeader: partition.currentLeader,
   }
 }

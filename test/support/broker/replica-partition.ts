@@ -13,6 +13,7 @@ import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { batchOf, fetchEntryOf } from './replica-cluster.ts'
 import { StepRunner } from '../../../broker/replica/step-runner.ts'
 import { onFollowerFetch } from '../../../broker/replica/isr-changes.ts'
+import { ReplicaStats } from '../../../broker/replica/replica-stats.ts'
 
 export const TOPIC = 'orders'
 const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
@@ -64,6 +65,7 @@ export class PartitionBench {
         events,
         replicaLagTimeMaxMs: options.lagMs ?? 1000,
         broker: (id) => this.registrations.get(id),
+        stats: new ReplicaStats(),
         proposeIsr: (_partition, proposal) => this.proposals.push(proposal),
         steps,
       },

@@ -8,6 +8,7 @@ import type {
 } from '../../../broker/api/request-context.ts'
 import { BrokerLoggers } from '../../../broker/telemetry/broker-loggers.ts'
 import { Router, type AnyHandler } from '../../../broker/server/router.ts'
+import { RequestStats } from '../../../broker/telemetry/request-stats.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { Connection } from '../../../src/ports/network.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
@@ -62,7 +63,11 @@ export class ServerWorld {
     })
     const { network, clock, events } = this.world.node('server').ports
     // These handlers use only the node's events and loggers.
-    const services = { events, brokerLoggers: new BrokerLoggers() } as unknown as NodeServices
+    const services = {
+      events,
+      brokerLoggers: new BrokerLoggers(),
+      requestStats: new RequestStats(),
+    } as unknown as NodeServices
     const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
     this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
     this.acceptor = new Acceptor({

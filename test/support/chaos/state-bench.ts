@@ -29,6 +29,7 @@ import { openMetadataLog } from '../../../broker/controller/quorum/metadata-log.
 import { StepRunner } from '../../../broker/replica/step-runner.ts'
 import { appendAsFollower } from '../../../broker/replica/follower/follower-append.ts'
 import { onFollowerFetch } from '../../../broker/replica/isr-changes.ts'
+import { ReplicaStats } from '../../../broker/replica/replica-stats.ts'
 
 export const TOPIC = 'orders'
 const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
@@ -135,6 +136,7 @@ export class BenchNode implements NodeView {
         events,
         replicaLagTimeMaxMs: 10_000,
         broker: (id) => registration(id),
+        stats: new ReplicaStats(),
         proposeIsr: () => undefined,
         steps: new StepRunner(clock),
       },

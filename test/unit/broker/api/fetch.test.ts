@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { fetchHandler } from '../../../../broker/api/01-fetch.ts'
 import type { FetchPartitionResult } from '../../../../broker/replica/fetch/fetch-result.ts'
+import { ReplicaStats } from '../../../../broker/replica/replica-stats.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { ApiWorld, TOPIC_ID } from '../../../support/broker/api-world.ts'
 
@@ -20,6 +21,7 @@ function worldOf(error: ErrorCode): ApiWorld {
     divergingEpoch: null,
   }
   const replicas = {
+    stats: new ReplicaStats(),
     fetch: (_request: unknown, respond: (results: readonly FetchPartitionResult[]) => void) =>
       respond([result]),
   }

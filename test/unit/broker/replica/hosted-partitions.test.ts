@@ -13,6 +13,7 @@ import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { batchOf } from '../../../support/broker/replica-cluster.ts'
 import { StepRunner } from '../../../../broker/replica/step-runner.ts'
+import { ReplicaStats } from '../../../../broker/replica/replica-stats.ts'
 
 const ID = 'AbcdefghijklmnopqrstuA'
 const DIRECTORY_ID = 'DbcdefghijklmnopqrstuA'
@@ -63,6 +64,7 @@ function setUp(image = imageWith(ID), world = new SimWorld({ seed: 4 })) {
       events,
       replicaLagTimeMaxMs: 1000,
       broker: () => undefined,
+      stats: new ReplicaStats(),
       proposeIsr: () => {},
       steps: new StepRunner(clock),
     },

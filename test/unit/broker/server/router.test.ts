@@ -4,6 +4,7 @@ import type { ApiHandler, NodeServices } from '../../../../broker/api/request-co
 import type { RoutedResponse } from '../../../../broker/server/frame-route.ts'
 import { BrokerLoggers } from '../../../../broker/telemetry/broker-loggers.ts'
 import { Router, servedApis, type AnyHandler } from '../../../../broker/server/router.ts'
+import { RequestStats } from '../../../../broker/telemetry/request-stats.ts'
 import { WireError } from '../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import {
@@ -48,6 +49,7 @@ class RouterWorld {
     this.router = new Router(handlers, listener, {
       events,
       brokerLoggers: new BrokerLoggers(),
+      requestStats: new RequestStats(),
     } as unknown as NodeServices)
   }
 
