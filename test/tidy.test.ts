@@ -177,7 +177,7 @@ const EDGES = [
   'test',
 ]
 const EDGE_ONLY =
-  /^(node:(?!zlib$|events$).*|fastify|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
+  /^(node:(?!zlib$|events$).*|fastify|prom-client|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
 const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
   'broker/server/record-digests.ts': ['node:crypto'],
   'broker/config/config-documentation.ts': ['node:module'],

@@ -14,8 +14,10 @@ import { NodeRandom } from '../../src/real/node-random.ts'
 import { keepHeapSmall } from '../small-heap.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
 import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
 
@@ -27,14 +29,13 @@ const STARTUP_FAILED = 2
 const USAGE_TEXT = 'usage: kafkette connect-distributed worker.properties'
 
 export function connectDistributedCommand(): Command {
-  return new Command('connect-distributed')
+  const command = new Command('connect-distributed')
     .description('Run a Kafka Connect worker in distributed mode.')
     .argument('[files...]', 'worker.properties')
     .addOption(logLevelOption('info'))
     .addOption(logFormatOption())
     .allowUnknownOption()
-    .addHelpText('after', EXAMPLES)
-    .action(run)
+  return addMetricsOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
 const EXAMPLES = `
@@ -47,7 +48,7 @@ Workers with the same group.id, including Java workers, share connectors and tas
 
 Exit codes: 0 clean shutdown, 1 usage error or unusable internal topics, 2 worker failed to start.`
 
-async function run(files: readonly string[], flags: LogFlags): Promise<void> {
+async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile] = files
   if (option !== undefined || workerFile === undefined) {
@@ -58,10 +59,12 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   }
   logUncaughtErrors()
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
-  const worker = await startOrExplain(workerFile, flags, stop)
+  const metrics = new WorkerMetricsServer()
+  const worker = await startOrExplain(workerFile, flags, metrics, stop)
   if (worker === null) return
+  metrics.attach(worker.herder)
   process.stdout.write(
-    `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
+    `${colors.green('ready')}  REST API at ${worker.url}  ${metrics.readyText}${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
   keepHeapSmall('worker')
   const reason = await stop.requested
@@ -75,7 +78,8 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
 /** Prints the error and returns null if the worker fails to start. */
 async function startOrExplain(
   workerFile: string,
-  flags: LogFlags,
+  flags: LogFlags & MetricsFlags,
+  metrics: WorkerMetricsServer,
   stop: StopRequest,
 ): Promise<DistributedWorker | null> {
   let phase: DistributedPhase = 'worker'
@@ -84,6 +88,7 @@ async function startOrExplain(
   void stop.requested.then(() => (isReady ? undefined : process.exit()))
   try {
     const workerProperties = readPropertiesFile(workerFile)
+    await metrics.listen(flags)
     const worker = await startDistributed({
       workerProperties,
       ports: {
@@ -102,6 +107,7 @@ async function startOrExplain(
     isReady = true
     return worker
   } catch (error) {
+    await metrics.close()
     if (!(error instanceof KafketteError)) throw error
     printError(error.message)
     stop.release()

@@ -15,8 +15,10 @@ import { NodeRandom } from '../../src/real/node-random.ts'
 import { keepHeapSmall } from '../small-heap.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
 import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
 
@@ -29,14 +31,13 @@ const USAGE_TEXT =
   'usage: kafkette connect-standalone worker.properties [connector1.properties connector2.json ...]'
 
 export function connectStandaloneCommand(): Command {
-  return new Command('connect-standalone')
+  const command = new Command('connect-standalone')
     .description('Run a Kafka Connect worker and its connectors in standalone mode.')
     .argument('[files...]', 'worker.properties, then one properties or JSON file per connector')
     .addOption(logLevelOption('info'))
     .addOption(logFormatOption())
     .allowUnknownOption()
-    .addHelpText('after', EXAMPLES)
-    .action(run)
+  return addMetricsOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
 const EXAMPLES = `
@@ -45,7 +46,7 @@ Example:
 
 Exit codes: 0 clean shutdown, 1 usage error, 2 worker failed to start, 3 connector failed to start.`
 
-async function run(files: readonly string[], flags: LogFlags): Promise<void> {
+async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile, ...connectorFiles] = files
   if (option !== undefined || workerFile === undefined) {
@@ -56,10 +57,12 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   }
   logUncaughtErrors()
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
-  const worker = await startOrExplain(workerFile, connectorFiles, flags, stop)
+  const metrics = new WorkerMetricsServer()
+  const worker = await startOrExplain(workerFile, connectorFiles, flags, metrics, stop)
   if (worker === null) return
+  metrics.attach(worker)
   process.stdout.write(
-    `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
+    `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${metrics.readyText}${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
   keepHeapSmall('worker')
   const reason = await stop.requested
@@ -74,7 +77,8 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
 async function startOrExplain(
   workerFile: string,
   connectorFiles: readonly string[],
-  flags: LogFlags,
+  flags: LogFlags & MetricsFlags,
+  metrics: WorkerMetricsServer,
   stop: StopRequest,
 ): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
@@ -82,6 +86,7 @@ async function startOrExplain(
   void stop.requested.then(() => (phase === 'worker' ? process.exit() : undefined))
   try {
     const workerProperties = readPropertiesFile(workerFile)
+    await metrics.listen(flags)
     phase = 'connectors'
     const files = connectorFiles.map((path) => {
       const file = readConnectorFile(path)
@@ -108,6 +113,7 @@ async function startOrExplain(
       },
     })
   } catch (error) {
+    await metrics.close()
     if (!(error instanceof KafketteError)) throw error
     printError(error.message)
     stop.release()

@@ -5,6 +5,7 @@ import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
 import { VERSION } from '../environment.ts'
 import { explain, ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { parseChoice, parseLogLevel } from '../log-flags.ts'
+import { parseHost, parsePort, toMetricsOptions } from '../metrics-flags.ts'
 import { optionHelp } from '../options/option-help.ts'
 import { flag, option, parseOptions, type ParsedOptions } from '../options/option-parser.ts'
 import { OptionError, UsageError } from '../tool-errors.ts'
@@ -19,6 +20,13 @@ const OPTIONS = [
   option('log-level', `One of ${LOG_LEVELS.join(', ')}. Default: warn.`, 'level'),
   option('log-format', 'Either text or json. Default: text.', 'format'),
   option('ready-file', 'Create this file when the node is ready, for a health check.', 'path'),
+  option('metrics-port', 'Serve Prometheus metrics on this port; 0 picks a free port.', 'port'),
+  option('metrics-host', 'Bind address for the metrics. Default: 127.0.0.1.', 'address'),
+  option(
+    'allowed-host',
+    'Another host name that the metrics server accepts; may be repeated.',
+    'name',
+  ),
   flag('format', 'Format the log directories first if the node is new.'),
   flag('json', 'Print only one line on standard output: JSON, when the node is ready.'),
   flag('help', 'Show this help.'),
@@ -64,12 +72,20 @@ async function serve(args: readonly string[], io: ToolIo): Promise<number> {
     }
     const logLevel = parseValue(options, 'log-level', parseLogLevel)
     const logFormat = parseValue(options, 'log-format', (text) => parseChoice(text, LOG_FORMATS))
+    const metrics = toMetricsOptions({
+      metricsPort: parseValue(options, 'metrics-port', parsePort),
+      metricsHost: parseValue(options, 'metrics-host', parseHost),
+      allowedHost: options
+        .values('allowed-host')
+        .map((text) => parseText(text, 'allowed-host', parseHost)),
+    })
     const { runServer } = await import('../server/run-server.ts')
     return await runServer({
       file,
       overrides,
       logLevel,
       logFormat,
+      metrics,
       readyFile: options.value('ready-file'),
       shouldFormat: options.has('format'),
       isJson: options.has('json'),
@@ -89,8 +105,12 @@ function parseValue<T>(
   parse: (text: string) => T,
 ): T | undefined {
   const text = options.value(name)
+  return text === null ? undefined : parseText(text, name, parse)
+}
+
+function parseText<T>(text: string, name: string, parse: (text: string) => T): T {
   try {
-    return text === null ? undefined : parse(text)
+    return parse(text)
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error
     throw new OptionError(`Cannot parse argument '${text}' of option ${name}. ${error.message}`)

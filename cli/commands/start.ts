@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
+import { parsePort } from '../metrics-flags.ts'
 import { addSetting } from '../setting-flag.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
@@ -71,6 +72,7 @@ function addNetworkOptions(command: Command): Command {
       'serve the dashboard on this port (default: any free port)',
       parseUnsigned,
     )
+    .option('--metrics-port <port>', 'serve Prometheus metrics; 0 picks a free port', parsePort)
     .option(
       '--allowed-host <name>',
       'another host name that the HTTP servers accept; may be repeated',
@@ -152,6 +154,7 @@ async function runCommand(
     ...cluster.env,
     ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }),
     ...(cluster.dashboardUrl !== null && { KAFKETTE_DASHBOARD_URL: cluster.dashboardUrl }),
+    ...(cluster.metricsUrl !== null && { KAFKETTE_METRICS_URL: cluster.metricsUrl }),
     ...(containerServers !== null && { KAFKETTE_CONTAINER_BOOTSTRAP_SERVERS: containerServers }),
   }
   if (cluster.dashboardUrl !== null) process.stderr.write(`dashboard at ${cluster.dashboardUrl}\n`)

@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import type { ControlServer } from '../../fixture/control/control-server.ts'
+import type { HttpOptions } from '../../fixture/http-options.ts'
 import { EventLogger } from '../../fixture/logging/event-logger.ts'
 import { initialLoggerLevels, LOG_LEVELS_SETTING } from '../../fixture/logging/log-options.ts'
 import { parseServerProperties, ServerNode } from '../../fixture/server/server-node.ts'
@@ -18,6 +20,7 @@ const SLOW_START_MS = 10_000
 export interface RunServerOptions extends LogFlags {
   readonly file: string | null
   readonly readyFile: string | null
+  readonly metrics: HttpOptions | null
   readonly shouldFormat: boolean
   /** `property=value` entries; the last one wins. */
   readonly overrides: readonly string[]
@@ -32,10 +35,14 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     process.exit(FAILED)
   })
   const startedMs = performance.now()
-  let server: ServerNode
+  let server: ServerNode | null = null
+  let metrics: ControlServer | null = null
   try {
+    // Listening first keeps a port in use from interrupting a node that has registered.
+    if (options.metrics !== null) metrics = await startMetrics(options.metrics, () => server)
     server = startServer(options)
   } catch (error) {
+    await metrics?.close()
     stop.release()
     explain(error)
     return FAILED
@@ -51,7 +58,8 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   const isUp = await Promise.race([becomesReady(server), stop.requested.then(() => false), death])
   clearTimeout(slowStart)
   if (isUp && options.readyFile !== null) writeReadyFile(options.readyFile)
-  if (isUp) process.stdout.write(readyText(server, options.isJson, performance.now() - startedMs))
+  const startMs = performance.now() - startedMs
+  if (isUp) process.stdout.write(readyText(server, metrics, options.isJson, startMs))
   if (isUp) keepHeapSmall('broker')
   const reason = await Promise.race([stop.requested, death])
   say(options, colors.dim(`stopping (${reason}) ...`))
@@ -99,6 +107,18 @@ function startServer(options: RunServerOptions): ServerNode {
   return server
 }
 
+async function startMetrics(
+  http: HttpOptions,
+  server: () => ServerNode | null,
+): Promise<ControlServer> {
+  const { serveMetrics } = await import('../../fixture/metrics/metrics-server.ts')
+  const { addServerSeries } = await import('../../fixture/metrics/server-series.ts')
+  return serveMetrics(http, (scrape) => {
+    const node = server()?.metrics() ?? null
+    if (node !== null) addServerSeries(scrape, node)
+  })
+}
+
 function writeReadyFile(path: string): void {
   try {
     writeFileSync(path, '')
@@ -107,7 +127,12 @@ function writeReadyFile(path: string): void {
   }
 }
 
-function readyText(server: ServerNode, isJson: boolean, startMs: number): string {
+function readyText(
+  server: ServerNode,
+  metrics: ControlServer | null,
+  isJson: boolean,
+  startMs: number,
+): string {
   const { nodeId, clusterId, directory, plan } = server
   const roles = [
     ...(plan.roles.isBroker ? ['broker'] : []),
@@ -126,6 +151,7 @@ function readyText(server: ServerNode, isJson: boolean, startMs: number): string
       listeners: [...brokers, ...controllers],
       advertisedListeners: advertised,
       logDir: directory,
+      ...(metrics !== null && { metricsUrl: metrics.url }),
     })}\n`
   }
   const rows = [...plan.brokers, ...plan.controllers].map(
@@ -134,6 +160,7 @@ function readyText(server: ServerNode, isJson: boolean, startMs: number): string
   return [
     `${colors.green('ready')}  node ${nodeId} (${roles.join(', ')}) of cluster ${clusterId} in ${Math.round(startMs)} ms`,
     ...rows,
+    ...(metrics === null ? [] : [`  metrics at ${metrics.url}`]),
     `  data in ${directory}`,
     '',
   ].join('\n')

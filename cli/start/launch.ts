@@ -20,6 +20,7 @@ export interface StartFlags extends LogFlags {
   readonly controlPort?: number
   readonly dashboard?: boolean
   readonly dashboardPort?: number
+  readonly metricsPort?: number
   readonly dataDir?: string
   readonly isolation: Isolation
   readonly clock?: ClockKind
@@ -34,6 +35,8 @@ export interface Started {
   readonly control: ControlServer | null
   /** The bind address of the brokers' main listener. */
   readonly bindHost: string
+  /** The bind address of the HTTP servers whose port the user chose. */
+  readonly httpHost: string
   /** The bootstrap servers of the container listener. */
   readonly containerServers: string | null
   /** The names of the broker settings that came from `KAFKA_*` variables. */
@@ -69,6 +72,7 @@ export async function launch(
       cluster,
       control: port === undefined ? null : await cluster.control({ port, ...httpAccess(flags) }),
       bindHost: advertisedHost === HOST ? HOST : ALL_INTERFACES,
+      httpHost: httpAccess(flags).host,
       containerServers: containerServers(flags, cluster),
       fromVariables: Object.keys(properties).filter((name) => flags.set?.[name] === undefined),
     }
@@ -79,7 +83,7 @@ export async function launch(
 }
 
 function toClusterOptions(flags: StartFlags): StartClusterOptions {
-  const { tls, user } = flags
+  const { tls, user, metricsPort } = flags
   const dashboard = dashboardOptions(flags)
   return {
     brokers: flags.brokers,
@@ -91,6 +95,7 @@ function toClusterOptions(flags: StartFlags): StartClusterOptions {
     security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
     isolation: flags.isolation,
     dashboard,
+    metrics: metricsPort !== undefined && { port: metricsPort, ...httpAccess(flags) },
     // The dashboard has a button that advances the clock.
     clock: flags.clock ?? (dashboard === false ? 'real' : 'virtual'),
     storage: 'disk',

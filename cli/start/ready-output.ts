@@ -15,6 +15,7 @@ export function readyLine({ cluster, control, containerServers }: Started): stri
       controlHost: control.host,
     }),
     ...(cluster.dashboardUrl !== null && { dashboardUrl: cluster.dashboardUrl }),
+    ...(cluster.metricsUrl !== null && { metricsUrl: cluster.metricsUrl }),
     ...(cluster.env['KAFKA_CONNECT_URL'] !== undefined && {
       connectUrl: cluster.env['KAFKA_CONNECT_URL'],
     }),
@@ -22,7 +23,7 @@ export function readyLine({ cluster, control, containerServers }: Started): stri
 }
 
 export function banner(started: Started): string {
-  const { cluster, control, bindHost, containerServers, fromVariables } = started
+  const { cluster, control, bindHost, httpHost, containerServers, fromVariables } = started
   const connectUrl = cluster.env['KAFKA_CONNECT_URL']
   const rows = cluster.brokers.map(
     ({ id, host, port, pid }) =>
@@ -43,6 +44,9 @@ export function banner(started: Started): string {
     ...(cluster.dashboardUrl === null
       ? []
       : [`  dashboard at ${colors.bold(cluster.dashboardUrl)}`]),
+    ...(cluster.metricsUrl === null
+      ? []
+      : [`  metrics at ${cluster.metricsUrl}${bindNote(httpHost)}`]),
     `  data in ${cluster.dataDir ?? 'memory'}`,
     ...(fromVariables.length === 0
       ? []
