@@ -89,7 +89,7 @@ function isFromReplica({ replicaId, replicaState }: FetchRequest): boolean {
 }
 
 function findErrorFields(fields: readonly Field[], version: number): ErrorFields {
-  const present = fields.filter(({ versions }) => isInVersions(versions, version))
+  const present = fields.filter(({ versions = '0+' }) => isInVersions(versions, version))
   return {
     codes: present.map(({ name }) => name).filter((name) => ERROR_CODE.test(name)),
     lists: present
