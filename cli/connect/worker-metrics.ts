@@ -14,7 +14,7 @@ export function addMetricsOptions(command: Command): Command {
     .option(
       '--allowed-host <name>',
       'another host name that the metrics server accepts; may be repeated',
-      (name: string, earlier: readonly string[] = []) => [...earlier, parseHost(name)],
+      (name: string, earlier?: readonly string[]) => [...(earlier ?? []), parseHost(name)],
     )
 }
 
