@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { testCluster } from '../support/fixture/fixture-clients.ts'
@@ -8,6 +9,9 @@ import { CliProcess, kafkette, kafketteWith } from '../support/process/cli-proce
 import { clientOf, CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
 
 const BANNER = /metrics at (\S+)/
+const LOADED_MODULES = fileURLToPath(
+  new URL('../support/fixture/loaded-modules.ts', import.meta.url),
+)
 
 function writeWorkerFile(
   { path }: ServerFolder,
@@ -140,9 +144,7 @@ describe('--metrics-port', () => {
 
 it('loads the metrics server and its libraries only if the option is set', async () => {
   const loadedWith = async (options: object): Promise<string> => {
-    await using script = new CliProcess('test/support/fixture/loaded-modules.ts', [
-      JSON.stringify(options),
-    ])
+    await using script = new CliProcess(LOADED_MODULES, [JSON.stringify(options)])
     return (await script.end()).stdout
   }
   const [without, withMetrics] = await Promise.all([loadedWith({}), loadedWith({ metrics: true })])
