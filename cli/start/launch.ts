@@ -59,7 +59,13 @@ export async function launch(
   const cluster = await startCluster({
     ...toClusterOptions(flags),
     clusterId,
-    properties: { ...KAFKA_DEFAULTS, ...properties, ...logging.properties, ...flags.set },
+    properties: {
+      ...KAFKA_DEFAULTS,
+      ...timestampDefaults(flags),
+      ...properties,
+      ...logging.properties,
+      ...flags.set,
+    },
     logLevel: logging.logLevel,
     signal,
   })
@@ -80,6 +86,12 @@ export async function launch(
     await cluster.stop()
     throw error
   }
+}
+
+/** A virtual clock overwrites the producers' timestamps, which `--dashboard` alone must not do. */
+function timestampDefaults(flags: StartFlags): Readonly<Record<string, string>> {
+  const hasImpliedClock = flags.clock === undefined && dashboardOptions(flags) !== false
+  return hasImpliedClock ? { 'log.message.timestamp.type': 'CreateTime' } : {}
 }
 
 function toClusterOptions(flags: StartFlags): StartClusterOptions {
