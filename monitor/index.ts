@@ -1,3 +1,2 @@
-export type { GroupStatus, PartitionStatus } from './evaluator.ts'
 export { LagMonitor } from './lag-monitor.ts'
 export type { LagMonitorOptions } from './settings.ts'
