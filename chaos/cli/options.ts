@@ -14,6 +14,7 @@ export interface SimOptions extends Swarm {
   readonly replay?: string
   /** The output file, or true for the default name. */
   readonly shrink?: string | true
+  readonly html?: string
   readonly determinism?: number
   readonly mutants?: true
   readonly only?: readonly string[]
@@ -57,6 +58,10 @@ export const DETAILS: readonly Option[] = [
   new Option(
     '--shrink [file]',
     'with --seed or --replay: minimize a failing schedule and save it with its timeline and a sequence diagram',
+  ),
+  new Option(
+    '--html <file>',
+    'with --seed or --replay: write a replay of the run as one HTML page',
   ),
   new Option('--resume', 'resume an interrupted campaign'),
   new Option(

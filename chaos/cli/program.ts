@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { PLANT_VARIABLE } from '../mutants/planted-process.ts'
+import type { RunObserver } from '../run/run-plan.ts'
 import { selectedModes, DETAILS, MODES, type SimOptions } from './options.ts'
 
 const FAILED = 1
@@ -15,6 +16,7 @@ Examples:
   npm run sim -- --seed 42 --profile data      rerun one seed from a campaign report
   npm run sim -- --seed 42 --shrink bug.json   minimize a failure and save its schedule
   npm run sim -- --replay bug.json             reproduce that failure
+  npm run sim -- --seed 42 --html run.html     step through the run in a browser
   npm run sim -- --determinism 100             check that each seed always gives the same trace
   npm run sim -- --mutants                     check that the invariants detect deliberate bugs
 
@@ -59,6 +61,10 @@ async function dispatch(
 ): Promise<number> {
   const modes = selectedModes(options)
   if (modes.length > 1) throw new ConfigError(`${modes.join(' and ')} cannot be used together`)
+  const { html, seed, replay } = options
+  if (html !== undefined && seed === undefined && replay === undefined) {
+    throw new ConfigError('--html requires --seed or --replay')
+  }
   if (options.mutant !== undefined && process.env[PLANT_VARIABLE] !== options.mutant) {
     const { runWithMutant } = await import('./run-with-mutant.ts')
     return await runWithMutant(options.mutant, process.argv)
@@ -68,13 +74,13 @@ async function dispatch(
     const { campaignCommand } = await import('./campaign-command.ts')
     return (await campaignCommand(options, signal)) ? 0 : FAILED
   }
-  if (options.seed !== undefined) {
+  if (seed !== undefined) {
     const { seedCommand } = await import('./seed-command.ts')
-    return (await seedCommand(options, options.seed)) ? 0 : FAILED
+    return await runOne(options, (observer) => seedCommand(options, seed, observer))
   }
-  if (options.replay !== undefined) {
+  if (replay !== undefined) {
     const { replayCommand } = await import('./replay-command.ts')
-    return (await replayCommand(options, options.replay)) ? 0 : FAILED
+    return await runOne(options, (observer) => replayCommand(options, replay, observer))
   }
   if (options.shrink !== undefined) throw new ConfigError('--shrink requires --seed or --replay')
   if (options.determinism !== undefined) {
@@ -89,6 +95,25 @@ async function dispatch(
   }
   program.outputHelp()
   return 0
+}
+
+/** Runs a command that simulates one plan, and writes the replay that `--html` asks for. */
+async function runOne(
+  { html, shrink, mutant }: SimOptions,
+  command: (observer?: RunObserver) => Promise<boolean>,
+): Promise<number> {
+  if (html === undefined) return (await command()) ? 0 : FAILED
+  const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
+  const { SimRecording } = await import('../replay/sim-recording.ts')
+  const viewer = new RunViewer({ file: { path: html, option: '--html' } })
+  const hasPassed = await command(new SimRecording(viewer))
+  viewer.keep(
+    ...(shrink === undefined || hasPassed ? [] : ['This is the run of the shrunk schedule.']),
+    ...(mutant === undefined ? [] : [`The mutant ${mutant} was applied.`]),
+  )
+  await viewer.publish()
+  process.stderr.write(`replay written to ${html}\n`)
+  return hasPassed ? 0 : FAILED
 }
 
 function report(error: unknown): number {

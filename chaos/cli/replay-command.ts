@@ -3,17 +3,22 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import { isFailure } from '../campaign/seed-outcome.ts'
 import { parseSchedule, type Schedule } from '../../checker/plan/plan-file.ts'
+import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
 import { runWithReport, verdictOf } from './run-report.ts'
 
 /** Runs a schedule file and compares the verdict with the expected one. Returns true on a pass. */
-export async function replayCommand(options: SimOptions, file: string): Promise<boolean> {
+export async function replayCommand(
+  options: SimOptions,
+  file: string,
+  observer?: RunObserver,
+): Promise<boolean> {
   const schedule = readSchedule(file)
-  if (options.shrink !== undefined) return shrinkCommand(options, schedule.plan)
+  if (options.shrink !== undefined) return shrinkCommand(options, schedule.plan, observer)
   if (options.json === true) {
-    const result = await runAnyPlan(schedule.plan)
+    const result = await runAnyPlan(schedule.plan, { observer })
     const { history: _, ...shown } = result
     const isReproduced = isAsExpected(schedule, result)
     process.stdout.write(`${JSON.stringify({ ...shown, isReproduced }, null, 2)}\n`)
@@ -21,6 +26,7 @@ export async function replayCommand(options: SimOptions, file: string): Promise<
   }
   const { result, text } = await runWithReport(schedule.plan, {
     isVerbose: options.verbose === true,
+    observer,
   })
   const seen = isAsExpected(schedule, result)
     ? 'as the schedule says'

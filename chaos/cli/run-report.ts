@@ -4,6 +4,7 @@ import { encodeRow, type Trace, type TraceRow } from '../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import type { Expectation } from '../../checker/plan/plan-file.ts'
+import type { RunObserver } from '../run/run-plan.ts'
 import type { FiredFault, RunResult } from '../run/run-result.ts'
 import { sequenceDiagram, type TimedEvent } from '../story/sequence-diagram.ts'
 
@@ -24,16 +25,18 @@ export interface RunReport {
 export interface ReportOptions {
   /** Shows every retained trace row instead of only the main events. */
   readonly isVerbose?: boolean
+  readonly observer?: RunObserver
 }
 
 export async function runWithReport(
   plan: Plan,
-  { isVerbose = false }: ReportOptions = {},
+  { isVerbose = false, observer }: ReportOptions = {},
 ): Promise<RunReport> {
   const events: TimedEvent[] = []
   const kept: { trace: Trace | null } = { trace: null }
   const fromMs = performance.now()
   const result = await runAnyPlan(plan, {
+    observer,
     onTrace: (trace) => {
       kept.trace = trace
     },

@@ -6,6 +6,7 @@ import { createProgress } from '../campaign/progress.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { printSchedule } from '../../checker/plan/plan-file.ts'
+import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import { failureOf, shrinkPlan, type Shrunk } from '../shrink/shrink-plan.ts'
 import type { SimOptions } from './options.ts'
@@ -17,10 +18,14 @@ const MAX_RUNS = 300
  * Minimizes a failing plan, saves it as a schedule with a Markdown report beside it, and prints its
  * timeline. Returns true if the plan passes, in which case there is nothing to shrink.
  */
-export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<boolean> {
+export async function shrinkCommand(
+  options: SimOptions,
+  plan: Plan,
+  observer?: RunObserver,
+): Promise<boolean> {
   const file = typeof options.shrink === 'string' ? options.shrink : `${plan.name}.schedule.json`
   const limitMs = options.wallLimit * 1000
-  const first = await runAnyPlan(plan)
+  const first = await runAnyPlan(plan, { observer })
   if (first.verdict === 'pass') {
     process.stdout.write(`${plan.name} passes, so there is nothing to shrink\n`)
     return true
@@ -36,7 +41,7 @@ export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<bo
     },
   })
   progress.end()
-  const report = await runWithReport(shrunk.plan)
+  const report = await runWithReport(shrunk.plan, { observer })
   mkdirSync(dirname(file), { recursive: true })
   const { verdict, invariant } = shrunk.result
   writeFileSync(file, printSchedule({ plan: shrunk.plan, expect: { verdict, invariant } }))

@@ -1,3 +1,4 @@
+import type { NodeStatus } from '../../broker/index.ts'
 import { Broker } from '../../fixture/brokers/broker-handle.ts'
 import { ProcessBroker } from '../../fixture/brokers/process-broker.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
@@ -72,6 +73,10 @@ export class KafketteNode implements StageNode {
 
   get isPaused(): boolean {
     return this.#isPaused
+  }
+
+  status(): Promise<NodeStatus | null> {
+    return this.#isPaused ? Promise.resolve(null) : this.#broker.status()
   }
 
   start(): Promise<void> {

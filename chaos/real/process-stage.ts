@@ -163,7 +163,11 @@ export class ProcessStage implements LiveStage {
    * Handles a node's expected shutdown after a disk failure. It stays down until the heal phase.
    */
   nodeGaveUp(node: StageNode): void {
-    if (this.#healedMs !== Infinity) this.#supervisor.start(node)
+    if (this.isHealed) this.#supervisor.start(node)
+  }
+
+  get isHealed(): boolean {
+    return this.#healedMs !== Infinity
   }
 
   get failure(): string | null {
@@ -293,7 +297,7 @@ export class ProcessStage implements LiveStage {
 
   #undoLater(fault: Fault, undo: Undo): void {
     // The injection finished only after the heal phase began.
-    if (this.#healedMs !== Infinity) return undo()
+    if (this.isHealed) return undo()
     this.#undos.add(undo)
     if (fault.untilMs === undefined) return
     const timer = setTimeout(

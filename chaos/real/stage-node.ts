@@ -1,3 +1,4 @@
+import type { NodeStatus } from '../../broker/index.ts'
 import type { NodeDisks } from './node-disks.ts'
 
 /** One node process of Kafkette or Apache Kafka. */
@@ -12,6 +13,8 @@ export interface StageNode {
   /** True while the process is alive, even if it is paused. */
   readonly isUp: boolean
   readonly isPaused: boolean
+  /** Present only if the node can report its state. Resolves with null if it is down or paused. */
+  status?(): Promise<NodeStatus | null>
   /** Resolves when the node serves clients. */
   start(): Promise<void>
   /** SIGKILL. */

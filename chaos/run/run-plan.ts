@@ -13,6 +13,12 @@ import { usesPromises } from './client-roles.ts'
 import { SimRun } from './sim-run.ts'
 import type { Actor } from './stage.ts'
 
+/** Watches a run. It must not change the simulation. */
+export interface RunObserver {
+  onStart(run: SimRun): void
+  onEnd(result: RunResult): void
+}
+
 export interface RunOptions {
   /** The history in the result; true. */
   readonly keepHistory?: boolean
@@ -22,6 +28,7 @@ export interface RunOptions {
   readonly onTrace?: (trace: Trace) => void
   /** Receives the events of all nodes. */
   readonly onEvent?: (event: NodeEvent) => void
+  readonly observer?: RunObserver
   /** Creates the actors of `kafkajs` plans. */
   readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
 }
@@ -78,6 +85,7 @@ function prepared(plan: Plan, options: RunOptions): SimRun {
     createKafkajs: options.createKafkajs ?? null,
   })
   options.onTrace?.(run.world.trace)
+  options.observer?.onStart(run)
   return run
 }
 
@@ -103,6 +111,7 @@ function broken(run: SimRun, error: unknown): RunResult {
   )
 }
 
-function finished(result: RunResult, { keepHistory = true }: RunOptions): RunResult {
+function finished(result: RunResult, { keepHistory = true, observer }: RunOptions): RunResult {
+  observer?.onEnd(result)
   return keepHistory ? result : { ...result, history: [] }
 }

@@ -65,7 +65,7 @@ export class SimRun {
   readonly world: SimWorld
   readonly stage: SimStage
   readonly history: History
-  readonly #plan: Plan
+  readonly plan: Plan
   readonly #options: SimRunOptions
   readonly #budget: FaultBudget
   readonly #watch: StateWatch
@@ -79,7 +79,7 @@ export class SimRun {
   #membersStoppedAtMs: number | null = null
 
   constructor(plan: Plan, options: SimRunOptions) {
-    this.#plan = plan
+    this.plan = plan
     this.#options = options
     this.#budget = budgetOf(plan)
     this.world = worldOf(plan)
@@ -108,7 +108,7 @@ export class SimRun {
     if (ending?.verdict === 'fail' && !this.#options.keepGoing) return this.result(ending, [])
     const outcomes = asHarness(() =>
       checkHistory({
-        plan: this.#plan,
+        plan: this.plan,
         entries: this.history.entries,
         budget: this.#budget,
         isFinalReadComplete: this.#isFinalReadComplete,
@@ -132,7 +132,7 @@ export class SimRun {
     this.#trace('run.ended', { verdict, invariant })
     const { world, stage, history } = this
     return {
-      plan: this.#plan,
+      plan: this.plan,
       verdict,
       invariant,
       reason,
@@ -153,7 +153,7 @@ export class SimRun {
     const { world, stage, history } = this
     const { cluster } = stage
     const watch = this.#watch
-    const keepsSynced = this.#plan.faults.every(
+    const keepsSynced = this.plan.faults.every(
       ({ kind }) => kind !== 'lying-fsync' && kind !== 'wipe-disk',
     )
     const state: ClusterState = {
@@ -211,8 +211,8 @@ export class SimRun {
     stage.cluster.start()
     const notUp = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
     if (notUp !== null) return this.#stuck(notUp, 'the cluster did not start: ')
-    let missing = this.#plan.topics.length
-    for (const topic of this.#plan.topics) {
+    let missing = this.plan.topics.length
+    for (const topic of this.plan.topics) {
       stage.admin.ensureTopic(topic, () => {
         missing -= 1
       })
@@ -221,7 +221,7 @@ export class SimRun {
     if (!areMade) return this.#stuck({ invariant: 'L3', reason: 'the topics could not be created' })
     const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
     if (unhealthy !== null) return this.#stuck(unhealthy, 'the topics did not become ready: ')
-    for (const plan of this.#plan.workload) {
+    for (const plan of this.plan.workload) {
       for (const actor of this.#actorsOf(plan)) {
         this.#clients.push({ plan, actor })
         if (usesPromises(plan)) this.world.node(actor.name).mayAwait = true
@@ -240,8 +240,8 @@ export class SimRun {
 
   *#chaos(): Steps<Ending | null> {
     this.#chaosAtMs = this.#nowMs()
-    this.stage.begin(this.#plan.faults)
-    yield* this.#wait(() => false, this.#plan.chaosMs)
+    this.stage.begin(this.plan.faults)
+    yield* this.#wait(() => false, this.plan.chaosMs)
     return null
   }
 
@@ -249,7 +249,7 @@ export class SimRun {
     const { stage } = this
     stage.heal()
     for (const { actor } of this.#clients) actor.calm?.()
-    const reason = yield* this.#settled(this.#plan.healLimitMs, STABLE_MS, () => stage.pending())
+    const reason = yield* this.#settled(this.plan.healLimitMs, STABLE_MS, () => stage.pending())
     this.#healedAtMs = this.#nowMs()
     return reason === null ? null : this.#stuck(reason)
   }
@@ -264,8 +264,8 @@ export class SimRun {
     const isInFlight = (): boolean =>
       writers.some(({ actor }) => this.world.network.hasUnreadDataFrom(actor.name))
     yield* this.#wait(() => !isInFlight(), STOP_LIMIT_MS)
-    const topics = new Set(this.#plan.topics.map(({ name }) => name))
-    const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>
+    const topics = new Set(this.plan.topics.map(({ name }) => name))
+    const restless = yield* this.#settled(this.plan.healLimitMs, 0, () =>
       stage.convergenceProblem((topic) => topics.has(topic)),
     )
     if (restless !== null) return this.#stuck(restless)
@@ -281,14 +281,14 @@ export class SimRun {
    * keeps rebalancing may be slower than its producers. The history checks report any that do not.
    */
   *#arrival(ends: Parameters<ClientProgress['behind']>[0]): Steps<void> {
-    const deadlineMs = this.#nowMs() + ARRIVAL_LIMITS * this.#plan.healLimitMs
+    const deadlineMs = this.#nowMs() + ARRIVAL_LIMITS * this.plan.healLimitMs
     let last: string | null = null
     let changedMs = this.#nowMs()
     while (this.#brokenInvariant() === null && this.#nowMs() < deadlineMs) {
       const reason = this.#progress.behind(ends, (reader, key) => this.#reads(reader, key))
       if (reason === null) return
       if (reason !== last) changedMs = this.#nowMs()
-      else if (this.#nowMs() - changedMs > this.#plan.healLimitMs) return
+      else if (this.#nowMs() - changedMs > this.plan.healLimitMs) return
       last = reason
       yield* this.#wait(() => false, POLL_MS)
     }
@@ -296,11 +296,11 @@ export class SimRun {
 
   /** Sends a new record with acks=all to every partition. */
   *#verify(): Steps<Ending | null> {
-    const topics = this.#plan.topics.map(({ name }) => name)
+    const topics = this.plan.topics.map(({ name }) => name)
     if (topics.length === 0) return null
     const verification = new VerificationProduce({ name: 'verify', topics }, this.#context)
     verification.start(this.world.node(verification.name).ports)
-    const { healLimitMs } = this.#plan
+    const { healLimitMs } = this.plan
     const missing = yield* this.#settled(healLimitMs, 0, () =>
       problemOf('L3', verification.pending()),
     )
@@ -312,9 +312,9 @@ export class SimRun {
   }
 
   *#readAll(): Steps<Ending | null> {
-    const readers = finalReadersOf(this.#plan).map((plan) => new FinalReader(plan, this.#context))
+    const readers = finalReadersOf(this.plan).map((plan) => new FinalReader(plan, this.#context))
     for (const reader of readers) reader.start(this.world.node(reader.name).ports)
-    const missing = yield* this.#settled(this.#plan.healLimitMs, 0, () => {
+    const missing = yield* this.#settled(this.plan.healLimitMs, 0, () => {
       const reason = readers.map((reader) => reader.pending()).find((each) => each !== null)
       return problemOf('L4', reason)
     })
@@ -337,7 +337,7 @@ export class SimRun {
         `an idle cluster ran ${perSecond} events per second; the limit is ${limit}`,
       )
     }
-    const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>
+    const restless = yield* this.#settled(this.plan.healLimitMs, 0, () =>
       this.stage.convergenceProblem(),
     )
     if (restless !== null) return this.#stuck(restless)
@@ -388,7 +388,7 @@ export class SimRun {
   }
 
   #reads(name: string, key: string): boolean {
-    const plan = this.#plan.workload.find((each) => each.name === name)
+    const plan = this.plan.workload.find((each) => each.name === name)
     if (plan?.kind !== 'reader') return true
     return plan.partitions.includes(Number(key.slice(key.lastIndexOf('-') + 1)))
   }

@@ -23,6 +23,8 @@ export interface Stage {
   readonly fired: readonly FiredFault[]
   /** Undoes every fault and starts every node that is down. */
   heal(): void
+  /** Whether `heal` has been called. */
+  readonly isHealed: boolean
   /** Returns why the cluster is not healthy, or null. */
   pending(): Problem | null
 }

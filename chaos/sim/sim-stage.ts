@@ -100,6 +100,10 @@ export class SimStage implements Stage {
     return this.cluster.bootstrap
   }
 
+  get isHealed(): boolean {
+    return this.#isHealed
+  }
+
   nowMs(): number {
     return this.world.scheduler.nowMs
   }

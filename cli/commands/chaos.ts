@@ -4,7 +4,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { choiceOption } from '../log-flags.ts'
 import { duration, integer } from '../option-values.ts'
 import type { ChaosFlags } from '../scenario/run-chaos.ts'
-import { parseSeed, runOptions } from '../scenario/run-flags.ts'
+import { parseSeed, runOptions, viewOptions } from '../scenario/run-flags.ts'
 import { addSetting } from '../setting-flag.ts'
 
 export function chaosCommand(): Command {
@@ -48,7 +48,7 @@ export function chaosCommand(): Command {
       duration(1),
     )
     .option('--seed <number>', 'the seed of the fault schedule (default: 1)', parseSeed)
-  for (const option of runOptions()) command.addOption(option)
+  for (const option of [...runOptions(), ...viewOptions()]) command.addOption(option)
   return command
     .option('--json', 'print the report as one line of JSON')
     .option('--verbose', "copy the application's output to standard error")

@@ -1,11 +1,12 @@
 import { Command, InvalidArgumentError } from 'commander'
 import type { RunFlags as BuiltinFlags } from '../../scenarios/lib/run-options.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { parseSeed, runOptions, type RunFlags } from '../scenario/run-flags.ts'
+import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/run-flags.ts'
 
 type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
 
 const FILE_ONLY = ['runs', 'only', 'shrink', 'repeats', 'junit'] as const
+const RUN_ONLY = ['html', 'dashboard', 'dashboardPort', 'dashboardWait'] as const
 const BUILTIN_ONLY = ['seeds', 'twins', 'bootstrapServer', 'out', 'records'] as const
 
 export function scenarioCommand(): Command {
@@ -17,6 +18,8 @@ export function scenarioCommand(): Command {
     .option('--seed <n>', 'seed for all random choices (default: 1)')
     .option('--json', 'print the report as one line of JSON')
     .option('--verbose', "print the complete timeline; for a file, the application's output")
+  for (const option of viewOptions()) command.addOption(option)
+  command
     .optionsGroup('Built-in scenarios:')
     .option('--mode <mode>', 'sim (simulator), real (broker processes) or kafka (Apache Kafka)')
     .option('--seeds <a..b>', 'run once per seed, with randomly shifted fault times')
@@ -35,7 +38,9 @@ export function scenarioCommand(): Command {
 /** The runners are imported lazily, because they load the broker and the whole catalogue. */
 async function run(name: string | undefined, flags: Flags): Promise<void> {
   ignoreKafkajsWarning()
-  if (name === undefined || flags.list === true || !/[/\\]|\.[cm]?[jt]s$/.test(name)) {
+  const isList = name === undefined || flags.list === true
+  if (isList) reject(RUN_ONLY, flags, 'a run, not to the list of scenarios')
+  if (isList || !/[/\\]|\.[cm]?[jt]s$/.test(name)) {
     reject(FILE_ONLY, flags, 'a scenario file')
     return (await import('../scenario/run-builtin.ts')).runBuiltin(name, flags)
   }
@@ -76,5 +81,5 @@ The exit code is 0 for a pass, 1 for a violation and 2 for a setup error.
 
 Examples:
   kafkette scenario failover
-  kafkette scenario zombie-leader --mode sim --seed 7
+  kafkette scenario zombie-leader --mode sim --seed 7 --html replay.html
   kafkette scenario ./orders.scenario.ts --runs 10 --junit report.xml`

@@ -1,4 +1,6 @@
 import { writeFileSync } from 'node:fs'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
+import { checkHttpOption } from '../../fixture/http-options.ts'
 import { formatEntry } from '../../scenarios/application/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../scenarios/index.ts'
 import type { Scenario, ScenarioReport } from '../../scenarios/index.ts'
@@ -6,6 +8,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
 import type { RunFlags } from './run-flags.ts'
+import { viewRuns } from './view-runs.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2 } as const
 /** npm forwards the terminal's Ctrl-C, so the process gets it twice. */
@@ -20,9 +23,23 @@ export async function runAndReport(
   flags: RunFlags,
   words: readonly string[],
 ): Promise<void> {
-  const { seed, runs, only, shrink, repeats, junit } = flags
   // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
-  if (junit !== undefined) writeReport(junit, '')
+  if (flags.junit !== undefined) writeReport(flags.junit, '')
+  // The dashboard that the scenario asks for is served like that of the flag, at one URL for all runs.
+  const { dashboard, ...cluster } = scenario.cluster ?? {}
+  await viewRuns(flags, { http: checkHttpOption('dashboard', dashboard) }, (viewer) =>
+    run({ ...scenario, cluster }, flags, words, viewer),
+  )
+}
+
+/** Returns false if it was interrupted. */
+async function run(
+  scenario: Scenario,
+  flags: RunFlags,
+  words: readonly string[],
+  viewer: RunViewer | undefined,
+): Promise<boolean> {
+  const { seed, runs, only, shrink, repeats, junit } = flags
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   let report: ScenarioReport
   try {
@@ -32,6 +49,7 @@ export async function runAndReport(
       only,
       shrink,
       repeats,
+      viewer,
       signal: stop.signal,
       onProgress: ({ text, atMs }) =>
         process.stderr.write(`${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`),
@@ -42,7 +60,7 @@ export async function runAndReport(
     if (!stop.signal.aborted) throw error
     process.stderr.write('kafkette: interrupted; the application and the cluster have stopped\n')
     process.exitCode = INTERRUPTED
-    return
+    return false
   } finally {
     stop.release()
   }
@@ -51,6 +69,7 @@ export async function runAndReport(
   )
   if (junit !== undefined) writeReport(junit, formatJUnit(report))
   process.exitCode = EXIT_CODES[report.verdict]
+  return true
 }
 
 function writeReport(path: string, text: string): void {

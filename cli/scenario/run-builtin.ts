@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { colors } from '../../src/real/colors.ts'
@@ -7,7 +8,12 @@ import { SCENARIOS } from '../../scenarios/catalogue.ts'
 import { displayName } from '../../scenarios/lib/display-names.ts'
 import { jittered } from '../../scenarios/lib/jitter.ts'
 import { listJson, listText } from '../../scenarios/lib/list.ts'
-import { reportJson, reportText, type Report } from '../../scenarios/lib/play-report.ts'
+import {
+  replayOutcome,
+  reportJson,
+  reportText,
+  type Report,
+} from '../../scenarios/lib/play-report.ts'
 import {
   failureReason,
   planReportJson,
@@ -16,27 +22,48 @@ import {
   verdictLine,
 } from '../../scenarios/lib/plan-report-text.ts'
 import { runScenario, type PlanReport, type RunChoice } from '../../scenarios/lib/plan-run.ts'
-import { runOptions, type RunFlags, type RunOptions } from '../../scenarios/lib/run-options.ts'
+import {
+  runOptions,
+  type RunFlags,
+  type RunOptions as ParsedOptions,
+} from '../../scenarios/lib/run-options.ts'
 import type { Play, Scenario, ScenarioResult } from '../../scenarios/lib/scenario.ts'
 import { LiveTimeline } from '../../scenarios/lib/live-timeline.ts'
 import {
   canRunNegativeControl,
   needsClone,
   runNegativeControl,
+  type NegativeControlReport,
 } from '../../scenarios/lib/negative-controls.ts'
 import { printWarning } from '../print-problem.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import type { ViewFlags } from './run-flags.ts'
+import { viewRuns } from './view-runs.ts'
 
 const FAILURE_EXIT_CODE = 1
 
+interface RunOptions extends ParsedOptions {
+  readonly viewer: RunViewer | undefined
+}
+
 /** Lists the catalogue, or runs one of its scenarios and sets the exit code. */
-export async function runBuiltin(name: string | undefined, flags: RunFlags): Promise<void> {
+export async function runBuiltin(
+  name: string | undefined,
+  flags: RunFlags & ViewFlags,
+): Promise<void> {
   if (name === undefined || flags.list === true) {
     process.stdout.write(`${flags.json === true ? listJson(SCENARIOS) : listText(SCENARIOS)}\n`)
     return
   }
   const scenario = scenarioNamed(name)
   const options = runOptions(scenario, flags)
+  await viewRuns(flags, { isSimulated: options.mode === 'sim' }, async (viewer) => {
+    await runUntilInterrupted(scenario, { ...options, viewer })
+    return true
+  })
+}
+
+async function runUntilInterrupted(scenario: Scenario, options: RunOptions): Promise<void> {
   // A simulation never yields to a signal handler, and has nothing to clean up.
   const stop = options.mode === 'sim' ? null : listenForShutdown({ stopsOnStdinEnd: false })
   void stop?.requested.then(() => {
@@ -72,7 +99,7 @@ function runAs(scenario: Scenario, options: RunOptions): Promise<boolean> {
   const { play, bulk } = scenario
   const { records } = options
   if (records !== null && bulk !== null) {
-    return runPlay(scenario, (story) => bulk(story, records), options)
+    return runPlay(scenario, (story, viewer) => bulk(story, records, viewer), options)
   }
   if (first !== last) return runMany(scenario, options)
   if (options.mode === 'real' && play !== null) return runPlay(scenario, play, options)
@@ -86,6 +113,7 @@ async function runOnce(scenario: Scenario, options: RunOptions): Promise<boolean
     options.isJittered ? jittered(plan) : plan,
     choiceOf(options),
   )
+  options.viewer?.keep()
   writeOut(report, options)
   process.stdout.write(
     options.isJson ? `${planReportJson(report)}\n` : planReportText(report, options.isVerbose),
@@ -99,7 +127,16 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
   const failed: PlanReport[] = []
   for (let seed = first; seed <= last; seed += 1) {
     const plan = jittered(scenario.plan(seed))
-    const { report } = await runScenario(scenario, plan, { ...choiceOf(options), seed })
+    // The replay shows the first failure, so later seeds are not recorded unless they are live.
+    const viewer = failed.length > 0 && options.mode === 'sim' ? undefined : options.viewer
+    const { report } = await runScenario(scenario, plan, { ...choiceOf(options), seed, viewer })
+    if (failed.length === 0) {
+      viewer?.keep(
+        report.verdict === 'pass'
+          ? `Seeds ${first} to ${last} passed, and seed ${seed} is the last.`
+          : `Seed ${seed} is the first of the seeds ${first} to ${last} that failed.`,
+      )
+    }
     if (report.verdict === 'pass') continue
     failed.push(report)
     writeOut(report, options)
@@ -132,10 +169,29 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
       `Scenario "${scenario.name}" has no negative controls to run in ${options.mode} mode`,
     )
   }
+  // A control with a mutant runs in another process, which the viewer cannot observe.
+  if (options.viewer !== undefined && twins.every(({ plant }) => plant !== undefined)) {
+    throw new ConfigError(
+      `The negative controls of "${scenario.name}" apply mutants, which --html and --dashboard cannot show`,
+    )
+  }
   const reports = []
+  let shown: NegativeControlReport | null = null
   for (const twin of twins) {
     const report = await runNegativeControl(scenario, twin, choice)
     reports.push(report)
+    // The replay shows the first control that did not fail as expected, or else the first of all.
+    if (
+      twin.plant === undefined &&
+      (shown === null || (shown.isAsItShould && !report.isAsItShould))
+    ) {
+      shown = report
+      options.viewer?.keep(
+        `This is the negative control "${displayName(twin.name)}".`,
+        twin.says,
+        report.detail,
+      )
+    }
     if (options.isJson) continue
     const mark = report.isAsItShould ? colors.green('ok  ') : colors.red('FAIL')
     process.stdout.write(
@@ -159,7 +215,7 @@ async function runPlay(scenario: Scenario, play: Play, options: RunOptions): Pro
   let result: ScenarioResult | null = null
   let error: string | null = null
   try {
-    result = await play(story)
+    result = await play(story, options.viewer)
   } catch (thrown) {
     error = messageOf(thrown)
   }
@@ -174,6 +230,8 @@ async function runPlay(scenario: Scenario, play: Play, options: RunOptions): Pro
     error,
     story: story.lines,
   }
+  options.viewer?.conclude(replayOutcome(report, scenario.lesson))
+  options.viewer?.keep()
   process.stdout.write(options.isJson ? `${reportJson(report)}\n` : reportText(report))
   if (options.outDirectory !== null) {
     mkdirSync(options.outDirectory, { recursive: true })
@@ -192,6 +250,7 @@ function choiceOf(options: RunOptions): RunChoice {
     mode: options.mode,
     seed: options.seeds.first,
     bootstrapServers: options.bootstrapServers,
+    viewer: options.viewer,
     onNotice: (text) => {
       if (!options.isJson) process.stderr.write(`${colors.dim(text)}\n`)
     },

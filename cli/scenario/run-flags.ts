@@ -3,9 +3,18 @@ import { duration, integer, list } from '../option-values.ts'
 
 const MAX_SEED = 2 ** 31 - 1
 const MAX_RUNS = 10_000
+const MAX_PORT = 65_535
+
+/** The flags that show a run in a browser. */
+export interface ViewFlags {
+  readonly html?: string
+  readonly dashboard?: boolean
+  readonly dashboardPort?: number
+  readonly dashboardWait?: boolean
+}
 
 /** The flags that `kafkette chaos` and `kafkette scenario FILE` share. */
-export interface RunFlags {
+export interface RunFlags extends ViewFlags {
   readonly seed?: number
   readonly runs?: number
   readonly only?: readonly number[]
@@ -37,5 +46,21 @@ export function runOptions(): readonly Option[] {
       'runs that measure how often the shrunk schedule reproduces (default: 3)',
     ).argParser(integer(0, MAX_RUNS)),
     new Option('--junit <file>', 'also write the report as JUnit XML'),
+  ]
+}
+
+export function viewOptions(): readonly Option[] {
+  return [
+    new Option('--html <file>', 'write a replay of the run as one HTML page'),
+    new Option('--dashboard', 'show the run live in a browser, and then its replay'),
+    new Option(
+      '--dashboard-port <port>',
+      'serve the dashboard on this port (default: any free port)',
+    ).argParser(integer(0, MAX_PORT)),
+    new Option(
+      '--dashboard-wait',
+      'start when the dashboard is opened, and serve the replay until Ctrl-C (default: in a terminal)',
+    ),
+    new Option('--no-dashboard-wait', 'start at once, and exit when the run ends'),
   ]
 }

@@ -1,5 +1,8 @@
+import type { FaultState } from '../../fixture/dashboard/model/frame.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { parseDurationMs } from '../../fixture/duration.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { outcomeOf } from './app-outcome.ts'
 import type { RunEvidence } from './explain.ts'
 import { InputFeed } from './input-feed.ts'
 import { Judge } from './judge.ts'
@@ -29,6 +32,8 @@ export interface AppRunOptions {
   readonly signal?: AbortSignal
   readonly onProgress?: (entry: TimelineEntry) => void
   readonly onOutput?: (text: string) => void
+  /** Records the run. The caller begins it, and decides whether to keep it. */
+  readonly viewer?: RunViewer
 }
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
@@ -45,6 +50,9 @@ class AppRun {
   readonly #timeoutMs: number
   readonly #faults: readonly ReturnType<typeof emptyReport>[]
   readonly #judge = new Judge(() => this.#evidence())
+  /** The faults whose first action has been logged. */
+  readonly #logged = new Set<number>()
+  #watch: AsyncDisposable | undefined
   #stage: AppStage | null = null
   #supervisor: Supervisor | null = null
   #feed: InputFeed | null = null
@@ -58,11 +66,15 @@ class AppRun {
   }
 
   async run(): Promise<RunOutcome> {
-    const { scenario, seed, signal } = this.#options
+    const { scenario, seed, signal, viewer } = this.#options
     let error: string | null = null
     try {
       const onEvent = this.#traffic.onEvent.bind(this.#traffic)
       this.#stage = await AppStage.start(scenario, seed, this.#clock.signal, onEvent)
+      this.#watch = await viewer?.watchCluster(this.#stage.cluster, {
+        nowMs: () => this.#clock.nowMs(),
+        listFaults: (ofCluster) => this.#listFaults(ofCluster),
+      })
       await this.#clock.unlessAborted(this.#test(this.#stage))
       error = this.#findMissedFault()
     } catch (thrown) {
@@ -73,10 +85,11 @@ class AppRun {
     }
     const { violation } = this.#judge
     const checks = [...this.#judge.checks]
+    const endMs = this.#clock.nowMs()
     const stopError = await this.#close()
     signal?.throwIfAborted()
     error = violation === null ? (error ?? stopError) : null
-    return {
+    const outcome: RunOutcome = {
       seed,
       verdict: violation !== null ? 'fail' : error === null ? 'pass' : 'error',
       tookMs: this.#clock.nowMs(),
@@ -86,6 +99,8 @@ class AppRun {
       checks,
       crashes: this.#supervisor?.crashes ?? 0,
     }
+    viewer?.conclude(outcomeOf(outcome, endMs))
+    return outcome
   }
 
   async #test(stage: AppStage): Promise<void> {
@@ -137,6 +152,9 @@ class AppRun {
     const { scenario, seed, faults, onOutput } = this.#options
     const { cluster } = stage
     this.#progress(`Started ${cluster.brokers.length} brokers at ${cluster.bootstrapServers}`)
+    if (cluster.dashboardUrl !== null && (scenario.cluster?.dashboard ?? false) !== false) {
+      this.#progress(`The dashboard is at ${cluster.dashboardUrl}`)
+    }
     if (isInline(scenario)) {
       const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
       this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), stage.appIds)
@@ -223,6 +241,7 @@ class AppRun {
     this.#traffic.dropHeld()
     const problems: string[] = []
     const note = (error: unknown): void => void problems.push(messageOf(error))
+    await this.#watch?.[Symbol.asyncDispose]().then(undefined, note)
     await this.#supervisor?.stop(FINAL_GRACE_MS).catch(note)
     await this.#stage?.cluster.stop().catch(note)
     return problems[0] ?? null
@@ -230,6 +249,22 @@ class AppRun {
 
   #hasFaultFired(): boolean {
     return this.#faults.some(({ firedMs }) => firedMs !== null)
+  }
+
+  /** The schedule's active faults, and their effects on the cluster. */
+  #listFaults(ofCluster: readonly FaultState[]): readonly FaultState[] {
+    const hooks = new Set(this.#traffic.hookIds.map((id) => `/faults/${id}`))
+    const active = this.#faults
+      .filter(({ firedMs, endedMs }) => firedMs !== null && endedMs === null)
+      .map(({ number, description }) => {
+        return {
+          id: String(number),
+          text: `Fault ${number}: ${description}`,
+          hits: null,
+          undo: null,
+        }
+      })
+    return [...active, ...ofCluster.filter(({ id }) => !hooks.has(id))]
   }
 
   #evidence(): RunEvidence {
@@ -248,11 +283,18 @@ class AppRun {
 
   #log(text: string, fault: number | null): void {
     this.#traffic.evidence.push({ kind: 'action', atMs: this.#clock.nowMs(), text, fault })
-    this.#progress(text)
+    const isInjection = fault !== null && !this.#logged.has(fault)
+    if (isInjection) this.#logged.add(fault)
+    this.#progress(text, isInjection)
   }
 
-  #progress(text: string): void {
-    if (!this.#clock.signal.aborted) this.#options.onProgress?.({ atMs: this.#clock.nowMs(), text })
+  #progress(text: string, isInjection = false): void {
+    if (this.#clock.signal.aborted) return
+    const { viewer, onProgress } = this.#options
+    const atMs = this.#clock.nowMs()
+    if (isInjection) viewer?.feed.noteFault(atMs, text)
+    else viewer?.feed.noteAction(atMs, text)
+    onProgress?.({ atMs, text })
   }
 }
 

@@ -10,6 +10,8 @@ export interface ShrinkOptions {
   readonly limitMs: number
   readonly repeats: number
   readonly onStep: (text: string) => void
+  /** Called right after a run that has become the smallest schedule. */
+  readonly onSmaller?: (numbers: readonly number[]) => void
 }
 
 /**
@@ -20,7 +22,7 @@ export interface ShrinkOptions {
 export async function shrinkSchedule(
   failing: RunOutcome,
   original: Violation,
-  { run, limitMs, repeats, onStep }: ShrinkOptions,
+  { run, limitMs, repeats, onStep, onSmaller }: ShrinkOptions,
 ): Promise<ShrunkSchedule> {
   const deadlineMs = monotonicMs() + limitMs
   const isSame = (violation: Violation | null): violation is Violation =>
@@ -44,7 +46,10 @@ export async function shrinkSchedule(
     tried.add(candidate.join())
     const outcome = await run(candidate)
     const { violation } = outcome
-    if (isSame(violation)) smallest = { faults: firedIn(outcome), violation }
+    if (isSame(violation)) {
+      smallest = { faults: firedIn(outcome), violation }
+      onSmaller?.(numbers())
+    }
     onStep(`With ${listFaults(candidate)}: ${isSame(violation) ? 'reproduced' : 'not reproduced'}`)
   }
   // The run that selected the schedule does not count, because it was chosen for failing.
@@ -67,7 +72,7 @@ function bugOf({ cause }: Violation): Cause {
   return cause === 'unawaited-send' ? 'commit-before-processing' : cause
 }
 
-function listFaults(numbers: readonly number[]): string {
+export function listFaults(numbers: readonly number[]): string {
   if (numbers.length === 0) return 'no faults'
   return `fault${numbers.length === 1 ? '' : 's'} ${numbers.join(', ')}`
 }

@@ -38,6 +38,8 @@ type Decision = 'close' | undefined
 export class Traffic {
   /** In order of time. */
   readonly evidence: Evidence[] = []
+  /** The IDs of the cluster's request faults that only watch. */
+  readonly hookIds: number[] = []
   readonly #clock: RunClock
   readonly #armed = new Set<ArmedTrigger>()
   readonly #held = new Set<HeldRequest>()
@@ -51,7 +53,7 @@ export class Traffic {
   /** Starts to watch these requests of the clients that match `clientId`. */
   watch(cluster: Cluster, apis: Iterable<RequestName>, clientId: RegExp | undefined): void {
     for (const api of apis) {
-      cluster.fallbackFault({
+      const hook = cluster.fallbackFault({
         api,
         clientId,
         times: Infinity,
@@ -61,6 +63,7 @@ export class Traffic {
         onResponse: (response, request, info) =>
           this.#onResponse(info, request, response) as Promise<undefined>,
       })
+      this.hookIds.push(hook.id)
     }
   }
 

@@ -1,6 +1,6 @@
 import { faultName, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
-import { runPlan } from '../../chaos/run/run-plan.ts'
+import { runPlan, type RunObserver } from '../../chaos/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../chaos/run/run-result.ts'
 import { Trace } from '../../src/sim/trace.ts'
 import type { ObservedEvent } from './evidence.ts'
@@ -21,6 +21,8 @@ export interface CrashSweepOptions {
   readonly untilMs: number
   /** The topic whose log must be a prefix of the acknowledged records. */
   readonly topic: string
+  /** Watches each run of the sweep. */
+  readonly observer?: RunObserver
 }
 
 /** Combines the runs of a sweep on a single timeline. */
@@ -74,6 +76,7 @@ export function crashSweep(
     for (let operation = 1; operation <= MAX_OPERATIONS; operation += 1) {
       const events: ObservedEvent[] = []
       const result = runPlan(crashing(plan, ending, operation, options), {
+        observer: options.observer,
         onEvent: (event) => events.push({ atMs: event.atMs, event }),
       })
       const judged = withPrefix(result, events, ending.kind, options)

@@ -1,3 +1,4 @@
+import type { RunFeed } from '../../fixture/dashboard/replay/run-feed.ts'
 import { colors } from '../../src/real/colors.ts'
 
 export interface TimelineEntry {
@@ -13,6 +14,8 @@ interface Printer {
 /** Records the timeline of a scenario and prints each line as it happens. */
 export class LiveTimeline {
   readonly lines: TimelineEntry[] = []
+  /** Also receives the lines, if the run is recorded. */
+  feed: RunFeed | null = null
   readonly #startedMs = performance.now()
   readonly #isSilent: boolean
   #bar: Printer | null = null
@@ -30,9 +33,11 @@ export class LiveTimeline {
     return performance.now() - this.#startedMs
   }
 
-  log(text: string): void {
+  log(text: string, kind: 'action' | 'fault' = 'action'): void {
     const line = { atMs: Math.round(this.nowMs()), text }
     this.lines.push(line)
+    if (kind === 'fault') this.feed?.noteFault(line.atMs, text)
+    else this.feed?.noteAction(line.atMs, text)
     this.#print(`${colors.dim(`${seconds(line.atMs)} s`)}  ${text}\n`)
   }
 

@@ -6,13 +6,16 @@ import type { FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { PROBES } from '../../chaos/probes/index.ts'
 import { startExternalStage } from '../../chaos/real/external-stage.ts'
-import type { LiveStage } from '../../chaos/real/live-stage.ts'
 import { outOfReach, type FaultReach } from '../../chaos/real/process-fault-kinds.ts'
+import type { ProcessStage } from '../../chaos/real/process-stage.ts'
 import { startRealStage } from '../../chaos/real/real-stage.ts'
 import { runOnStage } from '../../chaos/real/run-on-stage.ts'
 import { ProbeCounter } from '../../chaos/run/probe-counter.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { startKafkaStage } from '../../chaos/apache-kafka/start-kafka-stage.ts'
+import type { Outcome } from '../../fixture/dashboard/model/recording.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
+import { describeCheck, failureLabel } from './display-names.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import { STANDARD_FIGURES } from './figures.ts'
 import { kafkajsClients } from './kafkajs-clients.ts'
@@ -26,6 +29,8 @@ export interface RunChoice {
   readonly bootstrapServers: string | null
   /** Receives progress messages during slow steps. */
   readonly onNotice: (text: string) => void
+  /** Records the run. The caller decides whether to keep it. */
+  readonly viewer?: RunViewer
 }
 
 export interface JudgedExpectation {
@@ -96,25 +101,38 @@ export async function runScenario(
   }))
   const end = verdictOf(scenario, result, expectations, choice.mode)
   const figures = [...STANDARD_FIGURES, ...scenario.figures]
+  const report: PlanReport = {
+    scenario: scenario.name,
+    mode: choice.mode,
+    seed: plan.seed,
+    ...end,
+    traceHash: result.traceHash,
+    tookMs: Math.round(performance.now() - startedMs),
+    virtualMs: Math.round(result.virtualMs),
+    lesson: scenario.lesson,
+    skipped,
+    expectations,
+    invariants: checkCounts(scenario, result),
+    outcomes: result.outcomes,
+    figures: Object.fromEntries(figures.map((each) => [each.name, each.value(evidence)])),
+    timeline: timelineOf(evidence, scenario.watch),
+    history: result.history,
+  }
+  choice.viewer?.conclude(outcomeOf(scenario, report, result))
+  return { evidence, report }
+}
+
+/** The verdict and the explanation for the replay. An unmet expectation is shown at the end. */
+function outcomeOf({ simPlay }: Scenario, report: PlanReport, { atMs }: RunResult): Outcome {
+  const { mode, verdict, broken, reason, lesson, expectations } = report
+  const isSweep = mode === 'sim' && simPlay !== null
+  const sweep = isSweep ? ' The scenario runs its plan many times, and this is the last run.' : ''
   return {
-    evidence,
-    report: {
-      scenario: scenario.name,
-      mode: choice.mode,
-      seed: plan.seed,
-      ...end,
-      traceHash: result.traceHash,
-      tookMs: Math.round(performance.now() - startedMs),
-      virtualMs: Math.round(result.virtualMs),
-      lesson: scenario.lesson,
-      skipped,
-      expectations,
-      invariants: checkCounts(scenario, result),
-      outcomes: result.outcomes,
-      figures: Object.fromEntries(figures.map((each) => [each.name, each.value(evidence)])),
-      timeline: timelineOf(evidence, scenario.watch),
-      history: result.history,
-    },
+    verdict,
+    summary: (broken === null ? lesson : `${failureLabel(broken)}: ${reason}`) + sweep,
+    details: expectations.map((each) => describeCheck({ ...each, passed: each.isMet })),
+    violationMs: broken === null ? null : atMs,
+    timeline: [],
   }
 }
 
@@ -129,15 +147,20 @@ async function runIn(
   choice: RunChoice,
   onHeard: (heard: ObservedEvent) => void,
 ): Promise<RunResult> {
-  if (choice.mode === 'sim') {
-    if (scenario.simPlay !== null) return scenario.simPlay(plan, onHeard)
+  const { mode, viewer } = choice
+  if (mode === 'sim') {
+    const observer =
+      viewer && new (await import('../../chaos/replay/sim-recording.ts')).SimRecording(viewer)
+    if (scenario.simPlay !== null) return scenario.simPlay(plan, onHeard, observer)
     return runAnyPlan(plan, {
+      observer,
       onEvent: (event) => onHeard({ atMs: event.atMs, event }),
       ...kafkajsClients(plan),
     })
   }
   const stage = await startStage(plan, choice)
   try {
+    await using _watch = viewer && (await watchStage(plan, stage, viewer))
     return await runOnStage(plan, stage, {
       ...kafkajsClients(plan),
       probes: PROBES,
@@ -151,10 +174,20 @@ async function runIn(
   }
 }
 
+async function watchStage(
+  plan: Plan,
+  stage: ProcessStage,
+  viewer: RunViewer,
+): Promise<AsyncDisposable> {
+  const { StageSource } = await import('../../chaos/real/stage-source.ts')
+  const recorder = viewer.begin(`${plan.name} (mode ${stage.mode}, seed ${plan.seed})`)
+  return viewer.watch(new StageSource(stage, recorder))
+}
+
 function startStage(
   plan: Plan,
   { mode, bootstrapServers, onNotice }: RunChoice,
-): Promise<LiveStage> {
+): Promise<ProcessStage> {
   const { brokers, controllers } = plan.cluster
   const nodes = `${brokers} nodes (n1 to n${brokers}), ${Math.min(brokers, controllers)} of them also controllers`
   if (mode === 'real') {

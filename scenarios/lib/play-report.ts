@@ -1,7 +1,8 @@
 import Table from 'cli-table3'
+import type { Outcome } from '../../fixture/dashboard/model/recording.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { Round, Tally } from './checks.ts'
-import { displayName } from './display-names.ts'
+import { describeCheck, displayName } from './display-names.ts'
 import { checkLine } from './plan-report-text.ts'
 import type { ScenarioResult } from './scenario.ts'
 import type { TimelineEntry } from './live-timeline.ts'
@@ -37,6 +38,19 @@ export function reportText(report: Report): string {
 export function reportJson(report: Report): string {
   const { result, ...rest } = report
   return JSON.stringify({ ...rest, ...result })
+}
+
+/** The verdict and the explanation for the replay. The checks run at the end. */
+export function replayOutcome({ verdict, error, result, tookMs }: Report, lesson: string): Outcome {
+  const all = result?.checks ?? []
+  const failed = all.find(({ passed }) => !passed)
+  return {
+    verdict,
+    summary: error ?? (failed === undefined ? lesson : describeCheck(failed)),
+    details: all.map(describeCheck),
+    violationMs: failed === undefined ? null : tookMs,
+    timeline: [],
+  }
 }
 
 function tables({ tally, rounds, figures }: ScenarioResult): readonly string[] {

@@ -28,6 +28,8 @@ import type { InvariantId } from '../../checker/invariants.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../checker/plan/plan.ts'
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
+import type { RunObserver } from '../../chaos/run/run-plan.ts'
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Round, Tally } from './checks.ts'
@@ -109,10 +111,14 @@ export interface ScenarioDefinition {
 }
 
 /** A custom simulated run, such as one that repeats the plan for every crash point. */
-export type SimPlay = (plan: Plan, onHeard: (heard: ObservedEvent) => void) => RunResult
+export type SimPlay = (
+  plan: Plan,
+  onHeard: (heard: ObservedEvent) => void,
+  observer?: RunObserver,
+) => RunResult
 
 /** A custom run on real processes, which writes its own timeline. */
-export type Play = (story: LiveTimeline) => Promise<ScenarioResult>
+export type Play = (story: LiveTimeline, viewer?: RunViewer) => Promise<ScenarioResult>
 
 export interface Scenario {
   readonly name: string
@@ -137,7 +143,11 @@ export interface Scenario {
 }
 
 /** A custom run on real processes with a configurable number of records. */
-export type Bulk = (story: LiveTimeline, records: number) => Promise<ScenarioResult>
+export type Bulk = (
+  story: LiveTimeline,
+  records: number,
+  viewer?: RunViewer,
+) => Promise<ScenarioResult>
 
 /** The result of a `play` or `bulk` run. */
 export interface ScenarioResult {

@@ -1,5 +1,5 @@
-import { faultName, type FaultKind } from '../../checker/plan/fault.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
+import { describeFaultEnd, describeFired } from '../../chaos/run/describe-fired.ts'
 import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, completedSends, type Evidence } from './evidence.ts'
 
@@ -36,44 +36,6 @@ interface Moment {
 
 const UNKNOWN: PartitionState = { leader: -1, epoch: -1, isr: [], highWatermark: -1 }
 
-const FAULT_VERBS: Readonly<Record<FaultKind, string>> = {
-  crash: 'was killed',
-  'power-cut': 'lost power',
-  'power-cut-all': 'lost power',
-  pause: 'was paused',
-  shutdown: 'began a controlled shutdown',
-  'slow-node': 'was slowed down',
-  'wipe-disk': 'was killed and its disk erased',
-  'stale-disk': 'was killed and its disk restored from a backup',
-  'bit-flip': 'had a bit flipped in a log segment',
-  'lose-write': 'will silently lose its next write',
-  'misdirect-write': 'will misdirect its next write',
-  'read-error': 'will fail its next disk read',
-  'write-error': 'will fail its next disk write',
-  'fsync-error': 'will fail its next fsync',
-  'lying-fsync': 'now has an fsync that does nothing',
-  'disk-full': 'ran out of disk space',
-  'log-dir-failure': 'lost a log directory',
-  'slow-disk': 'now has a slow disk',
-  'corrupt-index': 'was killed and its indexes corrupted',
-  latency: 'now has high network latency',
-  cut: 'was cut off from its peers',
-  reset: 'had its connections reset',
-  'lose-responses': 'had its responses dropped',
-  hold: 'had its open connections stalled',
-  clog: 'had its links stalled',
-  'clock-skew': 'had its wall clock skewed',
-  'clock-jump': 'had its wall clock shifted',
-  'clock-drift': 'now has a drifting clock',
-  'elect-preferred': 'was asked to elect preferred leaders',
-  'create-partitions': 'received a request to add partitions',
-  'recreate-topic': 'received requests to delete and re-create a topic',
-  'reassign-topic': 'received a partition reassignment',
-  'alter-topic': 'received a topic configuration change',
-  'client-crash': 'was killed',
-  'client-pause': 'was paused',
-}
-
 /** Lists faults and notable events in time order, each with the state of the partition. */
 export function timelineOf(evidence: Evidence, watched: Watched): readonly TimelineRow[] {
   const beginMs = chaosBeginMs(evidence)
@@ -99,17 +61,14 @@ export function timelineOf(evidence: Evidence, watched: Watched): readonly Timel
   return rows
 }
 
-function faultMoments({ row, node, atMs, isIdle }: FiredFault): readonly Moment[] {
-  const name = faultName(row.kind)
-  if (isIdle) return [{ atMs, text: `Fault ${name} did not apply to ${row.target}`, weight: 1 }]
-  const params = Object.entries(row.params ?? {}).map(([key, value]) => `${key}=${String(value)}`)
-  const details = params.length === 0 ? '' : ` (${params.join(', ')})`
-  const subject = row.target === node ? node : `${node} [${row.target}]`
-  const text = `Fault ${name}: ${subject} ${FAULT_VERBS[row.kind]}${details}`
+function faultMoments(fired: FiredFault): readonly Moment[] {
+  const { row, atMs, isIdle } = fired
+  const text = describeFired(fired)
+  if (isIdle) return [{ atMs, text, weight: 1 }]
   const start: Moment = { atMs, text, weight: row.kind === 'elect-preferred' ? 1 : 0 }
   const durationMs = row.untilMs === undefined ? 0 : row.untilMs - row.atMs
   if (durationMs === 0) return [start]
-  return [start, { atMs: atMs + durationMs, text: `Fault ${name} on ${node} ended`, weight: 0 }]
+  return [start, { atMs: atMs + durationMs, text: describeFaultEnd(fired), weight: 0 }]
 }
 
 function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonly Moment[] {

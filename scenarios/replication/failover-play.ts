@@ -1,4 +1,5 @@
 // Runs failover.scenario.ts for the catalogue, and adds the figures that its report has.
+import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RecordedEvent } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { expectationsOf } from '../application/validate.ts'
@@ -23,7 +24,10 @@ interface Takeover {
   truncatedRecords: number
 }
 
-export async function playFailover(story: LiveTimeline): Promise<ScenarioResult> {
+export async function playFailover(
+  story: LiveTimeline,
+  viewer?: RunViewer,
+): Promise<ScenarioResult> {
   const takeovers: Takeover[] = []
   let tally: Tally | undefined
   const count = async (cluster: Cluster): Promise<void> => {
@@ -37,6 +41,7 @@ export async function playFailover(story: LiveTimeline): Promise<ScenarioResult>
     },
     {
       shrink: 0,
+      viewer,
       onProgress: ({ text, atMs }) => {
         if (atMs === null) return
         const [, killed] = /^Broker (\d+) can no longer replicate/.exec(text) ?? []

@@ -62,5 +62,5 @@ export const failover = scenario('failover', {
       ],
     },
   ],
-  play: async (story) => (await import('./failover-play.ts')).playFailover(story),
+  play: async (story, viewer) => (await import('./failover-play.ts')).playFailover(story, viewer),
 })

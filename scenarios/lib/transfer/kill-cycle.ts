@@ -35,7 +35,7 @@ export async function killInTurn(options: KillCycleOptions): Promise<Kills> {
     switch (turn % 5) {
       case 0:
       case 3:
-        story.log(`Sending SIGKILL to copier ${id} (pid ${copier.pid})`)
+        story.log(`Sending SIGKILL to copier ${id} (pid ${copier.pid})`, 'fault')
         copier.kill()
         kills.copiers += 1
         break
@@ -71,7 +71,7 @@ async function killBroker(
     offsets: `the group coordinator of ${id}`,
   }[role]
   const broker = cluster.broker(victim)
-  story.log(`Sending SIGKILL to broker ${victim} (pid ${broker.pid}), ${description}`)
+  story.log(`Sending SIGKILL to broker ${victim} (pid ${broker.pid}), ${description}`, 'fault')
   await broker.kill()
   await pause(DOWN_MS)
   await broker.start()

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { createProgress, type Progress } from '../../../chaos/campaign/progress.ts'
+import type { RunViewer } from '../../../fixture/dashboard/replay/run-viewer.ts'
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
@@ -23,7 +24,12 @@ const LIMIT_MS = 3_600_000
  * Copies `count` records exactly once between two topics on a real cluster, while copiers, leaders
  * and coordinators are repeatedly killed.
  */
-export async function transfer(story: LiveTimeline, count: number): Promise<ScenarioResult> {
+export async function transfer(
+  story: LiveTimeline,
+  count: number,
+  viewer?: RunViewer,
+): Promise<ScenarioResult> {
+  story.feed = viewer?.begin(`exactly-once-transfer (${count} records)`).feed ?? null
   const directory = temporaryDirectory()
   const copiers: CopyProcess[] = []
   try {
@@ -37,6 +43,7 @@ export async function transfer(story: LiveTimeline, count: number): Promise<Scen
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
       },
     })
+    await using _watch = await viewer?.watchCluster(cluster, story)
     story.log(`Started ${BROKERS} broker processes with logs on disk`)
     const client = createClient({
       bootstrapServers: cluster.bootstrapServers,

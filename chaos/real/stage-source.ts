@@ -1,0 +1,123 @@
+import type { NodeStatus, TopicStatus } from '../../broker/index.ts'
+import type { NodeSample } from '../../fixture/dashboard/cluster-observer.ts'
+import { processStateOf } from '../../fixture/dashboard/fault-list.ts'
+import type { Frame } from '../../fixture/dashboard/model/frame.ts'
+import type { Recorder } from '../../fixture/dashboard/replay/recorder.ts'
+import type { RunFeed } from '../../fixture/dashboard/replay/run-feed.ts'
+import type { TimedSource } from '../../fixture/dashboard/replay/run-viewer.ts'
+import { PlanObserver } from '../replay/plan-observer.ts'
+import type { ClusterSnapshot, WatchedPartition } from './cluster-watch.ts'
+import type { ProcessStage } from './process-stage.ts'
+import type { StageNode } from './stage-node.ts'
+
+/** A frame shows the last known state of a node that takes longer to report. */
+const STATUS_TIMEOUT_MS = 300
+const METADATA_ONLY =
+  'These brokers are observed through Metadata requests, so their logs, groups and transactions are unknown.'
+const NO_QUORUM = 'The controller quorum of an external cluster is unknown too.'
+
+/** Observes the processes of a stage. For Apache Kafka, it shows what the stage's polls return. */
+export class StageSource implements TimedSource {
+  readonly feed: RunFeed
+  readonly #stage: ProcessStage
+  readonly #observer: PlanObserver
+  /** The latest snapshot to which any node responded. */
+  #snapshot: ClusterSnapshot
+
+  constructor(stage: ProcessStage, { feed, notes }: Recorder) {
+    this.feed = feed
+    this.#stage = stage
+    this.#snapshot = stage.snapshot
+    const nodeIds = new Map(stage.nodes.map(({ name, id }) => [name, id]))
+    this.#observer = new PlanObserver(stage, feed, nodeIds)
+    stage.onEvent((event) => this.#observer.onEvent(event))
+    if (stage.mode !== 'kafka') return
+    notes.push(METADATA_ONLY, ...(stage.nodes.some(({ isVoter }) => isVoter) ? [] : [NO_QUORUM]))
+    for (const text of notes) feed.noteAction(this.nowMs(), text)
+  }
+
+  /** The recorder calls this often, so a fault that causes no event still gets a step in time. */
+  nowMs(): number {
+    this.#observer.checkFaults()
+    return this.#stage.nowMs()
+  }
+
+  async frame(): Promise<Frame> {
+    if (this.#stage.mode === 'kafka') return this.#frameFromMetadata()
+    const { nodes } = this.#stage
+    const statuses = await Promise.all(nodes.map(readStatus))
+    return this.#observer.buildFrame(nodes.map((node, i) => sampleOf(node, statuses[i] ?? null)))
+  }
+
+  #frameFromMetadata(): Frame {
+    const { nodes, snapshot } = this.#stage
+    if (snapshot.responding.length > 0) {
+      for (const [key, partition] of snapshot.partitions) {
+        const before = this.#snapshot.partitions.get(key)
+        if (before !== undefined) this.#reportChange(before, partition)
+      }
+      this.#snapshot = snapshot
+    }
+    const status = statusOf(this.#snapshot)
+    const frame = this.#observer.buildFrame(nodes.map((node) => sampleOf(node, status)))
+    return {
+      ...frame,
+      nodes: frame.nodes.map((node) => ({
+        ...node,
+        isFenced: node.isFenced && this.#snapshot.responding.length > 0,
+        isActiveController: node.id === snapshot.controller,
+        quorum: null,
+      })),
+    }
+  }
+
+  /** Reports the difference between two polls as the controller's events. */
+  #reportChange(
+    before: WatchedPartition,
+    { topic, partition, leader, isr }: WatchedPartition,
+  ): void {
+    const report = (kind: string, fields: object): void =>
+      this.#observer.onEvent({ atMs: 0, node: '', kind, fields: { topic, partition, ...fields } })
+    // Metadata does not say whether an election was unclean, so none is shown as such.
+    if (leader !== before.leader) report('controller.leader-elected', { leader, isUnclean: false })
+    if (isr.length !== before.isr.length || isr.some((id) => !before.isr.includes(id))) {
+      report('controller.isr-changed', { isr, previousIsr: before.isr })
+    }
+  }
+}
+
+function readStatus(node: StageNode): Promise<NodeStatus | null> {
+  const { promise, resolve } = Promise.withResolvers<NodeStatus | null>()
+  const timer = setTimeout(resolve, STATUS_TIMEOUT_MS, null)
+  // A node that is starting has no state to report yet.
+  ;(node.status?.() ?? Promise.resolve(null)).then(resolve, () => resolve(null))
+  return promise.finally(() => clearTimeout(timer))
+}
+
+function sampleOf(
+  { id, isUp, isPaused, addresses }: StageNode,
+  status: NodeStatus | null,
+): NodeSample {
+  const address = `${addresses.host}:${addresses.client.proxyPort}`
+  return { id, address, status, process: processStateOf({ isRunning: isUp, isPaused }) }
+}
+
+/** Only the metadata is known. The caller removes the placeholder for the quorum from the frame. */
+function statusOf({ partitions, unfenced }: ClusterSnapshot): NodeStatus {
+  const topics = [...Map.groupBy(partitions.values(), ({ topic }) => topic)].map(
+    ([name, all]): TopicStatus => ({
+      name,
+      id: name,
+      isInternal: name.startsWith('__'),
+      partitions: all.sort((a, b) => a.partition - b.partition),
+    }),
+  )
+  return {
+    isBroker: true,
+    quorum: { isVoter: false, role: 'follower', epoch: -1, logEndOffset: -1 },
+    metadata: { offset: 0, brokers: unfenced.map((id) => ({ id, isFenced: false })), topics },
+    replicas: [],
+    groups: [],
+    transactions: [],
+  }
+}

@@ -1,0 +1,68 @@
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
+import type { Replay } from './replay.ts'
+
+/** Playback follows the run's time, but shows each step for at least and at most this long. */
+const MIN_STEP_MS = 100
+const MAX_STEP_MS = 1000
+
+export interface Player {
+  readonly step: number
+  readonly isPlaying: boolean
+  /** Moves to a step, and pauses. */
+  readonly seek: (step: number) => void
+  /** Moves to the previous (-1) or next (1) step with a notable event, or else to that end. */
+  readonly skip: (direction: -1 | 1) => void
+  readonly toggle: () => void
+}
+
+/** The position in a replay, which the keyboard also controls. */
+export function usePlayer(replay: Replay): Player {
+  const { frames, lastStep, notableSteps } = replay
+  const [{ step, isPlaying }, setState] = useState({ step: replay.openingStep, isPlaying: false })
+  const seek = (to: number): void =>
+    setState({ step: Math.max(0, Math.min(lastStep, to)), isPlaying: false })
+  const player: Player = {
+    step,
+    isPlaying,
+    seek,
+    skip: (direction) =>
+      seek(
+        direction === 1
+          ? (notableSteps.find((each) => each > step) ?? lastStep)
+          : (notableSteps.findLast((each) => each < step) ?? 0),
+      ),
+    toggle: () =>
+      setState({ step: step === lastStep ? 0 : step, isPlaying: !isPlaying && lastStep > 0 }),
+  }
+  useEffect(() => {
+    if (!isPlaying) return undefined
+    const gapMs = (frames[step + 1]?.atMs ?? 0) - (frames[step]?.atMs ?? 0)
+    const advance = (): void =>
+      setState((now) =>
+        now.isPlaying ? { step: now.step + 1, isPlaying: now.step + 1 < lastStep } : now,
+      )
+    const timer = setTimeout(advance, Math.max(MIN_STEP_MS, Math.min(MAX_STEP_MS, gapMs)))
+    return () => clearTimeout(timer)
+  }, [frames, lastStep, step, isPlaying])
+  useLayoutEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => handleKey(event, player, lastStep)
+    addEventListener('keydown', onKeyDown)
+    return () => removeEventListener('keydown', onKeyDown)
+  })
+  return player
+}
+
+/** Leaves a key to the browser or to the focused control if it has a meaning there. */
+function handleKey(event: KeyboardEvent, player: Player, lastStep: number): void {
+  const { key, shiftKey, altKey, ctrlKey, metaKey, target } = event
+  const isIn = (selector: string): boolean => target instanceof Element && target.matches(selector)
+  if (altKey || ctrlKey || metaKey || isIn('input[type=search], select, textarea')) return
+  if (key === 'ArrowLeft' || key === 'ArrowRight') {
+    const direction = key === 'ArrowLeft' ? -1 : 1
+    if (shiftKey) player.skip(direction)
+    else player.seek(player.step + direction)
+  } else if (key === 'Home' || key === 'End') player.seek(key === 'Home' ? 0 : lastStep)
+  else if (key === ' ' && !isIn('button, summary, input[type=checkbox]')) player.toggle()
+  else return
+  event.preventDefault()
+}

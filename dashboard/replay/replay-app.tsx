@@ -1,0 +1,29 @@
+import type { JSX } from 'preact'
+import { useMemo } from 'preact/hooks'
+import type { PageData } from '../../fixture/dashboard/model/page-data.ts'
+import type { Recording } from '../../fixture/dashboard/model/recording.ts'
+import { Badge } from '../components/badge.tsx'
+import { Shell } from '../shell.tsx'
+import { OutcomePanel } from './outcome-panel.tsx'
+import { usePlayer } from './player.ts'
+import { Replay } from './replay.ts'
+import { Timeline } from './timeline.tsx'
+
+interface ReplayAppProps {
+  readonly page: PageData
+  readonly recording: Recording
+}
+
+/** The page of a finished run. */
+export function ReplayApp({ page, recording }: ReplayAppProps): JSX.Element {
+  const replay = useMemo(() => new Replay(recording), [recording])
+  const player = usePlayer(replay)
+  const state = useMemo(() => replay.stateAt(player.step), [replay, player.step])
+  const toolbar = (
+    <>
+      <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
+      {recording.steps.length > 0 && <Timeline replay={replay} player={player} />}
+    </>
+  )
+  return <Shell page={page} {...state} status={<Badge>Replay</Badge>} toolbar={toolbar} />
+}
