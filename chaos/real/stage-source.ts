@@ -36,9 +36,7 @@ export class StageSource implements TimedSource {
     for (const text of notes) feed.noteAction(this.nowMs(), text)
   }
 
-  /** The recorder calls this often, so a fault that causes no event still gets a step in time. */
   nowMs(): number {
-    this.#observer.checkFaults()
     return this.#stage.nowMs()
   }
 
@@ -65,7 +63,7 @@ export class StageSource implements TimedSource {
       nodes: frame.nodes.map((node) => ({
         ...node,
         isFenced: node.isFenced && this.#snapshot.responding.length > 0,
-        isActiveController: node.id === snapshot.controller,
+        isActiveController: node.id === snapshot.controller && node.process !== 'stopped',
         quorum: null,
       })),
     }

@@ -8,11 +8,9 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
 import type { RunFlags } from './run-flags.ts'
-import { viewRuns } from './view-runs.ts'
+import { REPEAT_GRACE_MS, viewRuns } from './view-runs.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2 } as const
-/** npm forwards the terminal's Ctrl-C, so the process gets it twice. */
-const REPEAT_GRACE_MS = 500
 
 /**
  * Runs a scenario, prints its report and sets the exit code. `words` is the command line without

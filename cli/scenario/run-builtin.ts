@@ -181,14 +181,13 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
     const report = await runNegativeControl(scenario, twin, choice)
     reports.push(report)
     // The replay shows the first control that did not fail as expected, or else the first of all.
-    if (
-      twin.plant === undefined &&
-      (shown === null || (shown.isAsItShould && !report.isAsItShould))
-    ) {
+    const isPreferred = shown === null || (shown.isAsItShould && !report.isAsItShould)
+    if (twin.plant === undefined && isPreferred) {
       shown = report
+      // Such a run may pass, but the scenario's lesson does not hold for it.
+      if (twin.mustFail === undefined) options.viewer?.conclude({ summary: twin.says })
       options.viewer?.keep(
         `This is the negative control "${displayName(twin.name)}".`,
-        twin.says,
         report.detail,
       )
     }

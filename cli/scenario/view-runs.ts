@@ -5,6 +5,9 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import type { ViewFlags } from './run-flags.ts'
 
+/** npm forwards the terminal's Ctrl-C, so the process gets it twice. */
+export const REPEAT_GRACE_MS = 500
+
 export interface ViewContext {
   /** Whether the runs are simulated, so that only their replay can be shown. */
   readonly isSimulated?: boolean
@@ -33,8 +36,8 @@ export async function viewRuns(flags: ViewFlags, context: ViewContext, runs: Run
   const file = html === undefined ? undefined : { path: html, option: '--html' }
   const viewer = new RunViewer({ file, server })
   try {
-    // A simulation blocks the event loop, so nothing is served until it has ended.
     await server?.idle()
+    // A simulation blocks the event loop, so its URL is of no use until it has ended.
     if (server !== undefined && !isSimulated) await announce(server, waits)
     if (!(await runs(viewer))) return
     await viewer.publish()
@@ -68,8 +71,7 @@ async function announce(server: RunServer, waits: boolean): Promise<void> {
 
 /** The exit code remains that of the verdict. */
 async function serveUntilStopped(server: RunServer): Promise<void> {
-  // npm forwards the terminal's Ctrl-C, so the process gets it twice.
-  const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: Infinity })
+  const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   process.stderr.write(`replay at ${server.url}\nPress Ctrl-C to exit.\n`)
   await stop.requested
 }

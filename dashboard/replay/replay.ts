@@ -39,6 +39,8 @@ export class Replay {
     for (const [index, { atMs, text }] of outcome.timeline.entries()) {
       this.#insert({ id: -2 - index, atMs, level: 'notice', kind: 'evidence', text })
     }
+    for (const feed of this.#feeds) feed.sort((a, b) => a.atMs - b.atMs)
+    // The violation comes last in its step, so that it heads the feed when the page opens.
     if (outcome.violationMs !== null) {
       const [atMs, [text = '']] = [outcome.violationMs, outcome.summary.split('\n')]
       marks.push({ kind: 'violation', step: this.stepAt(atMs), text })
@@ -82,7 +84,7 @@ export class Replay {
     const feed = [...new Map(items.map((item) => [item.id, item])).values()]
     return {
       frame: this.frames[step] ?? EMPTY_FRAME,
-      feed: feed.sort((a, b) => a.atMs - b.atMs).slice(-FEED_LENGTH),
+      feed: feed.slice(-FEED_LENGTH),
       lagHistory,
     }
   }

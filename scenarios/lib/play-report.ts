@@ -41,15 +41,17 @@ export function reportJson(report: Report): string {
 }
 
 /** The verdict and the explanation for the replay. The checks run at the end. */
-export function replayOutcome({ verdict, error, result, tookMs }: Report, lesson: string): Outcome {
+export function replayOutcome(
+  { verdict, error, result, tookMs }: Report,
+  lesson: string,
+): Partial<Outcome> {
   const all = result?.checks ?? []
   const failed = all.find(({ passed }) => !passed)
   return {
     verdict,
     summary: error ?? (failed === undefined ? lesson : describeCheck(failed)),
     details: all.map(describeCheck),
-    violationMs: failed === undefined ? null : tookMs,
-    timeline: [],
+    ...(failed !== undefined && { violationMs: tookMs }),
   }
 }
 

@@ -1,0 +1,202 @@
+// Drives the pages of `--html` and `--dashboard` in Chromium.
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { Page } from 'playwright-core'
+import { describe, expect, it } from 'vitest'
+import { checkPage, MARKUP, openPage } from '../support/browser.ts'
+import { UserProject } from '../support/user-project.ts'
+
+/** An application with markup in its names and records, which writes each record twice. */
+const DUPLICATING = `
+import { Kafka, logLevel } from 'kafkajs'
+const markup = ${JSON.stringify(MARKUP)}
+export default {
+  name: markup,
+  input: {
+    topic: 'orders',
+    records: Array.from({ length: 60 }, (_, index) => ({ key: markup + index, value: markup })),
+  },
+  app: async ({ cluster }) => {
+    const kafka = new Kafka({ ...cluster.clientConfig('kafkajs'), clientId: markup, logLevel: logLevel.NOTHING })
+    const producer = kafka.producer()
+    const consumer = kafka.consumer({ groupId: markup, maxWaitTimeInMs: 100 })
+    await producer.connect()
+    await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
+    let copies = 1
+    globalThis.startDuplicating = () => void (copies = 2)
+    await consumer.run({
+      eachMessage: async ({ message: { key, value } }) => {
+        for (let copy = 0; copy < copies; copy += 1) {
+          await producer.send({ topic: 'invoices', messages: [{ key, value }] })
+        }
+      },
+    })
+    return () => Promise.all([consumer.disconnect(), producer.disconnect()])
+  },
+  faults: [{ name: markup, at: '800ms', fault: () => globalThis.startDuplicating() }],
+  expect: { output: 'invoices', guarantee: 'exactly-once' },
+}`
+
+/** Each run lasts until the test creates a second topic through the dashboard's control API. */
+const GATED = `
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Kafka } from 'kafkajs'
+export default {
+  topics: { gate: { partitions: 1 } },
+  app: async ({ cluster }) => {
+    const admin = new Kafka(cluster.clientConfig('kafkajs')).admin()
+    await admin.listTopics()
+    return () => admin.disconnect()
+  },
+  faults: [{
+    name: 'Wait for the test',
+    fault: async (k) => {
+      while ((await k.admin.listTopics()).length === 1) await sleep(50)
+    },
+  }],
+  expect: { name: 'the run ends', check: () => true },
+}`
+
+const open = (project: UserProject, file: string) =>
+  openPage(pathToFileURL(join(project.path, file)).href, { offline: true })
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name })
+const region = (page: Page, name: string) => page.getByRole('region', { name, exact: true })
+const stepOf = async (page: Page) => Number(await page.getByRole('slider').inputValue())
+const expectStep = (page: Page, step: number) => expect.poll(() => stepOf(page)).toBe(step)
+
+async function waitForUrl(command: { readonly output: string }) {
+  await expect.poll(() => command.output).toMatch(/dashboard at \S+\n/)
+  return /dashboard at (\S+)/.exec(command.output)![1]!
+}
+
+describe('a replay', () => {
+  it('steps, scrubs and plays through an election and a truncation', async () => {
+    const project = await UserProject.shared()
+    await project.run('kafkette scenario zombie-leader --mode sim --html run.html')
+    const page = await open(project, 'run.html')
+    const [feed, faults] = [region(page, 'Events'), region(page, 'Active faults')]
+    const partition = page.getByRole('article', { name: 't-0' })
+    await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
+    const opening = await stepOf(page)
+    expect(await feed.textContent()).not.toContain('Fault pause')
+
+    await button(page, 'Next step').click()
+    await faults.getByText('was paused').waitFor()
+    expect(await partition.textContent()).not.toContain('elected')
+    await button(page, 'Next event').click()
+    await partition.getByText(/broker \d elected/).waitFor()
+    expect(await partition.textContent()).not.toContain('truncated its log')
+    await expect
+      .poll(async () => {
+        await page.keyboard.press('Shift+ArrowRight')
+        return feed.textContent()
+      })
+      .toContain('truncated t-0')
+    await partition.getByText('truncated its log').waitFor()
+    await faults.getByText('None.').waitFor()
+    await checkPage(page, 'replay-truncation')
+
+    await button(page, /^Fault at/).click()
+    await expectStep(page, opening + 1)
+    await page.keyboard.press('ArrowLeft')
+    await expectStep(page, opening)
+    await button(page, 'Previous step').click()
+    await expectStep(page, opening - 1)
+    expect(await feed.textContent()).not.toMatch(/Fault pause|truncated/)
+
+    const slider = page.getByRole('slider')
+    const last = Number(await slider.getAttribute('max'))
+    const { x, y, width, height } = (await slider.boundingBox())!
+    await page.mouse.move(x + width / 4, y + height / 2)
+    await page.mouse.down()
+    await page.mouse.move(x + width / 2, y + height / 2, { steps: 4 })
+    await page.mouse.up()
+    const middle = await stepOf(page)
+    expect(Math.abs(middle - last / 2)).toBeLessThanOrEqual(1)
+    // The slider has the focus, and must not handle the key a second time.
+    await page.keyboard.press('ArrowRight')
+    await expectStep(page, middle + 1)
+
+    await page.keyboard.press('Home')
+    await expectStep(page, 0)
+    await page.keyboard.press('Space')
+    await expect.poll(() => stepOf(page)).toBeGreaterThan(1)
+    await button(page, /^Pause$/).click()
+    await button(page, /^Play$/).waitFor()
+    await slider.fill(String(last - 2))
+    await button(page, /^Play$/).click()
+    await expectStep(page, last)
+    await button(page, /^Play$/).waitFor()
+    await page.setViewportSize({ width: 400, height: 800 })
+    await checkPage(page, 'replay-narrow')
+  })
+
+  it('opens at the violation, and shows markup as text', async () => {
+    const project = await UserProject.shared()
+    project.write('duplicating.mjs', DUPLICATING)
+    await project.run('kafkette scenario ./duplicating.mjs --shrink 0 --html run.html', 1)
+    const page = await open(project, 'run.html')
+    const [verdict, feed] = [region(page, 'Verdict'), region(page, 'Events')]
+    const violation = await stepOf(page)
+    expect(await verdict.textContent()).toMatch(
+      /Verdict: fail.*<img src=x.*is in the output 2 times/,
+    )
+    expect(await verdict.getByText(/^Remedy:/).isVisible()).toBe(true)
+    expect(await feed.getByRole('listitem').first().textContent()).toContain('Violation: Record')
+    expect(await feed.textContent()).toContain('Produce sends record')
+    expect(await feed.getByText(MARKUP, { exact: true }).count()).toBe(1)
+    await checkPage(page, 'replay-violation')
+
+    await button(page, 'Previous step').click()
+    await expect.poll(() => feed.textContent()).not.toContain('Violation')
+    await button(page, 'Go to the violation').click()
+    await expectStep(page, violation)
+
+    await page.getByRole('link', { name: 'Groups' }).click()
+    await page.keyboard.press('End')
+    await page.getByRole('heading', { name: `Group ${MARKUP}` }).waitFor()
+    await page.getByText('Lag over time').waitFor()
+    await checkPage(page, 'replay-groups')
+    expect(await page.title()).toContain(MARKUP)
+  })
+})
+
+describe('--dashboard', () => {
+  it('waits for the page, shows every run at one URL, and then serves the replay', async () => {
+    const project = await UserProject.shared()
+    project.write('gated.mjs', GATED)
+    await using command = project.start(
+      'kafkette scenario ./gated.mjs --runs 2 --dashboard --dashboard-wait',
+    )
+    const url = await waitForUrl(command)
+    expect(await (await fetch(url)).text()).toContain('"runId":"none"')
+    expect(command.output).not.toContain('Seed 1')
+    const page = await openPage(url)
+    for (const seed of [1, 2]) {
+      await page.getByRole('heading', { name: `gated (seed ${seed})` }).waitFor()
+      await region(page, 'Active faults').getByText('Wait for the test').waitFor()
+      await button(page, 'Kill broker 1').waitFor()
+      if (seed === 1) await checkPage(page, 'scenario-live')
+      const response = await fetch(`${url}/control/topics`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: '{}',
+      })
+      expect(response.status).toBe(200)
+    }
+    await page.getByText('All 2 seeds passed, and seed 2 is the last.').waitFor()
+    await expect.poll(() => command.output).toContain(`replay at ${url}\nPress Ctrl-C`)
+  })
+
+  it('shows a built-in scenario on real processes read-only', async () => {
+    const project = await UserProject.shared()
+    await using command = project.start(
+      'kafkette scenario zombie-leader --mode real --dashboard --dashboard-wait',
+    )
+    const page = await openPage(await waitForUrl(command))
+    await region(page, 'Active faults').getByText('was paused').waitFor()
+    expect(await page.getByRole('article', { name: 't-0' }).textContent()).not.toContain('unknown')
+    expect(await button(page, /Kill|Undo/).count()).toBe(0)
+    await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
+  })
+})

@@ -1,0 +1,19 @@
+import { readFileSync } from 'node:fs'
+import { applyPatch, EMPTY_FRAME } from '../../fixture/dashboard/model/frame-patch.ts'
+import { PAGE_DATA_ID, type PageData } from '../../fixture/dashboard/model/page-data.ts'
+import type { Recording } from '../../fixture/dashboard/model/recording.ts'
+
+export function unpack(recording: Recording) {
+  let frame = EMPTY_FRAME
+  const frames = recording.steps.map(({ patch }) => (frame = applyPatch(frame, patch)))
+  return { ...recording, frames, feed: recording.steps.flatMap(({ feed }) => feed) }
+}
+
+export function parsePage(html: string) {
+  return JSON.parse(new RegExp(`id="${PAGE_DATA_ID}">(.*)</script>`).exec(html)![1]!) as PageData
+}
+
+export function readReplay(path: string) {
+  const { title, recording } = parsePage(readFileSync(path, 'utf8'))
+  return { title, ...unpack(recording!) }
+}
