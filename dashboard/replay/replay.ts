@@ -3,7 +3,7 @@ import { applyPatch, EMPTY_FRAME } from '../../fixture/dashboard/model/frame-pat
 import type { Frame } from '../../fixture/dashboard/model/frame.ts'
 import { FAULT_INJECTED, type Recording } from '../../fixture/dashboard/model/recording.ts'
 import type { Dashboard } from '../state/context.ts'
-import { LagHistory } from '../state/lag-history.ts'
+import { LagHistory, type LagPoint } from '../state/lag-history.ts'
 
 /** Two reports of one event may read the clock this far apart. */
 const SAME_EVENT_MS = 20
@@ -76,16 +76,14 @@ export class Replay {
     return step === -1 ? this.lastStep : step
   }
 
-  /** What a live page would have shown at this step. */
+  /** The cluster at this step, and what had happened until then. */
   stateAt(step: number): Pick<Dashboard, 'frame' | 'feed' | 'lagHistory'> {
-    const lagHistory = new LagHistory()
-    for (const frame of this.frames.slice(0, step + 1)) lagHistory.add(frame)
     const items = this.#feeds.slice(0, step + 1).flat()
     const feed = [...new Map(items.map((item) => [item.id, item])).values()]
     return {
       frame: this.frames[step] ?? EMPTY_FRAME,
       feed: feed.slice(-FEED_LENGTH),
-      lagHistory,
+      lagHistory: new RecordedLag(this.frames.slice(0, step + 1)),
     }
   }
 
@@ -95,5 +93,22 @@ export class Replay {
       text === item.text && Math.abs(atMs - item.atMs) <= SAME_EVENT_MS
     if (this.#feeds.some((feed) => feed.some(isKnown))) return
     this.#feeds[this.stepAt(item.atMs)]?.push(item)
+  }
+}
+
+/** Has a point for every step, whereas a live history skips frames and forgets old ones. */
+class RecordedLag extends LagHistory {
+  readonly #frames: readonly Frame[]
+
+  constructor(frames: readonly Frame[]) {
+    super()
+    this.#frames = frames
+  }
+
+  override of(group: string): readonly LagPoint[] {
+    return this.#frames.flatMap(({ atMs, groups }) => {
+      const lag = groups.find(({ id }) => id === group)?.lag ?? null
+      return lag === null ? [] : { atMs, lag }
+    })
   }
 }

@@ -62,7 +62,10 @@ const open = (project: UserProject, file: string) =>
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name })
 const region = (page: Page, name: string) => page.getByRole('region', { name, exact: true })
 const stepOf = async (page: Page) => Number(await page.getByRole('slider').inputValue())
-const expectStep = (page: Page, step: number) => expect.poll(() => stepOf(page)).toBe(step)
+
+async function expectStep(page: Page, step: number) {
+  await expect.poll(() => stepOf(page)).toBe(step)
+}
 
 async function waitForUrl(command: { readonly output: string }) {
   await expect.poll(() => command.output).toMatch(/dashboard at \S+\n/)
@@ -155,7 +158,9 @@ describe('a replay', () => {
     await page.getByRole('link', { name: 'Groups' }).click()
     await page.keyboard.press('End')
     await page.getByRole('heading', { name: `Group ${MARKUP}` }).waitFor()
-    await page.getByText('Lag over time').waitFor()
+    await page.getByRole('button', { name: 'Next step', disabled: true }).waitFor()
+    const lag = await region(page, 'Groups').getByRole('cell').last().textContent()
+    await page.getByText(`Lag over time: now ${lag} records`).waitFor()
     await checkPage(page, 'replay-groups')
     expect(await page.title()).toContain(MARKUP)
   })
