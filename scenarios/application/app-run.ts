@@ -253,7 +253,6 @@ class AppRun {
 
   /** The schedule's active faults, and their effects on the cluster. */
   #listFaults(ofCluster: readonly FaultState[]): readonly FaultState[] {
-    const hooks = new Set(this.#traffic.hookIds.map((id) => `/faults/${id}`))
     const active = this.#faults
       .filter(({ firedMs, endedMs }) => firedMs !== null && endedMs === null)
       .map(({ number, description }) => {
@@ -264,7 +263,7 @@ class AppRun {
           undo: null,
         }
       })
-    return [...active, ...ofCluster.filter(({ id }) => !hooks.has(id))]
+    return [...active, ...ofCluster]
   }
 
   #evidence(): RunEvidence {

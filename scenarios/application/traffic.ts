@@ -38,8 +38,6 @@ type Decision = 'close' | undefined
 export class Traffic {
   /** In order of time. */
   readonly evidence: Evidence[] = []
-  /** The IDs of the cluster's request faults that only watch. */
-  readonly hookIds: number[] = []
   readonly #clock: RunClock
   readonly #armed = new Set<ArmedTrigger>()
   readonly #held = new Set<HeldRequest>()
@@ -53,7 +51,7 @@ export class Traffic {
   /** Starts to watch these requests of the clients that match `clientId`. */
   watch(cluster: Cluster, apis: Iterable<RequestName>, clientId: RegExp | undefined): void {
     for (const api of apis) {
-      const hook = cluster.fallbackFault({
+      cluster.fallbackFault({
         api,
         clientId,
         times: Infinity,
@@ -63,7 +61,6 @@ export class Traffic {
         onResponse: (response, request, info) =>
           this.#onResponse(info, request, response) as Promise<undefined>,
       })
-      this.hookIds.push(hook.id)
     }
   }
 

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import type { PartitionState } from '../../../fixture/dashboard/model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Checkbox, TextField } from '../../components/fields.tsx'
 import { usePage } from '../../components/pager.tsx'
@@ -18,7 +19,9 @@ export function ClusterView(): JSX.Element {
   const { frame } = useDashboard()
   const { id: topic } = useLocation()
   const { items: nodes, pager } = usePage(frame.nodes, CARDS_PER_PAGE, 'nodes')
-  const voters = frame.nodes.filter(({ quorum }) => quorum?.isVoter ?? true)
+  // A node that has not reported counts as a voter, unless none has.
+  const isKnown = frame.nodes.some(({ quorum }) => quorum !== null)
+  const voters = frame.nodes.filter(({ quorum }) => quorum?.isVoter ?? isKnown)
   const running = voters.filter(({ process }) => process === 'running').length
   const hasController = frame.nodes.some(({ isActiveController }) => isActiveController)
   return (
@@ -44,6 +47,11 @@ export function ClusterView(): JSX.Element {
       <Partitions key={topic} topic={topic} />
     </>
   )
+}
+
+/** Such offsets would leave no room for the log in a card of the usual width. */
+function hasLongOffsets({ replicas }: PartitionState): boolean {
+  return replicas.some(({ log }) => log !== null && log.end >= 100_000)
 }
 
 /** `topic` limits the list to one topic or partition, even an internal one. */
@@ -87,7 +95,7 @@ function Partitions({ topic }: { readonly topic: string | null }): JSX.Element {
       ) : (
         <LogLegend />
       )}
-      <div class="cards partitions">
+      <div class={`cards partitions${items.some(hasLongOffsets) ? ' wide' : ''}`}>
         {items.map((partition) => (
           <PartitionCard key={partition.id} partition={partition} nodes={frame.nodes} />
         ))}

@@ -52,5 +52,5 @@ function Fact({
 function describeRole({ quorum, process }: NodeState): string {
   if (quorum === null) return 'unknown'
   const role = quorum.isVoter ? quorum.role : 'observer'
-  return `${process === 'stopped' ? 'was ' : ''}${role} in epoch ${quorum.epoch}`
+  return `${process === 'stopped' ? 'was ' : ''}${role}, epoch ${quorum.epoch}`
 }

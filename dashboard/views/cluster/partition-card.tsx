@@ -20,7 +20,7 @@ export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Ele
   const { id, leader, leaderEpoch, isr, replicas, election, minInsyncReplicas } = partition
   const [axis, health] = [axisOf(replicas), healthOf(partition)]
   return (
-    <article class={`card partition ${health}`} aria-label={id}>
+    <article class={`card partition ${health}`} aria-label={id} tabIndex={0}>
       <div class="heading">
         <h3>{id}</h3>
         <span class="muted">{`epoch ${leaderEpoch} · ISR [${isr.join(', ')}]`}</span>
@@ -39,7 +39,7 @@ export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Ele
               Replica
             </th>
             <th scope="col" class="axis">
-              <div>
+              <div style={{ visibility: replicas.some(({ log }) => log !== null) ? '' : 'hidden' }}>
                 <span>offset {formatNumber(axis.from)}</span>
                 <span>{formatNumber(axis.to)}</span>
               </div>

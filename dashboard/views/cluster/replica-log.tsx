@@ -61,7 +61,7 @@ export function LogLegend(): JSX.Element {
         <span class="run open" /> beyond the last stable offset (LSO)
       </li>
       <li>
-        <span class="run uncommitted" /> not yet committed
+        <span class="run uncommitted" /> not known to be committed
       </li>
       <li>
         <span class="watermark" /> high watermark (HW)

@@ -130,7 +130,7 @@ describe('a replay', () => {
     await button(page, /^Play$/).click()
     await expectStep(page, last)
     await button(page, /^Play$/).waitFor()
-    await page.setViewportSize({ width: 600, height: 800 })
+    await page.setViewportSize({ width: 400, height: 800 })
     await checkPage(page, 'replay-narrow')
   })
 

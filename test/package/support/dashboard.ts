@@ -23,7 +23,7 @@ export async function startDashboard(flags: string) {
       }),
     })
     const result: unknown = await response.json()
-    expect(response.status, JSON.stringify(result)).toBe(200)
+    expect({ status: response.status, result }).toMatchObject({ status: 200 })
     return result
   }
   const kafka = (clientId: string) => kafkaOf({ bootstrapServers }, { clientId })
