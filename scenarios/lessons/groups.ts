@@ -1,0 +1,87 @@
+import type { ConsumerGroupDescription } from '../../src/client/index.ts'
+import { SESSION_TIMEOUT_MS, type LessonClient } from './runner/lesson-client.ts'
+import type { Round } from './runner/lesson.ts'
+import { count, list, numbered } from './runner/phrases.ts'
+import type { Stage } from './runner/stage.ts'
+
+const TOPIC = 'orders'
+const GROUP = 'billing'
+const PARTITIONS = 3
+
+type Members = ConsumerGroupDescription['members']
+
+export async function prepare(stage: Stage): Promise<readonly Round[]> {
+  await stage.createTopic(TOPIC, { partitions: PARTITIONS })
+  const running = new Map<string, LessonClient>()
+  const join = async (names: readonly string[]): Promise<Members> => {
+    const joining = names.map((name) => {
+      const client = stage.client(name)
+      running.set(name, client)
+      return client.consumer({ group: GROUP, topic: TOPIC })
+    })
+    await stage.during('the consumers to join', () => Promise.all(joining))
+    return stableMembers(stage, running)
+  }
+  await join(['consumer-1'])
+  return [
+    {
+      context:
+        'Consumers with the same group ID share the work of reading a topic. The group `billing` has one member, which reads all three partitions of `orders`. Three more members will join.',
+      question: 'How many of the four members get a partition?',
+      choices: ['1 member', '3 members', '4 members'],
+      action: 'Start three more consumers',
+      view: ['groups', GROUP],
+      explanation:
+        'When the membership changes, the group rebalances: it assigns each partition to exactly one member. The partition count therefore limits the parallelism of a group, and extra members are idle.',
+      act: async () => {
+        const members = await join(numbered('consumer', 2, 4))
+        return { answer: count(busy(members).length, 'member'), facts: describe(members) }
+      },
+    },
+    {
+      context: `Members send heartbeats to the group's coordinator, which is a broker. One of the busy members will crash without leaving the group. Its session timeout is ${SESSION_TIMEOUT_MS / 1000} seconds.`,
+      question: 'How many members have a partition after the timeout?',
+      choices: ['0 members', '2 members', '3 members'],
+      action: 'Kill a busy consumer',
+      view: ['groups', GROUP],
+      explanation:
+        'Until the session times out, nobody reads the partition of the crashed member. The coordinator then removes that member and starts a rebalance, so an idle member serves as a standby.',
+      act: async () => {
+        const victim =
+          busy(await stableMembers(stage, running)).find(({ clientId }) => running.has(clientId))
+            ?.clientId ?? ''
+        running.get(victim)?.kill()
+        running.delete(victim)
+        await stage.until(`the session of ${victim} to time out`, async () => {
+          const { members } = await stage.k.admin.groups.describe(GROUP)
+          return members.every(({ clientId }) => clientId !== victim)
+        })
+        const members = await stableMembers(stage, running)
+        return {
+          answer: count(busy(members).length, 'member'),
+          facts: [`${victim} was removed from the group.`, ...describe(members)],
+        }
+      },
+    },
+  ]
+}
+
+function stableMembers(stage: Stage, running: ReadonlyMap<string, LessonClient>): Promise<Members> {
+  return stage.until('the group to rebalance', async () => {
+    const { state, members } = await stage.k.admin.consumerGroups.describe(GROUP)
+    const joined = new Set(members.map(({ clientId }) => clientId))
+    const isComplete = state === 'Stable' && [...running.keys()].every((name) => joined.has(name))
+    return isComplete && members.toSorted((a, b) => a.clientId.localeCompare(b.clientId))
+  })
+}
+
+function busy(members: Members): Members {
+  return members.filter(({ partitions }) => partitions.length > 0)
+}
+
+function describe(members: Members): readonly string[] {
+  return members.map(({ clientId, partitions }) => {
+    const numbers = partitions.map(({ partition }) => partition)
+    return `${clientId}: ${numbers.length === 0 ? 'idle' : `partition ${list(numbers)}`}`
+  })
+}

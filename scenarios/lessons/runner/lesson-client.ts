@@ -1,0 +1,99 @@
+import { connect, type Socket } from 'node:net'
+import kafkajs, {
+  type Consumer,
+  type ISocketFactory,
+  type Kafka,
+  type KafkaMessage,
+  type Producer,
+  type ProducerConfig,
+  type ProducerRecord,
+} from 'kafkajs'
+import type { Cluster } from '../../../fixture/cluster.ts'
+import { messageOf } from '../../../src/base/errors.ts'
+
+export const SESSION_TIMEOUT_MS = 6000
+
+export interface ConsumerOptions {
+  readonly group: string
+  readonly topic: string
+  /** Default true. */
+  readonly autoCommit?: boolean
+  readonly onRecord?: (record: KafkaMessage, consumer: Consumer) => Promise<void>
+}
+
+export interface RunningConsumer {
+  readonly consumer: Consumer
+  /** The offsets of the records that it has received so far. */
+  readonly offsets: readonly number[]
+}
+
+/** The kafkajs clients of one imaginary application process, which can crash at any moment. */
+export class LessonClient {
+  readonly #kafka: Kafka
+  readonly #sockets = new Set<Socket>()
+  #isKilled = false
+
+  constructor(k: Cluster, clientId: string) {
+    this.#kafka = new kafkajs.Kafka({
+      ...k.clientConfig('kafkajs'),
+      clientId,
+      logLevel: kafkajs.logLevel.NOTHING,
+      socketFactory: (options) => this.#connect(options),
+    })
+  }
+
+  async producer(config: ProducerConfig = {}): Promise<Producer> {
+    const producer = this.#kafka.producer({ allowAutoTopicCreation: false, ...config })
+    await producer.connect()
+    return producer
+  }
+
+  /** Without a committed offset, the consumer starts at the beginning of the topic. */
+  async consumer(options: ConsumerOptions): Promise<RunningConsumer> {
+    const { group, topic, autoCommit = true, onRecord } = options
+    const offsets: number[] = []
+    const consumer = this.#kafka.consumer({
+      groupId: group,
+      allowAutoTopicCreation: false,
+      sessionTimeout: SESSION_TIMEOUT_MS,
+      heartbeatInterval: 300,
+      maxWaitTimeInMs: 200,
+      retry: { restartOnFailure: async () => !this.#isKilled },
+    })
+    await consumer.subscribe({ topic, fromBeginning: true })
+    await consumer.run({
+      autoCommit,
+      eachMessage: async ({ message }) => {
+        offsets.push(Number(message.offset))
+        await onRecord?.(message, consumer)
+      },
+    })
+    return { consumer, offsets }
+  }
+
+  /** Like SIGKILL. `disconnect()` would wait for the brokers, which the viewer may have broken. */
+  kill(): void {
+    this.#isKilled = true
+    for (const socket of this.#sockets) socket.destroy(new Error('The client was killed'))
+  }
+
+  #connect({ host, port, onConnect }: Parameters<ISocketFactory>[0]): Socket {
+    if (this.#isKilled) throw new Error('The client was killed')
+    const socket = connect({ host, port, noDelay: true }, onConnect)
+    this.#sockets.add(socket)
+    return socket.once('close', () => this.#sockets.delete(socket))
+  }
+}
+
+/** Returns null if the send succeeds, and otherwise Kafka's error name or the client's message. */
+export async function trySend(producer: Producer, record: ProducerRecord): Promise<string | null> {
+  try {
+    await producer.send(record)
+    return null
+  } catch (error) {
+    // When its retries are exhausted, kafkajs wraps the last error.
+    let cause = error as { readonly cause?: object; readonly type?: string }
+    while (cause.cause !== undefined) cause = cause.cause
+    return cause.type ?? messageOf(cause)
+  }
+}

@@ -1,0 +1,32 @@
+import { route, type Route } from '../../../fixture/control/route.ts'
+import { NUMBER, STRING } from '../../../fixture/control/schema.ts'
+import type { LessonRunner } from './lesson-runner.ts'
+
+/** Every route responds with the `LessonState`. */
+export function lessonRoutes(runner: LessonRunner): readonly Route[] {
+  return [
+    route('GET /lessons', 'The lessons and the progress.', {}, () => runner.state),
+    route(
+      'POST /lessons/start',
+      'Starts or restarts a lesson.',
+      { name: STRING },
+      (_, { name }) => {
+        runner.start(name)
+        return runner.state
+      },
+    ),
+    route(
+      'POST /lessons/predict',
+      "Records a prediction and runs the round's action.",
+      { step: NUMBER, prediction: STRING },
+      (_, { step, prediction }) => {
+        runner.predict(step, prediction)
+        return runner.state
+      },
+    ),
+    route('POST /lessons/advance', 'Shows the next round.', { step: NUMBER }, (_, { step }) => {
+      runner.advance(step)
+      return runner.state
+    }),
+  ]
+}

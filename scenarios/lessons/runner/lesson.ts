@@ -1,0 +1,20 @@
+import type {
+  LessonSummary,
+  Observation,
+  RoundText,
+} from '../../../fixture/dashboard/model/lesson-state.ts'
+import type { Stage } from './stage.ts'
+
+export interface Round extends RoundText {
+  /** Runs the action, and reports what the cluster and the clients did. */
+  readonly act: () => Promise<Observation>
+  /** Shown with the result. It states Kafka's rule, which holds whatever the viewer has broken. */
+  readonly explanation: string
+}
+
+/** Sets up a lesson on a clean cluster, and returns its rounds. */
+export type Prepare = (stage: Stage) => Promise<readonly Round[]>
+
+export interface Lesson extends LessonSummary {
+  readonly load: () => Promise<{ readonly prepare: Prepare }>
+}

@@ -1,0 +1,58 @@
+import { serveClusterDashboard } from '../../../fixture/dashboard/cluster-dashboard.ts'
+import { startCluster } from '../../../fixture/start-cluster.ts'
+import { LESSONS } from '../catalogue.ts'
+import { lessonRoutes } from './lesson-routes.ts'
+import { LessonRunner } from './lesson-runner.ts'
+
+export interface DemoOptions {
+  /** The dashboard's port; 0 picks a free one. */
+  readonly port: number
+  /** The lesson to start with. */
+  readonly lesson?: string
+}
+
+export interface Demo {
+  readonly dashboardUrl: string
+  readonly bootstrapServers: string
+  stop(): Promise<void>
+}
+
+const PROPERTIES = {
+  // Each partition of an internal topic adds its elections and ISR changes to the event feed.
+  'offsets.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
+  // Long enough to produce to stalled followers on a busy machine, and short enough to wait for.
+  'replica.lag.time.max.ms': 6000,
+}
+
+/** Starts three brokers, two Connect workers and a dashboard with the lessons. */
+export async function startDemo({ port, lesson }: DemoOptions): Promise<Demo> {
+  const k = await startCluster({
+    brokers: 3,
+    connect: { workers: 2 },
+    properties: PROPERTIES,
+    leaks: 'ignore',
+  })
+  let runner: LessonRunner | undefined
+  const stop = async (): Promise<void> => {
+    runner?.close()
+    // A clean shutdown of the workers would wait for brokers that the viewer may have broken.
+    await k.connect.kill()
+    await k.stop()
+  }
+  try {
+    const { url } = await serveClusterDashboard(k, {
+      http: { port },
+      title: 'Demo',
+      addLessons: (source) => {
+        runner = new LessonRunner(k, source, LESSONS)
+        return lessonRoutes(runner)
+      },
+    })
+    if (lesson !== undefined) runner?.start(lesson)
+    return { dashboardUrl: url, bootstrapServers: k.bootstrapServers, stop }
+  } catch (error) {
+    await stop()
+    throw error
+  }
+}

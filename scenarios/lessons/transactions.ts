@@ -1,0 +1,74 @@
+import type { Transaction } from 'kafkajs'
+import type { Observation } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { Round } from './runner/lesson.ts'
+import { count, list, numbered } from './runner/phrases.ts'
+import type { Stage } from './runner/stage.ts'
+
+const TOPIC = 'payments'
+/** The default `transaction.max.timeout.ms`, because the transaction stays open between rounds. */
+const TRANSACTION_TIMEOUT_MS = 900_000
+const VISIBLE = {
+  question: 'How many records can a `read_committed` consumer read?',
+  choices: ['1 record', '2 records', '4 records'],
+  view: ['cluster', TOPIC],
+} as const
+
+export async function prepare(stage: Stage): Promise<readonly Round[]> {
+  await stage.createTopic(TOPIC)
+  await stage.produce(TOPIC, ['plain-1'])
+  const producer = await stage.client('checkout').producer({
+    transactionalId: 'checkout',
+    transactionTimeout: TRANSACTION_TIMEOUT_MS,
+  })
+  let transaction: Transaction | undefined
+  return [
+    {
+      ...VISIBLE,
+      context:
+        'The records of a transaction become visible together or not at all. The topic has one ordinary record. A transaction will add two records and stay open, and then another producer adds a second ordinary record.',
+      action: 'Send three records',
+      explanation:
+        'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers.',
+      act: async () => {
+        await stage.during('the transactional records to be acknowledged', async () => {
+          transaction = await producer.transaction()
+          const messages = numbered('transactional', 1, 2).map((value) => ({ value }))
+          await transaction.send({ topic: TOPIC, messages })
+        })
+        await stage.produce(TOPIC, ['plain-2'])
+        await stage.partition(
+          TOPIC,
+          'the records to be replicated',
+          ({ log }) => log.highWatermark === log.end && log.end >= 4,
+        )
+        return compareIsolationLevels(stage)
+      },
+    },
+    {
+      ...VISIBLE,
+      context: 'The producer will now abort the transaction.',
+      action: 'Abort the transaction',
+      explanation:
+        'An abort deletes nothing. The coordinator appends a marker, which takes one offset, and the last stable offset moves on. A `read_committed` consumer skips the aborted records, but a `read_uncommitted` consumer receives them.',
+      act: async () => {
+        await stage.during('the abort', async () => transaction?.abort())
+        await stage.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
+        return compareIsolationLevels(stage)
+      },
+    },
+  ]
+}
+
+async function compareIsolationLevels(stage: Stage): Promise<Observation> {
+  const { log } = await stage.partition(TOPIC)
+  const committed = await stage.k.read(TOPIC, { isolation: 'read_committed' })
+  const all = await stage.k.read(TOPIC, { isolation: 'read_uncommitted' })
+  return {
+    answer: count(committed.length, 'record'),
+    facts: [
+      `The last stable offset is ${log.lastStable}, and the high watermark is ${log.highWatermark}.`,
+      `\`read_committed\`: ${list(committed.map(({ value }) => value))}`,
+      `\`read_uncommitted\`: ${list(all.map(({ value }) => value))}`,
+    ],
+  }
+}

@@ -1,0 +1,112 @@
+// The lessons themselves are completed in test/package/dashboard/demo.test.ts.
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
+import { LESSONS } from '../../scenarios/lessons/catalogue.ts'
+import { LessonRunner } from '../../scenarios/lessons/runner/lesson-runner.ts'
+import { eventually } from '../support/eventually.ts'
+
+let k: Cluster
+let source: ClusterSource
+
+beforeAll(async () => {
+  k = await startCluster({ brokers: 3, leaks: 'ignore' })
+  await k.serve('lessons', (components) => {
+    source = new ClusterSource(components)
+    return k.control()
+  })
+})
+
+afterAll(async () => {
+  source.close()
+  await k.stop()
+})
+
+function createRunner(actionTimeoutMs?: number) {
+  const runner = new LessonRunner(k, source, LESSONS, actionTimeoutMs)
+  onTestFinished(() => runner.close())
+  return runner
+}
+
+function settled(runner: LessonRunner) {
+  return eventually(() => {
+    const progress = runner.state.current!
+    expect(progress.phase).not.toMatch(/preparing|acting/)
+    return progress
+  })
+}
+
+async function act(runner: LessonRunner) {
+  const { step, round, error } = await settled(runner)
+  expect(error).toBeNull()
+  runner.predict(step, round!.choices[0]!)
+}
+
+async function contents() {
+  const { topics, groups, faults } = await source.frame()
+  const ids = (items: readonly { id: string }[]) => items.map(({ id }) => id)
+  return { topics: ids(topics.filter((each) => !each.isInternal)), groups: ids(groups), faults }
+}
+
+it('removes the consumers, faults and topics of abandoned lessons', async () => {
+  const runner = createRunner()
+  runner.start('groups')
+  await act(runner)
+  runner.start('transactions')
+  runner.start('failover')
+  await act(runner)
+  await vi.waitUntil(() => !k.broker(1).isRunning, { timeout: 30_000, interval: 5 })
+  runner.start('compaction')
+  expect(await settled(runner)).toMatchObject({ lesson: 'compaction', phase: 'predicting' })
+  expect(await contents()).toEqual({ topics: ['addresses'], groups: [], faults: [] })
+  expect(runner.state.completed).toEqual([])
+})
+
+it('ignores repeated commands, and gives the same result after a restart', async () => {
+  const runner = createRunner()
+  for (let attempt = 0; attempt < 2; attempt += 1) {
+    runner.start('lag')
+    const { revision } = runner.state
+    runner.start('lag')
+    expect(runner.state.revision).toBe(revision)
+    const { step } = await settled(runner)
+    expect(() => runner.predict(step, 'many')).toThrow('not "many"')
+    runner.advance(step)
+    runner.predict(step, '0 records')
+    runner.predict(step, '20 records')
+    expect(await settled(runner)).toMatchObject({
+      prediction: '0 records',
+      result: { answer: '20 records' },
+    })
+    runner.advance(step)
+    runner.advance(step)
+    runner.predict(step, '0 records')
+    expect(runner.state.current).toMatchObject({ phase: 'predicting', round: { number: 2 } })
+  }
+})
+
+it('computes the answer from the cluster that the viewer has changed', async () => {
+  const runner = createRunner()
+  runner.start('lag')
+  await settled(runner)
+  await k.produce('orders', ['from the viewer'])
+  await act(runner)
+  expect((await settled(runner)).result?.answer).toBe('21 records')
+})
+
+it('times out on a broken cluster, and repairs it on a restart', async () => {
+  const runner = createRunner(200)
+  runner.start('failover')
+  await settled(runner)
+  await Promise.all([k.broker(1).kill(), k.broker(2).kill(), k.broker(3).pause()])
+  await act(runner)
+  expect((await settled(runner)).error).toBe(
+    'The lesson failed while waiting for orders-0 to have a leader: Timed out after 0.2 s. ' +
+      'Active faults: Broker 1 is stopped; Broker 2 is stopped; Broker 3 is paused. ' +
+      'Restart the lesson to repair the cluster.',
+  )
+  runner.start('failover')
+  expect(await settled(runner)).toMatchObject({ phase: 'predicting', error: null })
+  expect((await contents()).faults).toEqual([])
+  expect(await k.read('orders')).toHaveLength(3)
+})
