@@ -3,7 +3,7 @@ import type { Fault } from '../../fixture/faults/fault.ts'
 import { trySend } from './runner/lesson-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
-import { inSyncFollowers, replicated, stallFollowers } from './runner/replication.ts'
+import { replicated, stallFollowers } from './runner/replication.ts'
 import type { Stage } from './runner/stage.ts'
 
 const TOPIC = 'orders'
@@ -42,14 +42,13 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         '`acks=1` succeeds although only the leader has the record. `acks=all` waits for every in-sync replica. Consumers can read only up to the high watermark, which marks the end of the replicated records.',
       act: async () => {
-        const partition = await stage.partition(TOPIC)
-        stall = await stallFollowers(stage, partition.leader, inSyncFollowers(partition))
+        stall = await stallFollowers(stage, await stage.partition(TOPIC))
         return sendWithEach(stage, 1)
       },
     },
     {
       context:
-        'Compare the logs of the leader and its followers. Replication will now resume, and no producer sends anything again.',
+        'Only the leader has the three records, and stalled followers soon drop out of the in-sync replicas (ISR). Replication will now resume, and no producer sends anything again.',
       question: 'How many records can a consumer read afterwards?',
       choices: ['0 records', '1 record', '2 records', '3 records'],
       action: 'Resume replication',

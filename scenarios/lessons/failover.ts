@@ -1,6 +1,6 @@
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import { inSyncFollowers, replicated, stallFollowers, startBroker } from './runner/replication.ts'
+import { replicated, stallFollowers, startBroker } from './runner/replication.ts'
 import type { Stage } from './runner/stage.ts'
 
 const TOPIC = 'orders'
@@ -73,7 +73,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
 async function crashLeader(stage: Stage): Promise<number> {
   const partition = await stage.partition(TOPIC)
   const producer = await stage.client('hasty-shop').producer()
-  const stall = await stallFollowers(stage, partition.leader, inSyncFollowers(partition))
+  const stall = await stallFollowers(stage, partition)
   const messages = numbered('risky', 1, 2).map((value) => ({ value }))
   await producer.send({ topic: TOPIC, acks: 1, messages })
   // The dashboard shows the last state that it sampled before the crash.

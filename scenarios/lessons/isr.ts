@@ -3,7 +3,7 @@ import type { Fault } from '../../fixture/faults/fault.ts'
 import { trySend } from './runner/lesson-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import { inSyncFollowers, replicated, stallFollowers, startBroker } from './runner/replication.ts'
+import { replicated, stallFollowers, startBroker } from './runner/replication.ts'
 import type { Stage } from './runner/stage.ts'
 
 const TOPIC = 'orders'
@@ -48,8 +48,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'While the ISR is smaller than `min.insync.replicas`, the leader rejects `acks=all` writes without appending them. Kafka gives up availability rather than acknowledge a record that only one broker has.',
       act: async () => {
-        const partition = await stage.partition(TOPIC)
-        stall = await stallFollowers(stage, partition.leader, inSyncFollowers(partition))
+        stall = await stallFollowers(stage, await stage.partition(TOPIC))
         // A follower that has every record counts as in sync, even if it does not fetch.
         const producer = await stage.client('hasty-shop').producer()
         await producer.send({ topic: TOPIC, acks: 1, messages: [{ value: 'unreplicated' }] })

@@ -1,4 +1,4 @@
-import { connect, type Socket } from 'node:net'
+import { connect, Socket } from 'node:net'
 import kafkajs, {
   type Consumer,
   type ISocketFactory,
@@ -12,6 +12,7 @@ import type { Cluster } from '../../../fixture/cluster.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 
 export const SESSION_TIMEOUT_MS = 6000
+const KILLED = 'The client was killed'
 
 export interface ConsumerOptions {
   readonly group: string
@@ -31,6 +32,7 @@ export interface RunningConsumer {
 export class LessonClient {
   readonly #kafka: Kafka
   readonly #sockets = new Set<Socket>()
+  readonly #consumers: Consumer[] = []
   #isKilled = false
 
   constructor(k: Cluster, clientId: string) {
@@ -60,6 +62,7 @@ export class LessonClient {
       maxWaitTimeInMs: 200,
       retry: { restartOnFailure: async () => !this.#isKilled },
     })
+    this.#consumers.push(consumer)
     await consumer.subscribe({ topic, fromBeginning: true })
     await consumer.run({
       autoCommit,
@@ -74,11 +77,13 @@ export class LessonClient {
   /** Like SIGKILL. `disconnect()` would wait for the brokers, which the viewer may have broken. */
   kill(): void {
     this.#isKilled = true
-    for (const socket of this.#sockets) socket.destroy(new Error('The client was killed'))
+    for (const socket of this.#sockets) socket.destroy(new Error(KILLED))
+    // A running consumer would try to reconnect forever.
+    for (const consumer of this.#consumers) consumer.stop().catch(() => undefined)
   }
 
   #connect({ host, port, onConnect }: Parameters<ISocketFactory>[0]): Socket {
-    if (this.#isKilled) throw new Error('The client was killed')
+    if (this.#isKilled) return new Socket().destroy(new Error(KILLED))
     const socket = connect({ host, port, noDelay: true }, onConnect)
     this.#sockets.add(socket)
     return socket.once('close', () => this.#sockets.delete(socket))

@@ -75,9 +75,9 @@ export class LessonRunner {
       faults: [],
     }
     this.#attempt = attempt
-    this.#note(`Lesson started: ${lesson.title}`)
     void this.#run(attempt, PREPARE_TIMEOUT_MS, async () => {
       await attempt.stage.during('the cluster to be reset', () => this.#cleanUp(attempt.stage))
+      this.#note(`Lesson started: ${lesson.title}`)
       attempt.rounds = await (await lesson.load()).prepare(attempt.stage)
       attempt.faults = (await this.#source.frame()).faults
       this.#ask(attempt, 0)

@@ -1,12 +1,12 @@
 import type { Fault } from '../../../fixture/faults/fault.ts'
 import type { LedPartition, Stage } from './stage.ts'
 
-/** Withholds the leader's Fetch responses from these followers, until the fault is removed. */
+/** Withholds the leader's Fetch responses from its in-sync followers, until the fault is removed. */
 export async function stallFollowers(
   stage: Stage,
-  leader: number,
-  followers: readonly number[],
+  { topic, leader, isr }: LedPartition,
 ): Promise<Fault> {
+  const followers = isr.filter((broker) => broker !== leader)
   const fault = stage.k.fault({
     api: 'Fetch',
     from: 'brokers',
@@ -16,14 +16,10 @@ export async function stallFollowers(
     times: Infinity,
     optional: true,
   })
-  // A Fetch that arrived before the fault would still return new records.
-  await stage.until('the followers to stall', () => fault.hits >= followers.length)
+  // A Fetch that arrived before the fault would still return new records. A follower that has
+  // left the ISR meanwhile may never send another.
+  await stage.partition(topic, 'the followers to stall', (now) => fault.hits >= now.isr.length - 1)
   return fault
-}
-
-/** The ISR without the leader. */
-export function inSyncFollowers({ isr, leader }: LedPartition): readonly number[] {
-  return isr.filter((broker) => broker !== leader)
 }
 
 /** Does nothing if the viewer has already started the broker. */
