@@ -10,7 +10,7 @@ let k: Cluster
 let source: ClusterSource
 
 beforeAll(async () => {
-  k = await startCluster({ brokers: 3, leaks: 'ignore' })
+  k = await startCluster({ brokers: 3, connect: { workers: 1 }, leaks: 'ignore' })
   await k.serve('lessons', (components) => {
     source = new ClusterSource(components)
     return k.control()
@@ -44,7 +44,8 @@ async function act(runner: LessonRunner) {
 
 async function contents() {
   const { topics, groups, faults } = await source.frame()
-  const ids = (items: readonly { id: string }[]) => items.map(({ id }) => id)
+  const ids = (items: readonly { id: string }[]) =>
+    items.map(({ id }) => id).filter((id) => !id.startsWith('connect'))
   return { topics: ids(topics.filter((each) => !each.isInternal)), groups: ids(groups), faults }
 }
 

@@ -1,17 +1,30 @@
 import type { Cluster } from '../../../fixture/cluster.ts'
+import { hasErrorCode } from '../../../src/base/errors.ts'
 import type { Stage } from './stage.ts'
 
 /** Repairs the cluster, and removes whatever the closed stages and the viewer have left in it. */
 export async function cleanUp(k: Cluster, stages: readonly Stage[]): Promise<void> {
-  // The first reset repairs the cluster, which lets the requests below complete.
-  await k.reset()
+  await repair(k)
   await Promise.all(stages.map((stage) => stage.changesSettled()))
+  // Unlike a listing, a lookup waits until a restarted coordinator has loaded its groups.
+  await k.admin.groups.describe('any')
+  // A reset keeps the groups that have members, and their topics.
   for (const { groupId, protocolType } of await k.admin.groups.list()) {
     if (protocolType === 'consumer') await evictMembers(k, groupId)
   }
-  // The second reset deletes the groups, which are empty now, and their topics.
   await k.reset()
   await k.until.quiet()
+}
+
+/** Lets requests complete again. The reset does the rest. */
+async function repair(k: Cluster): Promise<void> {
+  try {
+    k.endFaults()
+  } catch (error) {
+    if (!hasErrorCode(error, 'FAULT_NOT_FIRED')) throw error
+  }
+  await Promise.all([...k.brokers, ...k.connect.workers].map((process) => process.resume()))
+  await Promise.all(k.brokers.filter(({ isRunning }) => !isRunning).map((each) => each.start()))
 }
 
 /** Spares the viewer the wait for the session timeout of killed consumers. */
