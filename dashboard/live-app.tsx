@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import type { PageData } from '../fixture/dashboard/model/page-data.ts'
 import { Badge } from './components/badge.tsx'
+import { LessonPanel } from './lessons/lesson-panel.tsx'
 import { Shell } from './shell.tsx'
 import { useStream } from './state/stream.ts'
 
@@ -12,5 +13,6 @@ export function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
     live: <Badge tone="good">Live</Badge>,
     lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
   }
-  return <Shell page={page} {...state} status={status[connection]} />
+  const guide = page.features?.hasLessons === true ? <LessonPanel /> : undefined
+  return <Shell page={page} {...state} status={status[connection]} guide={guide} />
 }
