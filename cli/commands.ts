@@ -50,6 +50,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
   'Monitoring and teaching:': {
+    demo: async () => (await import('./commands/demo.ts')).demoCommand(),
     'lag-monitor': async () => (await import('./commands/lag-monitor.ts')).lagMonitorCommand(),
   },
   'Failure testing:': {

@@ -6,11 +6,11 @@ import { expect, it } from 'vitest'
 import type { Report } from '../../scenarios/lib/play-report.ts'
 import type { ScenarioResult } from '../../scenarios/lib/scenario.ts'
 
-const RUN = fileURLToPath(new URL('../../tools/run-scenario.ts', import.meta.url))
+const RUN = fileURLToPath(new URL('../../tools/run-command.ts', import.meta.url))
 const LIMIT_MS = 60_000
 
 function scenario(...args: readonly string[]): Promise<{ stdout: string; stderr: string }> {
-  return promisify(execFile)(process.execPath, [RUN, ...args], { timeout: LIMIT_MS })
+  return promisify(execFile)(process.execPath, [RUN, 'scenario', ...args], { timeout: LIMIT_MS })
 }
 
 it(

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../scenarios/catalogue.ts'
 
-const RUN = fileURLToPath(new URL('../../tools/run-scenario.ts', import.meta.url))
+const RUN = fileURLToPath(new URL('../../tools/run-command.ts', import.meta.url))
 const LIMIT_MS = 120_000
 
 interface Ended {
@@ -24,7 +24,7 @@ function scenario(parameters: readonly string[], env: NodeJS.ProcessEnv = CI_ENV
   return new Promise((resolve) => {
     execFile(
       process.execPath,
-      [RUN, ...parameters],
+      [RUN, 'scenario', ...parameters],
       { timeout: LIMIT_MS, env, maxBuffer: 64 * 1024 * 1024 },
       (error, stdout, stderr) => {
         resolve({

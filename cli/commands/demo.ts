@@ -1,0 +1,43 @@
+import { Command } from 'commander'
+import { findLesson, LESSONS, summaryOf } from '../../scenarios/lessons/catalogue.ts'
+import { columns, widthOf } from '../columns.ts'
+import { integer } from '../option-values.ts'
+
+interface Flags {
+  readonly list?: true
+  readonly port: number
+  readonly json?: true
+}
+
+export function demoCommand(): Command {
+  return new Command('demo')
+    .description('Learn Kafka in the browser, with short lessons on a live cluster.')
+    .argument('[lesson]', 'the lesson to start with; omit it to choose in the browser')
+    .option('--list', 'list the lessons')
+    .option('-p, --port <port>', 'dashboard port; 0 picks a free port', integer(0, 65_535), 0)
+    .option('--json', 'print one line of JSON when ready; exit when standard input closes')
+    .addHelpText('after', EXAMPLES)
+    .action(run)
+}
+
+async function run(lesson: string | undefined, { list, port, json }: Flags): Promise<void> {
+  if (lesson !== undefined) findLesson(lesson)
+  if (list === true) return console.log(json ? JSON.stringify(LESSONS.map(summaryOf)) : listText())
+  // Imported lazily, because it loads the broker, Connect and kafkajs.
+  const { runDemo } = await import('../demo/run-demo.ts')
+  await runDemo({ lesson, port }, json === true)
+}
+
+function listText(): string {
+  const width = widthOf(
+    0,
+    LESSONS.map(({ name }) => name),
+  )
+  return LESSONS.map(({ name, summary }) => columns([width + 1], [name, summary])).join('\n')
+}
+
+const EXAMPLES = `
+Examples:
+  kafkette demo
+  kafkette demo failover --port 8080
+  kafkette demo --list --json`

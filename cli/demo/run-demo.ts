@@ -1,0 +1,54 @@
+import {
+  startDemo,
+  type Demo,
+  type DemoOptions,
+} from '../../scenarios/lessons/runner/start-demo.ts'
+import { listenForShutdown } from '../shutdown.ts'
+
+/** npm forwards the terminal's Ctrl-C, so the process receives it twice. */
+const REPEAT_GRACE_MS = 1000
+
+/** Serves the demo until shutdown is requested, and then ends the process. */
+export async function runDemo(options: DemoOptions, json: boolean): Promise<void> {
+  silenceClients()
+  const stop = listenForShutdown({ stopsOnStdinEnd: json, repeatGraceMs: REPEAT_GRACE_MS })
+  try {
+    const demo = await startDemo(options)
+    if (!stop.signal.aborted) console.log(json ? readyLine(demo) : readyText(demo))
+    await stop.requested
+    await demo.stop()
+  } finally {
+    stop.release()
+  }
+  // Killed kafkajs clients have retry timers that cannot be cancelled.
+  process.exit()
+}
+
+function readyLine({ dashboardUrl, bootstrapServers }: Demo): string {
+  return JSON.stringify({ dashboardUrl, bootstrapServers, pid: process.pid })
+}
+
+function readyText({ dashboardUrl, bootstrapServers }: Demo): string {
+  return [
+    'The demo is ready. Open the dashboard in a browser, and press Ctrl-C to stop.',
+    `  dashboard          ${dashboardUrl}`,
+    `  bootstrap servers  ${bootstrapServers}`,
+  ].join('\n')
+}
+
+/**
+ * kafkajs 2.2.4 schedules timers with a negative delay, and can leave a rejection unhandled when a
+ * connection breaks. Lessons break connections on purpose, and report the failures that matter.
+ */
+function silenceClients(): void {
+  const printers = process.listeners('warning')
+  process.removeAllListeners('warning')
+  process.on('warning', (warning) => {
+    // The fixture's warnings give advice on writing tests, for example about a deleted topic.
+    if (['TimeoutNegativeWarning', 'KafketteWarning'].includes(warning.name)) return
+    for (const print of printers) print(warning)
+  })
+  process.on('unhandledRejection', (reason) => {
+    if (!(reason instanceof Error && reason.name.startsWith('KafkaJS'))) throw reason
+  })
+}
