@@ -260,9 +260,9 @@ export class HostedPartitions {
   ): Sliced<PartitionLog> {
     const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
-    // A new log starts at 0, even if the file has an entry for an older topic of the same name.
-    const checkpointed = exists ? logStarts.offset(key) : 0
-    const cleanedTo = checkpoints.cleanedTo(key) ?? (exists ? cleanerOffsets.offset(key) : 0)
+    if (!exists) this.#forgetEarlierLog(key, directory)
+    const checkpointed = logStarts.offset(key)
+    const cleanedTo = checkpoints.cleanedTo(key) ?? cleanerOffsets.offset(key)
     const options = {
       disk: removals.diskFor(directory, () => this.#configOf(state.topic).fileDeleteDelayMs),
       directory: key,
@@ -283,6 +283,18 @@ export class HostedPartitions {
     const log = yield* PartitionLog.load(options, budget)
     log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))
     return log
+  }
+
+  /** Kafka's checkpoint files may still list a deleted log of the same name. */
+  #forgetEarlierLog(key: string, directory: LogDirectory): void {
+    for (const checkpoint of [directory.logStarts, directory.cleanerOffsets]) {
+      if (!checkpoint.forget(key)) continue
+      checkpoint.sync((code) => {
+        if (code === null) return
+        const error = new DiskError(code, 'an offset checkpoint could not be synced')
+        this.#options.context.steps.run(() => this.#options.onStorageFailure?.(directory, error))
+      })
+    }
   }
 
   #emitOffline(topic: string, partition: number, error: string): void {

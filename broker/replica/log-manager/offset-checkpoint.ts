@@ -10,50 +10,90 @@ const LOG_START_FILE = 'log-start-offset-checkpoint'
 const CLEANER_FILE = 'cleaner-offset-checkpoint'
 const ENTRY = /^(\S+) (\d+) (\d+)$/
 
-/**
- * Kafka's `log-start-offset-checkpoint` for one log directory. It lists only the logs whose start
- * offset is above the base offset of their first segment. The file exists for Apache Kafka's tools
- * and data directories.
- */
-export class LogStartCheckpoint {
+/** A file of `topic partition offset` lines in one log directory. It has no topic IDs. */
+class OffsetCheckpoint {
   readonly #disk: Disk
+  readonly #path: string
   #offsets: ReadonlyMap<string, Offset>
 
-  constructor(disk: Disk, events: EventSink) {
+  constructor(disk: Disk, path: string, onIgnored: (reason: string) => void) {
     this.#disk = disk
-    this.#offsets = readOffsetCheckpoint(disk, LOG_START_FILE, (reason) => {
-      events.emit('log-start-checkpoint.ignored', { reason })
-    })
+    this.#path = path
+    this.#offsets = readOffsetCheckpoint(disk, path, onIgnored)
   }
 
-  /** Returns 0 if the log starts at its first segment. */
+  /** Returns 0 if the file has no entry. */
   offset(key: string): Offset {
     return this.#offsets.get(key) ?? 0
   }
 
-  /** Rewrites the file if it changed and returns whether it did. `sync` makes it durable. */
-  write(partitions: Iterable<Partition>): boolean {
-    const offsets = new Map<string, Offset>()
-    const entries: string[] = []
-    for (const { key, topic, partition, log } of partitions) {
-      const { logStartOffset } = log
-      if (logStartOffset === 0 || logStartOffset <= (log.segmentBaseOffsets[0] ?? 0)) continue
-      offsets.set(key, logStartOffset)
-      entries.push(`${topic} ${partition} ${logStartOffset}`)
-    }
-    if (isSame(offsets, this.#offsets)) return false
-    writeCheckpoint(this.#disk, LOG_START_FILE, entries)
-    this.#offsets = offsets
-    return true
+  /**
+   * Removes the entry of an earlier log before a new log takes its name, because a restart would
+   * apply it to the new one. Returns whether the file changed. The entries of all other deleted
+   * logs go too, so that recreating a topic rewrites the file only once.
+   */
+  forget(key: string): boolean {
+    if (!this.#offsets.has(key)) return false
+    const kept = [...this.#offsets].filter(([each]) => each !== key && this.#disk.exists(each))
+    return this.replace(new Map(kept))
   }
 
   sync(done: (error: DiskErrorCode | null) => void): void {
-    const file = this.#disk.open(LOG_START_FILE)
+    const file = this.#disk.open(this.#path)
     file.fsync((error) => {
       file.close()
       if (error === null) this.#disk.syncDirectory('', done)
       else done(error)
     })
+  }
+
+  /** Rewrites the file if it changed and returns whether it did. `sync` makes it durable. */
+  protected replace(offsets: ReadonlyMap<string, Offset>): boolean {
+    if (isSame(offsets, this.#offsets)) return false
+    const entries = [...offsets].map(
+      ([key, offset]) => `${key.replace(/-(?=\d+$)/, ' ')} ${offset}`,
+    )
+    writeCheckpoint(this.#disk, this.#path, entries)
+    this.#offsets = offsets
+    return true
+  }
+}
+
+/**
+ * Kafka's `log-start-offset-checkpoint`. It lists only the logs whose start offset is above the
+ * base offset of their first segment. The file exists for Apache Kafka's tools and data directories.
+ */
+export class LogStartCheckpoint extends OffsetCheckpoint {
+  constructor(disk: Disk, events: EventSink) {
+    super(disk, LOG_START_FILE, (reason) => events.emit('log-start-checkpoint.ignored', { reason }))
+  }
+
+  /** Returns whether the file changed. */
+  write(partitions: Iterable<Partition>): boolean {
+    const offsets = new Map<string, Offset>()
+    for (const { key, log } of partitions) {
+      const { logStartOffset } = log
+      if (logStartOffset === 0 || logStartOffset <= (log.segmentBaseOffsets[0] ?? 0)) continue
+      offsets.set(key, logStartOffset)
+    }
+    return this.replace(offsets)
+  }
+}
+
+/**
+ * Kafka's `cleaner-offset-checkpoint`: the first dirty offset of each compacted log. The node's
+ * store takes precedence; the file exists for Apache Kafka's tools and data directories. A new
+ * offset is not synced, because losing it only repeats a compaction.
+ */
+export class CleanerCheckpoint extends OffsetCheckpoint {
+  constructor(disk: Disk, events: EventSink) {
+    super(disk, CLEANER_FILE, (reason) => events.emit('cleaner-checkpoint.ignored', { reason }))
+  }
+
+  write(partitions: Iterable<Partition>): void {
+    const offsets = new Map<string, Offset>()
+    for (const { key, log } of partitions) if (log.cleanedTo > 0) offsets.set(key, log.cleanedTo)
+    this.replace(offsets)
   }
 }
 
@@ -63,37 +103,7 @@ function isSame(left: ReadonlyMap<string, Offset>, right: ReadonlyMap<string, Of
   return true
 }
 
-/**
- * Kafka's `cleaner-offset-checkpoint` for one log directory: the first dirty offset of each
- * compacted log. The node's store takes precedence; the file exists for Apache Kafka's tools and
- * data directories. It is not synced, because losing it only repeats a compaction.
- */
-export class CleanerCheckpoint {
-  readonly #disk: Disk
-  readonly #offsets: ReadonlyMap<string, Offset>
-
-  constructor(disk: Disk, events: EventSink) {
-    this.#disk = disk
-    this.#offsets = readOffsetCheckpoint(disk, CLEANER_FILE, (reason) => {
-      events.emit('cleaner-checkpoint.ignored', { reason })
-    })
-  }
-
-  /** The offset read at startup; 0 if the file had no entry. */
-  offset(key: string): Offset {
-    return this.#offsets.get(key) ?? 0
-  }
-
-  write(partitions: Iterable<Partition>): void {
-    const entries: string[] = []
-    for (const { topic, partition, log } of partitions) {
-      if (log.cleanedTo > 0) entries.push(`${topic} ${partition} ${log.cleanedTo}`)
-    }
-    writeCheckpoint(this.#disk, CLEANER_FILE, entries)
-  }
-}
-
-/** Reads a file of `topic partition offset` lines. A corrupt file is ignored, as in Kafka. */
+/** A corrupt file is ignored, as in Kafka. */
 function readOffsetCheckpoint(
   disk: Disk,
   path: string,

@@ -180,6 +180,28 @@ describe('the log start after DeleteRecords', () => {
     expect(made.partition(2, T).log.logStartOffset).toBe(0)
   })
 
+  it.each(['running', 'down'])(
+    'does not apply to a new topic of the same name after a crash (broker %s during the deletion)',
+    (state) => {
+      const made = cluster()
+      const deletion = deleteBefore(made, 3)
+      made.until(() => deletion.result !== null, 'the answer')
+      made.until(() => fileOf(made, 2) === '0\n1\nt 0 3\n', "the follower's checkpoint")
+      if (state === 'down') made.crash(2)
+      made.controller.deleteTopic(T)
+      made.controller.createTopic(T, [[1, 2, 3]], {})
+      if (state === 'down') made.restart(2)
+      made.until(() => made.isQuiet() && starts(made)[0] === 0, 'the new topic')
+      made.produce(T, 'new')
+      made.until(() => made.isQuiet(), 'the new record')
+      made.crash(2)
+      made.restart(2)
+      made.world.runFor(200)
+      const { log } = made.partition(2, T)
+      expect([log.logStartOffset, log.logEndOffset]).toEqual([0, 1])
+    },
+  )
+
   it('is forgotten with the topic', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)

@@ -76,6 +76,23 @@ describe('the cleaner', () => {
     expect([reopened.cleanedTo, reopened.compactedTo, reopened.logEndOffset]).toEqual([20, 20, 20])
   })
 
+  it('does not treat a new topic of the same name as compacted after a restart', () => {
+    const brokers = cluster()
+    create(brokers, 't')
+    write(brokers, 't', many(20))
+    brokers.until(() => brokers.partition(1, 't').log.cleanedTo === 20, 'compacted', 3000)
+    brokers.controller.deleteTopic('t')
+    brokers.world.runFor(100)
+    brokers.controller.createTopic('t', [[1]], {})
+    brokers.until(() => brokers.isQuiet(), 'the new topic')
+    write(brokers, 't', many(30))
+    brokers.crash(1)
+    brokers.restart(1)
+    brokers.world.runFor(200)
+    const { log } = brokers.partition(1, 't')
+    expect([log.cleanedTo, log.logEndOffset]).toEqual([0, 30])
+  })
+
   it('leaves a log whose dirty part is small, unless it is called', () => {
     const brokers = cluster()
     create(brokers, 't')
