@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander'
 import type { RunFlags as BuiltinFlags } from '../../scenarios/lib/run-options.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/run-flags.ts'
 
 type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
@@ -37,7 +38,7 @@ export function scenarioCommand(): Command {
 
 /** The runners are imported lazily, because they load the broker and the whole catalogue. */
 async function run(name: string | undefined, flags: Flags): Promise<void> {
-  ignoreKafkajsWarning()
+  ignoreWarnings(KAFKAJS_WARNING)
   const isList = name === undefined || flags.list === true
   if (isList) reject(RUN_ONLY, flags, 'a run, not to the list of scenarios')
   if (isList || !/[/\\]|\.[cm]?[jt]s$/.test(name)) {
@@ -66,14 +67,6 @@ function seedOf({ seed }: Flags): number | undefined {
       ? new ConfigError(`--seed: ${messageOf(error)}`)
       : error
   }
-}
-
-/** kafkajs 2.2.4 schedules a timer with a negative delay, which Node would warn about in every run. */
-function ignoreKafkajsWarning(): void {
-  const printers = process.listeners('warning')
-  process.removeAllListeners('warning').on('warning', (warning) => {
-    if (warning.name !== 'TimeoutNegativeWarning') for (const print of printers) print(warning)
-  })
 }
 
 const EXAMPLES = `

@@ -3,6 +3,7 @@ import {
   type Demo,
   type DemoOptions,
 } from '../../scenarios/lessons/runner/start-demo.ts'
+import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { listenForShutdown } from '../shutdown.ts'
 
 /** npm forwards the terminal's Ctrl-C, so the process receives it twice. */
@@ -37,17 +38,12 @@ function readyText({ dashboardUrl, bootstrapServers }: Demo): string {
 }
 
 /**
- * kafkajs 2.2.4 schedules timers with a negative delay, and can leave a rejection unhandled when a
- * connection breaks. Lessons break connections on purpose, and report the failures that matter.
+ * kafkajs 2.2.4 can leave a rejection unhandled when a connection breaks. Lessons break
+ * connections on purpose, and report the failures that matter.
  */
 function silenceClients(): void {
-  const printers = process.listeners('warning')
-  process.removeAllListeners('warning')
-  process.on('warning', (warning) => {
-    // The fixture's warnings give advice on writing tests, for example about a deleted topic.
-    if (['TimeoutNegativeWarning', 'KafketteWarning'].includes(warning.name)) return
-    for (const print of printers) print(warning)
-  })
+  // The fixture's warnings give advice on writing tests, for example about a deleted topic.
+  ignoreWarnings(KAFKAJS_WARNING, 'KafketteWarning')
   process.on('unhandledRejection', (reason) => {
     if (!(reason instanceof Error && reason.name.startsWith('KafkaJS'))) throw reason
   })

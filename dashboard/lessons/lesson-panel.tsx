@@ -103,6 +103,4 @@ function openView(progress: LessonProgress | null): void {
   const [name, id] = progress.phase === 'observed' ? resultView : view
   const hash = linkTo(name, id)
   if (location.hash !== hash) location.replace(hash)
-  // The record browser reads a topic only when it opens and when its form is submitted.
-  else document.querySelector<HTMLFormElement>('form[aria-label="Find records"]')?.requestSubmit()
 }

@@ -50,8 +50,7 @@ export function totalsByTopic(partitions: readonly PartitionState[]): readonly T
   }))
 }
 
-/** Returns a filter that hides Kafka's internal topics and the default topics of Connect. */
 export function isUserTopicOf({ topics }: Frame): (topic: string) => boolean {
   const internal = new Set(topics.flatMap(({ id, isInternal }) => (isInternal ? [id] : [])))
-  return (topic) => !internal.has(topic) && !/^connect-(configs|offsets|status)$/.test(topic)
+  return (topic) => !internal.has(topic)
 }

@@ -13,6 +13,7 @@ import { formatCount } from '../../format.ts'
 import { usePolling, withQuery, type Query } from '../../state/requests.ts'
 import { RecordTable } from '../record-table.tsx'
 
+const REFRESH_MS = 1500
 const MODES = [
   ['newest', 'Newest records'],
   ['offset', 'From an offset'],
@@ -41,9 +42,12 @@ export function RecordBrowser({ topic, revision }: RecordBrowserProps): JSX.Elem
       key: values('key'),
       committedOnly: values('committedOnly') !== '',
     })
+  const isNewest = ['offset', 'timestampMs', 'key', 'after'].every(
+    (name) => (query[name] ?? '') === '',
+  )
   // The fragment is not sent. It only makes the same search run again.
   const path = `${withQuery('api/records', { topic, ...query })}#${revision}-${searches}`
-  const { value: page, error } = usePolling<RecordPage>(path, null)
+  const { value: page, error } = usePolling<RecordPage>(path, isNewest ? REFRESH_MS : null)
   return (
     <section aria-labelledby="records-title">
       <h3 id="records-title">Records</h3>

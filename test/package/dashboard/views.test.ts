@@ -28,6 +28,7 @@ it('creates a topic, produces to it and browses it by offset, time and key', asy
     timestampMs: startMs + index * 1000,
   }))
   await control('POST', 'topics/orders/records', { records })
+  await page.getByText('order 59').waitFor()
 
   await page.getByLabel('Key', { exact: true }).fill(MARKUP)
   await page.getByLabel('Value').fill(MARKUP)
