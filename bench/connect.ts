@@ -14,7 +14,7 @@ import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
 import type { Distribution } from '../chaos/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures, rounded, type Figures } from './support/figures.ts'
+import { median, printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
@@ -203,8 +203,4 @@ async function timed(work: () => Promise<void>): Promise<number> {
 
 function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 }

@@ -10,6 +10,7 @@ import { startCluster } from '../fixture/index.ts'
 import { createClient } from '../src/client/index.ts'
 import { kafkajsMember, nativeMember, type MakeMember } from './support/group-members.ts'
 import { AssignmentTracker } from './support/assignment-tracker.ts'
+import { median } from './support/figures.ts'
 import { realPorts } from '../chaos/real/real-ports.ts'
 
 const REPEATS = 3
@@ -45,9 +46,9 @@ for (const { members, partitions } of SIZES) {
       times.push(await measure(make, { topic, members, partitions }))
     }
     table[`${name}: ${members} members, ${partitions} partitions`] = {
-      'initial assignment ms': median(times.map(({ joinedMs }) => joinedMs)),
-      'rebalance ms': median(times.map(({ leftMs }) => leftMs)),
-      'CPU ms': median(times.map(({ cpuMs }) => cpuMs)),
+      'initial assignment ms': Math.round(median(times.map(({ joinedMs }) => joinedMs))),
+      'rebalance ms': Math.round(median(times.map(({ leftMs }) => leftMs))),
+      'CPU ms': Math.round(median(times.map(({ cpuMs }) => cpuMs))),
     }
   }
 }
@@ -79,9 +80,4 @@ async function measure(
   await left
   await Promise.all(others.map((member) => member.close()))
   return { joinedMs, leftMs, cpuMs: (user + system) / 1000 }
-}
-
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b)
-  return Math.round(sorted[Math.floor(sorted.length / 2)] ?? Number.NaN)
 }

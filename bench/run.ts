@@ -16,6 +16,7 @@ const SCRIPTS = {
   recovery: 'Recovery of a large log after SIGKILL',
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
+  dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
   sim: 'Simulated schedules per minute',
   log: 'Micro-benchmark: appends to and reads from one partition log',
   wire: 'Micro-benchmark: message codecs and record batches',

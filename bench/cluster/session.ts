@@ -9,7 +9,10 @@ import type { CaseResult, Report } from '../report/report.ts'
 import { Target } from './target.ts'
 
 /** By default, both brokers keep a deleted topic's files for a minute, well into later runs. */
-const PROMPT_DELETION = { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '100' }
+export const PROMPT_DELETION = {
+  'log.segment.delete.delay.ms': '100',
+  'log.initial.task.delay.ms': '100',
+}
 
 export interface SessionOptions {
   readonly bootstrapServer?: string

@@ -5,6 +5,10 @@ export function rounded(value: number): number {
   return Math.round(value * 100) / 100
 }
 
+export function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
+}
+
 /** Prints one row per measurement and one column per contender. */
 export function printFigures(byContender: ReadonlyMap<string, Figures>): void {
   const rows: Record<string, Record<string, number>> = {}
