@@ -60,6 +60,7 @@ export function FaultForms({ features }: { readonly features: Features }): JSX.E
           />
           <button>Fail</button>
         </Form>
+        <p class="muted">This affects your clients, but not the requests of this page.</p>
       </details>
       <details name="fault">
         <summary>Advance the clock</summary>

@@ -18,10 +18,12 @@ export interface TopicTotals extends Totals {
   readonly replicationFactor: number
 }
 
+/** Also counts the failures that the controller has not acted on, since there may be no controller. */
 export function healthOf({ leader, isr, replicas, minInsyncReplicas }: PartitionState): Health {
-  if (leader < 0) return 'offline'
+  const live = replicas.filter(({ broker, down }) => down === undefined && isr.includes(broker))
+  if (!live.some(({ broker }) => broker === leader)) return 'offline'
   if (isr.length < Math.min(minInsyncReplicas, replicas.length)) return 'under-min-isr'
-  return isr.length < replicas.length ? 'under-replicated' : 'healthy'
+  return live.length < replicas.length ? 'under-replicated' : 'healthy'
 }
 
 /** The leader's log, or else the first known one. */

@@ -11,10 +11,7 @@ let source: ClusterSource
 
 beforeAll(async () => {
   k = await startCluster({ brokers: 3, connect: { workers: 1 }, leaks: 'ignore' })
-  await k.serve('lessons', (components) => {
-    source = new ClusterSource(components)
-    return k.control()
-  })
+  source = new ClusterSource(k.components)
 })
 
 afterAll(async () => {

@@ -97,7 +97,7 @@ function Partitions({ topic }: { readonly topic: string | null }): JSX.Element {
       )}
       <div class={`cards partitions${items.some(hasLongOffsets) ? ' wide' : ''}`}>
         {items.map((partition) => (
-          <PartitionCard key={partition.id} partition={partition} nodes={frame.nodes} />
+          <PartitionCard key={partition.id} partition={partition} />
         ))}
       </div>
       {pager}

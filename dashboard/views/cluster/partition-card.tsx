@@ -1,10 +1,5 @@
 import type { JSX } from 'preact'
-import type {
-  NodeState,
-  PartitionState,
-  ProcessState,
-  ReplicaState,
-} from '../../../fixture/dashboard/model/frame.ts'
+import type { PartitionState, ReplicaState } from '../../../fixture/dashboard/model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
 import { formatNumber } from '../../format.ts'
 import { healthOf } from '../partition-totals.ts'
@@ -13,10 +8,9 @@ import { ReplicaLog } from './replica-log.tsx'
 
 interface PartitionCardProps {
   readonly partition: PartitionState
-  readonly nodes: readonly NodeState[]
 }
 
-export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Element {
+export function PartitionCard({ partition }: PartitionCardProps): JSX.Element {
   const { id, leader, leaderEpoch, isr, replicas, election, minInsyncReplicas } = partition
   const [axis, health] = [axisOf(replicas), healthOf(partition)]
   return (
@@ -24,7 +18,7 @@ export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Ele
       <div class="heading">
         <h3>{id}</h3>
         <span class="muted">{`epoch ${leaderEpoch} · ISR [${isr.join(', ')}]`}</span>
-        {health === 'offline' && <Badge tone="bad">no leader</Badge>}
+        {leader < 0 && <Badge tone="bad">no leader</Badge>}
         {health === 'under-min-isr' && <Badge tone="bad">below min ISR {minInsyncReplicas}</Badge>}
         {election?.leader === leader && (
           <Badge tone={election.isUnclean ? 'bad' : 'accent'}>
@@ -51,13 +45,7 @@ export function PartitionCard({ partition, nodes }: PartitionCardProps): JSX.Ele
         </thead>
         <tbody>
           {replicas.map((replica) => (
-            <ReplicaRow
-              key={replica.broker}
-              replica={replica}
-              partition={partition}
-              axis={axis}
-              process={nodes.find((node) => node.id === replica.broker)?.process ?? 'stopped'}
-            />
+            <ReplicaRow key={replica.broker} replica={replica} partition={partition} axis={axis} />
           ))}
         </tbody>
       </table>
@@ -85,15 +73,14 @@ interface ReplicaRowProps {
   readonly replica: ReplicaState
   readonly partition: PartitionState
   readonly axis: Axis
-  readonly process: ProcessState
 }
 
-function ReplicaRow({ replica, partition, axis, process }: ReplicaRowProps): JSX.Element {
-  const { broker, log } = replica
+function ReplicaRow({ replica, partition, axis }: ReplicaRowProps): JSX.Element {
+  const { broker, down, log } = replica
   return (
-    <tr class={process}>
+    <tr class={down}>
       <th scope="row">Broker {broker}</th>
-      <td>{roleBadge(replica, partition, process)}</td>
+      <td>{roleBadge(replica, partition)}</td>
       <td class="log-cell">
         <ReplicaLog replica={replica} axis={axis} />
       </td>
@@ -104,15 +91,15 @@ function ReplicaRow({ replica, partition, axis, process }: ReplicaRowProps): JSX
   )
 }
 
-/** The controller decides the role, so a failed broker keeps it until it is fenced. */
+/** The controller decides the role, so a failed leader keeps it until it is fenced. */
 function roleBadge(
-  { broker, log }: ReplicaState,
+  { broker, down, log }: ReplicaState,
   { leader, isr }: PartitionState,
-  process: ProcessState,
 ): JSX.Element {
+  if (down !== undefined)
+    return <Badge tone="bad">{broker === leader ? `${down} leader` : down}</Badge>
   if (broker === leader) return <Badge tone="accent">leader</Badge>
   if (isr.includes(broker)) return <Badge tone="good">in ISR</Badge>
-  if (process !== 'running') return <Badge tone="bad">{process}</Badge>
   if (log?.isLeader === true) return <Badge tone="bad">stale leader</Badge>
   return <Badge tone="warn">not in ISR</Badge>
 }

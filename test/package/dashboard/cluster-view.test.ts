@@ -110,6 +110,9 @@ it('injects, lists and undoes the other faults', async () => {
 
   await button(page, 'Pause broker 1').click()
   await faults(page).getByText('Broker 1 is paused').waitFor()
+  // No controller is left to record the failure.
+  await card(page, 'orders-0').getByText('paused leader').waitFor()
+  await page.getByText('1 offline').waitFor()
   await button(page, 'Resume broker 1').click()
   await feed(page).getByText('Broker 1 is running again').waitFor()
   await button(page, 'Restart broker 1').click()
