@@ -23,21 +23,25 @@ export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
   maxVersion: 0,
   listeners: ['controller'],
   handle(context, request, respond) {
-    const { services, listenerName, client } = context
+    const { services, listenerName, client, principal } = context
     if (!services.controller.isActive) {
       respond({ errorCode: ErrorCode.NOT_CONTROLLER })
       return
     }
     try {
-      services.handleForwarded(request.requestData, { listenerName, client }, (responseData) => {
-        const isStale =
-          responseData === null || isFromNoController(request.requestData, responseData)
-        respond(
-          isStale
-            ? { errorCode: ErrorCode.NOT_CONTROLLER }
-            : { errorCode: ErrorCode.NONE, responseData },
-        )
-      })
+      services.handleForwarded(
+        request.requestData,
+        { listenerName, client, principal },
+        (responseData) => {
+          const isStale =
+            responseData === null || isFromNoController(request.requestData, responseData)
+          respond(
+            isStale
+              ? { errorCode: ErrorCode.NOT_CONTROLLER }
+              : { errorCode: ErrorCode.NONE, responseData },
+          )
+        },
+      )
     } catch (error) {
       if (!(error instanceof WireError)) throw error
       respond({ errorCode: ErrorCode.INVALID_REQUEST })

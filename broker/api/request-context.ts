@@ -1,4 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
+import type { Principal } from '../../src/base/principal.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
@@ -12,6 +13,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { ZeroCopy } from '../replica/fetch/fetch-result.ts'
 import type { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
+import type { SaslSession } from '../security/sasl-session.ts'
 import type { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
 import type { ShareLeader } from '../share/share-leader.ts'
 import type { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
@@ -56,7 +58,7 @@ export interface NodeServices {
   /** Handles a request that another node forwarded (Envelope). */
   readonly handleForwarded: (
     frame: Buffer,
-    context: { readonly listenerName: string; readonly client: Address },
+    origin: Pick<RequestContext, 'listenerName' | 'client' | 'principal'>,
     done: (frame: Buffer | null) => void,
   ) => void
 }
@@ -100,6 +102,10 @@ export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
   readonly client: Address
+  /** For a forwarded request, `client` and `principal` are those of the original client. */
+  readonly principal: Principal
+  /** Absent unless the listener uses SASL. */
+  readonly sasl?: SaslSession
   readonly listenerName: string
   readonly listener: ListenerKind
   readonly services: NodeServices

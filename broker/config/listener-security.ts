@@ -1,6 +1,6 @@
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Config } from '../../src/base/config-def.ts'
-import type { ListenAddress } from '../../src/ports/network.ts'
+import type { Connection, ListenAddress } from '../../src/ports/network.ts'
 import type { NamedListener } from './listener-config.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
 import { listenerSettings } from '../security/listener-settings.ts'
@@ -11,7 +11,7 @@ import { SaslAuthenticator } from '../server/sasl-authenticator.ts'
 export interface ListenerSecurityOptions {
   readonly listener: NamedListener
   readonly config: Config
-  readonly ports: Pick<NodePorts, 'clock' | 'random' | 'events'>
+  readonly ports: NodePorts
   readonly scram: () => ScramImage
 }
 
@@ -19,7 +19,7 @@ export interface ListenerSecurityOptions {
 export interface ListenerSecurity {
   readonly address: ListenAddress
   /** Wraps the route of one connection. */
-  readonly guard: (next: FrameRoute) => FrameRoute
+  readonly guard: (next: FrameRoute, connection: Connection) => FrameRoute
 }
 
 /** Throws `ConfigError` for invalid SASL configs. TLS is validated when the listener opens. */

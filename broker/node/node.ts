@@ -1,12 +1,10 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
-import { API_HANDLERS } from '../api/index.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
 import { BrokerServer } from './broker-server.ts'
 import { ControllerServer } from './controller-server.ts'
-import { listenerPlan, type ListenerPlan, type NamedListener } from '../config/listener-config.ts'
-import { listenerSecurity } from '../config/listener-security.ts'
+import { listenerPlan, type ListenerPlan } from '../config/listener-config.ts'
 import { LiveNodeView } from '../inspect/live-node-view.ts'
 import { readNodeMetrics, type NodeMetrics } from '../inspect/node-metrics.ts'
 import {
@@ -15,17 +13,14 @@ import {
   syncClaims,
   type NodeDirectories,
 } from '../storage/node-directories.ts'
+import { createAcceptors } from './node-listeners.ts'
 import { nodeServices } from './node-services.ts'
 import type { NodeView } from '../inspect/node-view.ts'
 import { RaftManager } from './raft-manager.ts'
 import type { CompactionSummary } from '../replica/log-manager/log-cleaner.ts'
-import { Acceptor } from '../server/acceptor.ts'
-import { connectionLimitOf } from '../server/connection-limit.ts'
-import { RequestBudget } from '../server/request-budget.ts'
-import type { ListenerKind } from '../api/request-context.ts'
+import type { Acceptor } from '../server/acceptor.ts'
 import type { RequestInterceptor } from '../server/request-exchange.ts'
 import { ProtocolCap } from '../server/protocol-cap.ts'
-import { Router } from '../server/router.ts'
 import { RequestStats } from '../telemetry/request-stats.ts'
 
 export interface NodeOptions {
@@ -319,7 +314,6 @@ export class BrokerNode {
   }
 
   #createAcceptors(): readonly Acceptor[] {
-    const { network, clock, events } = this.#ports
     const cap = ProtocolCap.of(this.config.nullableString('kafkette.protocol.version'))
     const services = nodeServices({
       nodeId: this.nodeId,
@@ -333,45 +327,7 @@ export class BrokerNode {
       controller: this.#controller,
       requestStats: this.#requestStats,
     })
-    const budget = new RequestBudget(clock.steady, this.config.long('queued.max.request.bytes'))
-    const acceptor = (kind: ListenerKind, listener: NamedListener): Acceptor => {
-      const { address, guard } = listenerSecurity({
-        listener,
-        config: this.config,
-        ports: this.#ports,
-        scram: () => this.#quorum.publisher.image.scram,
-      })
-      const router = new Router(
-        API_HANDLERS,
-        kind,
-        services,
-        kind === 'broker' ? cap : null,
-        this.#options.interceptor,
-      )
-      return new Acceptor({
-        network,
-        clock: clock.steady,
-        events,
-        name: listener.name,
-        address,
-        openRoute: () => guard(router),
-        // As in Kafka, clients wait during startup, or they would see an empty cluster.
-        isHeld: kind === 'broker',
-        maxFrameBytes: this.config.int('socket.request.max.bytes'),
-        budget,
-        maxIdleMs: this.config.long('connections.max.idle.ms'),
-        maxConnections: () => this.config.int('max.connections'),
-        maxConnectionsOf: (host) =>
-          connectionLimitOf(
-            host,
-            this.config.int('max.connections.per.ip'),
-            this.config.string('max.connections.per.ip.overrides'),
-          ),
-      })
-    }
-    return [
-      ...this.#plan.controllers.map((listener) => acceptor('controller', listener)),
-      ...this.#plan.brokers.map((listener) => acceptor('broker', listener)),
-    ]
+    const { interceptor } = this.#options
+    return createAcceptors({ plan: this.#plan, ports: this.#ports, services, cap, interceptor })
   }
 }

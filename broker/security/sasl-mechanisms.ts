@@ -1,8 +1,8 @@
 import { ConfigError } from '../../src/base/errors.ts'
+import { parseJaas } from '../../src/base/jaas-config.ts'
 import { SCRAM_MECHANISMS } from '../../src/base/scram.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
-import { jaasOptions } from './jaas-config.ts'
 import { plainExchange } from './plain-exchange.ts'
 import type { SaslExchange } from './sasl-exchange.ts'
 import { scramExchange } from './scram-exchange.ts'
@@ -63,7 +63,7 @@ function enabled(settings: Readonly<Record<string, string>>): readonly string[] 
 function plainUsers(settings: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   const name =
     settings['plain.sasl.jaas.config'] === undefined ? 'sasl.jaas.config' : 'plain.sasl.jaas.config'
-  const options = jaasOptions(name, settings[name] ?? '')
+  const { options } = parseJaas(name, settings[name] ?? '')
   return new Map(
     [...options]
       .filter(([option]) => option.startsWith(USER_PREFIX))

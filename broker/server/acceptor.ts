@@ -19,7 +19,7 @@ export interface AcceptorOptions {
   readonly name: string
   readonly address: ListenAddress
   /** Creates the request route for a new connection. */
-  readonly openRoute: () => FrameRoute
+  readonly openRoute: (connection: Connection) => FrameRoute
   readonly maxFrameBytes: number
   /** Shared by all listeners of the node. */
   readonly budget: RequestBudget
@@ -93,7 +93,7 @@ export class Acceptor {
     const server = new ServerConnection({
       connection,
       listenerName: name,
-      route: openRoute(),
+      route: openRoute(connection),
       clock,
       events,
       maxFrameBytes,

@@ -1,6 +1,7 @@
 import { present } from '../../src/base/assert.ts'
 import { bufferPool, type BufferPool } from '../../src/base/buffer-pool.ts'
 import { WireError, messageOf } from '../../src/base/errors.ts'
+import { ANONYMOUS } from '../../src/base/principal.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
@@ -79,6 +80,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       zeroCopy: this.#writer,
       listenerName: options.listenerName,
       client: options.connection.remote,
+      principal: ANONYMOUS,
       whenDisconnected: (end) => {
         this.#onDisconnect = end
       },

@@ -1,9 +1,14 @@
+import type { Principal } from '../../src/base/principal.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { RequestContext } from '../api/request-context.ts'
 
 export interface RequestOrigin {
   readonly listenerName: string
   readonly client: Address
+  /** Anonymous until the connection's authenticator sets it. */
+  principal: Principal
+  /** Set by the authenticator of a SASL listener. */
+  sasl?: RequestContext['sasl']
   /** See `RequestContext`. Absent for forwarded requests, which have no connection. */
   readonly whenDisconnected?: RequestContext['whenDisconnected']
   readonly zeroCopy?: RequestContext['zeroCopy']

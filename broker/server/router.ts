@@ -75,6 +75,8 @@ export class Router implements FrameRoute {
       clientId,
       listenerName: origin.listenerName,
       client: origin.client,
+      principal: origin.principal,
+      sasl: origin.sasl,
       listener: this.#listener,
       services: this.#services,
       // An interceptor may hold a response or read its records.

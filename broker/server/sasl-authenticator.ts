@@ -1,4 +1,5 @@
 import { WireError } from '../../src/base/errors.ts'
+import { userPrincipal } from '../../src/base/principal.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import { errorResponse } from '../../src/wire/error-response.ts'
@@ -122,6 +123,7 @@ export class SaslAuthenticator implements FrameRoute {
     if (reply.kind === 'authenticated') {
       this.#state = 'authenticated'
       this.#exchange = null
+      origin.principal = userPrincipal(reply.user)
       this.#options.events.emit('connection.authenticated', {
         ...this.#describe(origin),
         user: reply.user,

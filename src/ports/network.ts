@@ -41,6 +41,8 @@ export interface ConnectionHandler {
 export interface Connection {
   readonly local: Address
   readonly remote: Address
+  /** The verified certificate of a TLS client in DER form, if the client sent one. */
+  readonly peerCertificate?: Buffer
   /** Absent if the connection can never send a file without copying it. */
   readonly files?: FileSender
   /**

@@ -1,4 +1,5 @@
 import { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
 import { ConnectionError } from '../base/errors.ts'
 import type { FileRegion } from '../ports/disk.ts'
 import type { Address, Connection, ConnectionHandler, FileSender } from '../ports/network.ts'
@@ -68,6 +69,11 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     this.#local = localOf(socket)
     this.#remote = isOutgoing ? peer : remoteOf(socket)
     this.#attachListeners(isOutgoing)
+  }
+
+  get peerCertificate(): Buffer | undefined {
+    const socket = this.#socket as Partial<TLSSocket>
+    return socket.authorized === true ? socket.getPeerX509Certificate?.()?.raw : undefined
   }
 
   get socket(): Socket {

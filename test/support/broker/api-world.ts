@@ -122,6 +122,7 @@ export class ApiWorld {
       clientId: 'test',
       client: { host: 'client', port: 1 },
       listenerName: listener === 'broker' ? 'PLAINTEXT' : 'CONTROLLER',
+      principal: 'User:ANONYMOUS' as const,
       listener,
       services: this.services,
       whenDisconnected: () => undefined,

@@ -15,7 +15,11 @@ import {
 import { apiVersionsApi } from '../../../../src/wire/messages/18-api-versions.ts'
 import { decodeResponse, encodeRequest } from '../../../../src/wire/request.ts'
 
-const ORIGIN = { listenerName: 'PLAINTEXT', client: { host: 'c', port: 5 } }
+const ORIGIN = {
+  principal: 'User:ANONYMOUS' as const,
+  listenerName: 'PLAINTEXT',
+  client: { host: 'c', port: 5 },
+}
 
 interface Seen {
   readonly version: number

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { jaasOptions } from '../../../../broker/security/jaas-config.ts'
+import { parseJaas } from '../../../../src/base/jaas-config.ts'
 import { loginLine } from '../../../../fixture/security/client-access.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
@@ -7,6 +7,8 @@ const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 function read(line: string): Readonly<Record<string, string>> {
   return Object.fromEntries(jaasOptions('sasl.jaas.config', line))
 }
+
+const jaasOptions = (setting: string, text: string) => parseJaas(setting, text).options
 
 describe('a login line', () => {
   it.each([

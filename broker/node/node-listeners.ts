@@ -1,0 +1,66 @@
+import type { NodePorts } from '../../src/ports/ports.ts'
+import { API_HANDLERS } from '../api/index.ts'
+import type { ListenerKind, NodeServices } from '../api/request-context.ts'
+import type { ListenerPlan, NamedListener } from '../config/listener-config.ts'
+import { listenerSecurity } from '../config/listener-security.ts'
+import { Acceptor } from '../server/acceptor.ts'
+import { connectionLimitOf } from '../server/connection-limit.ts'
+import type { ProtocolCap } from '../server/protocol-cap.ts'
+import { RequestBudget } from '../server/request-budget.ts'
+import type { RequestInterceptor } from '../server/request-exchange.ts'
+import { Router } from '../server/router.ts'
+
+export interface NodeListenersOptions {
+  readonly plan: ListenerPlan
+  readonly ports: NodePorts
+  readonly services: NodeServices
+  readonly cap: ProtocolCap | null
+  readonly interceptor: RequestInterceptor | undefined
+}
+
+/** Creates an acceptor for each listener of the node, the controller's first. */
+export function createAcceptors(options: NodeListenersOptions): readonly Acceptor[] {
+  const { plan, ports, services, cap, interceptor } = options
+  const { network, clock, events } = ports
+  const { config } = services
+  const budget = new RequestBudget(clock.steady, config.long('queued.max.request.bytes'))
+  const acceptor = (kind: ListenerKind, listener: NamedListener): Acceptor => {
+    const { address, guard } = listenerSecurity({
+      listener,
+      config,
+      ports,
+      scram: () => services.image().scram,
+    })
+    const router = new Router(
+      API_HANDLERS,
+      kind,
+      services,
+      kind === 'broker' ? cap : null,
+      interceptor,
+    )
+    return new Acceptor({
+      network,
+      clock: clock.steady,
+      events,
+      name: listener.name,
+      address,
+      openRoute: (connection) => guard(router, connection),
+      // As in Kafka, clients wait during startup, or they would see an empty cluster.
+      isHeld: kind === 'broker',
+      maxFrameBytes: config.int('socket.request.max.bytes'),
+      budget,
+      maxIdleMs: config.long('connections.max.idle.ms'),
+      maxConnections: () => config.int('max.connections'),
+      maxConnectionsOf: (host) =>
+        connectionLimitOf(
+          host,
+          config.int('max.connections.per.ip'),
+          config.string('max.connections.per.ip.overrides'),
+        ),
+    })
+  }
+  return [
+    ...plan.controllers.map((listener) => acceptor('controller', listener)),
+    ...plan.brokers.map((listener) => acceptor('broker', listener)),
+  ]
+}

@@ -1,0 +1,69 @@
+/** The protocol codes of Kafka's `ResourceType`. */
+export const AclResourceType = {
+  UNKNOWN: 0,
+  ANY: 1,
+  TOPIC: 2,
+  GROUP: 3,
+  CLUSTER: 4,
+  TRANSACTIONAL_ID: 5,
+  DELEGATION_TOKEN: 6,
+  USER: 7,
+} as const
+
+/** The protocol codes of Kafka's `PatternType`. ANY and MATCH occur only in filters. */
+export const AclPatternType = { UNKNOWN: 0, ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const
+
+/** The protocol codes of Kafka's `AclOperation`. */
+export const AclOperation = {
+  UNKNOWN: 0,
+  ANY: 1,
+  ALL: 2,
+  READ: 3,
+  WRITE: 4,
+  CREATE: 5,
+  DELETE: 6,
+  ALTER: 7,
+  DESCRIBE: 8,
+  CLUSTER_ACTION: 9,
+  DESCRIBE_CONFIGS: 10,
+  ALTER_CONFIGS: 11,
+  IDEMPOTENT_WRITE: 12,
+  CREATE_TOKENS: 13,
+  DESCRIBE_TOKENS: 14,
+  TWO_PHASE_COMMIT: 15,
+} as const
+
+/** The protocol codes of Kafka's `AclPermissionType`. */
+export const AclPermissionType = { UNKNOWN: 0, ANY: 1, DENY: 2, ALLOW: 3 } as const
+
+/** The name of the only resource of type CLUSTER. */
+export const CLUSTER_RESOURCE = 'kafka-cluster'
+/** Matches every resource as a literal name, and every address as a host. */
+export const ACL_WILDCARD = '*'
+export const WILDCARD_PRINCIPAL = 'User:*'
+
+/** One ACL, with protocol codes. */
+export interface AclBinding {
+  readonly resourceType: number
+  readonly resourceName: string
+  readonly patternType: number
+  readonly principal: string
+  readonly host: string
+  readonly operation: number
+  readonly permissionType: number
+}
+
+/** Selects ACLs. Null and the code ANY match every value. */
+export interface AclFilter extends Omit<AclBinding, 'resourceName' | 'principal' | 'host'> {
+  readonly resourceName: string | null
+  readonly principal: string | null
+  readonly host: string | null
+}
+
+/** The name of a code in one of the tables above. As in Kafka, any other code is UNKNOWN. */
+export function aclCodeName<Name extends string>(
+  codes: Readonly<Record<Name | 'UNKNOWN', number>>,
+  code: number,
+): Name | 'UNKNOWN' {
+  return (Object.keys(codes) as Name[]).find((name) => codes[name] === code) ?? 'UNKNOWN'
+}
