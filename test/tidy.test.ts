@@ -81,6 +81,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'broker/share-coordinator': [...CORE, 'broker/coordinator'],
   'broker/share': [...CORE, CONNECTION, 'broker/replica'],
   'broker/controller': [...CORE, 'broker/log', 'broker/metadata'],
+  'broker/authorizer': [...CORE, 'broker/metadata'],
   'broker/telemetry': [...CORE, 'broker/metadata'],
   'broker/api': [
     ...CORE,

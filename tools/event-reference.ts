@@ -19,6 +19,7 @@ interface DeclaredEvent {
 const SECTIONS: readonly Section[] = [
   { file: 'node', title: 'Nodes' },
   { file: 'network', title: 'Connections and requests' },
+  { file: 'authorization', title: 'Authorization' },
   { file: 'quorum', title: 'KRaft quorum' },
   { file: 'controller', title: 'Controller' },
   { file: 'replication', title: 'Replication' },

@@ -3,7 +3,7 @@
 //   0, 1 and all. The checks and their order follow Kafka's ReplicaManager and UnifiedLog.
 // Added: v5 log start offset; v8 record errors; v10 current leader and its endpoint; v11
 //   TRANSACTION_ABORTABLE; v12 implicit AddPartitionsToTxn (KIP-890); v13 topic IDs.
-// Not done: ACL checks; client quotas.
+// Not done: client quotas.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   produceApi,
@@ -24,6 +24,8 @@ import { isInternalTopic } from '../metadata/topic-name.ts'
 import { NO_RECORDS, UNKNOWN_LEADER } from '../replica/fetch/fetch-result.ts'
 import type { AppendEntry } from '../replica/produce/produce-service.ts'
 import type { TransactionSupport } from '../replica/produce/transaction-verifier.ts'
+import { authorize, DENIED } from './authorization/access.ts'
+import { checkedByHandler } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { mergedTopics } from './shared/repeated-topics.ts'
 import { leaderEndpoints, resolveTopic } from './shared/topic-lookup.ts'
@@ -46,12 +48,13 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
   minVersion: 3,
   maxVersion: 13,
   listeners: ['broker'],
+  authorization: checkedByHandler('WRITE on each topic, and on the transactional ID'),
   // A transactional append may wait for its verification.
   allowsPipelining: ({ transactionalId }) => transactionalId === null,
   handle(context, request, respond) {
     const { acks, timeoutMs, transactionalId } = request
     const topics = dedupePartitions(request.topicData)
-    const requestError = validateRequest(request, topics)
+    const requestError = validateRequest(context, request, topics)
     context.services.replicas.append({
       requiredAcks: acks,
       timeoutMs,
@@ -83,14 +86,19 @@ function dedupePartitions(topics: readonly TopicData[]): readonly TopicData[] {
   })
 }
 
-function validateRequest(request: ProduceRequest, topics: readonly TopicData[]): ErrorCode {
+function validateRequest(
+  context: RequestContext,
+  request: ProduceRequest,
+  topics: readonly TopicData[],
+): ErrorCode {
   if (request.acks !== -1 && request.acks !== 0 && request.acks !== 1) {
     return ErrorCode.INVALID_REQUIRED_ACKS
   }
-  if (request.transactionalId === null && hasTransactionalRecords(topics)) {
-    return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-  }
-  return ErrorCode.NONE
+  const { transactionalId } = request
+  if (!hasTransactionalRecords(topics)) return ErrorCode.NONE
+  const isAllowed =
+    transactionalId !== null && authorize(context, 'WRITE', 'TRANSACTIONAL_ID', transactionalId)
+  return isAllowed ? ErrorCode.NONE : DENIED.TRANSACTIONAL_ID
 }
 
 function supportOf(version: number): TransactionSupport {
@@ -136,11 +144,9 @@ function toEntries(
 }
 
 function validateTopic(context: RequestContext, topic: string, isKnown: boolean): ErrorCode {
-  if (!isKnown) {
-    return context.apiVersion >= 13
-      ? ErrorCode.UNKNOWN_TOPIC_ID
-      : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  }
+  if (!isKnown && context.apiVersion >= 13) return ErrorCode.UNKNOWN_TOPIC_ID
+  if (!authorize(context, 'WRITE', 'TOPIC', topic)) return DENIED.TOPIC
+  if (!isKnown) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   const isForbidden = isInternalTopic(topic) && context.clientId !== ADMIN_CLIENT_ID
   return isForbidden ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE
 }

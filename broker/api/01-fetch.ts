@@ -5,7 +5,8 @@
 //   batches. A partition's records end in a partial batch when they reach a byte limit.
 // Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic IDs; v15
 //   replica state; v16 leader endpoints; v17 directory IDs; v18 high watermark.
-// Not done: ACL checks; client quotas; replication throttles; tiered storage.
+// Not done: client quotas; replication throttles; tiered storage.
+import { CLUSTER_RESOURCE } from '../../src/base/acl.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -21,6 +22,8 @@ import {
 } from '../replica/fetch/fetch-result.ts'
 import type { PartitionRef, SessionPartition } from '../replica/fetch/fetch-session.ts'
 import type { FetchContext, FetchSessionResponse } from '../replica/fetch/fetch-sessions.ts'
+import { authorize, DENIED } from './authorization/access.ts'
+import { depending, IN_HANDLER, onCluster } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { leaderEndpoints } from './shared/topic-lookup.ts'
 
@@ -41,6 +44,10 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
   minVersion: 4,
   maxVersion: 18,
   listeners: ['broker', 'controller'],
+  authorization: depending(
+    'READ on each topic; for a replica, CLUSTER_ACTION on the cluster',
+    ({ listener }) => (listener === 'controller' ? onCluster('CLUSTER_ACTION') : IN_HANDLER),
+  ),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.raft.handleFetch(context.apiVersion, request, respond)
@@ -57,7 +64,11 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
       respond(invalidIsolationResponse(context, fetch.partitions))
       return
     }
-    const { valid, invalid, failures } = resolvePartitions(context, fetch.partitions)
+    const { valid, invalid, failures } = resolvePartitions(
+      context,
+      fetch.partitions,
+      replicaId >= 0,
+    )
     const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
     const finish = (results: readonly FetchPartitionResult[]): void => {
       for (const { topic, records } of results) {
@@ -139,16 +150,19 @@ function addEntries(
 
 interface Resolved {
   readonly valid: readonly SessionPartition[]
-  /** Partitions that are missing from the committed metadata. */
+  /** Partitions that are denied, or missing from the committed metadata. */
   readonly invalid: readonly SessionPartition[]
   readonly failures: readonly FetchPartitionResult[]
 }
 
-/** Runs on every request, because a session's topics can be created or deleted at any time. */
+/** Runs on every request, because a session's topics and their ACLs can change at any time. */
 function resolvePartitions(
   context: RequestContext,
   partitions: readonly SessionPartition[],
+  isFollower: boolean,
 ): Resolved {
+  let isAllowed = isFollower && authorize(context, 'CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE)
+  let checkedTopic: string | null = null
   const image = context.services.image()
   const valid: SessionPartition[] = []
   const invalid: SessionPartition[] = []
@@ -157,12 +171,20 @@ function resolvePartitions(
     const { topic, topicId } = partition.entry
     const isById = topicId !== ZERO_UUID || context.apiVersion >= TOPIC_IDS_VERSION
     const known = isById ? image.topicsById.get(topicId) : image.topicsByName.get(topic)
-    if (known?.partitions.has(partition.entry.partition) === true) {
+    const isIdUnknown = isById && known === undefined
+    const name = known?.name ?? topic
+    if (!isFollower && !isIdUnknown && name !== checkedTopic) {
+      checkedTopic = name
+      isAllowed = authorize(context, 'READ', 'TOPIC', name)
+    }
+    if (isAllowed && known?.partitions.has(partition.entry.partition) === true) {
       if (topic === '') partition.entry = { ...partition.entry, topic: known.name }
       valid.push(partition)
     } else {
-      const isIdUnknown = isById && known === undefined
-      const code = isIdUnknown ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      const missing = isIdUnknown
+        ? ErrorCode.UNKNOWN_TOPIC_ID
+        : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      const code = isAllowed || (isIdUnknown && !isFollower) ? missing : DENIED.TOPIC
       invalid.push(partition)
       failures.push({ ...fetchFailure(partition.entry, code), abortedTransactions: [] })
     }

@@ -4,7 +4,7 @@
 //   partition gets INVALID_REQUEST.
 // Added: v2 isolation level; v4 leader epochs; v7 max timestamp; v8, v9 and v11 special timestamps
 //   for tiered storage; v10 timeout.
-// Not done: ACL checks; tiered storage, so lookups of tiered offsets return -1.
+// Not done: tiered storage, so lookups of tiered offsets return -1.
 import {
   listOffsetsApi,
   type ListOffsetsRequest,
@@ -12,6 +12,7 @@ import {
 } from '../../src/wire/messages/02-list-offsets.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { ListOffsetsResult } from '../replica/offset-lookup.ts'
+import { listOffsetsRule } from './authorization/topic-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { mergedTopics } from './shared/repeated-topics.ts'
 
@@ -22,6 +23,7 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
   minVersion: 1,
   maxVersion: 11,
   listeners: ['broker'],
+  authorization: listOffsetsRule,
   handle(context, request, respond) {
     const topics = mergedTopics(request.topics, {
       key: ({ name }) => name,

@@ -6,7 +6,7 @@
 // Added: v1 controller ID, rack, internal flag; v2 cluster ID; v4 auto-creation flag; v5 offline
 //   replicas; v7 leader epoch; v8 authorized operations; v10 topic IDs; v12 lookup by ID; v13
 //   top-level error.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   metadataApi,
@@ -18,8 +18,15 @@ import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import type { MetadataImage, PartitionState, TopicImage } from '../metadata/image.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
+import {
+  allows,
+  authorize,
+  authorizedOperations,
+  clusterOperations,
+  DENIED,
+} from './authorization/access.ts'
+import { checkedByHandler } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
-import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from './shared/authorized-operations.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<MetadataResponse>
@@ -34,6 +41,9 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
   minVersion: 0,
   maxVersion: 13,
   listeners: ['broker'],
+  authorization: checkedByHandler(
+    'DESCRIBE on each topic; CREATE on it or on the cluster to create it',
+  ),
   handle(context, request, respond) {
     const rejection = validateRequest(context.apiVersion, request)
     if (rejection !== null) {
@@ -60,7 +70,7 @@ function describeCluster(context: RequestContext, request: MetadataRequest): Res
     controllerId: alive[0]?.nodeId ?? -1,
     topics: describeTopics(context, request, image),
     ...(request.includeClusterAuthorizedOperations
-      ? { clusterAuthorizedOperations: CLUSTER_OPERATIONS }
+      ? { clusterAuthorizedOperations: clusterOperations(context) }
       : {}),
   }
 }
@@ -110,10 +120,14 @@ function describeTopics(
   const withOperations = (topic: TopicImage): TopicResponse => ({
     ...describe(context, topic, image),
     ...(request.includeTopicAuthorizedOperations
-      ? { topicAuthorizedOperations: TOPIC_OPERATIONS }
+      ? { topicAuthorizedOperations: authorizedOperations(context, 'TOPIC', topic.name) }
       : {}),
   })
-  if (isAll) return [...image.topicsByName.values()].map(withOperations)
+  if (isAll) {
+    return [...image.topicsByName.values()]
+      .filter(({ name }) => allows(context, 'DESCRIBE', 'TOPIC', name))
+      .map(withOperations)
+  }
   const distinct = new Map(
     (request.topics ?? []).map((requested) => [
       `${requested.topicId} ${requested.name}`,
@@ -123,11 +137,14 @@ function describeTopics(
   const topics = [...distinct.values()].map((requested): TopicResponse => {
     if (requested.topicId !== ZERO_UUID) {
       const topic = image.topicsById.get(requested.topicId)
-      return topic === undefined
-        ? { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, topicId: requested.topicId, name: null }
-        : withOperations(topic)
+      if (topic !== undefined && authorize(context, 'DESCRIBE', 'TOPIC', topic.name)) {
+        return withOperations(topic)
+      }
+      const errorCode = topic === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : DENIED.TOPIC
+      return { errorCode, topicId: requested.topicId, name: null }
     }
     const name = requested.name ?? ''
+    if (!authorize(context, 'DESCRIBE', 'TOPIC', name)) return { name, errorCode: DENIED.TOPIC }
     const topic = image.topicsByName.get(name)
     return topic === undefined
       ? describeMissingTopic(context, request, name)
@@ -136,9 +153,10 @@ function describeTopics(
   return topics.sort((a, b) => responseRank(a) - responseRank(b))
 }
 
-/** Kafka lists unknown topic IDs, then existing topics, then unknown topic names. */
+/** Kafka lists unknown topic IDs, existing topics, unknown topic names and denied topics. */
 function responseRank({ errorCode }: TopicResponse): number {
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return 0
+  if (errorCode === DENIED.TOPIC) return 3
   return errorCode === ErrorCode.NONE ? 1 : 2
 }
 
@@ -148,12 +166,15 @@ function describeMissingTopic(
   name: string,
 ): TopicResponse {
   const topic = { name, topicId: ZERO_UUID, isInternal: isInternalTopic(name) }
-  if (!isLegalTopicName(name)) return { ...topic, errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }
   const { services, apiVersion } = context
-  const isAllowed = apiVersion < 4 || request.allowAutoTopicCreation
-  if (isAllowed && services.config.boolean('auto.create.topics.enable')) {
-    services.topicCreation.requestTopic(name)
+  const isCreating =
+    (apiVersion < 4 || request.allowAutoTopicCreation) &&
+    services.config.boolean('auto.create.topics.enable')
+  if (isCreating && !authorize(context, 'CREATE', 'TOPIC', name, 'CREATE')) {
+    return { ...topic, errorCode: DENIED.TOPIC }
   }
+  if (!isLegalTopicName(name)) return { ...topic, errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }
+  if (isCreating) services.topicCreation.requestTopic(name)
   return { ...topic, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
 }
 

@@ -2,12 +2,13 @@
 // Behaviour: writes the offsets of a group or standalone consumer to `__consumer_offsets`, and
 //   responds once they are committed. An unknown partition fails without affecting the others.
 // Added: v6 leader epochs; v7 static members; v8 flexible; v9 member epochs; v10 topic IDs.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   offsetCommitApi,
   type OffsetCommitRequest,
   type OffsetCommitResponse,
 } from '../../src/wire/messages/08-offset-commit.ts'
+import { offsetCommitRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
@@ -16,6 +17,7 @@ export const offsetCommitHandler: ApiHandler<OffsetCommitRequest, OffsetCommitRe
   minVersion: 2,
   maxVersion: 10,
   listeners: ['broker'],
+  authorization: offsetCommitRule,
   handle(context, request, respond) {
     const { services, apiVersion } = context
     const commit = (topics: OffsetCommitRequest['topics'], done: RespondCommit): void =>

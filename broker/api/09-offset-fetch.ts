@@ -2,12 +2,13 @@
 // Behaviour: returns committed offsets, or -1 for a partition without one. With `requireStable`, a
 //   partition with a pending transactional offset gets UNSTABLE_OFFSET_COMMIT.
 // Added: v2 all topics; v5 leader epochs; v7 require stable; v8 batched groups; v10 topic IDs.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   offsetFetchApi,
   type OffsetFetchRequest,
   type OffsetFetchResponse,
 } from '../../src/wire/messages/09-offset-fetch.ts'
+import { offsetFetchRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const offsetFetchHandler: ApiHandler<OffsetFetchRequest, OffsetFetchResponse> = {
@@ -15,6 +16,7 @@ export const offsetFetchHandler: ApiHandler<OffsetFetchRequest, OffsetFetchRespo
   minVersion: 1,
   maxVersion: 10,
   listeners: ['broker'],
+  authorization: offsetFetchRule,
   handle({ services, apiVersion }, request, respond) {
     services.groups.offsetFetch(apiVersion, request, respond)
   },

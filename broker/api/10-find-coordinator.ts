@@ -4,7 +4,8 @@
 //   response is COORDINATOR_NOT_AVAILABLE until the partition has a leader.
 // Added: v1 key type; v4 batched keys (KIP-699); v5 TRANSACTION_ABORTABLE, never sent; v6 share
 //   partition keys of the form `group:topicId:partition` (KIP-932).
-// Not done: ACL checks.
+// Not done: nothing.
+import { CLUSTER_RESOURCE } from '../../src/base/acl.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   findCoordinatorApi,
@@ -18,6 +19,8 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '../metadata/topic-name.ts'
+import { authorize, DENIED } from './authorization/access.ts'
+import { checkedByHandler } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 const GROUP = 0
@@ -38,6 +41,9 @@ export const findCoordinatorHandler: ApiHandler<FindCoordinatorRequest, FindCoor
   minVersion: 0,
   maxVersion: 6,
   listeners: ['broker'],
+  authorization: checkedByHandler(
+    'DESCRIBE on each group or transactional ID; for a share partition, CLUSTER_ACTION on the cluster',
+  ),
   handle(context, request, respond) {
     const { key, keyType, coordinatorKeys } = request
     if (context.apiVersion < BATCHED_VERSION) {
@@ -61,6 +67,8 @@ export const findCoordinatorHandler: ApiHandler<FindCoordinatorRequest, FindCoor
 
 function find(context: RequestContext, keyType: number, key: string): Found {
   const { services, listenerName } = context
+  const denial = checkAccess(context, keyType, key)
+  if (denial !== ErrorCode.NONE) return failed(denial)
   const place = placeOf(context, keyType, key)
   if (place === null) return failed(ErrorCode.INVALID_REQUEST)
   const image = services.image()
@@ -78,6 +86,16 @@ function find(context: RequestContext, keyType: number, key: string): Found {
   }
   const { host, port } = listener
   return { errorCode: ErrorCode.NONE, nodeId: leader, host, port }
+}
+
+function checkAccess(context: RequestContext, keyType: number, key: string): ErrorCode {
+  if (keyType === GROUP || keyType === TRANSACTION) {
+    const type = keyType === GROUP ? 'GROUP' : 'TRANSACTIONAL_ID'
+    return authorize(context, 'DESCRIBE', type, key) ? ErrorCode.NONE : DENIED[type]
+  }
+  const isShare = keyType === SHARE && context.apiVersion >= SHARE_VERSION
+  const isDenied = isShare && !authorize(context, 'CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE)
+  return isDenied ? DENIED.CLUSTER : ErrorCode.NONE
 }
 
 interface Place {

@@ -3,12 +3,13 @@
 //   dynamic member first receives its ID with MEMBER_ID_REQUIRED (KIP-394).
 // Added: v1 rebalance timeout; v5 static members (KIP-345); v7 protocol type; v8 reason; v9 skip
 //   assignment (KIP-814).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   joinGroupApi,
   type JoinGroupRequest,
   type JoinGroupResponse,
 } from '../../src/wire/messages/11-join-group.ts'
+import { onGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const joinGroupHandler: ApiHandler<JoinGroupRequest, JoinGroupResponse> = {
@@ -16,6 +17,7 @@ export const joinGroupHandler: ApiHandler<JoinGroupRequest, JoinGroupResponse> =
   minVersion: 0,
   maxVersion: 9,
   listeners: ['broker'],
+  authorization: onGroup('READ'),
   handle({ services, apiVersion, clientId, client }, request, respond) {
     const origin = { clientId: clientId ?? '', clientHost: `/${client.host}` }
     services.groups.joinGroup(apiVersion, origin, request, respond)

@@ -1,12 +1,13 @@
 // Versions: 0-4.
 // Behaviour: extends a member's session and notifies it of a rebalance.
 // Added: v3 static members.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   heartbeatApi,
   type HeartbeatRequest,
   type HeartbeatResponse,
 } from '../../src/wire/messages/12-heartbeat.ts'
+import { onGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const heartbeatHandler: ApiHandler<HeartbeatRequest, HeartbeatResponse> = {
@@ -14,6 +15,7 @@ export const heartbeatHandler: ApiHandler<HeartbeatRequest, HeartbeatResponse> =
   minVersion: 0,
   maxVersion: 4,
   listeners: ['broker'],
+  authorization: onGroup('READ'),
   handle({ services, apiVersion }, request, respond) {
     services.groups.heartbeat(apiVersion, request, respond)
   },

@@ -1,12 +1,13 @@
 // Versions: 0-5.
 // Behaviour: removes members from a group, with a result for each.
 // Added: v3 batched members; v5 reason.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   leaveGroupApi,
   type LeaveGroupRequest,
   type LeaveGroupResponse,
 } from '../../src/wire/messages/13-leave-group.ts'
+import { onGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const leaveGroupHandler: ApiHandler<LeaveGroupRequest, LeaveGroupResponse> = {
@@ -14,6 +15,7 @@ export const leaveGroupHandler: ApiHandler<LeaveGroupRequest, LeaveGroupResponse
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: onGroup('READ'),
   handle({ services, apiVersion }, request, respond) {
     services.groups.leaveGroup(apiVersion, request, respond)
   },

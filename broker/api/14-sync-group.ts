@@ -1,12 +1,13 @@
 // Versions: 0-5.
 // Behaviour: persists the leader's assignment, then returns each member's own assignment.
 // Added: v3 static members; v5 protocol type and name.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   syncGroupApi,
   type SyncGroupRequest,
   type SyncGroupResponse,
 } from '../../src/wire/messages/14-sync-group.ts'
+import { onGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> = {
@@ -14,6 +15,7 @@ export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> =
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: onGroup('READ'),
   handle({ services, apiVersion }, request, respond) {
     services.groups.syncGroup(apiVersion, request, respond)
   },

@@ -2,24 +2,26 @@
 // Behaviour: returns each group's state, protocol and members. An unknown group is Dead and, from
 //   v6, has the error GROUP_ID_NOT_FOUND.
 // Added: v3 authorized operations; v4 static members; v6 error message.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   describeGroupsApi,
   type DescribeGroupsRequest,
   type DescribeGroupsResponse,
 } from '../../src/wire/messages/15-describe-groups.ts'
+import { withGroupOperations } from './authorization/access.ts'
+import { describeGroupsRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
-import { withGroupOperations } from './shared/authorized-operations.ts'
 
 export const describeGroupsHandler: ApiHandler<DescribeGroupsRequest, DescribeGroupsResponse> = {
   api: describeGroupsApi,
   minVersion: 0,
   maxVersion: 6,
   listeners: ['broker'],
-  handle({ services, apiVersion }, request, respond) {
-    services.groups.describeGroups(apiVersion, request, (response) => {
+  authorization: describeGroupsRule,
+  handle(context, request, respond) {
+    context.services.groups.describeGroups(context.apiVersion, request, (response) => {
       if (!request.includeAuthorizedOperations) return respond(response)
-      respond({ groups: response.groups?.map(withGroupOperations) })
+      respond({ groups: withGroupOperations(context, response.groups) })
     })
   },
 }

@@ -1,12 +1,13 @@
 // Versions: 0-5.
 // Behaviour: lists the groups that this broker coordinates.
 // Added: v4 filter by state; v5 filter by type.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   listGroupsApi,
   type ListGroupsRequest,
   type ListGroupsResponse,
 } from '../../src/wire/messages/16-list-groups.ts'
+import { listGroupsRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const listGroupsHandler: ApiHandler<ListGroupsRequest, ListGroupsResponse> = {
@@ -14,6 +15,7 @@ export const listGroupsHandler: ApiHandler<ListGroupsRequest, ListGroupsResponse
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: listGroupsRule,
   handle({ services, apiVersion }, request, respond) {
     services.groups.listGroups(apiVersion, request, respond)
   },

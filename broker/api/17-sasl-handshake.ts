@@ -10,6 +10,7 @@ import {
   type SaslHandshakeRequest,
   type SaslHandshakeResponse,
 } from '../../src/wire/messages/17-sasl-handshake.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse> = {
@@ -17,6 +18,7 @@ export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshak
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker', 'controller'],
+  authorization: UNRESTRICTED,
   handle(_context, _request, respond) {
     respond({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] })
   },

@@ -13,6 +13,7 @@ import {
 } from '../../src/wire/messages/18-api-versions.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { SUPPORTED_FEATURES } from '../metadata/features.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
@@ -27,6 +28,7 @@ export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsRespo
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker', 'controller'],
+  authorization: UNRESTRICTED,
   handle(context, request, respond) {
     if (context.apiVersion >= 3 && !hasSoftwareNames(request)) {
       respond({ errorCode: ErrorCode.INVALID_REQUEST })

@@ -3,12 +3,13 @@
 //   committed.
 // Added: v4 -1 selects the broker's defaults; v5 partition count, replication factor and configs in
 //   the response; v7 topic IDs.
-// Not done: ACL checks; controller mutation quotas; create.topic.policy.class.name.
+// Not done: controller mutation quotas; create.topic.policy.class.name.
 import {
   createTopicsApi,
   type CreateTopicsRequest,
   type CreateTopicsResponse,
 } from '../../src/wire/messages/19-create-topics.ts'
+import { createTopicsRule } from './authorization/topic-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -17,6 +18,7 @@ export const createTopicsHandler: ApiHandler<CreateTopicsRequest, CreateTopicsRe
   minVersion: 2,
   maxVersion: 7,
   listeners: ['broker', 'controller'],
+  authorization: createTopicsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.createTopics(context.apiVersion, request, respond)

@@ -2,12 +2,13 @@
 // Behaviour: deletes topics by name or ID, unless delete.topic.enable is false
 //   (TOPIC_DELETION_DISABLED).
 // Added: v5 error messages; v6 topic IDs.
-// Not done: ACL checks; controller mutation quotas.
+// Not done: controller mutation quotas.
 import {
   deleteTopicsApi,
   type DeleteTopicsRequest,
   type DeleteTopicsResponse,
 } from '../../src/wire/messages/20-delete-topics.ts'
+import { deleteTopicsRule } from './authorization/topic-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -16,6 +17,7 @@ export const deleteTopicsHandler: ApiHandler<DeleteTopicsRequest, DeleteTopicsRe
   minVersion: 1,
   maxVersion: 6,
   listeners: ['broker', 'controller'],
+  authorization: deleteTopicsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.deleteTopics(context.apiVersion, request, respond)

@@ -3,7 +3,7 @@
 //   the new offset is durable on the leader and adopted by the live followers. Internal and
 //   compact-only topics are rejected.
 // Added: v2 flexible.
-// Not done: ACL checks.
+// Not done: nothing.
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -13,6 +13,7 @@ import {
 } from '../../src/wire/messages/21-delete-records.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
+import { deleteRecordsRule } from './authorization/topic-rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 interface Entry {
@@ -33,6 +34,7 @@ export const deleteRecordsHandler: ApiHandler<DeleteRecordsRequest, DeleteRecord
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: deleteRecordsRule,
   handle(context, request, respond) {
     const rejected: Result[] = []
     const entries: Entry[] = []

@@ -3,7 +3,7 @@
 //   coordinator aborts any ongoing transaction and bumps the epoch, fencing earlier producers.
 // Added: v3 current producer ID and epoch (KIP-360); v4 PRODUCER_FENCED instead of
 //   INVALID_PRODUCER_EPOCH; v5 TRANSACTION_ABORTABLE, never sent.
-// Not done: ACL checks; v6 (two-phase commit, KIP-939), which Kafka serves only if unstable API
+// Not done: v6 (two-phase commit, KIP-939), which Kafka serves only if unstable API
 //   versions are enabled.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -11,6 +11,7 @@ import {
   type InitProducerIdRequest,
   type InitProducerIdResponse,
 } from '../../src/wire/messages/22-init-producer-id.ts'
+import { initProducerIdRule } from './authorization/transaction-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
@@ -21,6 +22,7 @@ export const initProducerIdHandler: ApiHandler<InitProducerIdRequest, InitProduc
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: initProducerIdRule,
   handle({ services, apiVersion }, request, respond) {
     const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request
     if ((producerId === -1) !== (producerEpoch === -1)) {

@@ -2,12 +2,13 @@
 // Behaviour: returns the end offset of a leader epoch in the leader's log (KIP-101, KIP-279,
 //   KIP-320).
 // Added: v3 replica ID; v4 flexible.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   offsetForLeaderEpochApi,
   type OffsetForLeaderEpochRequest,
   type OffsetForLeaderEpochResponse,
 } from '../../src/wire/messages/23-offset-for-leader-epoch.ts'
+import { offsetForLeaderEpochRule } from './authorization/topic-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const offsetForLeaderEpochHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const offsetForLeaderEpochHandler: ApiHandler<
   minVersion: 2,
   maxVersion: 4,
   listeners: ['broker'],
+  authorization: offsetForLeaderEpochRule,
   handle(context, request, respond) {
     respond({
       topics: request.topics.map(({ topic, partitions }) => ({

@@ -5,7 +5,7 @@
 //   TRANSACTION_ABORTABLE even in v4, and the partition leader chooses the client's error.
 // Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v4 batched transactions; v5
 //   TRANSACTION_ABORTABLE.
-// Not done: ACL checks.
+// Not done: nothing.
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -16,6 +16,8 @@ import {
 } from '../../src/wire/messages/24-add-partitions-to-txn.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
+import { authorize, DENIED } from './authorization/access.ts'
+import { depending, IN_HANDLER, onCluster } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
@@ -36,6 +38,10 @@ export const addPartitionsToTxnHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: depending(
+    'WRITE on the transactional ID and each topic; from v4, CLUSTER_ACTION on the cluster',
+    ({ apiVersion }) => (apiVersion >= BATCHED_VERSION ? onCluster('CLUSTER_ACTION') : IN_HANDLER),
+  ),
   handle(context, request, respond) {
     if (context.apiVersion < BATCHED_VERSION) {
       const transaction = {
@@ -88,6 +94,10 @@ function handleOne(
   const partitions = topics.flatMap(({ name, partitions: numbers }) =>
     numbers.map((partition) => ({ topic: name, partition })),
   )
+  const isClient = apiVersion < BATCHED_VERSION
+  if (isClient && !authorize(context, 'WRITE', 'TRANSACTIONAL_ID', transactionalId)) {
+    return respond(resultsOf(partitions, () => DENIED.TRANSACTIONAL_ID))
+  }
   const validationErrors = new Map(
     partitions.map((partition) => [partition, validatePartition(context, partition)]),
   )
@@ -109,7 +119,7 @@ function handleOne(
     })
     return
   }
-  const clientVersion = apiVersion < BATCHED_VERSION ? 0 : 2
+  const clientVersion = isClient ? 0 : 2
   services.transactions.addPartitions(request, clientVersion, (error) => {
     const clientError = fencedErrorFor(apiVersion, FENCED_VERSION, error)
     // As in Kafka, the response mirrors the request, including duplicate and empty topics.
@@ -135,13 +145,13 @@ function hasUnsupportedVersion(results: TopicResults): boolean {
 
 /** Only brokers (v4 and later) may add partitions of internal topics. */
 function validatePartition(
-  { services, apiVersion }: RequestContext,
+  context: RequestContext,
   { topic, partition }: TopicPartition,
 ): ErrorCode {
-  if (apiVersion < BATCHED_VERSION && isInternalTopic(topic)) {
-    return ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  if (context.apiVersion < BATCHED_VERSION) {
+    if (isInternalTopic(topic) || !authorize(context, 'WRITE', 'TOPIC', topic)) return DENIED.TOPIC
   }
-  return services.image().partition(topic, partition) === null
+  return context.services.image().partition(topic, partition) === null
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.NONE
 }

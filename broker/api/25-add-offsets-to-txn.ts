@@ -2,7 +2,7 @@
 // Behaviour: adds the group's `__consumer_offsets` partition to the producer's transaction.
 // Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v3 flexible; v4
 //   TRANSACTION_ABORTABLE, never sent.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   addOffsetsToTxnApi,
   type AddOffsetsToTxnRequest,
@@ -10,6 +10,7 @@ import {
 } from '../../src/wire/messages/25-add-offsets-to-txn.ts'
 import { coordinatorPartition } from '../../src/base/java-hash.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
+import { allOf, onGroup, onTransaction } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
@@ -20,6 +21,7 @@ export const addOffsetsToTxnHandler: ApiHandler<AddOffsetsToTxnRequest, AddOffse
   minVersion: 0,
   maxVersion: 4,
   listeners: ['broker'],
+  authorization: allOf(onTransaction(), onGroup('READ')),
   handle(context, request, respond) {
     const { transactionalId, producerId, producerEpoch, groupId } = request
     const partitions = [{ topic: OFFSETS_TOPIC, partition: offsetsPartition(context, groupId) }]

@@ -4,12 +4,13 @@
 // Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v3 flexible; v4
 //   TRANSACTION_ABORTABLE, never sent; v5 transaction version 2, which bumps the epoch and returns
 //   the new producer ID and epoch (KIP-890).
-// Not done: ACL checks; two-phase commit (KIP-939).
+// Not done: two-phase commit (KIP-939).
 import {
   endTxnApi,
   type EndTxnRequest,
   type EndTxnResponse,
 } from '../../src/wire/messages/26-end-txn.ts'
+import { onTransaction } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
@@ -21,6 +22,7 @@ export const endTxnHandler: ApiHandler<EndTxnRequest, EndTxnResponse> = {
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: onTransaction(),
   handle({ services, apiVersion }, request, respond) {
     const { transactionalId, producerId, producerEpoch, committed } = request
     services.transactions.endTransaction(

@@ -3,7 +3,7 @@
 //   `__consumer_offsets`, the group coordinator writes it and commits or discards the pending
 //   offsets.
 // Added: v2 transaction version, which determines the marker's epoch check (KIP-1228).
-// Not done: ACL checks.
+// Not done: nothing.
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { endTxnMarkerRecord } from '../../src/wire/control-record.ts'
@@ -18,6 +18,7 @@ import { writeBatch } from '../../src/wire/record-batch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
 import { gather } from '../coordinator/gather.ts'
+import { writeTxnMarkersRule } from './authorization/transaction-rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 /** Errors by `topic-partition`. */
@@ -28,6 +29,7 @@ export const writeTxnMarkersHandler: ApiHandler<WriteTxnMarkersRequest, WriteTxn
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: writeTxnMarkersRule,
   handle(context, request, respond) {
     const results: Results[] = request.markers.map(() => new Map())
     let pending = 1

@@ -3,12 +3,13 @@
 // Added: v2 leader epochs; v3 member ID, generation and instance ID (KIP-447), flexible; v4
 //   TRANSACTION_ABORTABLE; v5 implicit AddOffsetsToTxn (KIP-890); v6 topic IDs, GROUP_ID_NOT_FOUND
 //   and STALE_MEMBER_EPOCH (KIP-1319).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   txnOffsetCommitApi,
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '../../src/wire/messages/28-txn-offset-commit.ts'
+import { txnOffsetCommitRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
@@ -17,6 +18,7 @@ export const txnOffsetCommitHandler: ApiHandler<TxnOffsetCommitRequest, TxnOffse
   minVersion: 0,
   maxVersion: 6,
   listeners: ['broker'],
+  authorization: txnOffsetCommitRule,
   handle(context, request, respond) {
     const { services, apiVersion } = context
     const commit = (topics: TxnOffsetCommitRequest['topics'], done: RespondCommit): void =>

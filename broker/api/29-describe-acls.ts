@@ -1,27 +1,38 @@
 // Versions: 1-3.
-// Behaviour: returns SECURITY_DISABLED, like Kafka without an authorizer (KIP-140).
+// Behaviour: lists the ACLs that match the filter, from this node's metadata (KIP-140).
+//   Returns SECURITY_DISABLED if there is no authorizer.
 // Added: v2 flexible; v3 resource type USER.
-// Not done: an authorizer, so the result is always SECURITY_DISABLED.
+// Not done: nothing.
+import { matchesAclFilter } from '../../src/base/acl.ts'
 import {
   describeAclsApi,
   type DescribeAclsRequest,
   type DescribeAclsResponse,
 } from '../../src/wire/messages/29-describe-acls.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
-import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
+import { hasUnknownCode, NO_AUTHORIZER, toAclFilter } from './shared/acl-request.ts'
 
 export const describeAclsHandler: ApiHandler<DescribeAclsRequest, DescribeAclsResponse> = {
   api: describeAclsApi,
   minVersion: 1,
   maxVersion: 3,
   listeners: ['broker', 'controller'],
-  handle(_context, request, respond) {
-    const { resourceTypeFilter: resourceType, patternTypeFilter: patternType } = request
-    if (hasUnknownCode({ ...request, resourceType, patternType })) {
-      respond('close')
-      return
+  authorization: onCluster('DESCRIBE'),
+  handle({ services }, request, respond) {
+    const filter = toAclFilter(request)
+    if (hasUnknownCode(filter)) return respond('close')
+    if (services.authorizer === null) {
+      return respond({
+        ...NO_AUTHORIZER,
+        errorMessage: 'No Authorizer is configured on the broker',
+      })
     }
-    const errorMessage = 'No Authorizer is configured on the broker'
-    respond({ ...NO_AUTHORIZER, errorMessage, resources: [] })
+    const matching = [...services.image().acls.all()].filter((acl) => matchesAclFilter(filter, acl))
+    const byPattern = Map.groupBy(
+      matching,
+      (acl) => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`,
+    )
+    respond({ resources: [...byPattern.values()].map((acls) => ({ ...acls[0], acls })) })
   },
 }

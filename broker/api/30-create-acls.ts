@@ -1,24 +1,42 @@
 // Versions: 1-3.
-// Behaviour: returns SECURITY_DISABLED for each ACL, like Kafka without an authorizer (KIP-140).
+// Behaviour: forwards to the controller, which stores each ACL in the metadata log (KIP-140).
+//   Returns SECURITY_DISABLED if there is no authorizer.
 // Added: v2 flexible; v3 resource type USER.
-// Not done: an authorizer, so the result is always SECURITY_DISABLED.
+// Not done: nothing.
+import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   createAclsApi,
   type CreateAclsRequest,
   type CreateAclsResponse,
 } from '../../src/wire/messages/30-create-acls.ts'
+import { hasFilterCode } from '../controller/acl-changes.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const createAclsHandler: ApiHandler<CreateAclsRequest, CreateAclsResponse> = {
   api: createAclsApi,
   minVersion: 1,
   maxVersion: 3,
   listeners: ['broker', 'controller'],
-  handle(_context, { creations }, respond) {
-    const isUnknown = creations.some((creation) =>
-      hasUnknownCode({ ...creation, patternType: creation.resourcePatternType }),
-    )
-    respond(isUnknown ? 'close' : { results: creations.map(() => NO_AUTHORIZER) })
+  authorization: atController(onCluster('ALTER')),
+  handle(context, request, respond) {
+    const { services, listener } = context
+    const acls = request.creations.map(({ resourcePatternType, ...fields }) => ({
+      ...fields,
+      patternType: resourcePatternType,
+    }))
+    if (acls.some(hasUnknownCode)) return respond('close')
+    const failure = (errorCode: number, message: string | null) => ({
+      results: acls.map(() => ({ errorCode, errorMessage: message })),
+    })
+    if (listener === 'broker') {
+      const timeoutMs = services.config.int('request.timeout.ms')
+      forwardToController({ api: createAclsApi, context, request, timeoutMs, respond, failure })
+    } else if (services.authorizer === null) respond({ results: acls.map(() => NO_AUTHORIZER) })
+    else if (acls.some(hasFilterCode)) {
+      respond(failure(ErrorCode.UNKNOWN_SERVER_ERROR, null))
+    } else services.controller.createAcls(acls, respond)
   },
 }

@@ -1,26 +1,41 @@
 // Versions: 1-3.
-// Behaviour: returns SECURITY_DISABLED for each filter, like Kafka without an authorizer (KIP-140).
+// Behaviour: forwards to the controller, which removes the ACLs that match (KIP-140).
+//   Returns SECURITY_DISABLED if there is no authorizer.
 // Added: v2 flexible; v3 resource type USER.
-// Not done: an authorizer, so the result is always SECURITY_DISABLED.
+// Not done: nothing.
 import {
   deleteAclsApi,
   type DeleteAclsRequest,
   type DeleteAclsResponse,
 } from '../../src/wire/messages/31-delete-acls.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
-import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
+import { hasUnknownCode, NO_AUTHORIZER, toAclFilter } from './shared/acl-request.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const deleteAclsHandler: ApiHandler<DeleteAclsRequest, DeleteAclsResponse> = {
   api: deleteAclsApi,
   minVersion: 1,
   maxVersion: 3,
   listeners: ['broker', 'controller'],
-  handle(_context, { filters }, respond) {
-    const isUnknown = filters.some((filter) => {
-      const { resourceTypeFilter: resourceType, patternTypeFilter: patternType } = filter
-      return hasUnknownCode({ ...filter, resourceType, patternType })
-    })
-    const filterResults = filters.map(() => ({ ...NO_AUTHORIZER, matchingAcls: [] }))
-    respond(isUnknown ? 'close' : { filterResults })
+  authorization: atController(onCluster('ALTER')),
+  handle(context, request, respond) {
+    const { services, listener } = context
+    const filters = request.filters.map(toAclFilter)
+    if (filters.some(hasUnknownCode)) return respond('close')
+    if (listener === 'broker') {
+      forwardToController({
+        api: deleteAclsApi,
+        context,
+        request,
+        timeoutMs: services.config.int('request.timeout.ms'),
+        respond,
+        failure: (errorCode, errorMessage) => ({
+          filterResults: filters.map(() => ({ errorCode, errorMessage })),
+        }),
+      })
+    } else if (services.authorizer === null) {
+      respond({ filterResults: filters.map(() => NO_AUTHORIZER) })
+    } else services.controller.deleteAcls(filters, respond)
   },
 }

@@ -3,7 +3,7 @@
 //   metrics and group configs. A value comes from the resource's override, the dynamic broker
 //   config, the dynamic cluster default, the static broker config or the default, in that order.
 // Added: v1 sources and synonyms; v3 types and documentation.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   describeConfigsApi,
@@ -24,6 +24,7 @@ import {
 import { findDocumentation } from '../config/config-documentation.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
+import { describeConfigsRule } from './authorization/config-rules.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import { invalidRequest, type ResourceResult } from './shared/config-preparation.ts'
 
@@ -38,6 +39,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
   minVersion: 1,
   maxVersion: 4,
   listeners: ['broker', 'controller'],
+  authorization: describeConfigsRule,
   handle({ services }, request, respond) {
     const { resources } = request
     const hasKnownTypes = resources.every(({ resourceType }) => RESOURCE_TYPES.has(resourceType))

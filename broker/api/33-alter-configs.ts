@@ -3,7 +3,7 @@
 //   (KIP-133, superseded by KIP-339). A duplicate resource gets INVALID_REQUEST, whereas Kafka
 //   sends no response.
 // Added: v2 flexible.
-// Not done: ACL checks; alter.config.policy.class.name; some dynamic broker configs have no effect
+// Not done: alter.config.policy.class.name; some dynamic broker configs have no effect
 //   (see IncrementalAlterConfigs).
 import {
   alterConfigsApi,
@@ -11,6 +11,7 @@ import {
   type AlterConfigsResponse,
 } from '../../src/wire/messages/33-alter-configs.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
+import { alterConfigsRule } from './authorization/config-rules.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
   alterResources,
@@ -28,6 +29,7 @@ export const alterConfigsHandler: ApiHandler<AlterConfigsRequest, AlterConfigsRe
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: alterConfigsRule,
   handle(context, request, respond) {
     const { services, apiVersion } = context
     if (context.listener === 'controller') {

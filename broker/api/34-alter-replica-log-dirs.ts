@@ -2,12 +2,13 @@
 // Behaviour: moves replicas to another log directory of this broker. A replica that does not exist
 //   yet will be created in that directory (KIP-113).
 // Added: v2 flexible.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   alterReplicaLogDirsApi,
   type AlterReplicaLogDirsRequest,
   type AlterReplicaLogDirsResponse,
 } from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const alterReplicaLogDirsHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const alterReplicaLogDirsHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: onCluster('ALTER'),
   handle({ services }, request, respond) {
     const errors = new Map<string, Map<number, number>>()
     for (const { path, topics } of request.dirs) {

@@ -2,7 +2,7 @@
 // Behaviour: returns each log directory's capacity and the sizes of its partitions (KIP-113). An
 //   offline directory gets KAFKA_STORAGE_ERROR.
 // Added: v3 top-level error; v4 volume size (KIP-827); v5 cordoned flag (KIP-1066).
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeLogDirsApi,
@@ -12,6 +12,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import type { FutureLog } from '../replica/log-manager/future-log.ts'
 import type { Partition } from '../replica/partition.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 const UNKNOWN_BYTES = -1
@@ -30,6 +31,7 @@ export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, Describe
   minVersion: 1,
   maxVersion: 5,
   listeners: ['broker'],
+  authorization: onCluster('DESCRIBE'),
   handle({ services, apiVersion }, request, respond) {
     const isRequested = filterOf(request)
     const { replicas } = services

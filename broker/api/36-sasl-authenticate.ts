@@ -10,6 +10,7 @@ import {
   type SaslAuthenticateRequest,
   type SaslAuthenticateResponse,
 } from '../../src/wire/messages/36-sasl-authenticate.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const saslAuthenticateHandler: ApiHandler<
@@ -20,6 +21,7 @@ export const saslAuthenticateHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: UNRESTRICTED,
   handle(_context, _request, respond) {
     respond({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,

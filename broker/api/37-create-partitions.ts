@@ -2,12 +2,13 @@
 // Behaviour: increases a topic's partition count. New partitions are placed like those of a new
 //   topic.
 // Added: v2 flexible; v3 quota errors.
-// Not done: ACL checks; controller mutation quotas.
+// Not done: controller mutation quotas.
 import {
   createPartitionsApi,
   type CreatePartitionsRequest,
   type CreatePartitionsResponse,
 } from '../../src/wire/messages/37-create-partitions.ts'
+import { createPartitionsRule } from './authorization/topic-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -19,6 +20,7 @@ export const createPartitionsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 3,
   listeners: ['broker', 'controller'],
+  authorization: createPartitionsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.createPartitions(context.apiVersion, request, respond)

@@ -9,6 +9,7 @@ import {
   type CreateDelegationTokenRequest,
   type CreateDelegationTokenResponse,
 } from '../../src/wire/messages/38-create-delegation-token.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 const ANONYMOUS = { principalType: 'User', principalName: 'ANONYMOUS' }
@@ -27,6 +28,7 @@ export const createDelegationTokenHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 3,
   listeners: ['broker'],
+  authorization: UNRESTRICTED,
   handle({ apiVersion }, { ownerPrincipalType, ownerPrincipalName }, respond) {
     const isAnother = ownerPrincipalType !== null && (ownerPrincipalName ?? '') !== ''
     respond({

@@ -9,6 +9,7 @@ import {
   type RenewDelegationTokenRequest,
   type RenewDelegationTokenResponse,
 } from '../../src/wire/messages/39-renew-delegation-token.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 const NO_TIME = -1
@@ -21,6 +22,7 @@ export const renewDelegationTokenHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: UNRESTRICTED,
   handle(_context, _request, respond) {
     respond({
       errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

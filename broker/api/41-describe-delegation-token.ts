@@ -9,6 +9,7 @@ import {
   type DescribeDelegationTokenRequest,
   type DescribeDelegationTokenResponse,
 } from '../../src/wire/messages/41-describe-delegation-token.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const describeDelegationTokenHandler: ApiHandler<
@@ -19,6 +20,7 @@ export const describeDelegationTokenHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 3,
   listeners: ['broker'],
+  authorization: UNRESTRICTED,
   handle(_context, _request, respond) {
     respond({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] })
   },

@@ -2,12 +2,13 @@
 // Behaviour: deletes empty groups and their offsets, or returns NON_EMPTY_GROUP or
 //   GROUP_ID_NOT_FOUND.
 // Added: v2 flexible; v3 error message.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   deleteGroupsApi,
   type DeleteGroupsRequest,
   type DeleteGroupsResponse,
 } from '../../src/wire/messages/42-delete-groups.ts'
+import { deleteGroupsRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const deleteGroupsHandler: ApiHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
@@ -15,6 +16,7 @@ export const deleteGroupsHandler: ApiHandler<DeleteGroupsRequest, DeleteGroupsRe
   minVersion: 0,
   maxVersion: 3,
   listeners: ['broker'],
+  authorization: deleteGroupsRule,
   handle({ services, apiVersion }, request, respond) {
     services.groups.deleteGroups(apiVersion, request, respond)
   },

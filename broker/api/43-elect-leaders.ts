@@ -1,12 +1,13 @@
 // Versions: 0-2 (brokers forward it to the active controller).
 // Behaviour: runs a preferred or unclean election for some or all partitions (KIP-183, KIP-460).
 // Added: v1 election type and top-level error.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   electLeadersApi,
   type ElectLeadersRequest,
   type ElectLeadersResponse,
 } from '../../src/wire/messages/43-elect-leaders.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -15,6 +16,7 @@ export const electLeadersHandler: ApiHandler<ElectLeadersRequest, ElectLeadersRe
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.electLeaders(context.apiVersion, request, respond)

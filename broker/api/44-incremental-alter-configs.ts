@@ -4,7 +4,7 @@
 //   configs (KIP-339). Changes take effect when the metadata reaches each broker. Logger levels
 //   (KIP-412) apply to this broker until it restarts.
 // Added: v1 flexible.
-// Not done: ACL checks; alter.config.policy.class.name; dynamic changes to thread pools (including
+// Not done: alter.config.policy.class.name; dynamic changes to thread pools (including
 //   log.cleaner.threads), listeners and listener security are stored but have no effect; passwords
 //   are stored unencrypted.
 import {
@@ -14,6 +14,7 @@ import {
 } from '../../src/wire/messages/44-incremental-alter-configs.ts'
 import { brokerConfigDef } from '../config/config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
+import { incrementalAlterConfigsRule } from './authorization/config-rules.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
   alterResources,
@@ -43,6 +44,7 @@ export const incrementalAlterConfigsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker', 'controller'],
+  authorization: incrementalAlterConfigsRule,
   handle(context, request, respond) {
     const { services, apiVersion } = context
     if (context.listener === 'controller') {

@@ -2,12 +2,13 @@
 // Behaviour: starts a reassignment, or cancels it if the replica list is null (KIP-455). New
 //   replicas are added first, and old ones are removed once all target replicas are in the ISR.
 // Added: v1 option to forbid a change of replication factor (KIP-860).
-// Not done: ACL checks; replication throttles are stored but not enforced.
+// Not done: replication throttles are stored but not enforced.
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponse,
 } from '../../src/wire/messages/45-alter-partition-reassignments.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -19,6 +20,7 @@ export const alterPartitionReassignmentsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.alterPartitionReassignments(context.apiVersion, request, respond)

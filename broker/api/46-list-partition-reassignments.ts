@@ -1,12 +1,13 @@
 // Versions: 0 (brokers forward it to the active controller).
 // Behaviour: lists the reassignments in progress for some or all partitions (KIP-455).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   listPartitionReassignmentsApi,
   type ListPartitionReassignmentsRequest,
   type ListPartitionReassignmentsResponse,
 } from '../../src/wire/messages/46-list-partition-reassignments.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -21,6 +22,7 @@ export const listPartitionReassignmentsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('DESCRIBE')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.listPartitionReassignments(context.apiVersion, request, respond)

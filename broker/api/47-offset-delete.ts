@@ -1,12 +1,13 @@
 // Versions: 0.
 // Behaviour: deletes the committed offsets of topics that no member subscribes to (KIP-496).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   offsetDeleteApi,
   type OffsetDeleteRequest,
   type OffsetDeleteResponse,
 } from '../../src/wire/messages/47-offset-delete.ts'
+import { offsetDeleteRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const offsetDeleteHandler: ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
@@ -14,6 +15,7 @@ export const offsetDeleteHandler: ApiHandler<OffsetDeleteRequest, OffsetDeleteRe
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: offsetDeleteRule,
   handle({ services, apiVersion }, request, respond) {
     services.groups.offsetDelete(apiVersion, request, respond)
   },

@@ -2,7 +2,7 @@
 // Behaviour: returns the quotas of the entities that match every filter component. A strict filter
 //   excludes entities with other components (KIP-546).
 // Added: v1 flexible.
-// Not done: ACL checks; quotas are stored but not enforced.
+// Not done: quotas are stored but not enforced.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClientQuotasApi,
@@ -10,6 +10,7 @@ import {
   type DescribeClientQuotasResponse,
 } from '../../src/wire/messages/48-describe-client-quotas.ts'
 import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '../metadata/client-quotas-image.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 const EXACT = 0
@@ -37,6 +38,7 @@ export const describeClientQuotasHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: onCluster('DESCRIBE_CONFIGS'),
   handle({ services }, { components, strict }, respond) {
     const problem = validateFilter(components)
     if (problem !== null) {

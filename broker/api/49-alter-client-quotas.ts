@@ -2,13 +2,14 @@
 // Behaviour: sets and removes quotas for users, client IDs and IP addresses in the metadata log
 //   (KIP-546).
 // Added: v1 flexible.
-// Not done: ACL checks; quotas are stored but not enforced; host names are checked for syntax but
+// Not done: quotas are stored but not enforced; host names are checked for syntax but
 //   not resolved.
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,
   type AlterClientQuotasResponse,
 } from '../../src/wire/messages/49-alter-client-quotas.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -20,6 +21,7 @@ export const alterClientQuotasHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER_CONFIGS')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.alterClientQuotas(context.apiVersion, request, respond)

@@ -2,7 +2,7 @@
 // Behaviour: returns the mechanisms and iteration counts of some or all users, never salts or keys
 //   (KIP-554). Controllers also serve it, whereas Kafka's fail with an internal error.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeUserScramCredentialsApi,
@@ -11,6 +11,7 @@ import {
 } from '../../src/wire/messages/50-describe-user-scram-credentials.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 type Result = Input<DescribeUserScramCredentialsResponse['results'][number]>
@@ -23,6 +24,7 @@ export const describeUserScramCredentialsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker', 'controller'],
+  authorization: onCluster('DESCRIBE'),
   handle({ services }, { users }, respond) {
     const { scram } = services.image()
     const requested = users === null || users.length === 0 ? null : users.map(({ name }) => name)

@@ -1,13 +1,14 @@
 // Versions: 0 (brokers forward it to the active controller).
 // Behaviour: sets and removes users' SCRAM credentials in the metadata log (KIP-554).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest,
   type AlterUserScramCredentialsResponse,
 } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
 import { alterScramErrorResponse } from '../controller/scram-changes.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -19,6 +20,7 @@ export const alterUserScramCredentialsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.alterUserScramCredentials(request, respond)

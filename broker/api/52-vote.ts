@@ -2,8 +2,9 @@
 // Behaviour: grants at most one vote per epoch, and only to a candidate whose log is at least as up
 //   to date. The vote is persisted before the response (KIP-595).
 // Added: v1 voter IDs and directory IDs (KIP-853); v2 pre-vote (KIP-996).
-// Not done: ACL checks.
+// Not done: nothing.
 import { voteApi, type VoteRequest, type VoteResponse } from '../../src/wire/messages/52-vote.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const voteHandler: ApiHandler<VoteRequest, VoteResponse> = {
@@ -11,6 +12,7 @@ export const voteHandler: ApiHandler<VoteRequest, VoteResponse> = {
   minVersion: 0,
   maxVersion: 2,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.raft.handleVote(request, respond)
   },

@@ -2,12 +2,13 @@
 // Behaviour: announces a new quorum leader and its epoch to a voter. Stale epochs are fenced
 //   (KIP-595).
 // Added: v1 voter IDs and leader endpoints (KIP-853).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   beginQuorumEpochApi,
   type BeginQuorumEpochRequest,
   type BeginQuorumEpochResponse,
 } from '../../src/wire/messages/53-begin-quorum-epoch.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const beginQuorumEpochHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const beginQuorumEpochHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.raft.handleBeginQuorumEpoch(request, respond)
   },

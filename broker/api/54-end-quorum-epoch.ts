@@ -2,12 +2,13 @@
 // Behaviour: a resigning leader names its preferred successors, so that they can start an election
 //   without waiting for a timeout (KIP-595).
 // Added: v1 candidates with directory IDs (KIP-853).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   endQuorumEpochApi,
   type EndQuorumEpochRequest,
   type EndQuorumEpochResponse,
 } from '../../src/wire/messages/54-end-quorum-epoch.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const endQuorumEpochHandler: ApiHandler<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
@@ -15,6 +16,7 @@ export const endQuorumEpochHandler: ApiHandler<EndQuorumEpochRequest, EndQuorumE
   minVersion: 0,
   maxVersion: 1,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.raft.handleEndQuorumEpoch(request, respond)
   },

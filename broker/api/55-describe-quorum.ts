@@ -2,13 +2,14 @@
 // Behaviour: returns the leader, epoch, high watermark and the fetch progress of each voter and
 //   observer (KIP-595, KIP-836).
 // Added: v1 last fetch and caught-up times; v2 directory IDs and nodes.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeQuorumApi,
   type DescribeQuorumRequest,
   type DescribeQuorumResponse,
 } from '../../src/wire/messages/55-describe-quorum.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -17,6 +18,7 @@ export const describeQuorumHandler: ApiHandler<DescribeQuorumRequest, DescribeQu
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('DESCRIBE')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       respond(context.services.raft.describe(request, context.apiVersion))

@@ -2,12 +2,13 @@
 // Behaviour: the controller validates the epochs and replicas of a leader's proposed ISR, then
 //   persists it (KIP-497).
 // Added: v3 broker epochs of the proposed members (KIP-903).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   alterPartitionApi,
   type AlterPartitionRequest,
   type AlterPartitionResponse,
 } from '../../src/wire/messages/56-alter-partition.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const alterPartitionHandler: ApiHandler<AlterPartitionRequest, AlterPartitionResponse> = {
@@ -15,6 +16,7 @@ export const alterPartitionHandler: ApiHandler<AlterPartitionRequest, AlterParti
   minVersion: 2,
   maxVersion: 3,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services, apiVersion }, request, respond) {
     services.controller.alterPartition(apiVersion, request, respond)
   },

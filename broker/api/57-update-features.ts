@@ -2,13 +2,14 @@
 // Behaviour: finalizes feature levels that every node supports. Either all updates in a request
 //   apply or none does (KIP-584, KIP-778).
 // Added: v1 upgrade type and validate-only; v2 removes the per-feature results.
-// Not done: ACL checks; changing metadata.version; older formats cannot be written, so a downgrade
+// Not done: changing metadata.version; older formats cannot be written, so a downgrade
 //   is rejected as lossy.
 import {
   updateFeaturesApi,
   type UpdateFeaturesRequest,
   type UpdateFeaturesResponse,
 } from '../../src/wire/messages/57-update-features.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -20,6 +21,7 @@ export const updateFeaturesHandler: ApiHandler<UpdateFeaturesRequest, UpdateFeat
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.updateFeatures(context.apiVersion, request, respond)

@@ -3,12 +3,13 @@
 //   offset (KIP-630). Errors have specific codes, whereas Kafka 4.3 fails to serialize them and
 //   returns UNKNOWN_SERVER_ERROR.
 // Added: v1 directory IDs and endpoints (KIP-853).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   fetchSnapshotApi,
   type FetchSnapshotRequest,
   type FetchSnapshotResponse,
 } from '../../src/wire/messages/59-fetch-snapshot.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const fetchSnapshotHandler: ApiHandler<FetchSnapshotRequest, FetchSnapshotResponse> = {
@@ -16,6 +17,7 @@ export const fetchSnapshotHandler: ApiHandler<FetchSnapshotRequest, FetchSnapsho
   minVersion: 0,
   maxVersion: 1,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ apiVersion, services }, request, respond) {
     services.raft.handleFetchSnapshot(apiVersion, request, respond)
   },

@@ -3,7 +3,7 @@
 //   their addresses.
 // Added: v1 endpoint type (KIP-919) with MISMATCHED_ENDPOINT_TYPE and UNSUPPORTED_ENDPOINT_TYPE; v2
 //   fenced brokers on request (KIP-1073).
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClusterApi,
@@ -12,8 +12,9 @@ import {
 } from '../../src/wire/messages/60-describe-cluster.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
+import { clusterOperations } from './authorization/access.ts'
+import { depending, onCluster, UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
-import { CLUSTER_OPERATIONS } from './shared/authorized-operations.ts'
 
 const BROKERS = 1
 const CONTROLLERS = 2
@@ -23,6 +24,9 @@ export const describeClusterHandler: ApiHandler<DescribeClusterRequest, Describe
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker', 'controller'],
+  authorization: depending('nothing; on a controller, ALTER on the cluster', ({ listener }) =>
+    listener === 'controller' ? onCluster('ALTER') : UNRESTRICTED,
+  ),
   handle(context, request, respond) {
     const served = context.listener === 'broker' ? BROKERS : CONTROLLERS
     const requested = context.apiVersion === 0 ? BROKERS : request.endpointType
@@ -41,7 +45,7 @@ export const describeClusterHandler: ApiHandler<DescribeClusterRequest, Describe
       endpointType: served,
       brokers: endpoints,
       ...(request.includeClusterAuthorizedOperations
-        ? { clusterAuthorizedOperations: CLUSTER_OPERATIONS }
+        ? { clusterAuthorizedOperations: clusterOperations(context) }
         : {}),
     })
   },

@@ -2,7 +2,7 @@
 // Behaviour: returns a partition's active producers and the start offsets of their open
 //   transactions. Both leaders and followers serve it (KIP-664).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   describeProducersApi,
@@ -10,6 +10,7 @@ import {
   type DescribeProducersResponse,
 } from '../../src/wire/messages/61-describe-producers.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
+import { describeProducersRule } from './authorization/topic-rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 export const describeProducersHandler: ApiHandler<
@@ -20,6 +21,7 @@ export const describeProducersHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: describeProducersRule,
   handle(context, request, respond) {
     respond({
       topics: request.topics.map(({ name, partitionIndexes }) => ({

@@ -3,12 +3,13 @@
 //   (KIP-631).
 // Added: v1 offline log directories, whose replicas lose leadership and leave the ISR (KIP-858); v2
 //   cordoned log directories, which get no new replicas (KIP-1066).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   brokerHeartbeatApi,
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
 } from '../../src/wire/messages/63-broker-heartbeat.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const brokerHeartbeatHandler: ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
@@ -16,6 +17,7 @@ export const brokerHeartbeatHandler: ApiHandler<BrokerHeartbeatRequest, BrokerHe
   minVersion: 0,
   maxVersion: 2,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.controller.heartbeat(request, respond)
   },

@@ -1,12 +1,13 @@
 // Versions: 0 (brokers forward it to the active controller).
 // Behaviour: removes a broker's registration (KIP-631).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   unregisterBrokerApi,
   type UnregisterBrokerRequest,
   type UnregisterBrokerResponse,
 } from '../../src/wire/messages/64-unregister-broker.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -18,6 +19,7 @@ export const unregisterBrokerHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       context.services.controller.unregisterBroker(request, respond)

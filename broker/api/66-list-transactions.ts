@@ -2,7 +2,7 @@
 // Behaviour: lists the transactional IDs that this broker coordinates, filtered by state, producer
 //   ID, duration and pattern (KIP-664). Unknown state filters are reported in the response.
 // Added: v1 duration filter (KIP-994); v2 transactional ID pattern (KIP-1152).
-// Not done: ACL checks.
+// Not done: nothing.
 import { PatternError } from '../../src/base/patterns/pattern-error.ts'
 import { compileRe2 } from '../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -11,6 +11,7 @@ import {
   type ListTransactionsRequest,
   type ListTransactionsResponse,
 } from '../../src/wire/messages/66-list-transactions.ts'
+import { listTransactionsRule } from './authorization/transaction-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const listTransactionsHandler: ApiHandler<
@@ -21,6 +22,7 @@ export const listTransactionsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: listTransactionsRule,
   handle({ services }, request, respond) {
     const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request
     const source = transactionalIdPattern ?? ''

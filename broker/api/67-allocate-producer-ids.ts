@@ -1,12 +1,13 @@
 // Versions: 0 (controller listener).
 // Behaviour: allocates the next block of producer IDs to a broker with a current epoch (KIP-730).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   allocateProducerIdsApi,
   type AllocateProducerIdsRequest,
   type AllocateProducerIdsResponse,
 } from '../../src/wire/messages/67-allocate-producer-ids.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const allocateProducerIdsHandler: ApiHandler<
@@ -17,6 +18,7 @@ export const allocateProducerIdsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.controller.allocateProducerIds(request, respond)
   },

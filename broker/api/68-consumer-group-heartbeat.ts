@@ -3,13 +3,15 @@
 //   once the changes are committed (KIP-848). Returns UNSUPPORTED_VERSION if group.version is 0 or
 //   group.coordinator.rebalance.protocols lacks `consumer`.
 // Added: v1 regex subscriptions, client-generated member IDs (KIP-1082).
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   consumerGroupHeartbeatApi,
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
 } from '../../src/wire/messages/68-consumer-group-heartbeat.ts'
+import { allows } from './authorization/access.ts'
+import { heartbeatRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
@@ -21,12 +23,18 @@ export const consumerGroupHeartbeatHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
-  handle({ services, apiVersion, clientId, client }, request, respond) {
+  authorization: heartbeatRule(),
+  handle(context, request, respond) {
+    const { services, apiVersion, clientId, client } = context
     if (!servesConsumerGroups(services)) {
       respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
       return
     }
-    const origin = { clientId: clientId ?? '', clientHost: `/${client.host}` }
+    const origin = {
+      clientId: clientId ?? '',
+      clientHost: `/${client.host}`,
+      mayDescribe: (topic: string) => allows(context, 'DESCRIBE', 'TOPIC', topic),
+    }
     services.groups.consumerGroupHeartbeat(apiVersion, origin, request, respond)
   },
 }

@@ -2,15 +2,16 @@
 // Behaviour: returns the epochs, members and assignments of consumer groups. Other group types get
 //   GROUP_ID_NOT_FOUND.
 // Added: v1 member type (classic or consumer).
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponse,
 } from '../../src/wire/messages/69-consumer-group-describe.ts'
+import { withGroupOperations } from './authorization/access.ts'
+import { consumerGroupDescribeRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
-import { withGroupOperations } from './shared/authorized-operations.ts'
 import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
 export const consumerGroupDescribeHandler: ApiHandler<
@@ -21,7 +22,9 @@ export const consumerGroupDescribeHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
-  handle({ services }, request, respond) {
+  authorization: consumerGroupDescribeRule,
+  handle(context, request, respond) {
+    const { services } = context
     if (!servesConsumerGroups(services)) {
       const errorCode = ErrorCode.UNSUPPORTED_VERSION
       respond({ groups: request.groupIds.map((groupId) => ({ groupId, errorCode })) })
@@ -29,7 +32,7 @@ export const consumerGroupDescribeHandler: ApiHandler<
     }
     services.groups.consumerGroupDescribe(request, (response) => {
       if (!request.includeAuthorizedOperations) return respond(response)
-      respond({ groups: response.groups?.map(withGroupOperations) })
+      respond({ groups: withGroupOperations(context, response.groups) })
     })
   },
 }

@@ -2,12 +2,13 @@
 // Behaviour: the active controller persists a controller's endpoints and supported features
 //   (KIP-919).
 // Added: nothing since v0.
-// Not done: ACL checks; ZooKeeper migration (the flag is ignored).
+// Not done: ZooKeeper migration (the flag is ignored).
 import {
   controllerRegistrationApi,
   type ControllerRegistrationRequest,
   type ControllerRegistrationResponse,
 } from '../../src/wire/messages/70-controller-registration.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const controllerRegistrationHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const controllerRegistrationHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.controller.registerController(request, respond)
   },

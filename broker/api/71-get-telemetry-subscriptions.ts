@@ -11,6 +11,7 @@ import {
   type GetTelemetrySubscriptionsRequest,
   type GetTelemetrySubscriptionsResponse,
 } from '../../src/wire/messages/71-get-telemetry-subscriptions.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 /** zstd, lz4, gzip and snappy, in the order in which Kafka prefers them. */
@@ -24,6 +25,7 @@ export const getTelemetrySubscriptionsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: UNRESTRICTED,
   isHidden: true,
   handle({ services, client, clientId }, request, respond) {
     const subscription = services.telemetry.subscribe(request.clientInstanceId, {

@@ -8,6 +8,7 @@ import {
   type PushTelemetryRequest,
   type PushTelemetryResponse,
 } from '../../src/wire/messages/72-push-telemetry.ts'
+import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const pushTelemetryHandler: ApiHandler<PushTelemetryRequest, PushTelemetryResponse> = {
@@ -15,6 +16,7 @@ export const pushTelemetryHandler: ApiHandler<PushTelemetryRequest, PushTelemetr
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: UNRESTRICTED,
   isHidden: true,
   handle({ services, client, clientId }, request, respond) {
     const { clientInstanceId, subscriptionId, terminating, compressionType, metrics } = request

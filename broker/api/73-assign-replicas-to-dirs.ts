@@ -2,12 +2,13 @@
 // Behaviour: the controller persists the log directory of each replica, and moves leadership away
 //   from replicas in offline directories (KIP-858).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   assignReplicasToDirsApi,
   type AssignReplicasToDirsRequest,
   type AssignReplicasToDirsResponse,
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const assignReplicasToDirsHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const assignReplicasToDirsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.controller.assignReplicasToDirs(request, respond)
   },

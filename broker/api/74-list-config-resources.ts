@@ -2,7 +2,7 @@
 // Behaviour: v0 lists client metrics subscriptions. v1 lists resources by type: groups and client
 //   metrics that have configs, live brokers and their loggers, and all topics.
 // Added: v1 resource types (KIP-1142); an unknown type gets UNSUPPORTED_VERSION.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   listConfigResourcesApi,
@@ -11,6 +11,7 @@ import {
 } from '../../src/wire/messages/74-list-config-resources.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 /** Kafka's order. */
@@ -30,6 +31,7 @@ export const listConfigResourcesHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: onCluster('DESCRIBE_CONFIGS'),
   handle(context, request, respond) {
     const requested =
       context.apiVersion === 0 ? [ResourceType.CLIENT_METRICS] : request.resourceTypes

@@ -2,7 +2,7 @@
 // Behaviour: describes some or all topics in name order, up to a partition limit, and returns a
 //   cursor for the next page (KIP-966).
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -13,8 +13,9 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import type { PartitionState, TopicImage } from '../metadata/image.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
+import { allows, authorize, authorizedOperations, DENIED } from './authorization/access.ts'
+import { checkedByHandler } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
-import { TOPIC_OPERATIONS } from './shared/authorized-operations.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<DescribeTopicPartitionsResponse>
@@ -30,6 +31,7 @@ export const describeTopicPartitionsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: checkedByHandler('DESCRIBE on each topic'),
   handle(context, request, respond) {
     const { cursor } = request
     const requested = request.topics.map(({ name }) => name)
@@ -39,9 +41,16 @@ export const describeTopicPartitionsHandler: ApiHandler<
     }
     const all = requested.length > 0 ? requested : context.services.image().topicsByName.keys()
     const names = [...new Set(all)].sort().filter((name) => name >= (cursor?.topicName ?? ''))
+    const check = requested.length > 0 ? authorize : allows
+    const { allowed = [], denied = [] } = Object.groupBy(names, (name) =>
+      check(context, 'DESCRIBE', 'TOPIC', name) ? 'allowed' : 'denied',
+    )
     const limit = context.services.config.int('max.request.partition.size.limit')
     const capacity = Math.max(1, Math.min(request.responsePartitionLimit, limit))
-    respond(page(context, names, cursor, capacity))
+    const { topics = [], nextCursor } = page(context, allowed, cursor, capacity)
+    const rejected =
+      requested.length > 0 ? denied.map((name) => ({ name, errorCode: DENIED.TOPIC })) : []
+    respond({ topics: [...topics, ...rejected], nextCursor })
   },
 }
 
@@ -70,7 +79,7 @@ function page(
     const first = cursor?.topicName === name ? cursor.partitionIndex : 0
     const topic = context.services.image().topicsByName.get(name)
     if (topic === undefined) {
-      topics.push(unknownTopic(name))
+      topics.push(unknownTopic(context, name))
       continue
     }
     const left = [...topic.partitions.values()]
@@ -86,7 +95,7 @@ function page(
   return { topics, nextCursor: null }
 }
 
-function unknownTopic(name: string): TopicResponse {
+function unknownTopic(context: RequestContext, name: string): TopicResponse {
   return {
     errorCode: isLegalTopicName(name)
       ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -94,7 +103,7 @@ function unknownTopic(name: string): TopicResponse {
     name,
     topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),
-    topicAuthorizedOperations: TOPIC_OPERATIONS,
+    topicAuthorizedOperations: authorizedOperations(context, 'TOPIC', name),
   }
 }
 
@@ -109,7 +118,7 @@ function describe(
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
     partitions: partitions.map((state) => describePartition(context, state)),
-    topicAuthorizedOperations: TOPIC_OPERATIONS,
+    topicAuthorizedOperations: authorizedOperations(context, 'TOPIC', topic.name),
   }
 }
 

@@ -2,13 +2,14 @@
 // Behaviour: joins, heartbeats in or leaves a share group, and returns the member's assignment
 //   (KIP-932).
 // Added: nothing since v1, the first stable version.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareGroupHeartbeatApi,
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
 } from '../../src/wire/messages/76-share-group-heartbeat.ts'
+import { heartbeatRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { isMemberId } from './shared/share-acknowledgements.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
@@ -21,6 +22,7 @@ export const shareGroupHeartbeatHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: heartbeatRule(),
   handle(context, request, respond) {
     if (!areSharesEnabled(context)) {
       respond(SHARES_DISABLED)

@@ -1,14 +1,15 @@
 // Versions: 1.
 // Behaviour: returns the members and assignments of share groups.
 // Added: nothing since v1, the first stable version.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   shareGroupDescribeApi,
   type ShareGroupDescribeRequest,
   type ShareGroupDescribeResponse,
 } from '../../src/wire/messages/77-share-group-describe.ts'
+import { withGroupOperations } from './authorization/access.ts'
+import { shareGroupDescribeRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
-import { withGroupOperations } from './shared/authorized-operations.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
 export const shareGroupDescribeHandler: ApiHandler<
@@ -19,6 +20,7 @@ export const shareGroupDescribeHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: shareGroupDescribeRule,
   handle(context, request, respond) {
     if (!areSharesEnabled(context)) {
       respond({ groups: request.groupIds.map((groupId) => ({ groupId, ...SHARES_DISABLED })) })
@@ -26,7 +28,7 @@ export const shareGroupDescribeHandler: ApiHandler<
     }
     context.services.groups.shares.describe(request, ({ groups = [] }) => {
       respond({
-        groups: request.includeAuthorizedOperations ? groups.map(withGroupOperations) : groups,
+        groups: request.includeAuthorizedOperations ? withGroupOperations(context, groups) : groups,
       })
     })
   },

@@ -2,7 +2,7 @@
 // Behaviour: applies any piggybacked acknowledgements, then acquires records under a time-limited
 //   lock and returns them with their delivery counts. Supports long polling and share sessions.
 // Added: v2 strict record limit (KIP-1206), lock renewal (KIP-1222).
-// Not done: ACL checks; client quotas.
+// Not done: client quotas.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareFetchApi,
@@ -11,6 +11,8 @@ import {
 } from '../../src/wire/messages/78-share-fetch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
+import { authorize, DENIED } from './authorization/access.ts'
+import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 import type { RequestedPartition, ShareFetchResult } from '../share/share-fetch.ts'
 import {
@@ -45,6 +47,7 @@ export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: allOf(onGroup('READ'), checkedByHandler('READ on each topic')),
   handle(context, request, respond) {
     const { groupId, memberId } = request
     if (!areSharesEnabled(context)) return respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
@@ -147,12 +150,18 @@ function fetch(
   const known: RequestedPartition[] = []
   const rejected: PartitionResult[] = []
   for (const { topic, topicId, partition } of partitions) {
-    if (topic !== null && image.topicsById.get(topicId)?.partitions.has(partition) === true) {
+    const isDenied = topic !== null && !authorize(context, 'READ', 'TOPIC', topic)
+    if (
+      topic !== null &&
+      !isDenied &&
+      image.topicsById.get(topicId)?.partitions.has(partition) === true
+    ) {
       known.push({ topic, topicId, partition })
       continue
     }
-    const errorCode =
+    const missing =
       topic === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const errorCode = isDenied ? DENIED.TOPIC : missing
     rejected.push({ topicId, partition, errorCode, hasRecords: false, read: null })
   }
   // Each request starts with a different partition, so that none is starved.

@@ -2,13 +2,14 @@
 // Behaviour: accepts, releases or rejects acquired records, and advances the share session epoch.
 //   Closing the session releases the member's remaining records.
 // Added: v2 lock renewal (KIP-1222), lock timeout in the response.
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareAcknowledgeApi,
   type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponse,
 } from '../../src/wire/messages/79-share-acknowledge.ts'
+import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
 import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
@@ -22,6 +23,7 @@ export const shareAcknowledgeHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
+  authorization: allOf(onGroup('READ'), checkedByHandler('READ on each topic')),
   handle(context, request, respond) {
     const { groupId, memberId, shareSessionEpoch } = request
     if (!areSharesEnabled(context)) return respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })

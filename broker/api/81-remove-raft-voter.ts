@@ -2,7 +2,7 @@
 // Behaviour: the leader returns UNSUPPORTED_VERSION, because kraft.version is 0 and the voters are
 //   static (KIP-853).
 // Added: nothing since v0.
-// Not done: ACL checks; dynamic quorums (kraft.version 1).
+// Not done: dynamic quorums (kraft.version 1).
 import {
   removeRaftVoterApi,
   type RemoveRaftVoterRequest,
@@ -10,6 +10,7 @@ import {
 } from '../../src/wire/messages/81-remove-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { rejectVoterChange } from '../controller/quorum/voter-changes.ts'
+import { atController, onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 import { quorumOf } from './shared/quorum-target.ts'
@@ -19,6 +20,7 @@ export const removeRaftVoterHandler: ApiHandler<RemoveRaftVoterRequest, RemoveRa
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker', 'controller'],
+  authorization: atController(onCluster('ALTER')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       const { clusterId, voterId, voterDirectoryId } = request

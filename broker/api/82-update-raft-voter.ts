@@ -2,7 +2,7 @@
 // Behaviour: validates a voter's endpoint update but changes nothing, because the voters are static
 //   (KIP-853).
 // Added: nothing since v0.
-// Not done: ACL checks; dynamic quorums (kraft.version 1).
+// Not done: dynamic quorums (kraft.version 1).
 import {
   updateRaftVoterApi,
   type UpdateRaftVoterRequest,
@@ -10,6 +10,7 @@ import {
 } from '../../src/wire/messages/82-update-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 
 export const updateRaftVoterHandler: ApiHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse> = {
@@ -17,6 +18,7 @@ export const updateRaftVoterHandler: ApiHandler<UpdateRaftVoterRequest, UpdateRa
   minVersion: 0,
   maxVersion: 0,
   listeners: ['controller'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     const { raft, voters } = services
     const leader = voters.find(({ nodeId }) => nodeId === raft.leaderId)

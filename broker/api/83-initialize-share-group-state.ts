@@ -2,12 +2,13 @@
 // Behaviour: initializes share partitions in `__share_group_state`, or reinitializes them at
 //   another offset. A lower state epoch is fenced.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   initializeShareGroupStateApi,
   type InitializeShareGroupStateRequest,
   type InitializeShareGroupStateResponse,
 } from '../../src/wire/messages/83-initialize-share-group-state.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const initializeShareGroupStateHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const initializeShareGroupStateHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.shareCoordinator.initializeState(request, respond)
   },

@@ -2,12 +2,13 @@
 // Behaviour: returns a share partition's state to its leader and persists the leader epoch, which
 //   fences earlier leaders.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   readShareGroupStateApi,
   type ReadShareGroupStateRequest,
   type ReadShareGroupStateResponse,
 } from '../../src/wire/messages/84-read-share-group-state.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const readShareGroupStateHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const readShareGroupStateHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.shareCoordinator.readState(request, respond)
   },

@@ -2,12 +2,13 @@
 // Behaviour: persists changes to the delivery state of records. Lower state and leader epochs are
 //   fenced.
 // Added: v1 delivery complete count (KIP-1226).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   writeShareGroupStateApi,
   type WriteShareGroupStateRequest,
   type WriteShareGroupStateResponse,
 } from '../../src/wire/messages/85-write-share-group-state.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const writeShareGroupStateHandler: ApiHandler<
@@ -18,6 +19,7 @@ export const writeShareGroupStateHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.shareCoordinator.writeState(request, respond)
   },

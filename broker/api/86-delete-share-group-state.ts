@@ -1,12 +1,13 @@
 // Versions: 0.
 // Behaviour: deletes the state of share partitions. An uninitialized partition is not an error.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   deleteShareGroupStateApi,
   type DeleteShareGroupStateRequest,
   type DeleteShareGroupStateResponse,
 } from '../../src/wire/messages/86-delete-share-group-state.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const deleteShareGroupStateHandler: ApiHandler<
@@ -17,6 +18,7 @@ export const deleteShareGroupStateHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.shareCoordinator.deleteState(request, respond)
   },

@@ -1,12 +1,13 @@
 // Versions: 0-1.
 // Behaviour: returns the start offsets of share partitions, or -1 for an uninitialized partition.
 // Added: v1 delivery complete count (KIP-1226).
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequest,
   type ReadShareGroupStateSummaryResponse,
 } from '../../src/wire/messages/87-read-share-group-state-summary.ts'
+import { onCluster } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const readShareGroupStateSummaryHandler: ApiHandler<
@@ -17,6 +18,7 @@ export const readShareGroupStateSummaryHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: onCluster('CLUSTER_ACTION'),
   handle({ services }, request, respond) {
     services.shareCoordinator.readStateSummary(request, respond)
   },

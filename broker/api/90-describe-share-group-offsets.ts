@@ -2,7 +2,7 @@
 // Behaviour: returns a share group's start offset in each partition, or -1 if it has not consumed
 //   it.
 // Added: v1 lag (KIP-1226).
-// Not done: ACL checks.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeShareGroupOffsetsApi,
@@ -12,6 +12,7 @@ import {
 } from '../../src/wire/messages/90-describe-share-group-offsets.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
+import { describeShareGroupOffsetsRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { areSharesEnabled } from './shared/share-responses.ts'
 
@@ -23,6 +24,7 @@ export const describeShareGroupOffsetsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 1,
   listeners: ['broker'],
+  authorization: describeShareGroupOffsetsRule,
   handle(context, { groups }, respond) {
     const put = gather<Input<DescribeShareGroupOffsetsResponseGroup>>(groups.length, (described) =>
       respond({ groups: described }),

@@ -1,12 +1,13 @@
 // Versions: 0.
 // Behaviour: sets the start offsets of an empty share group, creating the group if needed.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   alterShareGroupOffsetsApi,
   type AlterShareGroupOffsetsRequest,
   type AlterShareGroupOffsetsResponse,
 } from '../../src/wire/messages/91-alter-share-group-offsets.ts'
+import { alterShareGroupOffsetsRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
@@ -18,6 +19,7 @@ export const alterShareGroupOffsetsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: alterShareGroupOffsetsRule,
   handle(context, request, respond) {
     if (!areSharesEnabled(context)) {
       respond(SHARES_DISABLED)

@@ -1,12 +1,13 @@
 // Versions: 0.
 // Behaviour: deletes an empty share group's state for the requested topics.
 // Added: nothing since v0.
-// Not done: ACL checks.
+// Not done: nothing.
 import {
   deleteShareGroupOffsetsApi,
   type DeleteShareGroupOffsetsRequest,
   type DeleteShareGroupOffsetsResponse,
 } from '../../src/wire/messages/92-delete-share-group-offsets.ts'
+import { deleteShareGroupOffsetsRule } from './authorization/offset-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
@@ -18,6 +19,7 @@ export const deleteShareGroupOffsetsHandler: ApiHandler<
   minVersion: 0,
   maxVersion: 0,
   listeners: ['broker'],
+  authorization: deleteShareGroupOffsetsRule,
   handle(context, request, respond) {
     if (!areSharesEnabled(context)) {
       respond(SHARES_DISABLED)

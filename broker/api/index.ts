@@ -86,9 +86,9 @@ import { readShareGroupStateSummaryHandler } from './87-read-share-group-state-s
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
+import { withAuthorization } from './authorization/rules.ts'
 
-/** Every API that a node serves, in the order of the keys. */
-export const API_HANDLERS: readonly ApiHandler<unknown, unknown>[] = [
+const HANDLERS = [
   produceHandler,
   fetchHandler,
   listOffsetsHandler,
@@ -177,3 +177,8 @@ export const API_HANDLERS: readonly ApiHandler<unknown, unknown>[] = [
   alterShareGroupOffsetsHandler,
   deleteShareGroupOffsetsHandler,
 ]
+
+/** Every API that a node serves, in the order of the keys. */
+export const API_HANDLERS: readonly ApiHandler<unknown, unknown>[] = HANDLERS.map((handler) =>
+  withAuthorization(handler as ApiHandler<unknown, unknown>),
+)

@@ -5,6 +5,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
+import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { BrokerConfigSources } from '../config/config.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
@@ -32,6 +33,8 @@ export interface NodeServices {
   readonly config: Config
   readonly brokerConfigs: BrokerSettings
   readonly brokerLoggers: BrokerLoggers
+  /** Null unless authorizer.class.name is set. */
+  readonly authorizer: Authorizer | null
   readonly clock: Clock
   readonly events: EventSink
   /** The quorum voters and their controller listener addresses. */
@@ -99,6 +102,7 @@ export interface TopicCreation {
 }
 
 export interface RequestContext {
+  readonly apiName: string
   readonly apiVersion: number
   readonly clientId: string | null
   readonly client: Address
@@ -118,7 +122,26 @@ export interface RequestContext {
 /** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */
 export type Respond<Res> = (response: Input<Res> | null | 'close') => void
 
-export interface ApiHandler<Req, Res> {
+/** A request on its way to its handler. */
+export interface GuardedCall<Req, Res> {
+  readonly api: Api<Req, Res>
+  readonly context: RequestContext
+  readonly request: Req
+  readonly respond: Respond<Res>
+  /** Passes the allowed part of the request on. */
+  readonly next: (request: Req, respond: Respond<Res>) => void
+}
+
+/** How an API is authorized. `authorization/rules.ts` has the building blocks. */
+export interface Authorization<Req, Res> {
+  /** The ACLs that a request needs, for the reference page. */
+  readonly needs: string
+  /** Calls either `respond` or `next`. Null if there is nothing to check before the handler. */
+  readonly guard: ((call: GuardedCall<Req, Res>) => void) | null
+}
+
+/** What a router dispatches to. */
+export interface RequestHandler<Req, Res> {
   readonly api: Api<Req, Res>
   readonly minVersion: number
   readonly maxVersion: number
@@ -128,6 +151,11 @@ export interface ApiHandler<Req, Res> {
   /** Whether the request takes effect in order even if the next one starts before its response. */
   allowsPipelining?(request: Req): boolean
   handle(context: RequestContext, request: Req, respond: Respond<Res>): void
+}
+
+/** The handler of an API. `withAuthorization` turns it into a `RequestHandler` for the router. */
+export interface ApiHandler<Req, Res> extends RequestHandler<Req, Res> {
+  readonly authorization: Authorization<Req, Res>
 }
 
 /** A topic as a request identifies it, by name or by ID. */

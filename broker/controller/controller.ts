@@ -1,3 +1,4 @@
+import type { AclBinding, AclFilter } from '../../src/base/acl.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
@@ -78,8 +79,11 @@ import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
+import type { CreateAclsResponse } from '../../src/wire/messages/30-create-acls.ts'
+import type { DeleteAclsResponse } from '../../src/wire/messages/31-delete-acls.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { createAcls, deleteAcls } from './acl-changes.ts'
 import { ActiveController, type AppendRecords, type ElectionCounters } from './active-controller.ts'
 import { alterPartition } from './alter-partition.ts'
 import { heartbeat } from './broker-heartbeat.ts'
@@ -367,6 +371,22 @@ export class Controller {
     this.#perform(
       ({ context }) => alterUserScramCredentials(context, request),
       (errorCode) => alterScramErrorResponse(request, apiError(errorCode)),
+      respond,
+    )
+  }
+
+  createAcls(acls: readonly AclBinding[], respond: Respond<CreateAclsResponse>): void {
+    this.#perform(
+      ({ context }) => createAcls(context, acls),
+      (errorCode) => ({ results: acls.map(() => apiError(errorCode)) }),
+      respond,
+    )
+  }
+
+  deleteAcls(filters: readonly AclFilter[], respond: Respond<DeleteAclsResponse>): void {
+    this.#perform(
+      ({ context }) => deleteAcls(context, filters),
+      (errorCode) => ({ filterResults: filters.map(() => apiError(errorCode)) }),
       respond,
     )
   }

@@ -56,6 +56,7 @@ import type { TransactionEnd } from '../coordinator/outcome.ts'
 import type { ShardRequest } from '../coordinator/shard-host.ts'
 import { gather } from '../coordinator/gather.ts'
 import { describeConsumerGroup } from './consumer/consumer-group-view.ts'
+import type { ConsumerHeartbeat } from './consumer/consumer-groups.ts'
 import { validateHeartbeat } from './consumer/heartbeat-request.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { GroupSetting } from './group-settings.ts'
@@ -198,7 +199,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   consumerGroupHeartbeat(
     version: number,
-    client: GroupClient,
+    client: Omit<ConsumerHeartbeat, 'request'>,
     request: ConsumerGroupHeartbeatRequest,
     respond: Respond<ConsumerGroupHeartbeatResponse>,
   ): void {

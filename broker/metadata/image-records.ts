@@ -39,6 +39,7 @@ export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] 
       records.push(metadataRecord('UserScramCredentialRecord', credential))
     }
   }
+  for (const acl of image.acls.all()) records.push(metadataRecord('AccessControlEntryRecord', acl))
   const { nextProducerId } = image
   if (nextProducerId > 0) {
     records.push(metadataRecord('ProducerIdsRecord', { ...NO_BROKER, nextProducerId }))

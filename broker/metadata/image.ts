@@ -11,6 +11,7 @@ import {
   type BrokerRegistration,
   type ControllerRegistration,
 } from './cluster-image.ts'
+import { AclsImage } from './acls-image.ts'
 import { ClientQuotasImage } from './client-quotas-image.ts'
 import { ConfigsImage, ResourceType } from './configs-image.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -54,6 +55,7 @@ export class MetadataImage {
   #configs = new ConfigsImage()
   #clientQuotas = new ClientQuotasImage()
   #scram = new ScramImage()
+  #acls = new AclsImage()
   #buffered: BufferedRecord[] | null = null
 
   get topicsById(): ReadonlyMap<Uuid, TopicImage> {
@@ -74,6 +76,10 @@ export class MetadataImage {
 
   get scram(): ScramImage {
     return this.#scram
+  }
+
+  get acls(): AclsImage {
+    return this.#acls
   }
 
   /** Whether a metadata transaction is open. Its records are buffered until it ends. */
@@ -102,6 +108,7 @@ export class MetadataImage {
     copy.#configs = this.#configs.clone()
     copy.#clientQuotas = this.#clientQuotas.clone()
     copy.#scram = this.#scram.clone()
+    copy.#acls = this.#acls.clone()
     copy.#buffered = this.#buffered === null ? null : [...this.#buffered]
     return copy
   }
@@ -118,6 +125,7 @@ export class MetadataImage {
     this.#configs = other.#configs
     this.#clientQuotas = other.#clientQuotas
     this.#scram = other.#scram
+    this.#acls = other.#acls
     this.#buffered = other.#buffered
   }
 
@@ -263,9 +271,13 @@ export class MetadataImage {
       case 'RemoveUserScramCredentialRecord':
         this.#scram.remove(record.data)
         return
-      // ACLs and delegation tokens are not supported, and nothing in the image depends on them.
       case 'AccessControlEntryRecord':
+        this.#acls.add(record.data)
+        return
       case 'RemoveAccessControlEntryRecord':
+        this.#acls.remove(record.data.id)
+        return
+      // Delegation tokens are not supported, and nothing in the image depends on them.
       case 'DelegationTokenRecord':
       case 'RemoveDelegationTokenRecord':
       case 'ZkMigrationStateRecord':

@@ -11,7 +11,7 @@ import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
-import type { ApiHandler, RequestContext, Respond } from '../api/request-context.ts'
+import type { RequestHandler, RequestContext, Respond } from '../api/request-context.ts'
 
 /** The name of a Kafka API, such as `Produce`, `Fetch` or `OffsetCommit`. */
 export type ApiName = keyof ApiTypes
@@ -58,12 +58,12 @@ export interface SplitExchange {
 export class RequestExchange {
   /** The decoded body. The handler receives this same object, including any changes to it. */
   readonly request: unknown
-  readonly #handler: ApiHandler<unknown, unknown>
+  readonly #handler: RequestHandler<unknown, unknown>
   readonly #context: RequestContext
   readonly #queuedFrames: readonly Buffer[]
 
   constructor(
-    handler: ApiHandler<unknown, unknown>,
+    handler: RequestHandler<unknown, unknown>,
     context: RequestContext,
     request: unknown,
     queuedFrames: readonly Buffer[] = [],
@@ -132,7 +132,7 @@ export class RequestExchange {
 
   /** The well-formed Produce requests that wait behind this request on its connection. */
   queuedProduces(): readonly RequestExchange[] {
-    const handler = produceHandler as ApiHandler<unknown, unknown>
+    const handler = produceHandler as RequestHandler<unknown, unknown>
     return this.#queuedFrames.flatMap((frame) => {
       try {
         const { apiKey, apiVersion, clientId, reader } = decodeRequestHeader(frame)

@@ -9,14 +9,14 @@ import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
 import { RequestExchange, type RequestInterceptor } from './request-exchange.ts'
 import type {
-  ApiHandler,
+  RequestHandler,
   ListenerKind,
   NodeServices,
   Respond,
   ServedApi,
 } from '../api/request-context.ts'
 
-export type AnyHandler = ApiHandler<unknown, unknown>
+export type AnyHandler = RequestHandler<unknown, unknown>
 
 /**
  * Dispatches requests by API key and version. An unknown key or version, or a malformed body,
@@ -71,6 +71,7 @@ export class Router implements FrameRoute {
     }
     const request = decodeMessage(handler.api.request, apiVersion, reader)
     const context = {
+      apiName: handler.api.name,
       apiVersion,
       clientId,
       listenerName: origin.listenerName,

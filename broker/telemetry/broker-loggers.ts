@@ -7,6 +7,7 @@ export type LoggerLevel = (typeof LOGGER_LEVELS)[number]
 
 export const LOGGER_NAMES = [
   'kafka',
+  'kafka.authorizer.logger',
   'kafka.coordinator',
   'kafka.coordinator.group',
   'kafka.coordinator.transaction',

@@ -67,3 +67,53 @@ export function aclCodeName<Name extends string>(
 ): Name | 'UNKNOWN' {
   return (Object.keys(codes) as Name[]).find((name) => codes[name] === code) ?? 'UNKNOWN'
 }
+
+/** An operation that a request can need. */
+export type OperationName = Exclude<keyof typeof AclOperation, 'UNKNOWN' | 'ANY' | 'ALL'>
+export type ResourceTypeName = Exclude<keyof typeof AclResourceType, 'UNKNOWN' | 'ANY'>
+
+/** Whether allowing the operation `granted` also allows `needed`. A DENY has no such implications. */
+export function impliesOperation(granted: number, needed: number): boolean {
+  if (granted === needed || granted === AclOperation.ALL) return true
+  if (needed === AclOperation.DESCRIBE_CONFIGS) return granted === AclOperation.ALTER_CONFIGS
+  const { READ, WRITE, DELETE, ALTER, DESCRIBE } = AclOperation
+  if (needed !== DESCRIBE) return false
+  return granted === READ || granted === WRITE || granted === DELETE || granted === ALTER
+}
+
+/** Whether the ACL's resource pattern covers this resource name. */
+export function coversResource({ patternType, resourceName }: AclBinding, name: string): boolean {
+  if (patternType === AclPatternType.PREFIXED) return name.startsWith(resourceName)
+  return resourceName === name || resourceName === ACL_WILDCARD
+}
+
+export function matchesAclFilter(filter: AclFilter, acl: AclBinding): boolean {
+  const isMatch = filter.patternType === AclPatternType.MATCH
+  const { resourceName: name } = filter
+  return (
+    [AclResourceType.ANY, acl.resourceType].includes(filter.resourceType) &&
+    (isMatch || [AclPatternType.ANY, acl.patternType].includes(filter.patternType)) &&
+    (name === null || (isMatch ? coversResource(acl, name) : name === acl.resourceName)) &&
+    (filter.principal ?? acl.principal) === acl.principal &&
+    (filter.host ?? acl.host) === acl.host &&
+    [AclOperation.ANY, acl.operation].includes(filter.operation) &&
+    [AclPermissionType.ANY, acl.permissionType].includes(filter.permissionType)
+  )
+}
+
+/** Equal for ACLs with the same fields. */
+export function aclKey(acl: AclBinding): string {
+  const { resourceType, resourceName, patternType, principal, host, operation } = acl
+  const fields = [resourceType, resourceName, patternType, principal, host, operation]
+  return JSON.stringify([...fields, acl.permissionType])
+}
+
+/** For example `DENY User:bob READ on TOPIC prefix "pay" from 10.0.0.1`. */
+export function formatAcl(acl: AclBinding): string {
+  const permission = aclCodeName(AclPermissionType, acl.permissionType)
+  const operation = aclCodeName(AclOperation, acl.operation)
+  const type = aclCodeName(AclResourceType, acl.resourceType)
+  const prefix = acl.patternType === AclPatternType.PREFIXED ? ' prefix' : ''
+  const host = acl.host === ACL_WILDCARD ? '' : ` from ${acl.host}`
+  return `${permission} ${acl.principal} ${operation} on ${type}${prefix} "${acl.resourceName}"${host}`
+}

@@ -1,5 +1,6 @@
 // The files in event-types/ declare every event. After changing one, run `npm run generate` to
 // update docs/reference/events.md and the list of kinds that `k.events()` accepts.
+import type { AuthorizationEvents } from './event-types/authorization.ts'
 import type { ClientEvents } from './event-types/client.ts'
 import type { ConnectEvents } from './event-types/connect.ts'
 import type { ControllerEvents } from './event-types/controller.ts'
@@ -15,6 +16,7 @@ export interface EventFields
   extends
     NodeEvents,
     NetworkEvents,
+    AuthorizationEvents,
     QuorumEvents,
     ControllerEvents,
     ReplicationEvents,

@@ -3,6 +3,7 @@ import { envelopeApi } from '../../../src/wire/messages/58-envelope.ts'
 import { decodeResponse, encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { RequestContext, Respond } from '../request-context.ts'
+import { encodeClient } from './forwarded-client.ts'
 
 const ENVELOPE_VERSION = 0
 const SIZE_PREFIX_BYTES = 4
@@ -20,12 +21,11 @@ export interface Forwarding<Req, Res> {
 /** Forwards a request to the active controller in an Envelope and relays the response (KIP-590). */
 export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>): void {
   const { api, context, request, timeoutMs, respond, failure } = forwarding
-  const { apiVersion, clientId, client, services } = context
+  const { apiVersion, clientId, services } = context
   const frame = Buffer.concat(encodeRequest(api, apiVersion, 0, clientId, request as Input<Req>))
   const envelope = {
     requestData: frame.subarray(SIZE_PREFIX_BYTES),
-    requestPrincipal: null,
-    clientHostAddress: Buffer.from(client.host),
+    ...encodeClient(context),
   }
   services.controllerChannel.send(
     envelopeApi,

@@ -2,6 +2,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { gather } from '../../coordinator/gather.ts'
 import type { Acknowledgement, ShareProblem } from '../../share/acknowledgement.ts'
+import { authorize, DENIED } from '../authorization/access.ts'
 import type { RequestContext } from '../request-context.ts'
 
 const RENEW = 4
@@ -33,11 +34,12 @@ export function isMemberId(memberId: string | null): memberId is string {
 
 /** Validates and applies acknowledgements, then calls `done` once with the partition results. */
 export function acknowledgeAll(
-  { services, apiVersion }: RequestContext,
+  context: RequestContext,
   member: { readonly groupId: string; readonly memberId: string },
   request: AcknowledgingRequest,
   done: (results: readonly AcknowledgedPartition[]) => void,
 ): void {
+  const { services, apiVersion } = context
   const image = services.image()
   const requested = requestedPartitions(request)
   const isRenewAllowed = apiVersion >= RENEW_VERSION && request.isRenewAck
@@ -53,7 +55,9 @@ export function acknowledgeAll(
     if (topic === undefined) complete(validationError(ErrorCode.UNKNOWN_TOPIC_ID))
     else if (!areValid(batches, isRenewAllowed))
       complete(validationError(ErrorCode.INVALID_REQUEST))
-    else if (!topic.partitions.has(partition)) {
+    else if (!authorize(context, 'READ', 'TOPIC', topic.name)) {
+      complete(validationError(DENIED.TOPIC))
+    } else if (!topic.partitions.has(partition)) {
       complete(validationError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
     } else if (batches.length === 0) complete(null)
     else {

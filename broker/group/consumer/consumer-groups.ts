@@ -30,11 +30,13 @@ import { validateUpgrade, toConsumerGroup, fullGroupRecords } from './migration.
 import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
 import { MemberUpdater } from './member-update.ts'
 import { GroupError } from './group-error.ts'
-import { RegexResolver } from './regex-resolver.ts'
+import { RegexResolver, type TopicFilter } from './regex-resolver.ts'
 
 export interface ConsumerHeartbeat {
   readonly clientId: string
   readonly clientHost: string
+  /** Default: every topic. */
+  readonly mayDescribe?: TopicFilter
   readonly request: ConsumerGroupHeartbeatRequest
 }
 
@@ -120,6 +122,7 @@ export class ConsumerGroups implements GroupKind {
     request,
     clientId,
     clientHost,
+    mayDescribe = () => true,
   }: ConsumerHeartbeat): Outcome<HeartbeatResponse> | GroupError {
     const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request
     const records: CoordinatorRecord[] = []
@@ -133,7 +136,7 @@ export class ConsumerGroups implements GroupKind {
     const before = senderOf(group, sender, records)
     if (before instanceof GroupError) return before
     const requested = { ...subscribedMember(before, request), clientId, clientHost, classic: null }
-    const update = { group, before, member: requested, owned, records }
+    const update = { group, before, member: requested, owned, records, mayDescribe }
     const subscribed = this.#updater.subscribe(update, false)
     if (subscribed instanceof GroupError) return subscribed
     const member = this.#updater.assign(update, subscribed)

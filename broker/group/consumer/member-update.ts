@@ -26,7 +26,7 @@ import {
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { reconcile } from './reconcile.ts'
 import { GroupError } from './group-error.ts'
-import type { RegexResolver } from './regex-resolver.ts'
+import type { RegexResolver, TopicFilter } from './regex-resolver.ts'
 
 const ASSIGNORS: readonly Assignor[] = [uniformAssignor, rangeAssignor]
 
@@ -39,6 +39,8 @@ export interface MemberUpdate {
   /** Null if the request omits the owned partitions. */
   readonly owned: readonly TopicPartitions[] | null
   readonly records: CoordinatorRecord[]
+  /** Absent for a classic member, which does not trigger the resolution of regexes. */
+  readonly mayDescribe?: TopicFilter
 }
 
 export interface Subscribed {
@@ -64,7 +66,7 @@ export class MemberUpdater {
     const { group, before, member, records } = update
     if (!hasSameMetadata(before, member)) records.push(memberRecord(group.groupId, member))
     const namesChanged = !isSameSet(before.subscribedTopicNames, member.subscribedTopicNames)
-    const regex = this.#regexes.update(group, before, member, records)
+    const regex = this.#regexes.update(group, before, member, records, update.mayDescribe)
     if (regex instanceof GroupError) return regex
     const hasChanged = namesChanged || regex !== 'same'
     // An unresolved regex bumps the epoch later, when it is resolved.

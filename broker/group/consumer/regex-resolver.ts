@@ -15,6 +15,9 @@ const MIN_REFRESH_INTERVAL_MS = 10_000
 /** A member's regex is unchanged, changed and unresolved, or changed and already resolved. */
 export type RegexChange = 'same' | 'updated' | 'resolved'
 
+/** Whether a client may describe a topic. A regex matches only such topics, as in Kafka. */
+export type TopicFilter = (topic: string) => boolean
+
 /**
  * Resolves RE2 subscriptions to topics. All regexes of a group are resolved together in a separate
  * operation, and assignments use the persisted result.
@@ -38,6 +41,7 @@ export class RegexResolver {
     before: ConsumerMember,
     member: ConsumerMember,
     records: CoordinatorRecord[],
+    mayDescribe?: TopicFilter,
   ): RegexChange | GroupError {
     const [oldRegex, newRegex] = [regexOf(before), regexOf(member)]
     const isNew = newRegex !== oldRegex && newRegex !== null && group.regexMembers(newRegex) === 0
@@ -49,7 +53,7 @@ export class RegexResolver {
     if (oldRegex !== null && newRegex !== oldRegex && group.regexMembers(oldRegex) === 1) {
       records.push(regexTombstone(group.groupId, oldRegex))
     }
-    this.#refreshIfDue(group, member, isNew)
+    if (mayDescribe !== undefined) this.#refreshIfDue(group, member, isNew, mayDescribe)
     if (before.subscribedTopicRegex === member.subscribedTopicRegex) return 'same'
     const isKnown = newRegex === null ? oldRegex !== null : group.regexes.has(newRegex) && !isNew
     return isKnown ? 'resolved' : 'updated'
@@ -65,7 +69,12 @@ export class RegexResolver {
     )
   }
 
-  #refreshIfDue(group: ConsumerGroup, member: ConsumerMember, isNew: boolean): void {
+  #refreshIfDue(
+    group: ConsumerGroup,
+    member: ConsumerMember,
+    isNew: boolean,
+    mayDescribe: TopicFilter,
+  ): void {
     if (regexOf(member) === null && !group.hasRegexMembers) return
     const { clock, config, timers } = this.#context
     const wanted = new Set([...group.membersWith(member)].map(regexOf))
@@ -83,15 +92,15 @@ export class RegexResolver {
       nowMs > lastMs + config.consumerRegexRefreshIntervalMs
     if (!isDue) return
     const regexes = [...wanted].filter((regex) => regex !== null)
-    timers.schedule(timer, 0, () => this.#resolve(group.groupId, regexes))
+    timers.schedule(timer, 0, () => this.#resolve(group.groupId, regexes, mayDescribe))
   }
 
   /** Persists the topics that each regex matches, and bumps the group epoch if they changed. */
-  #resolve(groupId: string, regexes: readonly string[]): Outcome<never> {
+  #resolve(groupId: string, regexes: readonly string[], mayDescribe: TopicFilter): Outcome<never> {
     const { clock, groups, hashes, topics } = this.#context
     const group = groups.get(groupId)
     if (!(group instanceof ConsumerGroup)) return NO_OUTCOME
-    const names = [...topics.names()]
+    const names = [...topics.names()].filter(mayDescribe)
     const [version, timestampMs] = [topics.version(), clock.wallMs()]
     const resolved = new Map(group.regexes)
     const records: CoordinatorRecord[] = []

@@ -34,6 +34,7 @@ export class ApiWorld {
     })
     this.services = {
       nodeId: 1,
+      authorizer: null,
       clusterId: CLUSTER,
       config: this.brokerConfigs.live,
       brokerConfigs: this.brokerConfigs,
@@ -118,6 +119,7 @@ export class ApiWorld {
     )
     let answer: Res | null = null
     const context = {
+      apiName: api.name,
       apiVersion: version,
       clientId: 'test',
       client: { host: 'client', port: 1 },

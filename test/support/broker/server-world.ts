@@ -1,7 +1,7 @@
 import { Acceptor } from '../../../broker/server/acceptor.ts'
 import { RequestBudget } from '../../../broker/server/request-budget.ts'
 import type {
-  ApiHandler,
+  RequestHandler,
   ListenerKind,
   NodeServices,
   Respond,
@@ -105,7 +105,7 @@ export class ServerWorld {
     return this.events.filter((event) => event.kind === kind)
   }
 
-  #handler(answersAtOnce: boolean): ApiHandler<HeartbeatRequest, HeartbeatResponse> {
+  #handler(answersAtOnce: boolean): RequestHandler<HeartbeatRequest, HeartbeatResponse> {
     return {
       api: heartbeatApi,
       minVersion: 0,

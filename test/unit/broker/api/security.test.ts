@@ -46,10 +46,12 @@ describe('ACLs without an authorizer', () => {
       errorCode,
       errorMessage: 'No Authorizer is configured on the broker',
     })
-    expect(world.ask(createAclsHandler, version, { creations: [ACL, ACL] }).results).toEqual(
-      [1, 2].map(() => ({ errorCode, errorMessage: 'No Authorizer is configured.' })),
-    )
-    expect(world.ask(deleteAclsHandler, version, { filters: [FILTER] })).toMatchObject({
+    expect(
+      world.ask(createAclsHandler, version, { creations: [ACL, ACL] }, 'controller').results,
+    ).toEqual([1, 2].map(() => ({ errorCode, errorMessage: 'No Authorizer is configured.' })))
+    expect(
+      world.ask(deleteAclsHandler, version, { filters: [FILTER] }, 'controller'),
+    ).toMatchObject({
       filterResults: [{ errorCode, matchingAcls: [] }],
     })
   })

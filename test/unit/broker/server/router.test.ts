@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { apiVersionsHandler } from '../../../../broker/api/18-api-versions.ts'
-import type { ApiHandler, NodeServices } from '../../../../broker/api/request-context.ts'
+import type { RequestHandler, NodeServices } from '../../../../broker/api/request-context.ts'
 import type { RoutedResponse } from '../../../../broker/server/frame-route.ts'
 import { BrokerLoggers } from '../../../../broker/telemetry/broker-loggers.ts'
 import { Router, servedApis, type AnyHandler } from '../../../../broker/server/router.ts'
@@ -28,7 +28,7 @@ interface Seen {
 }
 
 function heartbeats(seen: Seen[], answer: unknown = {}): AnyHandler {
-  const handler: ApiHandler<HeartbeatRequest, HeartbeatResponse> = {
+  const handler: RequestHandler<HeartbeatRequest, HeartbeatResponse> = {
     api: heartbeatApi,
     minVersion: 1,
     maxVersion: 3,

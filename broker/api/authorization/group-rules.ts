@@ -1,0 +1,106 @@
+// The rules of the APIs that join, list, describe and delete groups.
+import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
+import { describeGroupsApi } from '../../../src/wire/messages/15-describe-groups.ts'
+import type {
+  ListGroupsRequest,
+  ListGroupsResponse,
+} from '../../../src/wire/messages/16-list-groups.ts'
+import { deleteGroupsApi } from '../../../src/wire/messages/42-delete-groups.ts'
+import { consumerGroupDescribeApi } from '../../../src/wire/messages/69-consumer-group-describe.ts'
+import { shareGroupDescribeApi } from '../../../src/wire/messages/77-share-group-describe.ts'
+import type { Authorization, RequestContext } from '../request-context.ts'
+import { allows, authorize, DENIED } from './access.ts'
+import { allOf, filtering, onGroup, perEntry, reject } from './rules.ts'
+
+interface Subscribing {
+  groupId: string
+  subscribedTopicNames: string[] | null
+}
+
+interface Assignment {
+  readonly topicPartitions?: readonly { readonly topicName?: string }[]
+}
+
+interface DescribedGroup {
+  readonly groupId?: string
+  readonly members?: readonly { assignment?: Assignment; targetAssignment?: Assignment }[]
+}
+
+function denyGroup(operation: OperationName) {
+  return (context: RequestContext, groupId: string) =>
+    authorize(context, operation, 'GROUP', groupId) ? null : { groupId, errorCode: DENIED.GROUP }
+}
+
+/** For the heartbeats of consumer groups and share groups. */
+export function heartbeatRule<Req extends Subscribing, Res>(): Authorization<Req, Res> {
+  return allOf<Req, Res>(onGroup('READ'), {
+    needs: 'DESCRIBE on each subscribed topic',
+    guard: (call) => {
+      const { context, request, respond, next } = call
+      const names = request.subscribedTopicNames ?? []
+      const denied = names.filter((name) => !authorize(context, 'DESCRIBE', 'TOPIC', name))
+      if (denied.length === 0) next(request, respond)
+      else reject(call, DENIED.TOPIC)
+    },
+  })
+}
+
+const description = {
+  needs: 'DESCRIBE on each group',
+  to: 'groups',
+  order: 'first',
+  deny: denyGroup('DESCRIBE'),
+} as const
+
+export const describeGroupsRule = perEntry(describeGroupsApi, { ...description, from: 'groups' })
+
+export const deleteGroupsRule = perEntry(deleteGroupsApi, {
+  needs: 'DELETE on each group',
+  from: 'groupsNames',
+  to: 'results',
+  deny: denyGroup('DELETE'),
+})
+
+export const listGroupsRule = filtering<ListGroupsRequest, ListGroupsResponse>(
+  'DESCRIBE on the cluster to see all groups, or on each group that is listed',
+  (context, response) => {
+    if (allows(context, 'DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE)) return response
+    const groups = response.groups?.filter(({ groupId = '' }) =>
+      allows(context, 'DESCRIBE', 'GROUP', groupId),
+    )
+    return { ...response, groups }
+  },
+)
+
+const ASSIGNED_TOPICS = 'DESCRIBE on each assigned topic'
+
+/** An assignment would reveal the names of topics. */
+function hideAssignments<Group extends DescribedGroup>(
+  context: RequestContext,
+  { groups = [] }: { readonly groups?: readonly Group[] },
+) {
+  const mayDescribe = ({ members = [] }: Group): boolean =>
+    members
+      .flatMap(({ assignment, targetAssignment }) => [assignment, targetAssignment])
+      .flatMap((assignment) => assignment?.topicPartitions ?? [])
+      .every(({ topicName = '' }) => authorize(context, 'DESCRIBE', 'TOPIC', topicName))
+  const errorMessage =
+    'The group has described topic(s) that the client is not authorized to describe.'
+  return {
+    groups: groups.map((group) =>
+      mayDescribe(group)
+        ? group
+        : { groupId: group.groupId, errorCode: DENIED.TOPIC, errorMessage },
+    ),
+  }
+}
+
+export const consumerGroupDescribeRule = allOf(
+  perEntry(consumerGroupDescribeApi, { ...description, from: 'groupIds' }),
+  filtering(ASSIGNED_TOPICS, (context, response) => hideAssignments(context, response)),
+)
+
+export const shareGroupDescribeRule = allOf(
+  perEntry(shareGroupDescribeApi, { ...description, from: 'groupIds' }),
+  filtering(ASSIGNED_TOPICS, (context, response) => hideAssignments(context, response)),
+)

@@ -1,0 +1,224 @@
+// The rules of the APIs that commit, read and delete the offsets of groups.
+import type { OperationName } from '../../../src/base/acl.ts'
+import { errorMessage } from '../../../src/wire/error-codes.ts'
+import { offsetCommitApi } from '../../../src/wire/messages/08-offset-commit.ts'
+import {
+  offsetFetchApi,
+  type OffsetFetchRequest,
+  type OffsetFetchResponse,
+} from '../../../src/wire/messages/09-offset-fetch.ts'
+import {
+  txnOffsetCommitApi,
+  type TxnOffsetCommitRequest,
+  type TxnOffsetCommitResponse,
+} from '../../../src/wire/messages/28-txn-offset-commit.ts'
+import { offsetDeleteApi } from '../../../src/wire/messages/47-offset-delete.ts'
+import { describeShareGroupOffsetsApi } from '../../../src/wire/messages/90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsApi } from '../../../src/wire/messages/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsApi } from '../../../src/wire/messages/92-delete-share-group-offsets.ts'
+import type { Input } from '../../../src/wire/schema.ts'
+import type { Authorization, RequestContext } from '../request-context.ts'
+import { allows, authorize, DENIED } from './access.ts'
+import { allOf, depending, onGroup, onTransaction, perEntry } from './rules.ts'
+import { denyPartitions, TOPIC_DENIED, topicNameOf } from './topic-rules.ts'
+
+/** First OffsetFetch version that lists several groups. */
+const BATCHED_VERSION = 8
+/** First OffsetFetch version with an error code for the entire group. */
+const GROUP_ERROR_VERSION = 2
+
+function afterGroup<Req extends { groupId: string }, Res>(
+  operation: OperationName,
+  rule: Authorization<Req, Res>,
+): Authorization<Req, Res> {
+  return allOf(onGroup<Req, Res>(operation), rule)
+}
+
+const readTopics = {
+  needs: 'READ on each topic',
+  from: 'topics',
+  to: 'topics',
+  order: 'first',
+  deny: denyPartitions('READ'),
+} as const
+
+export const offsetCommitRule = afterGroup('READ', perEntry(offsetCommitApi, readTopics))
+
+export const txnOffsetCommitRule = allOf<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
+  onTransaction(),
+  onGroup('READ'),
+  perEntry(txnOffsetCommitApi, readTopics),
+)
+
+export const offsetDeleteRule = afterGroup('DELETE', perEntry(offsetDeleteApi, readTopics))
+
+export const alterShareGroupOffsetsRule = afterGroup(
+  'READ',
+  perEntry(alterShareGroupOffsetsApi, {
+    ...readTopics,
+    to: 'responses',
+    deny: (context, { topicName, partitions }) =>
+      authorize(context, 'READ', 'TOPIC', topicName)
+        ? null
+        : {
+            topicName,
+            partitions: partitions.map(({ partitionIndex }) => ({
+              partitionIndex,
+              ...TOPIC_DENIED,
+            })),
+          },
+  }),
+)
+
+export const deleteShareGroupOffsetsRule = afterGroup(
+  'DELETE',
+  perEntry(deleteShareGroupOffsetsApi, {
+    ...readTopics,
+    to: 'responses',
+    deny: (context, { topicName }) =>
+      authorize(context, 'READ', 'TOPIC', topicName) ? null : { topicName, ...TOPIC_DENIED },
+  }),
+)
+
+interface NamedTopic {
+  readonly name?: string
+  readonly topicName?: string
+  readonly topicId?: string
+}
+
+function nameOf(context: RequestContext, topic: NamedTopic): string | undefined {
+  return topic.topicName ?? topicNameOf(context, topic)
+}
+
+/**
+ * Reading offsets changes nothing, so the coordinator reads them all and the result is filtered. A
+ * denied topic gets an error if the request named it, and is omitted from a list of all topics.
+ */
+function hideOffsets<Topic extends NamedTopic>(
+  context: RequestContext,
+  topics: readonly Topic[] | undefined,
+  isAll: boolean,
+  denied: (topic: Topic) => Topic,
+): Topic[] {
+  const check = isAll ? allows : authorize
+  const { shown = [], hidden = [] } = Object.groupBy(topics ?? [], (topic) => {
+    const name = nameOf(context, topic)
+    return name === undefined || check(context, 'DESCRIBE', 'TOPIC', name) ? 'shown' : 'hidden'
+  })
+  return isAll ? shown : [...shown, ...hidden.map(denied)]
+}
+
+type FetchedTopic = NonNullable<Input<OffsetFetchResponse>['topics']>[number]
+
+function withoutOffsets(topic: FetchedTopic, errorCode: number = DENIED.TOPIC): FetchedTopic {
+  const partitions = topic.partitions?.map(({ partitionIndex }) => ({
+    partitionIndex,
+    committedOffset: -1,
+    errorCode,
+  }))
+  return { ...topic, partitions }
+}
+
+interface GroupOffsets<Topic> {
+  readonly groupId?: string
+  readonly topics?: readonly Topic[] | null
+}
+
+/** Applies `hideOffsets` to each group of a batched response. */
+function hideOffsetsOfGroups<
+  Topic extends NamedTopic,
+  Req extends { groups: GroupOffsets<unknown>[] },
+  Res,
+>(denied: (topic: Topic) => Topic): Authorization<Req, Res> {
+  return {
+    needs: 'DESCRIBE on each topic',
+    guard: ({ context, request, respond, next }) => {
+      const ofAllTopics = new Set(
+        request.groups.flatMap(({ groupId, topics }) => (topics === null ? [groupId] : [])),
+      )
+      next(request, (response) => {
+        if (response === null || response === 'close') return respond(response)
+        const groups = (response as { groups?: readonly GroupOffsets<Topic>[] }).groups?.map(
+          (group) => ({
+            ...group,
+            topics: hideOffsets(
+              context,
+              group.topics ?? [],
+              ofAllTopics.has(group.groupId),
+              denied,
+            ),
+          }),
+        )
+        respond({ ...response, groups })
+      })
+    },
+  }
+}
+
+const singleOffsetFetchRule: Authorization<OffsetFetchRequest, OffsetFetchResponse> = {
+  needs: '',
+  guard: ({ context, request, respond, next }) => {
+    if (!authorize(context, 'DESCRIBE', 'GROUP', request.groupId)) {
+      if (context.apiVersion >= GROUP_ERROR_VERSION) return respond({ errorCode: DENIED.GROUP })
+      const topics = request.topics?.map(({ name, partitionIndexes }) => {
+        const partitions = partitionIndexes.map((partitionIndex) => ({ partitionIndex }))
+        return withoutOffsets({ name, partitions }, DENIED.GROUP)
+      })
+      return respond({ topics })
+    }
+    next(request, (response) => {
+      if (response === null || response === 'close') return respond(response)
+      const isAll = request.topics === null
+      const topics = hideOffsets(context, response.topics, isAll, (topic) => withoutOffsets(topic))
+      respond({ ...response, topics })
+    })
+  },
+}
+
+const eachGroup = {
+  needs: 'DESCRIBE on each group',
+  from: 'groups',
+  to: 'groups',
+  order: 'in-place',
+} as const
+
+const batchedOffsetFetchRule = allOf(
+  perEntry(offsetFetchApi, {
+    ...eachGroup,
+    deny: (context, { groupId }) =>
+      authorize(context, 'DESCRIBE', 'GROUP', groupId)
+        ? null
+        : { groupId, errorCode: DENIED.GROUP },
+  }),
+  hideOffsetsOfGroups((topic: FetchedTopic) => withoutOffsets(topic)),
+)
+
+export const offsetFetchRule = depending(batchedOffsetFetchRule.needs, ({ apiVersion }) =>
+  apiVersion >= BATCHED_VERSION ? batchedOffsetFetchRule : singleOffsetFetchRule,
+)
+
+export const describeShareGroupOffsetsRule = allOf(
+  perEntry(describeShareGroupOffsetsApi, {
+    ...eachGroup,
+    deny: (context, { groupId }) =>
+      authorize(context, 'DESCRIBE', 'GROUP', groupId)
+        ? null
+        : { groupId, errorCode: DENIED.GROUP, errorMessage: errorMessage(DENIED.GROUP) },
+  }),
+  hideOffsetsOfGroups(
+    ({
+      topicName,
+      partitions,
+    }: {
+      topicName?: string
+      partitions?: { partitionIndex?: number }[]
+    }) => ({
+      topicName,
+      partitions: partitions?.map(({ partitionIndex }) => ({
+        partitionIndex,
+        startOffset: -1,
+        ...TOPIC_DENIED,
+      })),
+    }),
+  ),
+)

@@ -1,0 +1,168 @@
+// The building blocks from which each handler declares its `authorization`.
+import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
+import { errorName } from '../../../src/wire/error-codes.ts'
+import { errorResponse } from '../../../src/wire/error-response.ts'
+import type { Api, Input } from '../../../src/wire/schema.ts'
+import type { ApiHandler, Authorization, GuardedCall, RequestContext } from '../request-context.ts'
+import { authorize, DENIED, type GuardedType } from './access.ts'
+
+type ListKey<T> = { [Key in keyof T]: T[Key] extends readonly unknown[] ? Key : never }[keyof T]
+type Entry<List> = List extends readonly (infer Element)[] ? Element : never
+
+/** Puts a handler behind its rule. Only nodes that have an authorizer run the rule. */
+export function withAuthorization<Req, Res>(handler: ApiHandler<Req, Res>): ApiHandler<Req, Res> {
+  const { api, authorization } = handler
+  const { guard } = authorization
+  if (guard === null) return handler
+  return {
+    ...handler,
+    handle(context, request, respond) {
+      if (context.services.authorizer === null) return handler.handle(context, request, respond)
+      const next: GuardedCall<Req, Res>['next'] = (rest, done) =>
+        handler.handle(context, rest, done)
+      guard({ api, context, request, respond, next })
+    },
+  }
+}
+
+/** For APIs that Kafka serves to every client that may connect. */
+export const UNRESTRICTED = { needs: 'nothing', guard: null } as const
+
+/**
+ * For a handler that calls `authorize` itself, because it takes resources from a session or from
+ * the metadata rather than from the request alone.
+ */
+export function checkedByHandler(needs: string): { needs: string; guard: null } {
+  return { needs, guard: null }
+}
+
+/** The choice of `depending` for requests that the handler checks. */
+export const IN_HANDLER = checkedByHandler('')
+
+/** Fails the entire request unless the operation is allowed on the resource that it names. */
+export function onResource<Req, Res>(
+  operation: OperationName,
+  type: GuardedType,
+  nameOf: (request: Req) => string,
+): Authorization<Req, Res> {
+  return {
+    needs: `${operation} on the ${type.toLowerCase().replace('_id', ' ID')}`,
+    guard: (call) => {
+      const { context, request, respond, next } = call
+      if (authorize(context, operation, type, nameOf(request))) next(request, respond)
+      else reject(call, DENIED[type])
+    },
+  }
+}
+
+export function onCluster<Req, Res>(operation: OperationName): Authorization<Req, Res> {
+  return onResource(operation, 'CLUSTER', () => CLUSTER_RESOURCE)
+}
+
+export function onGroup<Req extends { groupId: string | null }, Res>(
+  operation: OperationName,
+): Authorization<Req, Res> {
+  return onResource(operation, 'GROUP', ({ groupId }) => groupId ?? '')
+}
+
+export function onTransaction<Req extends { transactionalId: string }, Res>(): Authorization<
+  Req,
+  Res
+> {
+  return onResource('WRITE', 'TRANSACTIONAL_ID', ({ transactionalId }) => transactionalId)
+}
+
+/** Applies the rules in order. */
+export function allOf<Req, Res>(...rules: Authorization<Req, Res>[]): Authorization<Req, Res> {
+  const apply = (index: number, call: GuardedCall<Req, Res>): void => {
+    const rule = rules[index]
+    if (rule === undefined) return call.next(call.request, call.respond)
+    if (rule.guard === null) return apply(index + 1, call)
+    rule.guard({
+      ...call,
+      next: (request, respond) => apply(index + 1, { ...call, request, respond }),
+    })
+  }
+  return { needs: rules.map(({ needs }) => needs).join('; '), guard: (call) => apply(0, call) }
+}
+
+/** Chooses a rule for each request. */
+export function depending<Req, Res>(
+  needs: string,
+  choose: (context: RequestContext, request: Req) => Authorization<Req, Res>,
+): Authorization<Req, Res> {
+  return {
+    needs,
+    guard: (call) => {
+      const { guard } = choose(call.context, call.request)
+      if (guard === null) call.next(call.request, call.respond)
+      else guard(call)
+    },
+  }
+}
+
+/** For a request that brokers always forward. The controller checks the original principal. */
+export function atController<Req, Res>(rule: Authorization<Req, Res>): Authorization<Req, Res> {
+  return depending(rule.needs, ({ listener }) => (listener === 'controller' ? rule : UNRESTRICTED))
+}
+
+export interface PerEntry<Req, Res, From extends keyof Req, To extends keyof Res> {
+  readonly needs: string
+  /** The list of the request whose entries are authorized one by one. */
+  readonly from: From
+  /** The list of the response that has a result for each entry. */
+  readonly to: To
+  /** Returns the result of an entry that is denied, or null. */
+  readonly deny: (context: RequestContext, entry: Entry<Req[From]>) => Input<Entry<Res[To]>> | null
+  /** Where Kafka lists denied entries. `in-place` needs one result per entry. Default: `last`. */
+  readonly order?: 'first' | 'last' | 'in-place'
+}
+
+/** Removes denied entries from the request, and adds their results to the response. */
+export function perEntry<Req, Res, From extends ListKey<Req>, To extends ListKey<Res>>(
+  _api: Api<Req, Res>,
+  { needs, from, to, deny, order = 'last' }: PerEntry<Req, Res, From, To>,
+): Authorization<Req, Res> {
+  const guard = ({ context, request, respond, next }: GuardedCall<Req, Res>): void => {
+    const entries = request[from] as readonly Entry<Req[From]>[]
+    const denials = entries.map((entry) => deny(context, entry))
+    const denied = denials.filter((denial) => denial !== null)
+    if (denied.length === 0) return next(request, respond)
+    const allowed = entries.filter((_, index) => denials[index] === null)
+    if (allowed.length === 0) return respond({ [to]: denied } as Input<Res>)
+    next({ ...request, [from]: allowed }, (response) => {
+      if (response === null || response === 'close') return respond(response)
+      const results = [...(((response as Res)[to] ?? []) as readonly unknown[])]
+      const merged =
+        order === 'in-place' && results.length === allowed.length
+          ? denials.map((denial) => denial ?? results.shift())
+          : order === 'first'
+            ? [...denied, ...results]
+            : [...results, ...denied]
+      respond({ ...response, [to]: merged })
+    })
+  }
+  return { needs, guard }
+}
+
+/** Rewrites the response, to remove what the client may not see. */
+export function filtering<Req, Res>(
+  needs: string,
+  filter: (context: RequestContext, response: Input<Res>, request: Req) => Input<Res>,
+): Authorization<Req, Res> {
+  return {
+    needs,
+    guard: ({ context, request, respond, next }) => {
+      next(request, (response) => {
+        const hasBody = response !== null && response !== 'close'
+        respond(hasBody ? filter(context, response, request) : response)
+      })
+    },
+  }
+}
+
+/** Responds with the error in every error field. */
+export function reject<Req, Res>(call: GuardedCall<Req, Res>, code: number): void {
+  const { api, context, request, respond } = call
+  respond(errorResponse(api, context.apiVersion, request, { code, name: errorName(code) }))
+}

@@ -1,0 +1,152 @@
+// The rules of the APIs that create, change, delete and inspect topics.
+import type { OperationName } from '../../../src/base/acl.ts'
+import { ZERO_UUID } from '../../../src/base/uuid.ts'
+import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
+import { listOffsetsApi } from '../../../src/wire/messages/02-list-offsets.ts'
+import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
+import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
+import { deleteRecordsApi } from '../../../src/wire/messages/21-delete-records.ts'
+import { offsetForLeaderEpochApi } from '../../../src/wire/messages/23-offset-for-leader-epoch.ts'
+import { createPartitionsApi } from '../../../src/wire/messages/37-create-partitions.ts'
+import { describeProducersApi } from '../../../src/wire/messages/61-describe-producers.ts'
+import type { RequestContext } from '../request-context.ts'
+import { allows, authorize, DENIED } from './access.ts'
+import { allOf, atController, filtering, perEntry } from './rules.ts'
+
+const errorCode = DENIED.TOPIC
+export const TOPIC_DENIED = { errorCode, errorMessage: errorMessage(errorCode) }
+
+interface TopicEntry {
+  readonly name: string
+  readonly topicId?: string
+  readonly partitions: readonly { readonly partitionIndex: number }[]
+}
+
+/** The name of a topic that may be given by ID. An unknown ID is left for the handler to reject. */
+export function topicNameOf(
+  { services }: RequestContext,
+  { name, topicId = ZERO_UUID }: { readonly name?: string; readonly topicId?: string },
+): string | undefined {
+  return topicId === ZERO_UUID ? name : services.image().topicsById.get(topicId)?.name
+}
+
+/** A `deny` function that fails every partition of a topic. `fields` are added to each. */
+export function denyPartitions<Fields>(operation: OperationName, fields?: Fields) {
+  return (context: RequestContext, topic: TopicEntry) => {
+    const name = topicNameOf(context, topic)
+    if (name === undefined || authorize(context, operation, 'TOPIC', name)) return null
+    const partitions = topic.partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      errorCode,
+      ...fields,
+    }))
+    return { ...topic, partitions }
+  }
+}
+
+export const listOffsetsRule = perEntry(listOffsetsApi, {
+  needs: 'DESCRIBE on each topic',
+  from: 'topics',
+  to: 'topics',
+  deny: denyPartitions('DESCRIBE'),
+})
+
+export const deleteRecordsRule = perEntry(deleteRecordsApi, {
+  needs: 'DELETE on each topic',
+  from: 'topics',
+  to: 'topics',
+  deny: denyPartitions('DELETE', { lowWatermark: -1 }),
+})
+
+export const offsetForLeaderEpochRule = perEntry(offsetForLeaderEpochApi, {
+  needs: 'DESCRIBE on each topic, or CLUSTER_ACTION on the cluster',
+  from: 'topics',
+  to: 'topics',
+  deny: (context, { topic, partitions }) =>
+    authorize(context, 'DESCRIBE', 'TOPIC', topic, 'CLUSTER_ACTION')
+      ? null
+      : { topic, partitions: partitions.map(({ partition }) => ({ partition, errorCode })) },
+})
+
+export const describeProducersRule = perEntry(describeProducersApi, {
+  needs: 'READ on each topic',
+  from: 'topics',
+  to: 'topics',
+  order: 'in-place',
+  deny: (context, { name, partitionIndexes }) =>
+    authorize(context, 'READ', 'TOPIC', name)
+      ? null
+      : {
+          name,
+          partitions: partitionIndexes.map((partitionIndex) => ({
+            partitionIndex,
+            ...TOPIC_DENIED,
+          })),
+        },
+})
+
+export const createPartitionsRule = atController(
+  perEntry(createPartitionsApi, {
+    needs: 'ALTER on each topic',
+    from: 'topics',
+    to: 'results',
+    deny: (context, { name }) =>
+      authorize(context, 'ALTER', 'TOPIC', name) ? null : { name, errorCode },
+  }),
+)
+
+const HIDDEN_CONFIGS = {
+  topicConfigErrorCode: errorCode,
+  numPartitions: -1,
+  replicationFactor: -1,
+  configs: [],
+}
+
+export const createTopicsRule = atController(
+  allOf(
+    perEntry(createTopicsApi, {
+      needs: 'CREATE on each topic or on the cluster',
+      from: 'topics',
+      to: 'topics',
+      deny: (context, { name }) =>
+        authorize(context, 'CREATE', 'TOPIC', name, 'CREATE')
+          ? null
+          : { name, errorCode, errorMessage: 'Authorization failed.' },
+    }),
+    filtering('DESCRIBE_CONFIGS on a topic to see its configs', (context, response) => ({
+      ...response,
+      topics: response.topics?.map((topic) =>
+        (topic.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE ||
+        allows(context, 'DESCRIBE_CONFIGS', 'TOPIC', topic.name ?? '')
+          ? topic
+          : { ...topic, ...HIDDEN_CONFIGS },
+      ),
+    })),
+  ),
+)
+
+/** Only a client that may describe a topic learns its name, or that it does not exist. */
+function denyDeletion(context: RequestContext, topic: { name: string | null; topicId: string }) {
+  // The controller deletes by its own image, which includes uncommitted topics.
+  const image = context.services.controller.image ?? context.services.image()
+  const name = topic.name ?? image.topicsById.get(topic.topicId)?.name
+  if (name === undefined || authorize(context, 'DELETE', 'TOPIC', name, 'DELETE')) return null
+  if (!allows(context, 'DESCRIBE', 'TOPIC', name)) return { ...topic, ...TOPIC_DENIED }
+  if (image.topicsByName.has(name)) return { ...topic, name, ...TOPIC_DENIED }
+  const unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  return { ...topic, errorCode: unknown, errorMessage: errorMessage(unknown) }
+}
+
+const deletion = { needs: 'DELETE on each topic or on the cluster', to: 'responses' } as const
+
+export const deleteTopicsRule = atController({
+  ...allOf(
+    perEntry(deleteTopicsApi, { ...deletion, from: 'topics', deny: denyDeletion }),
+    perEntry(deleteTopicsApi, {
+      ...deletion,
+      from: 'topicNames',
+      deny: (context, name) => denyDeletion(context, { name, topicId: ZERO_UUID }),
+    }),
+  ),
+  needs: deletion.needs,
+})

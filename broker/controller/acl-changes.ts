@@ -1,0 +1,91 @@
+import {
+  AclOperation,
+  AclPatternType,
+  AclPermissionType,
+  AclResourceType,
+  aclKey,
+  CLUSTER_RESOURCE,
+  matchesAclFilter,
+  type AclBinding,
+  type AclFilter,
+} from '../../src/base/acl.ts'
+import { isPrincipal } from '../../src/base/principal.ts'
+import { randomUuid, type Uuid } from '../../src/base/uuid.ts'
+import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { CreateAclsResponse } from '../../src/wire/messages/30-create-acls.ts'
+import type { DeleteAclsResponse } from '../../src/wire/messages/31-delete-acls.ts'
+import { metadataRecord } from '../../src/wire/metadata-record.ts'
+import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
+import type { ControlContext } from './control-context.ts'
+import {
+  apiError,
+  BATCH_TOO_LARGE,
+  MAX_RECORDS_PER_BATCH,
+  type ApiError,
+  type ControllerResult,
+} from './controller-result.ts'
+
+/** Handles CreateAcls. An ACL that already exists succeeds without a new record. */
+export function createAcls(
+  { image, random }: ControlContext,
+  acls: readonly AclBinding[],
+): ControllerResult<CreateAclsResponse> {
+  const existing = new Set([...image.acls.all()].map(aclKey))
+  const records: MetadataRecord[] = []
+  const results = acls.map((acl) => {
+    const problem = validateAcl(acl)
+    if (problem !== null) return problem
+    if (existing.has(aclKey(acl))) return {}
+    existing.add(aclKey(acl))
+    const id = randomUuid((count) => random.bytes(count))
+    records.push(metadataRecord('AccessControlEntryRecord', { id, ...acl }))
+    return {}
+  })
+  if (records.length <= MAX_RECORDS_PER_BATCH) return { records, response: { results } }
+  const error = apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE)
+  return { records: [], response: { results: acls.map(() => error) } }
+}
+
+/** Handles DeleteAcls. Each filter lists every ACL that it matches, even if another does too. */
+export function deleteAcls(
+  { image }: ControlContext,
+  filters: readonly AclFilter[],
+): ControllerResult<DeleteAclsResponse> {
+  const acls = [...image.acls.all()]
+  let ids = new Set<Uuid>()
+  const filterResults = filters.map((filter) => {
+    const matchingAcls = acls.filter((acl) => matchesAclFilter(filter, acl))
+    const more = new Set([...ids, ...matchingAcls.map(({ id }) => id)])
+    if (more.size > MAX_RECORDS_PER_BATCH) {
+      const message = `Cannot remove more than ${MAX_RECORDS_PER_BATCH} acls in a single delete operation.`
+      return apiError(ErrorCode.INVALID_REQUEST, message)
+    }
+    ids = more
+    return { matchingAcls }
+  })
+  const records = [...ids].map((id) => metadataRecord('RemoveAccessControlEntryRecord', { id }))
+  return { records, response: { filterResults } }
+}
+
+/** True if a code is allowed only in filters. Kafka then fails the entire CreateAcls request. */
+export function hasFilterCode(acl: AclBinding): boolean {
+  return (
+    acl.resourceType === AclResourceType.ANY ||
+    acl.patternType === AclPatternType.ANY ||
+    acl.patternType === AclPatternType.MATCH ||
+    acl.operation === AclOperation.ANY ||
+    acl.permissionType === AclPermissionType.ANY
+  )
+}
+
+function validateAcl({ resourceType, resourceName, principal }: AclBinding): ApiError | null {
+  const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)
+  if (resourceType === AclResourceType.CLUSTER && resourceName !== CLUSTER_RESOURCE) {
+    return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_RESOURCE}`)
+  }
+  if (resourceName === '') return invalid('Invalid empty resource name')
+  if (isPrincipal(principal)) return null
+  return invalid(
+    `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`,
+  )
+}
