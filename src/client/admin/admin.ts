@@ -10,6 +10,7 @@ import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { createPartitionsApi } from '../../wire/messages/37-create-partitions.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import type { Api, Input } from '../../wire/schema.ts'
+import { AdminAcls } from './admin-acls.ts'
 import { AdminChannel, type AdminResponse, type AdminTarget } from './admin-channel.ts'
 import { AdminCluster } from './admin-cluster.ts'
 import { AdminConfigResources } from './admin-config-resources.ts'
@@ -98,6 +99,7 @@ export class Admin {
   readonly logDirs: AdminLogDirs
   readonly reassignments: AdminReassignments
   readonly quotas: AdminQuotas
+  readonly acls: AdminAcls
   readonly transactions: AdminTransactions
   readonly #channel: AdminChannel
 
@@ -125,6 +127,7 @@ export class Admin {
     this.logDirs = new AdminLogDirs(this.#channel)
     this.reassignments = new AdminReassignments(this.#channel)
     this.quotas = new AdminQuotas(this.#channel)
+    this.acls = new AdminAcls(this.#channel)
     this.transactions = new AdminTransactions(this.#channel)
   }
 

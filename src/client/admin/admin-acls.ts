@@ -1,0 +1,137 @@
+import {
+  AclOperation,
+  AclPatternType,
+  AclPermissionType,
+  AclResourceType,
+  type AclBinding,
+  type AclFilter,
+} from '../../base/acl.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import {
+  describeAclsApi,
+  type DescribeAclsRequest,
+  type DescribeAclsResponse,
+} from '../../wire/messages/29-describe-acls.ts'
+import { createAclsApi } from '../../wire/messages/30-create-acls.ts'
+import { deleteAclsApi } from '../../wire/messages/31-delete-acls.ts'
+import type { AdminChannel } from './admin-channel.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
+
+/** Matches every ACL. */
+export const ANY_ACL: AclFilter = {
+  resourceType: AclResourceType.ANY,
+  resourceName: null,
+  patternType: AclPatternType.ANY,
+  principal: null,
+  host: null,
+  operation: AclOperation.ANY,
+  permissionType: AclPermissionType.ANY,
+}
+
+export interface AclChanges {
+  readonly created?: readonly AclBinding[]
+  readonly deleted?: readonly AclBinding[]
+}
+
+/** Manages ACLs. Without an authorizer in the cluster, calls reject with SECURITY_DISABLED. */
+export class AdminAcls {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /** An ACL that already exists is not an error. If one ACL is invalid, the others are created. */
+  async create(bindings: readonly AclBinding[]): Promise<void> {
+    await this.#channel.request({
+      what: 'create ACLs',
+      to: 'controller',
+      api: createAclsApi,
+      body: () => ({
+        creations: bindings.map(({ patternType, ...rest }) => ({
+          ...rest,
+          resourcePatternType: patternType,
+        })),
+      }),
+      check: (response) => firstError(response.results),
+    })
+  }
+
+  /** Returns the matching ACLs, or all ACLs without a filter. */
+  async describe(filter: AclFilter = ANY_ACL): Promise<AclBinding[]> {
+    const { body } = await this.#channel.request({
+      what: 'describe ACLs',
+      to: 'any',
+      api: describeAclsApi,
+      body: () => toWireFilter(filter),
+      check: (response) => firstError([response]),
+    })
+    return bindingsOf(body)
+  }
+
+  /** Deletes the ACLs that match any of the filters, and returns each of them once. */
+  async delete(filters: readonly AclFilter[]): Promise<AclBinding[]> {
+    const { body } = await this.#channel.request({
+      what: 'delete ACLs',
+      to: 'controller',
+      api: deleteAclsApi,
+      body: () => ({ filters: filters.map(toWireFilter) }),
+      check: ({ filterResults }) =>
+        firstError(filterResults.flatMap((result) => [result, ...result.matchingAcls])),
+    })
+    const deleted = body.filterResults
+      .flatMap(({ matchingAcls }) => matchingAcls)
+      .map(({ errorCode: _code, errorMessage: _message, ...binding }) => binding)
+    return [...new Map(deleted.map((binding) => [aclKey(binding), binding])).values()]
+  }
+
+  /**
+   * Resolves once every live broker has the created ACLs and none of the deleted ones. Brokers apply
+   * a change shortly after the controller responds. Requires DESCRIBE on the cluster.
+   */
+  async untilBrokersApply({ created = [], deleted = [] }: AclChanges): Promise<void> {
+    const isApplied = (response: DescribeAclsResponse): boolean => {
+      const known = new Set(bindingsOf(response).map(aclKey))
+      const isKnown = (binding: AclBinding): boolean => known.has(aclKey(binding))
+      return created.every(isKnown) && !deleted.some(isKnown)
+    }
+    const brokers = await this.#channel.findBrokers()
+    await Promise.all(
+      brokers.map((broker) =>
+        this.#channel.request({
+          what: `wait for broker ${broker} to apply ACL changes`,
+          to: broker,
+          api: describeAclsApi,
+          body: () => toWireFilter(ANY_ACL),
+          check: (response) =>
+            firstError([response]) ??
+            (isApplied(response) ? null : new KafkaError(ErrorCode.REQUEST_TIMED_OUT)),
+        }),
+      ),
+    )
+  }
+}
+
+function toWireFilter(filter: AclFilter): DescribeAclsRequest {
+  return {
+    resourceTypeFilter: filter.resourceType,
+    resourceNameFilter: filter.resourceName,
+    patternTypeFilter: filter.patternType,
+    principalFilter: filter.principal,
+    hostFilter: filter.host,
+    operation: filter.operation,
+    permissionType: filter.permissionType,
+  }
+}
+
+function bindingsOf(response: DescribeAclsResponse): AclBinding[] {
+  return response.resources.flatMap(({ acls, ...pattern }) =>
+    acls.map((entry) => ({ ...pattern, ...entry })),
+  )
+}
+
+function aclKey(acl: AclBinding): string {
+  const { resourceType, resourceName, patternType, principal, host } = acl
+  const pattern = [resourceType, resourceName, patternType]
+  return JSON.stringify([...pattern, principal, host, acl.operation, acl.permissionType])
+}
