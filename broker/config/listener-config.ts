@@ -52,7 +52,6 @@ export function listenerPlan(config: Config): ListenerPlan {
   const listeners = all.map((each) => ({ ...each, protocol: protocolOf(config, each, protocols) }))
   const advertised = advertisedListeners(config, roles, endpoints)
   const interBrokerName = roles.isBroker ? interBrokerListener(config, endpoints.brokers) : null
-  validateInternalProtocols(listeners, [...controllerNames, interBrokerName])
   return {
     roles,
     brokers: listeners.filter(({ name }) => !controllerNames.includes(name)),
@@ -61,6 +60,12 @@ export function listenerPlan(config: Config): ListenerPlan {
     interBrokerName,
     voters,
   }
+}
+
+/** The listener through which a node reaches the controllers. Throws `ConfigError`. */
+export function controllerListener(config: Config): Pick<NamedListener, 'name' | 'protocol'> {
+  const name = config.list('controller.listener.names')[0]?.toUpperCase() ?? ''
+  return { name, protocol: securityProtocols(config).get(name) ?? PLAINTEXT }
 }
 
 /** The endpoints that the broker registers with the controller. */
@@ -153,7 +158,7 @@ function advertisedListeners(
 }
 
 function interBrokerListener(config: Config, brokers: readonly Endpoint[]): string {
-  const configured = config.nullableString('inter.broker.listener.name')?.toUpperCase() ?? null
+  const configured = configuredInterBrokerName(config)
   const first = brokers.find(({ name }) => name === PLAINTEXT) ?? brokers[0]
   if (first === undefined) {
     throw new ConfigError(
@@ -163,9 +168,25 @@ function interBrokerListener(config: Config, brokers: readonly Endpoint[]): stri
   }
   if (configured === null) return first.name
   if (brokers.some(({ name }) => name === configured)) return configured
+  const setting = config.isSet('inter.broker.listener.name')
+    ? 'inter.broker.listener.name'
+    : 'security.inter.broker.protocol'
   throw new ConfigError(
-    'inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid ' +
+    `${setting} must be a listener name defined in advertised.listeners. The valid ` +
       `options based on currently configured listeners are ${brokers.map(({ name }) => name).join(',')}`,
+  )
+}
+
+/** `security.inter.broker.protocol` selects the listener that is named after the protocol. */
+function configuredInterBrokerName(config: Config): string | null {
+  const name = config.nullableString('inter.broker.listener.name')?.toUpperCase() ?? null
+  if (!config.isSet('security.inter.broker.protocol')) return name
+  const protocol = config.string('security.inter.broker.protocol')
+  if (name === null) return protocol === PLAINTEXT ? null : protocol
+  // Kafka rejects any combination. One without a conflict is harmless.
+  if (securityProtocols(config).get(name) === protocol) return name
+  throw new ConfigError(
+    'Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.',
   )
 }
 
@@ -202,24 +223,10 @@ function protocolOf(
   protocols: ReadonlyMap<string, SecurityProtocol>,
 ): SecurityProtocol {
   const isController = config.list('controller.listener.names').includes(name)
-  if (isController && !config.isSet('listener.security.protocol.map')) return PLAINTEXT
   const protocol = protocols.get(name)
   if (protocol !== undefined) return protocol
+  if (isController && !config.isSet('listener.security.protocol.map')) return PLAINTEXT
   throw listenerError(config, 'listeners', `No security protocol defined for listener ${name}`)
-}
-
-/** Inter-broker and controller connections support only PLAINTEXT. */
-function validateInternalProtocols(
-  listeners: readonly NamedListener[],
-  names: readonly (string | null)[],
-): void {
-  const secured = listeners.find((each) => names.includes(each.name) && each.protocol !== PLAINTEXT)
-  if (secured === undefined) return
-  throw new ConfigError(
-    `listener.security.protocol.map: listener ${secured.name} uses ${secured.protocol}, but ` +
-      'inter-broker and controller listeners support only PLAINTEXT. Add a PLAINTEXT listener ' +
-      'and name it in inter.broker.listener.name or controller.listener.names.',
-  )
 }
 
 function securityProtocols(config: Config): ReadonlyMap<string, SecurityProtocol> {

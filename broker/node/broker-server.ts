@@ -2,6 +2,7 @@ import type { Config } from '../../src/base/config-def.ts'
 import { present } from '../../src/base/assert.ts'
 import type { DiskError } from '../../src/base/errors.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
+import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
 import { groupConfigFrom } from '../group/group-config.ts'
@@ -41,7 +42,9 @@ export interface BrokerServerOptions {
   readonly directories: NodeDirectories
   readonly config: Config
   readonly plan: ListenerPlan
+  /** Their network uses the security protocol of the inter-broker listener. */
   readonly ports: NodePorts
+  readonly controllerNetwork: Network
   readonly quorum: RaftManager
   /** Called once, when the broker has caught up with the metadata and loaded its logs. */
   readonly onServing: () => void
@@ -158,7 +161,7 @@ export class BrokerServer {
   #createChannel(): ControllerChannel {
     const { nodeId, ports, quorum } = this.#options
     return new ControllerChannel({
-      network: ports.network,
+      network: this.#options.controllerNetwork,
       clock: ports.clock.steady,
       clientId: `broker-${nodeId}-to-controller`,
       controllerAddress: () => quorum.leaderAddress(),

@@ -1,5 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
+import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
 import { BrokerServer } from './broker-server.ts'
@@ -16,6 +17,7 @@ import {
 import { createAcceptors } from './node-listeners.ts'
 import { nodeServices } from './node-services.ts'
 import type { NodeView } from '../inspect/node-view.ts'
+import { controllerNetwork, interBrokerNetwork } from './peer-networks.ts'
 import { RaftManager } from './raft-manager.ts'
 import type { CompactionSummary } from '../replica/log-manager/log-cleaner.ts'
 import type { Acceptor } from '../server/acceptor.ts'
@@ -74,11 +76,14 @@ export class BrokerNode {
     this.#plan = listenerPlan(this.config)
     const { clusterId } = options
     const { nodeId, config } = this
+    const toControllers = controllerNetwork(config, ports)
+    const toBrokers = interBrokerNetwork(config, this.#plan, ports)
     this.#directories = openDirectories(config, ports, { clusterId, nodeId })
     const { metadataId: directoryId, previousBrokerEpoch } = this.#directories
     const common = { nodeId, clusterId, directoryId, config, ports }
     this.#quorum = new RaftManager({
       ...common,
+      ports: { ...ports, network: toControllers },
       voters: this.#plan.voters,
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
@@ -94,7 +99,7 @@ export class BrokerNode {
           quorum: () => this.#quorum,
         })
       : null
-    this.#broker = isBroker ? this.#createBroker() : null
+    this.#broker = isBroker ? this.#createBroker(toBrokers, toControllers) : null
     this.#acceptors = this.#createAcceptors()
     this.#view = new LiveNodeView({
       nodeId,
@@ -286,14 +291,15 @@ export class BrokerNode {
     }
   }
 
-  #createBroker(): BrokerServer {
+  #createBroker(toBrokers: Network, toControllers: Network): BrokerServer {
     return new BrokerServer({
       nodeId: this.nodeId,
       clusterId: this.#options.clusterId,
       directories: this.#directories,
       config: this.config,
       plan: this.#plan,
-      ports: this.#ports,
+      ports: { ...this.#ports, network: toBrokers },
+      controllerNetwork: toControllers,
       quorum: this.#quorum,
       onServing: () => {
         for (const acceptor of this.#acceptors) acceptor.serve()

@@ -73,6 +73,13 @@ export class ConnectionError extends KafketteError {
   }
 }
 
+/** A TLS handshake failed in a way that a retry cannot fix. Code: `SSL_AUTHENTICATION_FAILED`. */
+export class TlsError extends KafketteError {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
+    super('SSL_AUTHENTICATION_FAILED', message, options)
+  }
+}
+
 /** Also recognizes errors from another realm, such as those thrown by code in a jest test. */
 export function isError(value: unknown): value is Error {
   return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]'

@@ -44,6 +44,18 @@ export function scramKeysOf({ digest }: ScramMechanism, saltedPassword: Buffer):
   return { storedKey, serverKey: keyFor('Server Key') }
 }
 
+/** The client's proof that it knows the password. */
+export function scramProofOf(
+  { digest }: ScramMechanism,
+  saltedPassword: Buffer,
+  authMessage: string,
+): Buffer {
+  const clientKey = createHmac(digest, saltedPassword).update('Client Key').digest()
+  const storedKey = createHash(digest).update(clientKey).digest()
+  const signature = createHmac(digest, storedKey).update(authMessage).digest()
+  return Buffer.from(clientKey.map((byte, index) => byte ^ (signature[index] ?? 0)))
+}
+
 /** Verifies the client's proof that it knows the password. */
 export function verifyScramProof(
   mechanism: ScramMechanism,

@@ -9,12 +9,56 @@ type Row = readonly [
   valid?: string,
 ]
 
+/** These are read by `securedNetwork` and the network's TLS, which also serve the brokers. */
+const SECURITY: readonly Row[] = [
+  ['security.providers', 'string', null],
+  ['ssl.protocol', 'string', 'TLSv1.3'],
+  ['ssl.provider', 'string', null],
+  ['ssl.enabled.protocols', 'list', ['TLSv1.2', 'TLSv1.3']],
+  ['ssl.cipher.suites', 'list', []],
+  ['ssl.endpoint.identification.algorithm', 'string', 'https'],
+  ['ssl.engine.factory.class', 'string', null],
+  ['ssl.key.password', 'password', null],
+  ['ssl.keymanager.algorithm', 'string', 'SunX509'],
+  ['ssl.keystore.type', 'string', 'JKS'],
+  ['ssl.keystore.location', 'string', null],
+  ['ssl.keystore.password', 'password', null],
+  ['ssl.keystore.key', 'password', null],
+  ['ssl.keystore.certificate.chain', 'password', null],
+  ['ssl.trustmanager.algorithm', 'string', 'PKIX'],
+  ['ssl.truststore.type', 'string', 'JKS'],
+  ['ssl.truststore.location', 'string', null],
+  ['ssl.truststore.password', 'password', null],
+  ['ssl.truststore.certificates', 'password', null],
+  ['sasl.mechanism', 'string', 'GSSAPI'],
+  ['sasl.jaas.config', 'password', null],
+  ['sasl.client.callback.handler.class', 'string', null],
+  ['sasl.login.callback.handler.class', 'string', null],
+  ['sasl.login.class', 'string', null],
+  ['sasl.login.connect.timeout.ms', 'int', null],
+  ['sasl.login.read.timeout.ms', 'int', null],
+  ['sasl.login.refresh.window.factor', 'double', 0.8, '[0.5,...,1.0]'],
+  ['sasl.login.refresh.min.period.seconds', 'short', 60, '[0,...,900]'],
+  ['sasl.login.refresh.buffer.seconds', 'short', 300, '[0,...,3600]'],
+  ['sasl.oauthbearer.token.endpoint.url', 'string', null],
+  ['sasl.oauthbearer.client.credentials.client.id', 'string', null],
+  ['sasl.oauthbearer.client.credentials.client.secret', 'password', null],
+  ['sasl.oauthbearer.scope', 'string', null],
+  ['sasl.oauthbearer.header.urlencode', 'boolean', false],
+  ['sasl.oauthbearer.jwt.retriever.class', 'string', null],
+]
+
 const COMMON: readonly Row[] = [
   ['bootstrap.servers', 'list', undefined, 'non-empty list'],
   ['client.id', 'string', ''],
   ['client.rack', 'string', ''],
   ['client.dns.lookup', 'string', 'use_all_dns_ips'],
-  ['security.protocol', 'string', 'PLAINTEXT', '(case insensitive) [PLAINTEXT]'],
+  [
+    'security.protocol',
+    'string',
+    'PLAINTEXT',
+    '(case insensitive) [PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]',
+  ],
   ['metadata.max.age.ms', 'long', 300_000, '[0,...]'],
   ['metadata.recovery.strategy', 'string', 'rebootstrap', '(case insensitive) [none, rebootstrap]'],
   ['metadata.recovery.rebootstrap.trigger.ms', 'long', 300_000, '[0,...]'],
@@ -29,6 +73,7 @@ const COMMON: readonly Row[] = [
   ['connections.max.idle.ms', 'long', 540_000],
   ['send.buffer.bytes', 'int', 131_072, '[-1,...]'],
   ['receive.buffer.bytes', 'int', 32_768, '[-1,...]'],
+  ...SECURITY,
 ]
 
 const PRODUCER: readonly Row[] = [

@@ -1,13 +1,17 @@
 import type { FileRegion } from './disk.ts'
+import type { TokenEndpoint } from './token-endpoint.ts'
 
 export interface Address {
   readonly host: string
   readonly port: number
 }
 
-export interface ListenAddress extends Address {
+export interface ConnectAddress extends Address {
   /** Kafka's `ssl.*` properties, which enable TLS. In-process networks ignore them. */
   readonly tls?: Readonly<Record<string, string>>
+}
+
+export interface ListenAddress extends ConnectAddress {
   /** Called for a client whose TLS handshake failed. Its connection is never accepted. */
   readonly onHandshakeFailure?: (client: Address, reason: string) => void
 }
@@ -75,6 +79,8 @@ export interface Listener {
 }
 
 export interface Network {
+  /** Absent if the network cannot reach an OAuth identity provider. */
+  readonly tokenEndpoint?: TokenEndpoint | undefined
   /**
    * Port 0 selects a free port. `accept` returns the handler for each new connection. `done` is
    * called asynchronously; if the address is taken, its error message contains EADDRINUSE.
@@ -84,6 +90,9 @@ export interface Network {
     accept: (connection: Connection) => ConnectionHandler,
     done: (error: Error | null, listener: Listener | null) => void,
   ): void
-  /** A failure to connect arrives as `onClose(error)` without `onOpen`. */
-  connect(address: Address, handler: ConnectionHandler): Connection
+  /**
+   * A failure to connect arrives as `onClose(error)` without `onOpen`. The error is a `TlsError`
+   * for a rejected TLS handshake, and a `ConfigError` for invalid TLS properties.
+   */
+  connect(address: ConnectAddress, handler: ConnectionHandler): Connection
 }

@@ -1,6 +1,7 @@
 import { ConnectionError } from '../base/errors.ts'
 import type {
   Address,
+  ConnectAddress,
   Connection,
   ConnectionHandler,
   ListenAddress,
@@ -59,6 +60,10 @@ export class LoopbackNetwork implements Network {
     this.#highWaterBytes = options.highWaterBytes ?? HIGH_WATER_BYTES
   }
 
+  get tokenEndpoint(): Network['tokenEndpoint'] {
+    return this.#inner?.tokenEndpoint
+  }
+
   listen(address: ListenAddress, accept: Accept, done: ListenDone): void {
     if (address.host === this.#virtualHost) {
       this.#listenVirtually(address, accept, done)
@@ -76,13 +81,13 @@ export class LoopbackNetwork implements Network {
     })
   }
 
-  connect(address: Address, handler: ConnectionHandler): Connection {
+  connect(address: ConnectAddress, handler: ConnectionHandler): Connection {
     const isVirtual = address.host === this.#virtualHost
     const accept = this.#listeners.get(nameOf(address))
     if (!isVirtual && this.#inner !== null && (accept === undefined || !this.#shortcutsInner)) {
       return this.#inner.connect(address, handler)
     }
-    return this.#connectInside(address, handler)
+    return this.#connectInside({ host: address.host, port: address.port }, handler)
   }
 
   /** Resolves when the network has been idle for `QUIET_TURNS`, or after `MAX_TURNS`. */

@@ -2,12 +2,19 @@ import { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { ConnectionError } from '../base/errors.ts'
 import type { FileRegion } from '../ports/disk.ts'
-import type { Address, Connection, ConnectionHandler, FileSender } from '../ports/network.ts'
+import type {
+  Address,
+  ConnectAddress,
+  Connection,
+  ConnectionHandler,
+  FileSender,
+} from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
 import { loadSendFile } from './send-file.ts'
 import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
 import { SocketWriter } from './socket-writer.ts'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
+import { connectTls, tlsFailure } from './tls-client.ts'
 
 /** How long `close` waits for the peer to close its side. */
 const LINGER_MS = 250
@@ -54,11 +61,11 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
 
   /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
   constructor(
-    peer: Socket | Address,
+    peer: Socket | ConnectAddress,
     { highWaterBytes, batchesSmallResponses }: ConnectionOptions,
   ) {
     const isOutgoing = !(peer instanceof Socket)
-    const socket = isOutgoing ? new Socket({ onread: readOptions(this) }) : this.#adopt(peer)
+    const socket = isOutgoing ? this.#create(peer) : this.#adopt(peer)
     this.#socket = socket
     this.#writer = new SocketWriter(socket, {
       onEmpty: () => this.#checkDrain(),
@@ -67,8 +74,8 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     this.#batchesSmallResponses = batchesSmallResponses && !isOutgoing
     this.#highWaterBytes = highWaterBytes
     this.#local = localOf(socket)
-    this.#remote = isOutgoing ? peer : remoteOf(socket)
-    this.#attachListeners(isOutgoing)
+    this.#remote = isOutgoing ? { host: peer.host, port: peer.port } : remoteOf(socket)
+    this.#attachListeners(isOutgoing, isOutgoing && peer.tls !== undefined)
   }
 
   get peerCertificate(): Buffer | undefined {
@@ -152,13 +159,21 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     return false
   }
 
+  /** A TLS socket is already connecting. The caller connects a plain socket. */
+  #create(address: ConnectAddress): Socket {
+    if (address.tls === undefined) return new Socket({ onread: readOptions(this) })
+    return this.#readDataEvents(connectTls(address, address.tls))
+  }
+
   #adopt(accepted: Socket): Socket {
-    const reopened = reopenWithReader(accepted, this)
-    if (reopened !== null) return reopened
-    accepted.on('data', (bytes: Buffer) => {
+    return reopenWithReader(accepted, this) ?? this.#readDataEvents(accepted)
+  }
+
+  #readDataEvents(socket: Socket): Socket {
+    socket.on('data', (bytes: Buffer) => {
       if (!this.#isEnding) this.handler?.onData(bytes)
     })
-    return accepted.resume()
+    return socket.resume()
   }
 
   #yieldTurn(): void {
@@ -171,10 +186,10 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     })
   }
 
-  #attachListeners(isOutgoing: boolean): void {
+  #attachListeners(isOutgoing: boolean, isTlsClient: boolean): void {
     const socket = this.#socket
     if (isOutgoing) {
-      socket.once('connect', () => {
+      socket.once(isTlsClient ? 'secureConnect' : 'connect', () => {
         this.#local = localOf(socket)
         if (!this.#isEnding) this.handler?.onOpen?.()
       })
@@ -184,8 +199,12 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     })
     socket.on('error', (error) => {
       this.#error = error
+      // After an alert, Node leaves the socket open.
+      if (isTlsClient) socket.destroy()
     })
     socket.once('close', () => {
+      const failure = isTlsClient && this.#error !== null ? tlsFailure(this.#error, socket) : null
+      if (failure !== null && !this.#isEnding) return this.handler?.onClose(failure)
       const isClean = this.#isEnding || this.#isEndedByPeer || this.#error === null
       this.handler?.onClose(isClean ? null : this.#connectionError(this.#error))
     })

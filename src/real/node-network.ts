@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net'
 import { ConnectionError, messageOf } from '../base/errors.ts'
 import type {
   Address,
+  ConnectAddress,
   Connection,
   ConnectionHandler,
   ListenAddress,
@@ -9,6 +10,7 @@ import type {
   Network,
 } from '../ports/network.ts'
 import { NodeConnection, type ConnectionOptions } from './node-connection.ts'
+import { nodeTokenEndpoint } from './node-token-endpoint.ts'
 import { setImmediate } from './system-timers.ts'
 import { createTlsServer, type TlsServer } from './tls-server.ts'
 
@@ -27,6 +29,7 @@ export interface NodeNetworkOptions {
 
 /** A network of real TCP sockets. */
 export class NodeNetwork implements Network {
+  readonly tokenEndpoint = nodeTokenEndpoint
   readonly #unref: boolean
   readonly #connectionOptions: ConnectionOptions
 
@@ -74,20 +77,20 @@ export class NodeNetwork implements Network {
     else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
   }
 
-  connect(address: Address, handler: ConnectionHandler): Connection {
+  connect(address: ConnectAddress, handler: ConnectionHandler): Connection {
     const connection = this.#connection(address)
     const { socket } = connection
     connection.handler = handler
     if (isPort(address.port, 1)) {
       socket.setNoDelay(true).setKeepAlive(true)
-      socket.connect({ ...address })
+      if (address.tls === undefined) socket.connect({ ...address })
     } else {
       socket.destroy(new Error(`ERR_SOCKET_BAD_PORT: ${address.port} is not a valid port`))
     }
     return connection
   }
 
-  #connection(peer: Socket | Address): NodeConnection {
+  #connection(peer: Socket | ConnectAddress): NodeConnection {
     const connection = new NodeConnection(peer, this.#connectionOptions)
     if (this.#unref) connection.socket.unref()
     return connection

@@ -1,6 +1,6 @@
 import { ConnectionError } from '../base/errors.ts'
 import type {
-  Address,
+  ConnectAddress,
   Connection,
   ConnectionHandler,
   ListenAddress,
@@ -22,6 +22,10 @@ export class ReachableNetwork implements Network {
     this.#isReachable = isReachable
   }
 
+  get tokenEndpoint(): Network['tokenEndpoint'] {
+    return this.#inner.tokenEndpoint
+  }
+
   listen(
     address: ListenAddress,
     accept: (connection: Connection) => ConnectionHandler,
@@ -30,7 +34,7 @@ export class ReachableNetwork implements Network {
     this.#inner.listen(address, accept, done)
   }
 
-  connect(address: Address, handler: ConnectionHandler): Connection {
+  connect(address: ConnectAddress, handler: ConnectionHandler): Connection {
     const forget = (error: Error | null): void => {
       this.#connections.delete(connection)
       const { port } = address

@@ -1,5 +1,6 @@
 import type {
   Address,
+  ConnectAddress,
   Connection,
   ConnectionHandler,
   ListenAddress,
@@ -20,6 +21,15 @@ export class ScopedNetwork implements Network {
     this.#lifetime = lifetime
   }
 
+  get tokenEndpoint(): Network['tokenEndpoint'] {
+    const inner = this.#inner.tokenEndpoint
+    if (inner === undefined) return undefined
+    return {
+      request: (request, done) =>
+        inner.request(request, (result) => this.#lifetime.run(() => done(result))),
+    }
+  }
+
   listen(
     address: ListenAddress,
     accept: (connection: Connection) => ConnectionHandler,
@@ -36,7 +46,7 @@ export class ScopedNetwork implements Network {
     )
   }
 
-  connect(address: Address, handler: ConnectionHandler): Connection {
+  connect(address: ConnectAddress, handler: ConnectionHandler): Connection {
     if (!this.#lifetime.isAlive) return deadConnection(address)
     const connection = this.#inner.connect(address, {
       onOpen: () => this.#lifetime.run(() => handler.onOpen?.()),

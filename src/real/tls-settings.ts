@@ -1,106 +1,174 @@
+import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import type { SecureContextOptions, TlsOptions } from 'node:tls'
+import type { ConnectionOptions, SecureContextOptions, TlsOptions } from 'node:tls'
 import { ConfigError, messageOf } from '../base/errors.ts'
 import { withPrefix } from '../base/with-prefix.ts'
+import { keyPairOf, parsePem, parseStore, storeFormat, type StoreContents } from './key-stores.ts'
+import { protocolOptions } from './tls-protocols.ts'
 
 type Properties = Readonly<Record<string, string>>
 
-/** The magic number of Java's JKS key store format. */
-const JKS_MAGIC = Buffer.from([0xfe, 0xed, 0xfe, 0xed])
-const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const
+const IDENTIFICATION = 'ssl.endpoint.identification.algorithm'
+const STORE_TYPES = ['JKS', 'PKCS12', 'PEM']
 
-type TlsVersion = (typeof VERSIONS)[number]
+/** The settings that select Java implementations, with the values that Node's TLS can stand in for. */
+const JAVA_CHOICES: Readonly<Record<string, readonly string[]>> = {
+  'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
+  'ssl.provider': ['SunJSSE'],
+  'ssl.keymanager.algorithm': ['SunX509', 'NewSunX509', 'PKIX'],
+  'ssl.trustmanager.algorithm': ['PKIX', 'SunPKIX', 'SunX509', 'X509', 'X.509'],
+  'ssl.keystore.type': STORE_TYPES,
+  'ssl.truststore.type': STORE_TYPES,
+  'security.providers': [],
+}
 
 /**
  * Converts a listener's `ssl.*` properties; those under `prefix`, such as `listeners.https.`, take
- * precedence. Supports PEM, in a file or inline, and PKCS12. Throws `ConfigError`.
+ * precedence. Supports PEM, in a file or inline, PKCS12 and JKS. Throws `ConfigError`.
  */
 export function serverTls(properties: Properties, prefix: string): TlsOptions {
   const settings = settingsOf(properties, prefix)
+  const clientAuth = choiceOf(settings, 'ssl.client.auth', ['required', 'requested', 'none'])
   const keys = keyOptions(settings)
-  if (keys.pfx === undefined && keys.key === undefined) {
+  if (keys === null) {
     throw new ConfigError(
       'a TLS listener requires a private key: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain',
     )
   }
-  const clientAuth = settings['ssl.client.auth'] ?? 'none'
   return {
     ...keys,
     ...trustOptions(settings),
-    ...versionOptions(settings),
-    requestCert: clientAuth !== 'none',
+    ...protocolOptions(settings, 'server'),
+    requestCert: clientAuth === 'required' || clientAuth === 'requested',
     rejectUnauthorized: clientAuth === 'required',
   }
 }
 
-/** The TLS options for HTTPS requests to other Connect workers. Throws `ConfigError`. */
-export function clientTls(properties: Properties): SecureContextOptions {
-  const settings = settingsOf(properties, 'listeners.https.')
-  const isNameChecked = settings['ssl.endpoint.identification.algorithm'] !== ''
+/**
+ * Converts a client's `ssl.*` properties. The default prefix is for HTTPS requests to other Connect
+ * workers. Throws `ConfigError`.
+ */
+export function clientTls(
+  properties: Properties,
+  prefix = 'listeners.https.',
+): SecureContextOptions & Pick<ConnectionOptions, 'checkServerIdentity' | 'rejectUnauthorized'> {
+  const settings = settingsOf(properties, prefix)
+  const isNameChecked = settings[IDENTIFICATION] !== ''
+  if (isNameChecked) choiceOf(settings, IDENTIFICATION, ['https', 'ldaps'])
   return {
     ...keyOptions(settings),
     ...trustOptions(settings),
-    ...versionOptions(settings),
+    ...protocolOptions(settings, 'client'),
+    // Otherwise NODE_TLS_REJECT_UNAUTHORIZED could disable the trust store.
+    rejectUnauthorized: true,
     ...(isNameChecked ? {} : { checkServerIdentity: () => undefined }),
   }
 }
 
+/** Trims the values as Kafka does, and drops empty ones unless they have a meaning. */
 function settingsOf(properties: Properties, prefix: string): Properties {
-  return { ...properties, ...withPrefix(properties, prefix) }
+  const settings = Object.fromEntries(
+    Object.entries({ ...properties, ...withPrefix(properties, prefix) })
+      .map(([name, value]): [string, string] => [name, value.trim()])
+      .filter(
+        ([name, value]) => value !== '' || [IDENTIFICATION, 'ssl.client.auth'].includes(name),
+      ),
+  )
+  for (const [name, choices] of Object.entries(JAVA_CHOICES)) choiceOf(settings, name, choices)
+  return settings
 }
 
-function keyOptions(settings: Properties): SecureContextOptions {
-  const passphrase = settings['ssl.key.password'] ?? settings['ssl.keystore.password']
-  const key = settings['ssl.keystore.key']
-  const chain = settings['ssl.keystore.certificate.chain']
-  if (key !== undefined && chain !== undefined) return { key, cert: chain, passphrase }
-  const store = read(settings, 'ssl.keystore.location')
-  if (store === null) return {}
-  // A PEM key store holds both the key and the certificate chain.
-  return isPem(store) ? { key: store, cert: store, passphrase } : { pfx: store, passphrase }
+/** Matches case-insensitively. Returns null if the setting is absent. */
+function choiceOf(settings: Properties, name: string, choices: readonly string[]): string | null {
+  const value = settings[name]
+  if (value === undefined) return null
+  const choice = choices.find((each) => each.toLowerCase() === value.toLowerCase())
+  if (choice !== undefined) return choice
+  const expected = choices.length === 0 ? '' : `; expected ${choices.join(', ')}`
+  throw new ConfigError(`${name} is "${value}", which is not supported${expected}`)
+}
+
+function keyOptions(settings: Properties): SecureContextOptions | null {
+  const store = settings['ssl.keystore.password'] ?? settings['ssl.key.password']
+  const key = settings['ssl.key.password'] ?? store ?? ''
+  const inlineKey = settings['ssl.keystore.key']
+  const inlineChain = settings['ssl.keystore.certificate.chain']
+  if (inlineKey !== undefined && inlineChain !== undefined) {
+    const source = 'ssl.keystore.key with ssl.keystore.certificate.chain'
+    return keyPair(source, () => parsePem(`${inlineKey}\n${inlineChain}`), key)
+  }
+  const path = settings['ssl.keystore.location']
+  if (path === undefined) {
+    if (inlineKey === undefined && inlineChain === undefined) return null
+    throw new ConfigError(
+      'ssl.keystore.key and ssl.keystore.certificate.chain must be set together to provide a private key',
+    )
+  }
+  const bytes = read('ssl.keystore.location', path)
+  try {
+    return keyPair(`ssl.keystore.location ${path}`, () => parseStore(bytes, { store, key }), key)
+  } catch (error) {
+    // OpenSSL reads some PKCS12 files that the library cannot, such as those with a UTF-8 password.
+    const options = { pfx: bytes, passphrase: key }
+    if (storeFormat(bytes) === 'PKCS12' && isUsable(options)) return options
+    throw error
+  }
+}
+
+function keyPair(
+  source: string,
+  parse: () => StoreContents,
+  password: string,
+): SecureContextOptions {
+  const passwords = 'ssl.keystore.password and ssl.key.password'
+  const pair = decode(source, passwords, () => keyPairOf(parse(), password))
+  if (pair !== null) return pair
+  throw new ConfigError(`${source} does not contain a private key with a matching certificate`)
 }
 
 function trustOptions(settings: Properties): SecureContextOptions {
-  const configured = settings['ssl.truststore.certificates']
-  if (configured !== undefined) return { ca: configured }
-  const store = read(settings, 'ssl.truststore.location')
-  if (store === null) return {}
-  if (isPem(store)) return { ca: store }
-  throw new ConfigError(
-    `ssl.truststore.location ${settings['ssl.truststore.location']} is not a PEM file: export its certificates with ` +
-      '"keytool -exportcert -rfc"',
+  const inline = settings['ssl.truststore.certificates']
+  if (inline !== undefined) return trusted('ssl.truststore.certificates', () => parsePem(inline))
+  const path = settings['ssl.truststore.location']
+  if (path === undefined) return {}
+  const bytes = read('ssl.truststore.location', path)
+  const store = settings['ssl.truststore.password']
+  return trusted(`ssl.truststore.location ${path}`, () => parseStore(bytes, { store }))
+}
+
+function trusted(source: string, parse: () => StoreContents): SecureContextOptions {
+  // Node would skip a damaged certificate without an error.
+  const ca = decode(source, 'ssl.truststore.password', () =>
+    parse().certificates.map((pem) => new X509Certificate(pem).toString()),
   )
+  if (ca.length > 0) return { ca }
+  throw new ConfigError(`${source} does not contain a certificate`)
 }
 
-function versionOptions(settings: Properties): SecureContextOptions {
-  const configured = settings['ssl.enabled.protocols']
-  if (configured === undefined) return { minVersion: 'TLSv1.2' }
-  const names = new Set(configured.split(',').map((name) => name.trim()))
-  const known = VERSIONS.filter((version) => names.has(version))
-  const [minVersion] = known
-  const maxVersion: TlsVersion | undefined = known.at(-1)
-  if (minVersion === undefined) {
-    throw new ConfigError(`ssl.enabled.protocols is "${configured}", expected TLSv1.2 or TLSv1.3`)
-  }
-  return { minVersion, maxVersion }
-}
-
-function read(settings: Properties, name: string): Buffer | null {
-  const path = settings[name] ?? ''
-  if (path === '') return null
-  let bytes: Buffer
+/** Omits the parser's message, which may quote the password or the store. */
+function decode<T>(source: string, passwords: string, action: () => T): T {
   try {
-    bytes = readFileSync(path)
+    return action()
+  } catch {
+    throw new ConfigError(
+      `${source} cannot be read. Check ${passwords}, and that the format is PEM, PKCS12 or JKS`,
+    )
+  }
+}
+
+function isUsable(options: SecureContextOptions): boolean {
+  try {
+    process.getBuiltinModule('node:tls').createSecureContext(options)
+    return true
+  } catch {
+    return false
+  }
+}
+
+function read(name: string, path: string): Buffer {
+  try {
+    return readFileSync(path)
   } catch (error) {
     throw new ConfigError(`${name}: ${messageOf(error)}`)
   }
-  if (!bytes.subarray(0, JKS_MAGIC.length).equals(JKS_MAGIC)) return bytes
-  throw new ConfigError(
-    `${name} ${path} is a JKS key store, which is not supported: convert it with ` +
-      '"keytool -importkeystore -deststoretype PKCS12"',
-  )
-}
-
-function isPem(bytes: Buffer): boolean {
-  return bytes.includes('-----BEGIN ')
 }

@@ -9,6 +9,7 @@ import { BrokerChannel, type Call, type CallDone } from './broker-channel.ts'
 import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.ts'
 import { Metadata, type ClusterNode } from './metadata.ts'
 import { backoffMs, type BackoffOptions, type RetryOptions } from '../retry.ts'
+import { securedNetwork, type ClientNetwork } from '../security/secured-network.ts'
 
 /** A broker ID, any reachable broker, or the controller named in the metadata. */
 export type Target = BrokerId | 'any' | 'controller'
@@ -37,6 +38,7 @@ export class Cluster {
   readonly ports: ClientPorts
   readonly config: Config
   readonly clientId: string
+  readonly #network: ClientNetwork
   readonly #bootstrap: readonly ClusterNode[]
   readonly #reconnect: BackoffOptions
   readonly #peers = new Map<BrokerId, Peer>()
@@ -48,6 +50,7 @@ export class Cluster {
   constructor(config: Config, ports: ClientPorts) {
     this.config = config
     this.ports = steadyPorts(ports)
+    this.#network = securedNetwork({ ...this.ports, properties: config.originals })
     this.clientId = config.string('client.id')
     this.#bootstrap = parseAddresses(config.list('bootstrap.servers')).map(
       ({ host, port }, index) => ({ id: -1 - index, host, port, rack: null }),
@@ -218,10 +221,10 @@ export class Cluster {
   }
 
   #open(peer: Peer, lane: Lane): BrokerChannel {
-    const { clock, network } = this.ports
+    const { clock } = this.ports
     const { host, port, id } = peer.node
     const channel: BrokerChannel = new BrokerChannel({
-      network,
+      network: this.#network,
       clock,
       address: { host, port },
       clientId: this.clientId,

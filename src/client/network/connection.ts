@@ -1,11 +1,20 @@
 import { assert } from '../../base/assert.ts'
 import { bufferPool } from '../../base/buffer-pool.ts'
-import { ConnectionError, messageOf, TimeoutError, WireError } from '../../base/errors.ts'
+import {
+  ConfigError,
+  ConnectionError,
+  messageOf,
+  TimeoutError,
+  TlsError,
+  WireError,
+} from '../../base/errors.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { Address, Connection, Network } from '../../ports/network.ts'
 import { FrameDecoder } from '../../wire/frame.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../wire/request.ts'
 import type { Api, Input } from '../../wire/schema.ts'
+import { SaslSession } from '../security/sasl-session.ts'
+import type { ClientNetwork } from '../security/secured-network.ts'
 
 const API_VERSIONS_KEY = 18
 const UNSUPPORTED_VERSION = 35
@@ -24,7 +33,7 @@ export type ConnectionState = 'idle' | 'connecting' | 'open' | 'closed'
 export type ResponseCallback<Res> = (error: Error | null, response: Res | null) => void
 
 export interface ClientConnectionOptions {
-  readonly network: Network
+  readonly network: ClientNetwork
   readonly clock: Clock
   readonly address: Address
   readonly clientId: string | null
@@ -34,7 +43,7 @@ export interface ClientConnectionOptions {
   readonly maxInFlight?: number
   /** The maximum number of queued requests. Further requests fail. Default: 10,000. */
   readonly maxQueued?: number
-  /** The connection setup timeout. Default: 10 s. */
+  /** The timeout for connecting, including the TLS handshake, and for each SASL request. Default: 10 s. */
   readonly setupTimeoutMs?: number
   /** If true, the buffers in a response are valid only until its callback returns. */
   readonly borrowsResponses?: boolean
@@ -51,8 +60,8 @@ interface Pending {
   readonly isOneWay: boolean
   readonly finish: (error: Error | null, response: unknown) => void
   readonly timeoutMs: number
-  /** In monotonic time. */
-  readonly deadlineMs: number
+  /** In monotonic time. Throttling postpones it. */
+  deadlineMs: number
 }
 
 /**
@@ -61,6 +70,8 @@ interface Pending {
  * Responses arrive in request order, so an unexpected correlation ID or a malformed response closes
  * the connection. As in Java's NetworkClient, so does the timeout of a request in flight, because
  * that request blocks all later ones.
+ *
+ * Requests stay queued while the connection authenticates, and while the broker throttles it.
  */
 export class ClientConnection {
   readonly address: Address
@@ -69,6 +80,7 @@ export class ClientConnection {
   readonly #decoder: FrameDecoder
   readonly #maxInFlight: number
   readonly #maxQueued: number
+  readonly #sasl: SaslSession | null
   #state: ConnectionState = 'idle'
   #connection: Connection | null = null
   #setupTimer: Timer | null = null
@@ -76,6 +88,7 @@ export class ClientConnection {
   /** When the timer fires, or `Infinity` if it is not set. */
   #wakeAtMs = Infinity
   #isBlocked = false
+  #throttle: { readonly timer: Timer; readonly untilMs: number } | null = null
   /** Whether the chunk being decoded still belongs to the network. */
   #isChunkBorrowed = false
   #lastCorrelationId = -1
@@ -97,6 +110,7 @@ export class ClientConnection {
     }
     const maxFrameBytes = options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES
     this.#decoder = new FrameDecoder(maxFrameBytes, onFrame, PREALLOCATE_MAX_BYTES)
+    this.#sasl = this.#createSaslSession()
   }
 
   get state(): ConnectionState {
@@ -110,7 +124,7 @@ export class ClientConnection {
 
   /**
    * Sends a request. It fails with `TimeoutError` after `timeoutMs` (which may be `Infinity`), with
-   * `ConnectionError` if the connection closes, or with `WireError` if the request cannot be
+   * `ConnectionError` if the connection closes, with the cause if authentication fails, or with `WireError` if the request cannot be
    * encoded or the response cannot be decoded.
    */
   request<Req, Res>(
@@ -130,7 +144,7 @@ export class ClientConnection {
       const failure = error instanceof Error ? error : new WireError(messageOf(error))
       return this.#later(() => done(failure, null))
     }
-    const deadlineMs = this.#clock.monoMs() + Math.max(0, timeoutMs)
+    const deadlineMs = this.#sendableAtMs() + Math.max(0, timeoutMs)
     const finish = done as (error: Error | null, response: unknown) => void
     this.#enqueue({
       correlationId,
@@ -160,7 +174,7 @@ export class ClientConnection {
     if (this.#checkCanSend(api.name) !== null) return false
     const correlationId = this.#nextCorrelationId()
     const chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
-    const deadlineMs = this.#clock.monoMs() + timeoutMs
+    const deadlineMs = this.#sendableAtMs() + timeoutMs
     this.#enqueue({
       correlationId,
       api,
@@ -180,6 +194,42 @@ export class ClientConnection {
     if (this.#state === 'closed') return
     this.#connection?.close()
     this.#end(null, new ConnectionError(`connection to ${this.#name()} was closed`))
+  }
+
+  #createSaslSession(): SaslSession | null {
+    const mechanism = this.#options.network.security?.sasl ?? null
+    if (mechanism === null) return null
+    return new SaslSession(mechanism, this.#clock, {
+      send: (api, version, body, done) => this.#sendSasl(api, version, body, done),
+      onAuthenticated: () => this.#flushQueue(),
+      onFailed: (error) => this.#failAuthentication(error),
+    })
+  }
+
+  #sendSasl<Req, Res>(
+    api: Api<Req, Res>,
+    version: number,
+    body: Input<Req>,
+    done: (response: Res) => void,
+  ): void {
+    if (this.#state !== 'open') return
+    const correlationId = this.#nextCorrelationId()
+    const chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
+    const timeoutMs = this.#options.setupTimeoutMs ?? DEFAULT_SETUP_TIMEOUT_MS
+    const deadlineMs = this.#clock.monoMs() + timeoutMs
+    const finish = (error: Error | null, response: unknown): void => {
+      if (error === null) done(response as Res)
+    }
+    const pending = { correlationId, api, version, chunks, finish, timeoutMs, deadlineMs }
+    this.#inFlight.push({ ...pending, isOneWay: false })
+    this.#connection?.write(chunks)
+    this.#wakeAt(deadlineMs)
+  }
+
+  #failAuthentication(error: Error): void {
+    if (this.#state === 'closed') return
+    this.#options.network.security?.onFailure?.(this.address, error)
+    this.#fail(error)
   }
 
   #enqueue(pending: Pending): void {
@@ -221,6 +271,9 @@ export class ClientConnection {
 
   #onClose(error: Error | null): void {
     if (this.#state === 'closed') return
+    if (error instanceof TlsError || error instanceof ConfigError) {
+      return this.#failAuthentication(error)
+    }
     const why = error === null ? 'closed by the peer' : messageOf(error)
     const failure = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
       cause: error,
@@ -264,8 +317,31 @@ export class ClientConnection {
       pending.finish(failure, null)
       return
     }
+    const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
+    if (throttleTimeMs > 0) this.#startThrottle(throttleTimeMs)
     pending.finish(null, response)
     this.#writeQueued()
+  }
+
+  /**
+   * A broker responds at once and then mutes the connection for the throttle time (KIP-219). The
+   * client waits too, and that time does not count towards the timeouts of its requests.
+   */
+  #startThrottle(throttleTimeMs: number): void {
+    const untilMs = this.#clock.monoMs() + throttleTimeMs
+    const addedMs = untilMs - this.#sendableAtMs()
+    if (addedMs <= 0) return
+    for (const pending of [...this.#inFlight, ...this.#queued]) pending.deadlineMs += addedMs
+    if (this.#throttle !== null) this.#clock.cancel(this.#throttle.timer)
+    const timer = this.#clock.after(throttleTimeMs, 'client.throttle', () => {
+      this.#throttle = null
+      this.#writeQueued()
+    })
+    this.#throttle = { timer, untilMs }
+  }
+
+  #sendableAtMs(): number {
+    return Math.max(this.#clock.monoMs(), this.#throttle?.untilMs ?? -Infinity)
   }
 
   /**
@@ -319,6 +395,13 @@ export class ClientConnection {
   }
 
   #writeQueued(): void {
+    if (this.#state !== 'open' || this.#throttle !== null || this.#queued.length === 0) return
+    if (this.#sasl === null || this.#sasl.isValid) this.#flushQueue()
+    // A SASL request behind a long poll would time out.
+    else if (this.#inFlight.length === 0) this.#sasl.authenticate()
+  }
+
+  #flushQueue(): void {
     const connection = this.#connection
     while (
       this.#state === 'open' &&
@@ -333,17 +416,18 @@ export class ClientConnection {
     }
   }
 
-  #fail(failure: ConnectionError): void {
+  #fail(failure: Error): void {
     if (this.#state === 'closed') return
     this.#connection?.destroy()
     this.#end(failure, failure)
   }
 
-  #end(error: Error | null, pendingError: ConnectionError): void {
+  #end(error: Error | null, pendingError: Error): void {
     assert(this.#state !== 'closed', 'a connection must be closed only once')
     this.#state = 'closed'
     this.#cancelSetupTimer()
     this.#cancelWake()
+    if (this.#throttle !== null) this.#clock.cancel(this.#throttle.timer)
     const pending = [...this.#inFlight, ...this.#queued]
     this.#inFlight = []
     this.#queued = []

@@ -3,6 +3,8 @@ export interface NodeEvents {
   'node.failed': { reason: string }
   /** The shutdown was not clean, so the next start recovers the logs. */
   'node.unclean-end': { reason: string }
+  /** TLS or SASL failed on a connection to another node. Repeated at most every 30 s per address. */
+  'node.authentication-failed': { listener: string; address: string; reason: string }
   /** A broker of a fixture stopped unexpectedly. */
   'broker.died': { reason: string }
   /** This broker learned that the controller has unfenced it. */

@@ -68,10 +68,6 @@ describe('listenerPlan', () => {
       'PLAINTEXT://a:1,OUTER://a:2,CONTROLLER://c:3',
       'No security protocol defined for listener OUTER',
     ],
-    [
-      'SSL://a:1,CONTROLLER://c:3',
-      'listener SSL uses SSL, but inter-broker and controller listeners support only PLAINTEXT',
-    ],
   ])('rejects listeners=%s', (listeners, message) => {
     expect(() => plan({ listeners })).toThrow(message)
   })

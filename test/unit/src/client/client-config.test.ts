@@ -39,7 +39,7 @@ describe('parseClientConfig', () => {
       [{ 'compression.type': 'rar' }, 'compression.type'],
       [{ 'linger.ms': '-1' }, 'linger.ms'],
       [{ 'batch.size': 'many' }, 'batch.size'],
-      [{ 'security.protocol': 'SSL' }, 'security.protocol'],
+      [{ 'security.protocol': 'TLS' }, 'security.protocol'],
       [{ 'transactional.id': 'x', acks: '1' }, 'transactional.id is set, so acks must be "all"'],
       [{ 'transactional.id': 'x', 'enable.idempotence': 'false' }, 'enable.idempotence'],
       [{ 'delivery.timeout.ms': '1000' }, 'linger.ms + request.timeout.ms'],

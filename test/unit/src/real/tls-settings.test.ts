@@ -76,7 +76,7 @@ describe('an https listener', () => {
     const jks = file('old.jks', Buffer.from('feedfeed00000002', 'hex'))
     const tls = (properties: Properties) => () => serverTls(properties, 'listeners.https.')
     expect(tls({})).toThrow('a TLS listener requires a private key')
-    expect(tls({ 'ssl.keystore.location': jks })).toThrow('-deststoretype PKCS12')
+    expect(tls({ 'ssl.keystore.location': jks })).toThrow('old.jks cannot be read')
     expect(tls({ 'ssl.keystore.location': '/no/such/file' })).toThrow('ssl.keystore.location')
   })
 })

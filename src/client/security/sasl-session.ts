@@ -1,0 +1,131 @@
+import { ConnectionError } from '../../base/errors.ts'
+import type { Clock } from '../../ports/clock.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import { saslHandshakeApi } from '../../wire/messages/17-sasl-handshake.ts'
+import { apiVersionsApi } from '../../wire/messages/18-api-versions.ts'
+import { saslAuthenticateApi } from '../../wire/messages/36-sasl-authenticate.ts'
+import type { Api, Input } from '../../wire/schema.ts'
+import { KafkaError } from '../kafka-error.ts'
+import { ApiVersions } from '../network/api-versions.ts'
+import type { SaslClient, SaslMechanism } from './sasl-mechanism.ts'
+
+/** After version 0, the exchange would continue without Kafka's framing (KIP-152). */
+const HANDSHAKE_VERSION = 1
+/** Java re-authenticates after 85% to 95% of the session's lifetime. */
+const LIFETIME_FRACTION = 0.85
+/** Kafka rejects a second re-authentication within one second. */
+const MIN_REAUTHENTICATION_INTERVAL_MS = 1000
+
+/** The connection that a session authenticates. */
+export interface SaslTransport {
+  /** Sends a request ahead of the queued ones. `done` is not called if the connection fails. */
+  readonly send: <Req, Res>(
+    api: Api<Req, Res>,
+    version: number,
+    body: Input<Req>,
+    done: (response: Res) => void,
+  ) => void
+  readonly onAuthenticated: () => void
+  readonly onFailed: (error: Error) => void
+}
+
+/** The SASL authentication and re-authentication (KIP-368) of one connection. */
+export class SaslSession {
+  readonly #mechanism: SaslMechanism
+  readonly #clock: Clock
+  readonly #transport: SaslTransport
+  /** The SaslAuthenticate version, or null before the first authentication. */
+  #version: number | null = null
+  #hasAuthenticated = false
+  #isAuthenticating = false
+  #dueAtMs = -Infinity
+  /** The monotonic clock misses a suspended machine and a test that advances time. */
+  #dueAtWallMs = -Infinity
+
+  constructor(mechanism: SaslMechanism, clock: Clock, transport: SaslTransport) {
+    this.#mechanism = mechanism
+    this.#clock = clock
+    this.#transport = transport
+  }
+
+  /** Whether requests may be sent. If not, the connection must call `authenticate` first. */
+  get isValid(): boolean {
+    if (this.#isAuthenticating) return false
+    if (this.#dueAtMs === Infinity) return true
+    return this.#clock.monoMs() < this.#dueAtMs && this.#clock.wallMs() < this.#dueAtWallMs
+  }
+
+  /** Does nothing if an exchange is in progress. */
+  authenticate(): void {
+    if (this.#isAuthenticating) return
+    this.#isAuthenticating = true
+    this.#mechanism.start((client) => {
+      if (client instanceof Error) this.#transport.onFailed(client)
+      else if (this.#version === null) this.#negotiate(client)
+      else this.#handshake(client, this.#version)
+    })
+  }
+
+  #negotiate(client: SaslClient): void {
+    this.#transport.send(apiVersionsApi, 0, {}, (response) => {
+      if (response.errorCode !== ErrorCode.NONE) {
+        const { code } = new KafkaError(response.errorCode)
+        return this.#transport.onFailed(new ConnectionError(`ApiVersions failed with ${code}`))
+      }
+      const version = new ApiVersions(response).choose(saslAuthenticateApi)
+      if (version instanceof Error) return this.#transport.onFailed(version)
+      this.#version = version
+      this.#handshake(client, version)
+    })
+  }
+
+  #handshake(client: SaslClient, version: number): void {
+    const mechanism = this.#mechanism.name
+    this.#transport.send(saslHandshakeApi, HANDSHAKE_VERSION, { mechanism }, (response) => {
+      const { errorCode, mechanisms } = response
+      if (errorCode === ErrorCode.NONE)
+        return this.#exchange(client, version, client.initialResponse)
+      this.#transport.onFailed(this.#handshakeError(errorCode, mechanisms))
+    })
+  }
+
+  #handshakeError(errorCode: number, enabled: readonly string[]): KafkaError {
+    const { name } = this.#mechanism
+    if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
+      return new KafkaError(
+        errorCode,
+        `Client SASL mechanism '${name}' not enabled in the server, enabled mechanisms are [${enabled.join(', ')}]`,
+      )
+    }
+    const isUnexpected = errorCode === ErrorCode.ILLEGAL_SASL_STATE && !this.#hasAuthenticated
+    const hint = 'The listener does not use SASL; check security.protocol'
+    return new KafkaError(errorCode, isUnexpected ? hint : null)
+  }
+
+  #exchange(client: SaslClient, version: number, authBytes: Buffer): void {
+    this.#transport.send(saslAuthenticateApi, version, { authBytes }, (response) => {
+      if (response.errorCode !== ErrorCode.NONE) {
+        return this.#transport.onFailed(new KafkaError(response.errorCode, response.errorMessage))
+      }
+      let next: Buffer | null
+      try {
+        next = client.respond(response.authBytes)
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error
+        return this.#transport.onFailed(error)
+      }
+      if (next === null) this.#complete(response.sessionLifetimeMs)
+      else this.#exchange(client, version, next)
+    })
+  }
+
+  #complete(lifetimeMs: number): void {
+    const minMs = this.#hasAuthenticated ? MIN_REAUTHENTICATION_INTERVAL_MS : 0
+    const validMs = lifetimeMs > 0 ? Math.max(minMs, lifetimeMs * LIFETIME_FRACTION) : Infinity
+    this.#dueAtMs = this.#clock.monoMs() + validMs
+    this.#dueAtWallMs = this.#clock.wallMs() + validMs
+    this.#hasAuthenticated = true
+    this.#isAuthenticating = false
+    this.#transport.onAuthenticated()
+  }
+}

@@ -1,0 +1,52 @@
+import { ConfigError } from '../../base/errors.ts'
+import type { Address, Network } from '../../ports/network.ts'
+import { saslMechanismOf, type LoginPorts } from './sasl-login.ts'
+import type { SaslMechanism } from './sasl-mechanism.ts'
+
+type Properties = Readonly<Record<string, string>>
+
+/** How the connections of a `ClientNetwork` are secured. */
+export interface ConnectionSecurity {
+  /** Null for the SSL protocol. */
+  readonly sasl: SaslMechanism | null
+  /** Called when a TLS handshake or a SASL exchange fails. */
+  readonly onFailure?: ((address: Address, error: Error) => void) | undefined
+}
+
+/** A network that tells `ClientConnection` how to authenticate. A plain `Network` is PLAINTEXT. */
+export interface ClientNetwork extends Network {
+  readonly security?: ConnectionSecurity
+}
+
+export interface SecuredNetworkOptions extends LoginPorts, Pick<ConnectionSecurity, 'onFailure'> {
+  /** A client's `security.protocol`, `ssl.*` and `sasl.*` properties. */
+  readonly properties: Properties
+  /** Maps a property to the name under which the user sets it, for error messages. */
+  readonly nameOf?: (property: string) => string
+}
+
+/**
+ * Returns a network whose outgoing connections use `security.protocol`. For PLAINTEXT, that is the
+ * given network itself. Throws `ConfigError`.
+ */
+export function securedNetwork(options: SecuredNetworkOptions): ClientNetwork {
+  const { network, onFailure, nameOf = (property) => property } = options
+  const protocol = (options.properties['security.protocol'] ?? 'PLAINTEXT').trim().toUpperCase()
+  if (protocol === 'PLAINTEXT') return network
+  if (!['SSL', 'SASL_PLAINTEXT', 'SASL_SSL'].includes(protocol)) {
+    throw new ConfigError(
+      `security.protocol is "${protocol}", expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
+    )
+  }
+  const { properties } = options
+  const sasl = protocol === 'SSL' ? null : saslMechanismOf({ properties, nameOf }, options)
+  const tls = Object.fromEntries(
+    Object.entries(properties).filter(([name]) => /^(ssl\.|security\.providers$)/.test(name)),
+  )
+  return {
+    security: { sasl, onFailure },
+    listen: (address, accept, done) => network.listen(address, accept, done),
+    connect: ({ host, port }, handler) =>
+      network.connect(protocol.endsWith('SSL') ? { host, port, tls } : { host, port }, handler),
+  }
+}

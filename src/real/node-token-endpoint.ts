@@ -1,0 +1,66 @@
+import { readFile, stat } from 'node:fs/promises'
+import { ConnectionError, isError, messageOf } from '../base/errors.ts'
+import type { TokenEndpoint, TokenRequest, TokenResponse } from '../ports/token-endpoint.ts'
+import { clearTimeout, setTimeout } from './system-timers.ts'
+import { tlsFailure } from './tls-client.ts'
+import { clientTls } from './tls-settings.ts'
+
+const MAX_RESPONSE_BYTES = 1024 * 1024
+
+/** Requests tokens over HTTP or HTTPS, or reads them from a file. */
+export const nodeTokenEndpoint: TokenEndpoint = {
+  request(request, done) {
+    const response = request.url.startsWith('file:') ? read(new URL(request.url)) : post(request)
+    void response.then(done, (error) => done(isError(error) ? error : new Error(messageOf(error))))
+  },
+}
+
+async function read(url: URL): Promise<TokenResponse> {
+  const stats = await stat(url)
+  if (!stats.isFile() || stats.size > MAX_RESPONSE_BYTES) {
+    throw new Error(`${url.pathname} is not a file of at most ${MAX_RESPONSE_BYTES} bytes`)
+  }
+  return { status: 200, body: await readFile(url, 'utf8') }
+}
+
+function post({ url, authorization, form, tls, timeoutMs }: TokenRequest): Promise<TokenResponse> {
+  return new Promise((resolve, reject) => {
+    const headers = {
+      accept: 'application/json',
+      authorization,
+      'cache-control': 'no-cache',
+      'content-type': 'application/x-www-form-urlencoded',
+    }
+    const options = { method: 'POST', headers, agent: false }
+    const request = url.startsWith('https:')
+      ? process.getBuiltinModule('node:https').request(url, { ...options, ...clientTls(tls, '') })
+      : process.getBuiltinModule('node:http').request(url, options)
+    const fail = (error: Error): void => {
+      reject(error)
+      request.destroy()
+    }
+    const onError = (error: Error): void =>
+      fail(tlsFailure(error, request.socket) ?? new ConnectionError(error.message || error.name))
+    const timer = setTimeout(() => {
+      fail(new ConnectionError(`no response within ${timeoutMs} ms`))
+    }, timeoutMs).unref()
+    request.on('close', () => clearTimeout(timer))
+    request.on('error', onError)
+    // The connection that waits for the token decides whether the process stays alive.
+    request.on('socket', (socket) => socket.unref())
+    request.on('response', (response) => {
+      const chunks: Buffer[] = []
+      let bytes = 0
+      response.on('error', onError)
+      response.on('data', (chunk: Buffer) => {
+        bytes += chunk.length
+        if (bytes <= MAX_RESPONSE_BYTES) chunks.push(chunk)
+        else fail(new Error(`the response is larger than ${MAX_RESPONSE_BYTES} bytes`))
+      })
+      response.on('end', () => {
+        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8') })
+      })
+    })
+    request.end(form)
+  })
+}

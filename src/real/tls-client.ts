@@ -1,0 +1,57 @@
+import { isIP, Socket } from 'node:net'
+import type { ConnectionOptions, TLSSocket } from 'node:tls'
+import { ConfigError, messageOf, TlsError } from '../base/errors.ts'
+import type { Address, ConnectAddress } from '../ports/network.ts'
+import { clientTls } from './tls-settings.ts'
+
+type Properties = NonNullable<ConnectAddress['tls']>
+
+/** A client passes the same properties for each connection, so its stores are read only once. */
+const cache = new WeakMap<Properties, ConnectionOptions>()
+
+/** Starts a TLS connection. Invalid properties destroy the socket with a `ConfigError`. */
+export function connectTls({ host, port }: Address, properties: Properties): Socket {
+  const { connect, createSecureContext } = process.getBuiltinModule('node:tls')
+  try {
+    let options = cache.get(properties)
+    if (options === undefined) {
+      const settings = clientTls(properties, '')
+      options = { ...settings, secureContext: createSecureContext(settings) }
+      cache.set(properties, options)
+    }
+    // SNI does not allow IP addresses (RFC 6066, section 3).
+    return connect({ ...options, host, port, ...(isIP(host) === 0 && { servername: host }) })
+  } catch (error) {
+    return new Socket().destroy(new ConfigError(messageOf(error)))
+  }
+}
+
+/**
+ * Returns the error to report if `error` means that retrying the connection cannot succeed, and
+ * null for a network failure. With TLS 1.3, a server rejects the client's certificate only after
+ * the client has completed its handshake.
+ */
+export function tlsFailure(error: Error, socket: Socket | null): Error | null {
+  if (error instanceof ConfigError) return error
+  const { code = '', reason = error.message } = error as Error & { code?: string; reason?: string }
+  const failure = (text: string): TlsError =>
+    new TlsError(`SSL handshake failed: ${text}`, { cause: error })
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    return failure(`${reason}. Check the host name, or ssl.endpoint.identification.algorithm`)
+  }
+  if ((socket as Partial<TLSSocket> | null)?.authorizationError) {
+    const problem = reason.replace(/; if the root CA.*/s, '')
+    return failure(`${problem}. Check the server's certificate and ssl.truststore.location`)
+  }
+  // Node reports some OpenSSL errors as EPROTO, with the reason only in the message.
+  const text = /SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1] ?? reason
+  if (!code.startsWith('ERR_SSL_') && code !== 'EPROTO') return null
+  if (/certificate|unknown ca/.test(text)) {
+    return failure(`${text}. The server requires a trusted client certificate (ssl.keystore.*)`)
+  }
+  if (/wrong version number|packet length too long/.test(text)) {
+    return failure(`${text}. The server does not seem to use TLS`)
+  }
+  if (!/handshake failure|protocol|cipher|insufficient security/.test(text)) return null
+  return failure(`${text}. Check ssl.enabled.protocols, ssl.cipher.suites and ssl.keystore.*`)
+}
