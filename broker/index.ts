@@ -78,3 +78,4 @@ export {
   writeVotersCheckpoint,
   type DynamicVoter,
 } from './storage/voters-checkpoint.ts'
+export { STANDARD_AUTHORIZER } from './authorizer/authorizer-config.ts'

@@ -16,8 +16,6 @@ import type { AuthorizerConfig } from './authorizer-config.ts'
 
 export interface AuthorizerOptions extends AuthorizerConfig {
   readonly acls: () => AclsImage
-  /** Whether the node has applied the committed metadata log. */
-  readonly isCaughtUp: () => boolean
   readonly events: EventSink
 }
 
@@ -52,6 +50,11 @@ export class Authorizer {
   constructor(options: AuthorizerOptions) {
     this.#options = options
     this.audit = new AccessAudit(options.events)
+  }
+
+  /** The node has applied the committed metadata log. Until then, only super users are allowed. */
+  onLoaded(): void {
+    this.#isLoaded = true
   }
 
   /** Decides without emitting events, for results that are filtered rather than rejected. */
@@ -119,7 +122,6 @@ export class Authorizer {
     const options = this.#options
     if (options.superUsers.has(requester.principal)) return null
     // A prefix of the log may lack a DENY, or contain an ALLOW that was revoked.
-    this.#isLoaded ||= options.isCaughtUp()
     if (!this.#isLoaded) return 'not-loaded'
     const patterns = options.acls().covering(AclResourceType[type], name)
     if (patterns.length === 0) return options.allowsWithoutAcls ? null : 'no-acls'

@@ -1,8 +1,7 @@
 import { present } from '../../src/base/assert.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { API_HANDLERS } from '../api/index.ts'
-import { Authorizer } from '../authorizer/authorizer.ts'
-import { authorizerConfigFrom } from '../authorizer/authorizer-config.ts'
+import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { BrokerConfigs } from '../config/broker-configs.ts'
 import type { BrokerServer } from './broker-server.ts'
 import type { ControllerServer } from './controller-server.ts'
@@ -21,6 +20,7 @@ export interface NodeServicesOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly brokerConfigs: BrokerConfigs
+  readonly authorizer: Authorizer | null
   readonly plan: ListenerPlan
   readonly ports: NodePorts
   readonly quorum: RaftManager
@@ -48,7 +48,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     clusterId,
     config: brokerConfigs.live,
     brokerConfigs,
-    authorizer: createAuthorizer(options),
+    authorizer: options.authorizer,
     brokerLoggers: new BrokerLoggers(brokerConfigs.live.list('kafkette.log.levels'), ports.events),
     clock: ports.clock,
     events: ports.events,
@@ -104,19 +104,4 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     },
   }
   return services
-}
-
-function createAuthorizer({
-  brokerConfigs,
-  quorum,
-  ports,
-}: NodeServicesOptions): Authorizer | null {
-  const config = authorizerConfigFrom(brokerConfigs.live)
-  if (config === null) return null
-  return new Authorizer({
-    ...config,
-    acls: () => quorum.publisher.image.acls,
-    isCaughtUp: () => quorum.isCaughtUp,
-    events: ports.events,
-  })
 }

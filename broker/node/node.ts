@@ -2,6 +2,8 @@ import type { Config } from '../../src/base/config-def.ts'
 import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
+import { Authorizer } from '../authorizer/authorizer.ts'
+import { authorizerConfigFrom } from '../authorizer/authorizer-config.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
 import { BrokerServer } from './broker-server.ts'
 import { ControllerServer } from './controller-server.ts'
@@ -62,6 +64,7 @@ export class BrokerNode {
   readonly #broker: BrokerServer | null
   /** Null on a broker-only node. */
   readonly #controller: ControllerServer | null
+  readonly #authorizer: Authorizer | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
   readonly #requestStats = new RequestStats()
@@ -100,6 +103,7 @@ export class BrokerNode {
         })
       : null
     this.#broker = isBroker ? this.#createBroker(toBrokers, toControllers) : null
+    this.#authorizer = this.#createAuthorizer()
     this.#acceptors = this.#createAcceptors()
     this.#view = new LiveNodeView({
       nodeId,
@@ -142,9 +146,11 @@ export class BrokerNode {
   /**
    * For the reset of a test cluster: marks the records below these offsets (by `topic-partition`)
    * as obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip
-   * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records.
+   * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records,
+   * and restarts the audit of needed ACLs.
    */
   discardRecords(offsets: Readonly<Record<string, number>>): void {
+    this.#authorizer?.audit.clear()
     const replicas = this.#broker?.replicas
     if (replicas === undefined) return
     for (const each of replicas.partitions()) each.discardedBefore = offsets[each.key] ?? 0
@@ -302,6 +308,7 @@ export class BrokerNode {
       controllerNetwork: toControllers,
       quorum: this.#quorum,
       onServing: () => {
+        this.#authorizer?.onLoaded()
         for (const acceptor of this.#acceptors) acceptor.serve()
       },
       onUnfenced: () => this.#maybeSignalReady(),
@@ -311,6 +318,7 @@ export class BrokerNode {
 
   /** An unfenced broker has caught up with the metadata, as the controller checked its offset. */
   #maybeSignalReady(): void {
+    if (this.#quorum.isCaughtUp) this.#authorizer?.onLoaded()
     if (this.#wasReady || this.#isStopping) return
     const isReady =
       this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.lifecycle.isUnfenced
@@ -319,12 +327,20 @@ export class BrokerNode {
     this.#options.onReady()
   }
 
+  #createAuthorizer(): Authorizer | null {
+    const config = authorizerConfigFrom(this.config)
+    if (config === null) return null
+    const { image } = this.#quorum.publisher
+    return new Authorizer({ ...config, acls: () => image.acls, events: this.#ports.events })
+  }
+
   #createAcceptors(): readonly Acceptor[] {
     const cap = ProtocolCap.of(this.config.nullableString('kafkette.protocol.version'))
     const services = nodeServices({
       nodeId: this.nodeId,
       clusterId: this.#options.clusterId,
       brokerConfigs: this.#configs,
+      authorizer: this.#authorizer,
       plan: this.#plan,
       ports: this.#ports,
       quorum: this.#quorum,

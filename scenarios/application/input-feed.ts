@@ -140,7 +140,7 @@ export class InputFeed {
     const { cluster, clock, input } = this.#options
     const producer = new Producer(
       {
-        'bootstrap.servers': cluster.ownServers,
+        ...cluster.ownConnection,
         // Faults and the request log ignore this client.
         'client.id': OWN_CLIENT_ID,
         'transactional.id': OWN_CLIENT_ID,

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { Admin } from '../../../src/client/index.ts'
-import { loginLine } from '../../../fixture/security/client-access.ts'
+import { jaasLine } from '../../../fixture/security/client-access.ts'
 import { addScramUsers } from '../../../fixture/security/scram-users.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
@@ -24,7 +24,7 @@ it.skipIf(kafka === null)('Apache Kafka answers as recorded', async () => {
     listener,
     properties: {
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
-      'listener.name.sasl.plain.sasl.jaas.config': loginLine(Object.fromEntries(users)),
+      'listener.name.sasl.plain.sasl.jaas.config': jaasLine('PLAIN', Object.fromEntries(users)),
       'listener.name.sasl.scram-sha-256.sasl.jaas.config': SCRAM,
       'listener.name.sasl.scram-sha-512.sasl.jaas.config': SCRAM,
     },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseJaas } from '../../../../src/base/jaas-config.ts'
-import { loginLine } from '../../../../fixture/security/client-access.ts'
+import { jaasLine } from '../../../../fixture/security/client-access.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 
@@ -19,7 +19,7 @@ describe('a login line', () => {
       ` ${MODULE} REQUIRED\n user_a="a;b = \\"c\\""\n user_b="" ; `,
       { user_a: 'a;b = "c"', user_b: '' },
     ],
-    [loginLine({ 'user_a.b@c': 'back\\slash"' }), { 'user_a.b@c': 'back\\slash"' }],
+    [jaasLine('PLAIN', { 'user_a.b@c': 'back\\slash"' }), { 'user_a.b@c': 'back\\slash"' }],
   ])('%s', (line, options) => {
     expect(read(line)).toEqual(options)
   })
