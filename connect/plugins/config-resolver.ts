@@ -1,13 +1,17 @@
-import { withPrefix } from '../../src/base/with-prefix.ts'
+import {
+  checkUnresolved,
+  declaredProviders,
+  referencesIn,
+  substitute,
+  type ConfigReference,
+  type Substitution,
+} from '../../src/base/config-references.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConfigProvider, ProvidedConfig, Properties } from '../api/plugin-types.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import type { Plugins } from './plugins.ts'
 
-/** Also consumes an unclosed placeholder, so that a search takes linear time. */
-const PLACEHOLDER = /\$\{[^}]*\}?/g
-
-export interface ResolvedProperties {
-  readonly properties: Properties
+export interface ResolvedProperties extends Substitution {
   /** The shortest TTL of the resolved values, or null if none expires. */
   readonly ttlMs: number | null
 }
@@ -18,15 +22,11 @@ export class ConfigResolver {
 
   /** Creates the providers listed in the worker's `config.providers`. Throws `ConfigError`. */
   constructor(worker: Properties, plugins: Plugins) {
-    const names = (worker['config.providers'] ?? '').split(',').map((name) => name.trim())
-    for (const name of names.filter((each) => each !== '')) {
-      const setting = `config.providers.${name}.class`
-      const className = (worker[setting] ?? '').trim()
+    for (const { name, classSetting, className, parameters } of declaredProviders(worker)) {
       if (className === '') {
-        throw new ConfigError(`config.providers lists "${name}", but ${setting} is missing`)
+        throw new ConfigError(`config.providers lists "${name}", but ${classSetting} is missing`)
       }
-      const plugin = plugins.find(['config-provider'], className, setting)
-      const parameters = withPrefix(worker, `config.providers.${name}.param.`)
+      const plugin = plugins.find(['config-provider'], className, classSetting)
       plugin.config.parse(parameters)
       this.#providers.set(name, plugin.create(parameters))
     }
@@ -40,18 +40,9 @@ export class ConfigResolver {
       const found = await this.#providers.get(provider)?.get(path, [...keys])
       if (found !== undefined) provided.set(location, found)
     }
-    if (provided.size === 0) return { properties, ttlMs: null }
-    const replace = (text: string): string =>
-      text.replace(PLACEHOLDER, (placeholder) => {
-        const reference = parseReference(placeholder)
-        return (
-          (reference && provided.get(locationOf(reference))?.values[reference.key]) ?? placeholder
-        )
-      })
-    const entries = Object.entries(properties).map(([name, text]) => [name, replace(text)] as const)
     const ttls = [...provided.values()].flatMap(({ ttlMs }) => ttlMs ?? [])
     return {
-      properties: Object.fromEntries(entries),
+      ...substitute(properties, (reference) => provided.get(locationOf(reference))?.values),
       ttlMs: ttls.length === 0 ? null : Math.min(...ttls),
     }
   }
@@ -64,9 +55,8 @@ export class ConfigResolver {
   #keysByLocation(properties: Properties): ReadonlyMap<string, ReadonlySet<string>> {
     const locations = new Map<string, Set<string>>()
     for (const text of Object.values(properties)) {
-      for (const [placeholder] of text.matchAll(PLACEHOLDER)) {
-        const reference = parseReference(placeholder)
-        if (reference === null || !this.#providers.has(reference.provider)) continue
+      for (const reference of referencesIn(text)) {
+        if (!this.#providers.has(reference.provider)) continue
         const location = locationOf(reference)
         locations.set(location, (locations.get(location) ?? new Set()).add(reference.key))
       }
@@ -75,37 +65,26 @@ export class ConfigResolver {
   }
 }
 
-/** Resolves the worker's own settings, except `plugin.path`, which locates the providers. */
+/**
+ * Resolves the worker's own settings, except `plugin.path`, which locates the providers. Rejects
+ * with `ConfigError` if a security setting keeps a reference.
+ */
 export async function resolveWorkerProperties(
   properties: Properties,
   plugins: Plugins,
+  log?: WorkerLogger,
 ): Promise<Properties> {
   const resolver = new ConfigResolver(properties, plugins)
   try {
-    const { properties: resolved } = await resolver.resolve(properties)
+    const result = await resolver.resolve(properties)
+    for (const warning of checkUnresolved(result)) log?.emit('setting.ignored', 'warn', warning)
     const path = properties['plugin.path']
-    return path === undefined ? resolved : { ...resolved, 'plugin.path': path }
+    return path === undefined ? result.properties : { ...result.properties, 'plugin.path': path }
   } finally {
     resolver.close()
   }
 }
 
-interface Reference {
-  readonly provider: string
-  readonly path: string
-  readonly key: string
-}
-
-/** Reads `${provider:key}` or `${provider:path:key}`, as Kafka's ConfigTransformer does. */
-function parseReference(placeholder: string): Reference | null {
-  if (!placeholder.endsWith('}')) return null
-  const [provider = '', second, ...rest] = placeholder.slice(2, -1).split(':')
-  if (second === undefined) return null
-  return rest.length === 0
-    ? { provider, path: '', key: second }
-    : { provider, path: second, key: rest.join(':') }
-}
-
-function locationOf({ provider, path }: Reference): string {
+function locationOf({ provider, path }: ConfigReference): string {
   return JSON.stringify([provider, path])
 }
