@@ -1,13 +1,30 @@
 import { readFileSync } from 'node:fs'
-import { messageOf } from '../src/base/errors.ts'
+import { isProviderSetting } from '../src/base/config-references.ts'
+import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { parsePropertiesText, decodeConfigText } from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
+import { resolveSettings } from '../src/real/config-providers.ts'
 import type { ParsedOptions } from './options/option-parser.ts'
+import { printWarning } from './print-problem.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
 
-/** Throws a `ToolError` that mirrors Java's exception if the file cannot be read. */
+/** Reads a client's properties and resolves its config provider references. Throws `ToolError`. */
 export function readProperties(path: string): Properties {
+  try {
+    const { properties, warnings } = resolveSettings(readLiteralProperties(path))
+    for (const warning of warnings) printWarning(warning)
+    return Object.fromEntries(
+      Object.entries(properties).filter(([name]) => !isProviderSetting(name)),
+    )
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    throw new ToolError(error.message, 'org.apache.kafka.common.config.ConfigException')
+  }
+}
+
+/** Throws a `ToolError` that mirrors Java's exception if the file cannot be read. */
+export function readLiteralProperties(path: string): Properties {
   let text: string
   try {
     text = decodeConfigText(readFileSync(path))

@@ -11,6 +11,7 @@ import { generateReleases } from './generate-releases.ts'
 import { invariantReference } from './invariant-reference.ts'
 import { mutantReference } from './mutant-reference.ts'
 import { generateProtocol } from './protocol-files.ts'
+import { settingReference } from './setting-reference.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 /** Folders that contain only generated files. */
@@ -21,6 +22,7 @@ files.set('broker/config/config-keys.ts', generateConfigKeys())
 files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())
 files.set('docs/reference/connect-settings.md', connectSettings())
+files.set('docs/reference/settings.md', settingReference())
 files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
 files.set('docs/reference/invariants.md', invariantReference())

@@ -1,6 +1,11 @@
 import type { Config } from '../../src/base/config-def.ts'
-import { brokerConfigDef, parseBrokerConfig, type BrokerConfigSources } from './config.ts'
-import { baseSettingOf, isClusterWide, isDynamic, lacksListener } from './dynamic-config-rules.ts'
+import {
+  brokerConfigDef,
+  brokerSettings,
+  parseBrokerConfig,
+  type BrokerConfigSources,
+} from './config.ts'
+import { isClusterWide, isDynamic, isReadAtStartup, lacksListener } from './dynamic-config-rules.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -74,7 +79,7 @@ export class BrokerConfigs implements BrokerConfigSources {
       )
     }
     for (const [name, value] of values) {
-      const problem = validateValue(name, value)
+      const problem = brokerSettings.problemWith(name, value)
       if (problem !== null) return problem
     }
     const perBrokerOnly = names.filter((name) => isDynamic(name) && !isClusterWide(name))
@@ -124,19 +129,13 @@ export class BrokerConfigs implements BrokerConfigSources {
   #merged(): Readonly<Record<string, string>> {
     const merged: Record<string, string> = { ...this.staticProperties }
     const put = ([name, value]: readonly [string, string]): void => {
-      if (brokerConfigDef.keys.has(name) && validateValue(name, value) === null) {
-        merged[name] = value
-      }
+      const isApplied = brokerSettings.isKnown(name) && !isReadAtStartup(name)
+      if (isApplied && brokerSettings.problemWith(name, value) === null) merged[name] = value
     }
     for (const entry of this.#clusterWide) if (isClusterWide(entry[0])) put(entry)
     for (const entry of this.#perBroker) if (isDynamic(entry[0])) put(entry)
     return merged
   }
-}
-
-function validateValue(name: string, value: string): string | null {
-  const base = baseSettingOf(name)
-  return brokerConfigDef.keys.has(base) ? brokerConfigDef.problemWith(base, value) : null
 }
 
 function validateThreadCount(name: string, requested: number, current: number): string | null {

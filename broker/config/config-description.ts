@@ -5,6 +5,7 @@ import {
   brokerConfigDef,
   clientMetricsConfigDef,
   groupConfigDef,
+  PROVIDED_SETTINGS,
   topicConfigDef,
   type BrokerConfigSources,
 } from './config.ts'
@@ -83,10 +84,13 @@ export function describeTopic(
 
 /** Describes every known broker config, followed by any unknown dynamic configs. */
 export function describeBroker(broker: BrokerConfigSources): readonly DescribedConfig[] {
+  const provided = broker.staticProperties[PROVIDED_SETTINGS]?.split(',') ?? []
   const known = publicKeys(brokerConfigDef.keys.values()).map((key) => {
     const explicit = explicitValues(key.name, broker)[0]?.value
     const value = explicit ?? textOf(key.defaultValue)
-    return described(key, value, synonymsOf(key.name, broker), !isDynamic(key.name))
+    const config = described(key, value, synonymsOf(key.name, broker), !isDynamic(key.name))
+    if (!provided.includes(key.name)) return config
+    return { ...config, value: null, isSensitive: true, synonyms: withoutValues(config.synonyms) }
   })
   const dynamicNames = new Set([...broker.perBroker.keys(), ...broker.clusterWide.keys()])
   const others = [...dynamicNames].filter((name) => !brokerConfigDef.keys.has(name))

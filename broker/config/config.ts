@@ -1,7 +1,12 @@
 import { ConfigDef, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { parseConfigValue, type ConfigType, type ConfigValue } from '../../src/base/config-value.ts'
 import { assert } from '../../src/base/assert.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import { CONFIG_ROWS, type ConfigRow } from './config-keys.ts'
+import { SettingChecks } from './setting-checks.ts'
+
+/** Lists the security settings whose values came from a config provider. They are never described. */
+export const PROVIDED_SETTINGS = 'kafkette.provided.settings'
 
 /** Kafkette's own configs. They are internal, so DescribeConfigs does not list them. */
 const OWN_ROWS: readonly ConfigRow[] = [
@@ -11,10 +16,13 @@ const OWN_ROWS: readonly ConfigRow[] = [
   ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
   // The disk work per turn of the event loop while logs are opened, recovered, removed or closed.
   ['broker', 'kafkette.log.slice.bytes', 'int', 8_388_608, '[1,...]', 'low', true],
+  ['broker', PROVIDED_SETTINGS, 'list', null, null, 'low', true],
 ]
 
 /** Every broker config of Kafka 4.4, with its type, default and allowed values. */
 export const brokerConfigDef = configDefOf('broker')
+
+export const brokerSettings = new SettingChecks(brokerConfigDef)
 
 export const topicConfigDef = configDefOf('topic')
 
@@ -34,9 +42,17 @@ export interface BrokerConfigSources {
   readonly staticProperties: Readonly<Record<string, string>>
 }
 
-/** Parses a node's properties, ignoring unknown names. Throws `ConfigError`. */
+/**
+ * Parses a node's properties, ignoring unknown names. Throws `ConfigError` for an invalid value, also
+ * under a listener prefix, and for an unsupported one that would weaken security.
+ */
 export function parseBrokerConfig(properties: Readonly<Record<string, string>>): Config {
-  return brokerConfigDef.parse(properties)
+  const entries = Object.entries(properties).map(([name, text]) => {
+    const problem = brokerSettings.problemWith(name, text)
+    if (problem !== null) throw new ConfigError(problem)
+    return [name, brokerSettings.normalize(name, text)] as const
+  })
+  return brokerConfigDef.parse(Object.fromEntries(entries))
 }
 
 function configDefOf(scope: string): ConfigDef {

@@ -3,6 +3,8 @@
  * read-only flag of DescribeConfigs and in IncrementalAlterConfigs errors.
  */
 
+import { splitSettingName } from './setting-checks.ts'
+
 /** Settable per broker or cluster-wide. The last three are topic defaults added in 4.4. */
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'background.threads',
@@ -117,6 +119,10 @@ const PER_LISTENER: ReadonlySet<string> = new Set([
   'ssl.truststore.type',
 ])
 
+/** Listeners, with their TLS and SASL settings, are built before the metadata log is read. */
+const READ_AT_STARTUP =
+  /^(ssl\.|sasl\.|config\.providers|(listeners|listener\.security\.protocol\.map|principal\.builder\.class|connections\.max\.reauth\.ms|super\.users|allow\.everyone\.if\.no\.acl\.found)$)/
+
 const LISTENER_PREFIX = /^listener\.name\.[^.]+\.(.+)$/
 
 /** Strips the listener prefix, if there is one. */
@@ -133,6 +139,11 @@ export function isDynamic(name: string): boolean {
 /** Whether the config may be set as a cluster-wide default. */
 export function isClusterWide(name: string): boolean {
   return !LISTENER_PREFIX.test(name) && CLUSTER_WIDE.has(name)
+}
+
+/** Whether Kafkette takes the config only from a node's properties, although Kafka may update it. */
+export function isReadAtStartup(name: string): boolean {
+  return READ_AT_STARTUP.test(splitSettingName(name).base)
 }
 
 /** Whether the config requires a listener prefix and has none. */

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { rejectZooKeeperMode, unknownSettings } from '../../fixture/server/server-node.ts'
+import { resolveBrokerSettings, settingWarnings } from '../../fixture/node/broker-settings.ts'
+import { rejectZooKeeperMode } from '../../fixture/server/server-node.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import {
   settingsFromVariables,
@@ -19,7 +20,10 @@ export interface PropertySources {
 
 const SECRETS_DIRECTORY = '/etc/kafka/secrets'
 
-/** Merges the file, the `KAFKA_*` variables and the overrides, in rising order of precedence. */
+/**
+ * Merges the file, the `KAFKA_*` variables and the overrides, in rising order of precedence, and
+ * resolves config provider references. Throws `ConfigError`.
+ */
 export function loadServerProperties(
   { file, env, overrides }: PropertySources,
   warn: Warn,
@@ -38,22 +42,16 @@ export function loadServerProperties(
     properties[entry.slice(0, at).trim()] = entry.slice(at + 1).trim()
   }
   rejectZooKeeperMode(properties)
-  for (const { name, nearest } of unknownSettings(properties)) {
-    const source = variables.find((each) => each.name === name)
-    const from = source === undefined ? '' : ` from ${source.variable}`
-    const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`
-    warn(`unknown setting "${name}"${from}${hint}`)
-  }
-  if ((properties['authorizer.class.name'] ?? '') !== '') {
-    warn('authorizer.class.name is not supported: all requests are allowed')
-  }
+  const resolved = resolveBrokerSettings(properties, warn)
+  const sources = new Map(variables.map(({ name, variable }) => [name, variable]))
+  for (const warning of settingWarnings(resolved, resolved, sources)) warn(warning)
   if (env['KAFKA_OPTS']?.includes('java.security.auth.login.config') === true) {
     warn(
       'the JAAS file in KAFKA_OPTS is not read; ' +
         'set listener.name.<listener>.<mechanism>.sasl.jaas.config instead',
     )
   }
-  return properties
+  return resolved
 }
 
 /** In the apache/kafka image, these variables name files in the secrets directory. */

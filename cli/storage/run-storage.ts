@@ -1,7 +1,9 @@
+import type { Config } from '../../src/base/config-def.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
+import { printWarning } from '../print-problem.ts'
 import type { FormatFlags } from './format-options.ts'
 
 /** Kafka's storage tool exits with 1 for every error. */
@@ -15,8 +17,7 @@ export function runRandomUuid(): void {
 export async function runInfo(file: string): Promise<void> {
   await reportErrors(async () => {
     const { storageReport } = await import('./storage-report.ts')
-    const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
-    const { lines, isValid } = storageReport(parseServerProperties(readPropertiesFile(file)))
+    const { lines, isValid } = storageReport(await readServerConfig(file))
     process.stdout.write(`${lines.join('\n')}\n`)
     if (!isValid) process.exitCode = FAILED
   })
@@ -40,11 +41,10 @@ export async function runFeatureDependencies(features: readonly string[]): Promi
 
 export async function runFormat(flags: FormatFlags): Promise<void> {
   await reportErrors(async () => {
-    const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
     const { formatStorage } = await import('../../fixture/server/format-storage.ts')
     const { chosenFeatures, initialVoters } = await import('./format-options.ts')
     const { scramCredential } = await import('./scram-argument.ts')
-    const config = parseServerProperties(readPropertiesFile(flags.config))
+    const config = await readServerConfig(flags.config)
     const voters = initialVoters(config, flags)
     formatStorage({
       config,
@@ -56,6 +56,12 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
       print: (line) => process.stdout.write(`${line}\n`),
     })
   })
+}
+
+async function readServerConfig(file: string): Promise<Config> {
+  const { resolveBrokerSettings } = await import('../../fixture/node/broker-settings.ts')
+  const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
+  return parseServerProperties(resolveBrokerSettings(readPropertiesFile(file), printWarning))
 }
 
 async function reportErrors(action: () => Promise<void>): Promise<void> {

@@ -1,28 +1,28 @@
 import type { Config, ConfigDef } from '../../src/base/config-def.ts'
-import { invalidValue } from '../../src/base/config-value.ts'
+import { invalidValue, trimValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
+import { findUnsupported, listedNames, settingRowOf } from '../../src/base/setting-support.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
 
-/** Settings with these prefixes are passed to clients, converters, providers or the REST server. */
-const PASS_THROUGH_PREFIXES = [
-  'producer.',
-  'consumer.',
-  'admin.',
+/** Settings with these prefixes are passed to plugins as they are. */
+const PLUGIN_PREFIXES = [
   'key.converter.',
   'value.converter.',
   'header.converter.',
   'config.providers.',
-  'listeners.https.',
-  'admin.listeners.https.',
-  'ssl.',
-  'sasl.',
   'rest.extension.',
 ]
+/** The prefix of a setting for the HTTPS listeners or for the connectors' clients. */
+const SCOPE_PREFIX =
+  /^(?:(?:admin\.)?listeners\.https|producer|consumer|admin(?!\.(?:listeners|retries)$))\./
+/** A task reports the unknown settings of its producer or consumer when it starts. */
+const TASK_CLIENT_PREFIXES = ['producer.', 'consumer.']
+const CLIENT_AUTH = 'ssl.client.auth'
 /** Settings of the internal topics themselves. */
 const TOPIC_PREFIXES = ['config.storage.', 'offset.storage.', 'status.storage.']
 /** Internal data is always JSON without schemas, as in Kafka since 2.0. */
@@ -69,11 +69,28 @@ export function parseDistributedConfig(properties: Properties, log: WorkerLogger
   return worker
 }
 
-function parse(def: ConfigDef, properties: Properties): WorkerConfig {
+function parse(def: ConfigDef, given: Properties): WorkerConfig {
+  const entries = Object.entries(given).map(
+    ([name, text]) =>
+      [name, startsWithAny(name, PLUGIN_PREFIXES) ? text : checkValue(def, name, text)] as const,
+  )
+  const properties = Object.fromEntries(entries)
   const worker = { config: def.parse(properties), properties }
   // An invalid policy must fail the worker's startup, not its first connector.
   overridePolicy(worker)
   return worker
+}
+
+/** Returns the trimmed value. Throws `ConfigError` if accepting it would weaken security. */
+function checkValue(def: ConfigDef, name: string, text: string): string {
+  const base = name.replace(SCOPE_PREFIX, '')
+  const unsupported = findUnsupported('worker', { name, base, text }, def.keys.get(base))
+  if (unsupported?.isRejected === true) throw new ConfigError(unsupported.message)
+  if (base !== CLIENT_AUTH || name === base) return trimValue(text)
+  const value = trimValue(text).toLowerCase()
+  const problem = def.problemWith(base, value)
+  if (problem !== null) throw new ConfigError(problem.replace(base, name))
+  return value
 }
 
 /** `explain` returns why a setting is ignored, '' if it is valid, or null if it is unknown. */
@@ -83,9 +100,17 @@ function warnAboutUnusedSettings(
   log: WorkerLogger,
   explain: (name: string) => string | null,
 ): void {
-  const known = new Set([...def.keys.keys(), ...clientConfigDefs.admin.keys.keys()])
-  for (const name of Object.keys(properties)) {
-    if (known.has(name) || startsWithAny(name, PASS_THROUGH_PREFIXES)) continue
+  const { keys } = clientConfigDefs.admin
+  const security = listedNames('worker').filter((name) => /^(ssl|sasl|security)\./.test(name))
+  const known = new Set([...def.keys.keys(), ...keys.keys(), ...security])
+  for (const [name, text] of Object.entries(properties)) {
+    if (startsWithAny(name, PLUGIN_PREFIXES)) continue
+    const base = name.replace(SCOPE_PREFIX, '')
+    const key = def.keys.get(base) ?? keys.get(base)
+    const unsupported = findUnsupported('worker', { name, base, text }, key)
+    if (unsupported !== null) log.emit('setting.ignored', 'warn', unsupported.message)
+    const isIgnored = settingRowOf('worker', base)?.support === 'unsupported'
+    if (isIgnored || known.has(base) || startsWithAny(name, TASK_CLIENT_PREFIXES)) continue
     if (startsWithAny(name, REMOVED_PREFIXES)) {
       const text = `${name} has no effect: internal data is always JSON without schemas`
       log.emit('setting.ignored', 'warn', text)
@@ -93,7 +118,7 @@ function warnAboutUnusedSettings(
     }
     const reason = explain(name)
     if (reason === '') continue
-    const suggestion = didYouMean(name, known)
+    const suggestion = didYouMean(base, known)
     if (reason !== null && (suggestion === '' || DISTRIBUTED_ONLY.has(name))) {
       log.emit('setting.ignored', 'warn', `${name} ${reason}`)
     } else log.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${suggestion}`)

@@ -3,6 +3,7 @@ import {
   checkConfigValue,
   invalidValue,
   parseConfigValue,
+  trimValue,
   type ConfigType,
   type ConfigValue,
 } from './config-value.ts'
@@ -118,6 +119,7 @@ export function validateParsedValue(key: ConfigKey, value: ConfigValue): string 
 export class Config {
   #values: ReadonlyMap<string, ConfigValue>
   #originals: Readonly<Record<string, string>>
+  #trimmed: Readonly<Record<string, string>> | null = null
 
   constructor(
     values: ReadonlyMap<string, ConfigValue>,
@@ -127,19 +129,23 @@ export class Config {
     this.#originals = originals
   }
 
-  /** The unparsed values of the properties that were set explicitly. */
+  /** The trimmed but unparsed values of the properties that were set explicitly. */
   get originals(): Readonly<Record<string, string>> {
-    return this.#originals
+    this.#trimmed ??= Object.fromEntries(
+      Object.entries(this.#originals).map(([name, text]) => [name, trimValue(text)]),
+    )
+    return this.#trimmed
   }
 
   /** Replaces all values in place, so that every holder of this object sees a dynamic update. */
   become(other: Config): void {
     this.#values = other.#values
     this.#originals = other.#originals
+    this.#trimmed = null
   }
 
   isSet(name: string): boolean {
-    return this.originals[name] !== undefined
+    return this.#originals[name] !== undefined
   }
 
   value(name: string): ConfigValue {

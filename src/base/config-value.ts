@@ -22,6 +22,11 @@ const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
 /** Java's `String.trim` removes spaces and control characters, but no other Unicode whitespace. */
 const JAVA_TRIM_PATTERN = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
 
+/** Kafka trims a value of every type before parsing it, including a password. */
+export function trimValue(text: string): string {
+  return text.replace(JAVA_TRIM_PATTERN, '')
+}
+
 export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: string }
 
 /**
@@ -29,7 +34,7 @@ export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: 
  * split at commas and trimmed. `Long.MAX_VALUE` becomes `Infinity`.
  */
 export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
-  const trimmed = text.replace(JAVA_TRIM_PATTERN, '')
+  const trimmed = trimValue(text)
   switch (type) {
     case 'boolean':
       return parseBoolean(trimmed)

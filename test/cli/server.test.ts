@@ -129,7 +129,7 @@ describe('kafkette server', () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1, {
       'broker.session.timout.ms': '1',
-      'listener.name.plaintext.x': '1',
+      'listener.name.plaintext.max.connections': '100',
     })
     await using server = await startServer(file!)
     await server.text(READY)

@@ -65,7 +65,7 @@ describe('the settings of a worker', () => {
     const more = {
       'producer.linger.ms': '1',
       'consumer.fetch.min.bytes': '1',
-      'admin.retries': '1',
+      'admin.request.timeout.ms': '1',
       'security.protocol': 'PLAINTEXT',
       'retry.backoff.ms': '100',
     }
