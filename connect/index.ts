@@ -91,8 +91,9 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
   options.onPhase?.('worker')
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
-  const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
+  const log = createWorkerLogger(emit, null)
+  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
+  const worker = parseStandaloneConfig(resolved, log)
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()

@@ -64,7 +64,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/sim': ['src/base', 'src/ports'],
   'src/client': CORE,
   broker: [...CORE, 'src/client'],
-  'broker/config/config.ts': ['src/base', 'broker/config/config-keys.ts'],
+  'broker/config/config.ts': [
+    'src/base',
+    'broker/config/config-keys.ts',
+    'broker/config/setting-checks.ts',
+  ],
   'broker/config/config-keys.ts': [],
   'broker/log': CORE,
   'broker/metadata': ['src/base', 'src/wire'],
@@ -109,6 +113,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],
+  'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
   'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],

@@ -1,5 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import type { BrokerId } from '../../src/base/ids.ts'
+import { trimValue } from '../../src/base/config-value.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -48,5 +49,7 @@ export function isUncleanElectionEnabled(context: ControlContext, topic: string)
     configs.of(ResourceType.TOPIC, topic).get(name) ??
     configs.of(ResourceType.BROKER, String(context.nodeId)).get(name) ??
     configs.of(ResourceType.BROKER, '').get(name)
-  return text === undefined ? context.config.boolean(name) : text === 'true'
+  return text === undefined
+    ? context.config.boolean(name)
+    : trimValue(text).toLowerCase() === 'true'
 }

@@ -5,6 +5,7 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import { Authorizer } from '../authorizer/authorizer.ts'
 import { authorizerConfigFrom } from '../authorizer/authorizer-config.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
+import { IgnoredConfigs } from '../config/ignored-configs.ts'
 import { BrokerServer } from './broker-server.ts'
 import { ControllerServer } from './controller-server.ts'
 import { listenerPlan, type ListenerPlan } from '../config/listener-config.ts'
@@ -91,7 +92,9 @@ export class BrokerNode {
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
     })
+    const ignored = new IgnoredConfigs(ports.events, options.properties)
     this.#quorum.publisher.subscribe((delta, image) => {
+      ignored.report(delta, image)
       if (this.#configs.apply(delta, image)) this.#broker?.onConfigsChanged()
     })
     const { isBroker, isController } = this.#plan.roles

@@ -1,5 +1,6 @@
 import { present } from '../../src/base/assert.ts'
 import type { Config } from '../../src/base/config-def.ts'
+import { trimValue } from '../../src/base/config-value.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -160,12 +161,12 @@ export class ShareServices {
     const own = (id: string): ReadonlyMap<string, string> => configs.of(ResourceType.GROUP, id)
     const settingOf = groupSettings(config, own)
     const text = (name: string): string =>
-      own(groupId).get(name) ?? String(groupConfigDef.keys.get(name)?.defaultValue)
+      trimValue(own(groupId).get(name) ?? String(groupConfigDef.keys.get(name)?.defaultValue))
     return {
       recordLockMs: () => settingOf(groupId, 'share.record.lock.duration.ms'),
       deliveryCountLimit: () => settingOf(groupId, 'share.delivery.count.limit'),
       maxRecordLocks: () => settingOf(groupId, 'share.partition.max.record.locks'),
-      mayRenew: () => text('share.renew.acknowledge.enable') === 'true',
+      mayRenew: () => text('share.renew.acknowledge.enable').toLowerCase() === 'true',
       isCommittedOnly: () => text('share.isolation.level') === 'read_committed',
       autoOffsetReset: () => text('share.auto.offset.reset'),
     }

@@ -1,4 +1,4 @@
-import { readProperties } from '../command-config.ts'
+import { readLiteralProperties } from '../command-config.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 
@@ -11,7 +11,7 @@ const EQUALS = new RegExp(`\\s*=\\s*${OUTSIDE_BRACKETS}`)
 export function configsToAdd(options: ParsedOptions): ReadonlyMap<string, string> {
   const file = options.value('add-config-file')
   const text = options.value('add-config')
-  const added = new Map(file === null ? [] : Object.entries(readProperties(file)))
+  const added = new Map(file === null ? [] : Object.entries(readLiteralProperties(file)))
   for (const [name, value] of text === null ? [] : parseConfigs(text)) added.set(name, value)
   for (const name of added.keys()) {
     if (!/^[a-zA-Z0-9._-]*$/.test(name)) {

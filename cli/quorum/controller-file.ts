@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Properties, QuorumEndpoint } from '../../src/client/index.ts'
-import { readProperties } from '../command-config.ts'
+import { readLiteralProperties } from '../command-config.ts'
 import { parseInteger, parseUuid } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
 
@@ -42,7 +42,7 @@ function directoryIdOf(directory: string): Uuid {
   if (!existsSync(file)) {
     throw new ToolError(`Unable to read meta.properties from ${directory}`)
   }
-  const text = readProperties(file)['directory.id']
+  const text = readLiteralProperties(file)['directory.id']
   if (text === undefined) throw new ToolError(`No directory id found in ${directory}`)
   return parseUuid(text)
 }

@@ -1,3 +1,4 @@
+import { isSecuritySetting, referencesIn } from '../../src/base/config-references.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { isUuid } from '../../src/base/uuid.ts'
 import {
@@ -22,6 +23,7 @@ export interface StartVariables {
  * The `KAFKA_*` settings and the `CLUSTER_ID` that `start` applies. A variable that cannot be used
  * only gets a warning, because it may be meant for another program. For that reason no setting is
  * applied when `start` wraps a command: KAFKA_COMPRESSION_TYPE probably configures its producer.
+ * An invalid security setting is never dropped, so it stops start-up.
  */
 export function readStartVariables(
   env: Environment,
@@ -47,6 +49,8 @@ function findProblem({ name, value }: VariableSetting, hasCommand: boolean): str
     return `"kafkette start" sets ${name} from its flags; "kafkette server" accepts the variable.`
   }
   if (hasCommand) return `It is passed to the command; for the brokers, use --set ${name}=VALUE.`
+  const isCheckedLater = isSecuritySetting(name) || referencesIn(value).length > 0
+  if (isCheckedLater && isBrokerSetting(name)) return null
   try {
     checkSettings(clusterOptions({ properties: { [name]: value } }))
     return null

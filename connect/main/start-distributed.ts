@@ -61,11 +61,13 @@ export async function startDistributed(
   const emit = loggers.filter(options.onEvent ?? (() => undefined), options.onSuppressedEvent)
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
-  const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseDistributedConfig(resolved, createWorkerLogger(emit, null))
+  const log = createWorkerLogger(emit, null)
+  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
+  const worker = parseDistributedConfig(resolved, log)
   checkConverters(worker, plugins)
+  client.configure?.(worker.properties)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit)
-  const stores = createGroupStores(worker, ports, createWorkerLogger(emit, null))
+  const stores = createGroupStores(worker, ports, log)
   const herder = new DistributedHerder({
     worker,
     plugins,

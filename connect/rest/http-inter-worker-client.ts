@@ -9,10 +9,14 @@ const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm'
 
 /** Sends internal requests to the leader over HTTP, in the same format as a Java worker. */
 export class HttpInterWorkerClient implements InterWorkerClient {
-  readonly #worker: Properties
+  #worker: Properties
 
   /** `worker` supplies the TLS settings for an HTTPS leader. */
   constructor(worker: Properties) {
+    this.#worker = worker
+  }
+
+  configure(worker: Properties): void {
     this.#worker = worker
   }
 

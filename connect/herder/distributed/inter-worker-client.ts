@@ -6,6 +6,8 @@ import type { RequestSigner } from './request-signing.ts'
  * returns an error or is unreachable. A null `signer` leaves the request unsigned.
  */
 export interface InterWorkerClient {
+  /** Receives the worker's settings once they are resolved and trimmed, before any request. */
+  configure?(worker: Properties): void
   /** `POST /connectors/{name}/tasks` */
   putTaskConfigs(
     leaderUrl: string,

@@ -11,6 +11,8 @@ export interface NodeEvents {
   'broker.unfenced': { broker: number }
   /** The controller rejected this broker's `registration` or `heartbeat` request. */
   'broker.refused': { request: string; error: string }
+  /** A stored `topic`, `group` or `broker` config has no effect. A node reports each name once. */
+  'config.ignored': { scope: string; resource: string; name: string; reason: string }
   /** The broker's logger levels were set; each entry has the form `name=LEVEL`. */
   'loggers.changed': { levels: readonly string[] }
 }
