@@ -129,7 +129,7 @@ export class BrokerConfigs implements BrokerConfigSources {
   #merged(): Readonly<Record<string, string>> {
     const merged: Record<string, string> = { ...this.staticProperties }
     const put = ([name, value]: readonly [string, string]): void => {
-      const isApplied = brokerSettings.isKnown(name) && !isReadAtStartup(name)
+      const isApplied = brokerConfigDef.keys.has(name) && !isReadAtStartup(name)
       if (isApplied && brokerSettings.problemWith(name, value) === null) merged[name] = value
     }
     for (const entry of this.#clusterWide) if (isClusterWide(entry[0])) put(entry)

@@ -6,9 +6,9 @@ import { findUnsupported, listedNames } from '../../src/base/setting-support.ts'
 
 type Properties = Readonly<Record<string, string>>
 
-/** `listener.name.LISTENER.` with an optional SASL mechanism (KIP-103, KIP-86). */
+/** `listener.name.LISTENER.` and a SASL mechanism, both optional (KIP-103, KIP-86). */
 const LISTENER_SETTING =
-  /^(listener\.name\.([^.]+)\.(?:[\w-]+\.(?=sasl\.|connections\.max\.reauth\.ms$))?)(.+)$/
+  /^((?:listener\.name\.([^.]+)\.)?(?:(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\.(?=sasl\.|connections\.max\.reauth\.ms$))?)(.+)$/
 const PER_LISTENER =
   /^(ssl\.|sasl\.|security\.providers$|principal\.builder\.class$|connections\.max\.reauth\.ms$|max\.connections$|max\.connection\.creation\.rate$|num\.network\.threads$)/
 const TIERED_STORAGE_PLUGIN = /^(rsm|rlmm)\.config\./
@@ -73,7 +73,7 @@ export class SettingChecks {
     if (listener !== null) {
       if (!PER_LISTENER.test(base)) return `${name} has no effect. ${base} is not set per listener.`
       const names = listenerNames(properties)
-      if (names.length > 0 && !names.includes(listener)) {
+      if (!names.includes(listener)) {
         return `${name} has no effect. The prefix must name a listener in lower case: ${names.join(', ')}.`
       }
     }
@@ -89,8 +89,7 @@ export class SettingChecks {
 
 /** A broker also uses the settings of controller listeners, which it connects to but does not open. */
 function listenerNames(properties: Properties): readonly string[] {
-  const entries = ['listeners', 'controller.listener.names'].flatMap(
-    (name) => properties[name]?.split(',') ?? [],
-  )
+  const { listeners = 'PLAINTEXT', 'controller.listener.names': controllers = '' } = properties
+  const entries = `${listeners},${controllers}`.split(',').filter((entry) => entry.trim() !== '')
   return [...new Set(entries.map((entry) => entry.replace(/:.*/s, '').trim().toLowerCase()))]
 }

@@ -28,7 +28,7 @@ const COMMON_SETTINGS: readonly Row[] = [
     'string',
     'use_all_dns_ips',
     'medium',
-    'How clients resolve broker host names.',
+    'Ignored. In Apache Kafka, it selects how clients resolve broker host names.',
     '[use_all_dns_ips, resolve_canonical_bootstrap_servers_only]',
   ],
   [

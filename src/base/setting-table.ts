@@ -25,9 +25,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     support: 'implemented',
     names: `
       add.partitions.to.txn.retry.backoff.max.ms add.partitions.to.txn.retry.backoff.ms
-      advertised.listeners allow.everyone.if.no.acl.found
-      alter.log.dirs.replication.quota.window.num
-      alter.log.dirs.replication.quota.window.size.seconds authorizer.class.name
+      advertised.listeners allow.everyone.if.no.acl.found authorizer.class.name
       auto.create.topics.enable auto.leader.rebalance.enable broker.heartbeat.interval.ms broker.id
       broker.rack broker.session.timeout.ms compression.gzip.level compression.lz4.level
       compression.type compression.zstd.level config.providers
@@ -58,10 +56,11 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       group.share.partition.max.record.locks group.share.record.lock.duration.ms
       group.share.session.timeout.ms inter.broker.listener.name internal.metadata.log.segment.bytes
       kafkette.log.levels kafkette.log.slice.bytes kafkette.protocol.version
-      kafkette.provided.settings leader.imbalance.check.interval.seconds
-      leader.replication.throttled.rate listener.security.protocol.map listeners
-      log.cleaner.backoff.ms log.cleaner.dedupe.buffer.size log.cleaner.delete.retention.ms
-      log.cleaner.enable log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size
+      kafkette.provided.settings kafkette.quota.exempt.client.ids kafkette.quota.exempt.listeners
+      leader.imbalance.check.interval.seconds leader.replication.throttled.rate
+      listener.security.protocol.map listeners log.cleaner.backoff.ms
+      log.cleaner.dedupe.buffer.size log.cleaner.delete.retention.ms log.cleaner.enable
+      log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size
       log.cleaner.io.max.bytes.per.second log.cleaner.max.compaction.lag.ms
       log.cleaner.min.cleanable.ratio log.cleaner.min.compaction.lag.ms log.cleanup.policy log.dir
       log.dir.failure.timeout.ms log.dirs log.flush.interval.messages log.flush.interval.ms
@@ -86,21 +85,17 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       replica.fetch.wait.max.ms replica.high.watermark.checkpoint.interval.ms
       replica.lag.time.max.ms replica.selector.class replica.socket.timeout.ms
       replication.quota.window.num replication.quota.window.size.seconds request.timeout.ms
-      sasl.enabled.mechanisms sasl.jaas.config sasl.login.callback.handler.class
-      sasl.login.connect.timeout.ms sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
+      sasl.client.callback.handler.class sasl.enabled.mechanisms sasl.jaas.config
+      sasl.login.callback.handler.class sasl.login.class sasl.login.connect.timeout.ms
+      sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
       sasl.login.refresh.min.period.seconds sasl.login.refresh.window.factor
-      sasl.login.refresh.window.jitter sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms
       sasl.mechanism.controller.protocol sasl.mechanism.inter.broker.protocol
       sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer
-      sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud
-      sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss
-      sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds
-      sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file
-      sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.private.key.passphrase
-      sasl.oauthbearer.assertion.template.file sasl.oauthbearer.client.credentials.client.id
+      sasl.oauthbearer.client.credentials.client.id
       sasl.oauthbearer.client.credentials.client.secret sasl.oauthbearer.clock.skew.seconds
       sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer
-      sasl.oauthbearer.jwks.endpoint.refresh.ms sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms
+      sasl.oauthbearer.header.urlencode sasl.oauthbearer.jwks.endpoint.refresh.ms
+      sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms
       sasl.oauthbearer.jwks.endpoint.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.url
       sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.jwt.validator.class
       sasl.oauthbearer.scope sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name
@@ -163,20 +158,23 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       offset.storage.topic plugin.path rebalance.timeout.ms reconnect.backoff.max.ms
       reconnect.backoff.ms request.timeout.ms response.http.headers.config
       rest.advertised.host.name rest.advertised.listener rest.advertised.port
-      rest.extension.classes retry.backoff.max.ms retry.backoff.ms sasl.jaas.config
-      sasl.login.callback.handler.class sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
+      rest.extension.classes retry.backoff.max.ms retry.backoff.ms
+      sasl.client.callback.handler.class sasl.jaas.config sasl.login.callback.handler.class
+      sasl.login.class sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
       sasl.login.refresh.buffer.seconds sasl.login.refresh.min.period.seconds
-      sasl.login.refresh.window.factor sasl.login.refresh.window.jitter
-      sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.mechanism
-      scheduled.rebalance.max.delay.ms security.protocol session.timeout.ms
-      socket.connection.setup.timeout.ms ssl.cipher.suites ssl.client.auth ssl.enabled.protocols
-      ssl.endpoint.identification.algorithm ssl.key.password ssl.keystore.certificate.chain
-      ssl.keystore.key ssl.keystore.location ssl.keystore.password ssl.keystore.type ssl.protocol
-      ssl.truststore.certificates ssl.truststore.location ssl.truststore.password
-      ssl.truststore.type status.storage.partitions status.storage.replication.factor
-      status.storage.topic task.isolation task.shutdown.graceful.timeout.ms topic.creation.enable
-      topic.tracking.allow.reset topic.tracking.enable value.converter
-      value.converter.plugin.version worker.sync.timeout.ms worker.unsync.backoff.ms`,
+      sasl.login.refresh.window.factor sasl.mechanism sasl.oauthbearer.client.credentials.client.id
+      sasl.oauthbearer.client.credentials.client.secret sasl.oauthbearer.header.urlencode
+      sasl.oauthbearer.jwt.retriever.class sasl.oauthbearer.scope
+      sasl.oauthbearer.token.endpoint.url scheduled.rebalance.max.delay.ms security.protocol
+      session.timeout.ms socket.connection.setup.timeout.ms ssl.cipher.suites ssl.client.auth
+      ssl.enabled.protocols ssl.endpoint.identification.algorithm ssl.key.password
+      ssl.keystore.certificate.chain ssl.keystore.key ssl.keystore.location ssl.keystore.password
+      ssl.keystore.type ssl.protocol ssl.truststore.certificates ssl.truststore.location
+      ssl.truststore.password ssl.truststore.type status.storage.partitions
+      status.storage.replication.factor status.storage.topic task.isolation
+      task.shutdown.graceful.timeout.ms topic.creation.enable topic.tracking.allow.reset
+      topic.tracking.enable value.converter value.converter.plugin.version worker.sync.timeout.ms
+      worker.unsync.backoff.ms`,
   },
   {
     scopes: ['broker'],
@@ -255,7 +253,10 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory',
       'PKIX',
       'SunJSSE',
+      'SunPKIX',
       'SunX509',
+      'X.509',
+      'X509',
     ],
   },
   {
@@ -267,8 +268,20 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   {
     scopes: ['broker', 'worker'],
     support: 'unsupported',
-    reason: 'Java login classes cannot be loaded.',
-    names: 'sasl.client.callback.handler.class sasl.login.class',
+    reason: 'OAuth assertions are not implemented. Use a client secret.',
+    names: 'sasl.oauthbearer.assertion.*',
+  },
+  {
+    scopes: ['broker', 'worker'],
+    support: 'unsupported',
+    reason: 'Token requests have no jitter or backoff of their own.',
+    names: 'sasl.login.refresh.window.jitter sasl.login.retry.*',
+  },
+  {
+    scopes: ['broker'],
+    support: 'unsupported',
+    reason: 'Moves between log directories are throttled without a sampling window.',
+    names: 'alter.log.dirs.replication.quota.*',
   },
   {
     scopes: ['broker'],

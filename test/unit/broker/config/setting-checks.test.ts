@@ -57,6 +57,7 @@ it.each([
   ['socket.send.buffer.bytes', '+102400'],
   ['log.preallocate', 'FALSE'],
   ['num.io.threads', '16'],
+  ['plain.sasl.jaas.config', 'x'],
   ['listener.name.controller.scram-sha-256.sasl.jaas.config', 'x'],
 ])('accepts %s=%s without a warning', (name, value) => {
   expect(brokerSettings.isKnown(name)).toBe(true)

@@ -18,10 +18,7 @@ function sourceOf(...patterns: string[]): string {
     .join('\n')
 }
 
-const SHARED = sourceOf(
-  'src/{base,real}/**/*.ts',
-  'src/client/**/*{tls,sasl,security,oauth,login}*{,/*}.ts',
-)
+const SHARED = sourceOf('src/{base,real}/**/*.ts', 'src/client/security/*.ts')
 const BROKER = SHARED + sourceOf('broker/**/*.ts', 'fixture/{server,logging}/*.ts')
 const WORKER = SHARED + sourceOf('connect/**/*.ts', 'src/client/**/*.ts')
 
@@ -31,6 +28,12 @@ const BUILT_NAMES: readonly (readonly [RegExp, string, string?])[] = [
   [/^group\.((?:consumer|share)\..+)$/, '`group.${name}`', '$1'],
   [/^group\.(consumer|share)\.min\.(.+)$/, '`group.${kind}.min.${rest}`', '$1.$2'],
   [/^group\.(consumer|share)\.max\.(.+)$/, '`group.${kind}.max.${rest}`', '$1.$2'],
+  [/^((?:\w+\.)*quota)\.window\.num$/, '`${prefix}.window.num`', '$1'],
+  [/^((?:\w+\.)*quota)\.window\.size\.seconds$/, '`${prefix}.window.size.seconds`', '$1'],
+  [/^(leader|follower)\.replication\.throttled\.rate$/, '}.replication.throttled.rate`'],
+  [/^(leader|follower)\.replication\.throttled\.replicas$/, '}.replication.throttled.replicas`'],
+  [/^sasl\.mechanism\..+\.protocol$/, '`sasl.mechanism.${role}.protocol`'],
+  [/^sasl\.oauthbearer\.client\.credentials\./, 'client.credentials.client.${suffix}`'],
   [/^\w+\.converter\.plugin\.version$/, "settings['plugin.version']"],
   [/^\w+\.storage\.topic$/, '`${storage}.storage.topic`'],
   [/^\w+\.storage\.partitions$/, '`${storage}.storage.partitions`'],
@@ -66,7 +69,11 @@ describe.each(['broker', 'topic', 'group', 'worker'] as const)('the %s settings'
   })
 
   it('are not read by the code if they are unsupported', () => {
-    expect(withSupport('unsupported').filter((name) => isRead(scope, name))).toEqual([])
+    // A rejected setting stops start-up, and the TLS code may reject it again for clients.
+    const ignored = withSupport('unsupported').filter(
+      (name) => settingRowOf(scope, name)?.isRejected !== true,
+    )
+    expect(ignored.filter((name) => isRead(scope, name))).toEqual([])
   })
 })
 
