@@ -40,6 +40,7 @@ it('resolves files, directories and variables, once', () => {
     `ssl.key.password=\${dir:${folder.path}:key}`,
     `ssl.keystore.password=\${file:${secrets}:odd}`,
     'num.partitions=${env:PARTITIONS}',
+    'listeners=SASL://:9092',
   ])
   expect(properties).toMatchObject({
     [JAAS]: 'M required user_a="hunter2";',

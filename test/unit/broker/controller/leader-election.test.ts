@@ -118,7 +118,8 @@ describe('ElectLeaders', () => {
 })
 
 function allowUnclean(world: ControlWorld, topic: string): void {
-  const configs = [{ name: 'unclean.leader.election.enable', configOperation: 0, value: 'true' }]
+  // Kafka trims a boolean and ignores its case.
+  const configs = [{ name: 'unclean.leader.election.enable', configOperation: 0, value: ' TRUE' }]
   const resources = [{ resourceType: 2, resourceName: topic, configs }]
   world.controller.incrementalAlterConfigs(
     1,
