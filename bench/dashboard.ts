@@ -4,9 +4,9 @@
 //   npm run bench dashboard [page|throughput] [ROUNDS]
 import { buildPackage } from './support/contenders.ts'
 import { launchChromium } from './support/chromium.ts'
-import { measureCost } from './support/dashboard-cost.ts'
 import { measurePage } from './support/dashboard-page.ts'
 import { positiveInteger } from './support/options.ts'
+import { comparePairs } from './support/paired-starts.ts'
 
 const [part, rounds = '24'] = process.argv.slice(3)
 if (part !== undefined && part !== 'page' && part !== 'throughput') {
@@ -15,4 +15,13 @@ if (part !== undefined && part !== 'page' && part !== 'throughput') {
 buildPackage()
 await using browser = await launchChromium()
 if (part !== 'throughput') console.table(await measurePage(browser, positiveInteger(rounds)))
-if (part !== 'page') console.table(await measureCost(browser, positiveInteger(rounds)))
+if (part !== 'page') {
+  // The cluster view is open in Chromium, on the same cores as the broker.
+  await using page = await browser.newPage({ viewport: { width: 1920, height: 1080 } })
+  const beforeRun = async (url: string | undefined): Promise<void> => {
+    await page.goto(url ?? 'about:blank')
+    if (url !== undefined) await page.locator('article.partition').first().waitFor()
+  }
+  const sides = { plain: { flags: [], beforeRun }, changed: { flags: ['--dashboard'], beforeRun } }
+  console.table(await comparePairs(sides, positiveInteger(rounds)))
+}

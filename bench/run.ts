@@ -17,6 +17,7 @@ const SCRIPTS = {
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
+  security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
   sim: 'Simulated schedules per minute',
   log: 'Micro-benchmark: appends to and reads from one partition log',
   wire: 'Micro-benchmark: message codecs and record batches',

@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import type { Browser, Page } from 'playwright-core'
 import { realPorts } from '../../chaos/real/real-ports.ts'
 import { Admin } from '../../src/client/index.ts'
 import { touchPageCache } from '../cluster/page-cache.ts'
@@ -30,6 +29,15 @@ const CASES: Readonly<Record<string, Case>> = {
   '16 KiB batches, 1,000 partitions': { recordBytes: 1024, batchBytes: 16_384, partitions: 1000 },
 }
 
+/** One side of a comparison. */
+export interface Contender {
+  /** The options of `kafkette start`. */
+  readonly flags: readonly string[]
+  /** The command's script. Default: this checkout's build. */
+  readonly main?: string
+  readonly beforeRun?: (dashboardUrl: string | undefined) => Promise<void>
+}
+
 interface Server extends AsyncDisposable {
   readonly pid: number
   readonly port: number
@@ -38,22 +46,20 @@ interface Server extends AsyncDisposable {
 }
 
 /**
- * Compares `kafkette start` with and without `--dashboard` in alternating runs, with the cluster view
- * open in Chromium on the same cores. Two processes differ by a few percent by chance, so the pairs
- * are spread over several starts.
+ * Compares the produce throughput of two ways to run `kafkette start`, in alternating runs. Two
+ * processes differ by a few percent by chance, so the pairs are spread over several starts.
  */
-export async function measureCost(
-  browser: Browser,
+export async function comparePairs(
+  sides: Readonly<Record<Side, Contender>>,
   pairs: number,
 ): Promise<Record<string, Figures>> {
   await using generator = new Generator(new AbortController().signal)
-  await using page = await browser.newPage({ viewport: { width: 1920, height: 1080 } })
   const table: Record<string, Figures> = {}
   for (const [name, load] of Object.entries(CASES)) {
     const runs: Pair[] = []
-    while (runs.length < pairs) runs.push(...(await runPairs(generator, page, load)))
+    while (runs.length < pairs) runs.push(...(await runPairs(generator, sides, load)))
     const ratios = (figure: keyof Run): number[] =>
-      runs.map(({ plain, watched }) => watched[figure] / plain[figure]).sort((a, b) => a - b)
+      runs.map(({ plain, changed }) => changed[figure] / plain[figure]).sort((a, b) => a - b)
     table[name] = {
       'records/s without': Math.round(median(runs.map(({ plain }) => plain.rate))),
       'rate ratio': rounded(median(ratios('rate'))),
@@ -65,35 +71,42 @@ export async function measureCost(
   return table
 }
 
-async function runPairs(generator: Generator, page: Page, load: Case): Promise<readonly Pair[]> {
-  await using plain = await startServer([], load)
-  await using watched = await startServer(['--dashboard'], load)
+async function runPairs(
+  generator: Generator,
+  sides: Readonly<Record<Side, Contender>>,
+  load: Case,
+): Promise<readonly Pair[]> {
+  await using plain = await startServer(sides.plain, load)
+  await using changed = await startServer(sides.changed, load)
   const run = async (server: Server): Promise<Run> => {
-    await page.goto(server.dashboardUrl ?? 'about:blank')
-    if (server === watched) await page.locator('article.partition').first().waitFor()
+    await sides[server === plain ? 'plain' : 'changed'].beforeRun?.(server.dashboardUrl)
     return produce(generator, server, load)
   }
   const pairs: Pair[] = []
   for (let index = -WARM_UP_PAIRS; index < PAIRS_PER_START; index += 1) {
     const pair =
       index % 2 === 0
-        ? { plain: await run(plain), watched: await run(watched) }
-        : { watched: await run(watched), plain: await run(plain) }
+        ? { plain: await run(plain), changed: await run(changed) }
+        : { changed: await run(changed), plain: await run(plain) }
     if (index >= 0) pairs.push(pair)
   }
   return pairs
 }
 
-type Pair = Readonly<Record<'plain' | 'watched', Run>>
+type Side = 'plain' | 'changed'
+type Pair = Readonly<Record<Side, Run>>
 
 interface Run {
   readonly rate: number
   readonly cpuPerRecord: number
 }
 
-async function startServer(flags: readonly string[], { partitions }: Case): Promise<Server> {
+async function startServer(
+  { flags, main = fileURLToPath(BUILT_MAIN) }: Contender,
+  { partitions }: Case,
+): Promise<Server> {
   const deletion = Object.entries(PROMPT_DELETION).map((setting) => `--set=${setting.join('=')}`)
-  const args = [fileURLToPath(BUILT_MAIN), 'start', '--json', '--port', '0', ...deletion, ...flags]
+  const args = [main, 'start', '--json', '--port', '0', ...deletion, ...flags]
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   const [line] = (await once(child.stdout, 'data')) as [Buffer]
   const { bootstrapServers, dashboardUrl } = JSON.parse(line.toString()) as Record<string, string>

@@ -1,0 +1,40 @@
+// Measures what 1,000 ACLs cost in produce throughput. With the path of another build's
+// dist/cli/main.js, it compares this build with that one instead, with security off.
+//
+//   npm run bench security [PAIRS] [OTHER_MAIN]
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Acl } from '../fixture/index.ts'
+import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
+import { buildPackage } from './support/contenders.ts'
+import { positiveInteger } from './support/options.ts'
+import { comparePairs } from './support/paired-starts.ts'
+
+const ACLS = 1000
+
+/** A third each: other users of the topic, other topics of the user, and prefixes. */
+function distraction(index: number): Acl {
+  const user = 'ANONYMOUS'
+  if (index % 3 === 0) return { user: `user-${index}`, allow: 'WRITE', topic: 'load' }
+  if (index % 3 === 1) return { user, allow: 'WRITE', topic: `topic-${index}` }
+  return { user, deny: 'WRITE', topic: `load-${index}`, prefixed: true }
+}
+
+const [pairs = '24', main] = process.argv.slice(3)
+buildPackage()
+const directory = temporaryDirectory()
+try {
+  const file = join(directory, 'acls.json')
+  const others = Array.from({ length: ACLS - 1 }, (_, index) => distraction(index))
+  writeFileSync(
+    file,
+    JSON.stringify([...others, { user: 'ANONYMOUS', allow: 'ALL', topic: 'load' }]),
+  )
+  const sides = {
+    plain: { flags: [], main },
+    changed: { flags: main === undefined ? ['--acls', file] : [] },
+  }
+  console.table(await comparePairs(sides, positiveInteger(pairs)))
+} finally {
+  removeDirectory(directory)
+}
