@@ -68,6 +68,7 @@ import { splitBrainPrevention } from './replication/split-brain-prevention.ts'
 import { staleHw } from './replication/stale-hw.ts'
 import { uncleanElection } from './replication/unclean-election.ts'
 import { zombieLeader } from './replication/zombie-leader.ts'
+import { expiredToken, revokedAcl, throttling } from './security/security-scenarios.ts'
 
 /** All scenarios. Register new ones here. */
 export const SCENARIOS: readonly Scenario[] = [
@@ -140,4 +141,7 @@ export const SCENARIOS: readonly Scenario[] = [
   pauseStopResume,
   internalTopicTrouble,
   connectRebalanceStorm,
+  revokedAcl,
+  expiredToken,
+  throttling,
 ]

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { MODES, type Mode } from './evidence.ts'
-import type { Scenario } from './scenario.ts'
+import { hasPlan, type Scenario } from './scenario.ts'
 
 /** The raw command-line flags. */
 export interface RunFlags {
@@ -43,6 +43,9 @@ export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
   const seed = flags.seed === undefined ? 1 : seedOf(flags.seed)
   if (range !== null && flags.seed !== undefined) {
     throw new ConfigError('--seed and --seeds cannot be combined')
+  }
+  if (!hasPlan(scenario) && (flags.seed ?? flags.seeds) !== undefined) {
+    throw new ConfigError(`scenario "${scenario.name}" has no random choices, so it takes no seed`)
   }
   if (flags.bootstrapServer !== undefined && mode !== 'kafka') {
     throw new ConfigError(`--bootstrap-server requires --mode kafka, not ${mode}`)

@@ -31,7 +31,7 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunObserver } from '../../chaos/run/run-plan.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
-import { assert } from '../../src/base/assert.ts'
+import { assert, present } from '../../src/base/assert.ts'
 import type { Check, Round, Tally } from './checks.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
@@ -47,6 +47,7 @@ export const SECTIONS = {
   E: 'Consumers and groups',
   F: 'Connect',
   G: 'Mirroring and whole system',
+  H: 'Security and quotas',
 } as const
 
 export type Section = keyof typeof SECTIONS
@@ -191,6 +192,36 @@ export function scenario(name: string, definition: ScenarioDefinition): Scenario
     simPlay: definition.simPlay ?? null,
     bulk: definition.bulk ?? null,
   }
+}
+
+/** A scenario that is only a program, because a plan cannot express it. It runs in `real` mode. */
+export function programScenario(
+  name: string,
+  definition: Pick<ScenarioDefinition, 'section' | 'number' | 'summary' | 'lesson'> & {
+    readonly load: () => Promise<Play>
+  },
+): Scenario {
+  const { load, ...listed } = definition
+  return {
+    ...listed,
+    name,
+    modes: ['real'],
+    defaultMode: 'real',
+    plan: () => present<Plan>(null, `the plan of ${name}`),
+    expect: [],
+    invariants: [],
+    figures: [],
+    watch: { topic: '', partition: 0 },
+    twins: [],
+    play: async (story, viewer) => (await load())(story, viewer),
+    simPlay: null,
+    bulk: null,
+  }
+}
+
+/** False for a `programScenario`. A plan always has an expectation. */
+export function hasPlan({ expect }: Scenario): boolean {
+  return expect.length > 0
 }
 
 function planOf(name: string, definition: ScenarioDefinition): (seed: number) => Plan {

@@ -17,7 +17,7 @@ import {
 import { STANDARD_FIGURES } from '../../../../scenarios/lib/figures.ts'
 import { jittered } from '../../../../scenarios/lib/jitter.ts'
 import { at, c3, leaderOf, producers, topic } from '../../../../scenarios/lib/plan-builders.ts'
-import { scenario } from '../../../../scenarios/lib/scenario.ts'
+import { hasPlan, scenario } from '../../../../scenarios/lib/scenario.ts'
 import { timelineOf } from '../../../../scenarios/lib/timeline.ts'
 
 const fault = at('2s', 'kill', leaderOf('t', 0), { until: '6s' })
@@ -84,7 +84,7 @@ describe('a scenario definition', () => {
     )
   })
 
-  it.each(SCENARIOS.map((each) => [each.name, each] as const))(
+  it.each(SCENARIOS.filter(hasPlan).map((each) => [each.name, each] as const))(
     '%s has a plan that can be carried out, and asks for probes that exist',
     (name, each) => {
       expect(() => validatePlan(each.plan(1))).not.toThrow()
