@@ -11,6 +11,10 @@ const OWN_ROWS: readonly ConfigRow[] = [
   ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
   // The disk work per turn of the event loop while logs are opened, recovered, removed or closed.
   ['broker', 'kafkette.log.slice.bytes', 'int', 8_388_608, '[1,...]', 'low', true],
+  // The listeners whose requests and connections are exempt from quotas.
+  ['broker', 'kafkette.quota.exempt.listeners', 'list', '', null, 'low', true],
+  // The client IDs that are exempt from quotas. Any client can claim one, so this is for tests.
+  ['broker', 'kafkette.quota.exempt.client.ids', 'list', '', null, 'low', true],
 ]
 
 /** Every broker config of Kafka 4.4, with its type, default and allowed values. */
