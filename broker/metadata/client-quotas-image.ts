@@ -17,6 +17,17 @@ const NO_VALUES: ReadonlyMap<string, number> = new Map()
 /** The quotas of users, client ids and addresses (KIP-546). */
 export class ClientQuotasImage {
   readonly #byKey = new Map<string, ClientQuotas>()
+  #revision = 0
+
+  /** The number of entities that have a quota. */
+  get size(): number {
+    return this.#byKey.size
+  }
+
+  /** Increases whenever this object changes. */
+  get revision(): number {
+    return this.#revision
+  }
 
   /** Ordered by when each entity got its first quota. */
   all(): Iterable<ClientQuotas> {
@@ -41,6 +52,7 @@ export class ClientQuotasImage {
     if (record.remove) values.delete(record.key)
     else values.set(record.key, record.value)
     const key = keyOf(entity)
+    this.#revision += 1
     if (values.size === 0) this.#byKey.delete(key)
     else this.#byKey.set(key, { entity, values })
   }
