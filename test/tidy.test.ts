@@ -50,6 +50,7 @@ const BROKER_SERVICES = [
   'broker/share',
   'broker/controller',
   'broker/telemetry',
+  'broker/quota',
 ]
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
@@ -74,7 +75,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/client/consumer/fetch-session.ts',
     'broker/log',
     'broker/metadata',
+    'broker/quota/sampled-rate.ts',
   ],
+  'broker/quota': [...CORE, 'broker/metadata'],
   'broker/coordinator': CORE,
   'broker/group': [...CORE, 'broker/coordinator', 'broker/metadata'],
   'broker/transaction': [...CORE, CONNECTION, 'broker/coordinator', 'broker/metadata'],

@@ -23,6 +23,7 @@ const SECTIONS: readonly Section[] = [
   { file: 'quorum', title: 'KRaft quorum' },
   { file: 'controller', title: 'Controller' },
   { file: 'replication', title: 'Replication' },
+  { file: 'quotas', title: 'Quotas' },
   { file: 'storage', title: 'Storage' },
   { file: 'coordinators', title: 'Groups and transactions' },
   {

@@ -8,6 +8,7 @@ import type { CoordinatorEvents } from './event-types/coordinators.ts'
 import type { NetworkEvents } from './event-types/network.ts'
 import type { NodeEvents } from './event-types/node.ts'
 import type { QuorumEvents } from './event-types/quorum.ts'
+import type { QuotaEvents } from './event-types/quotas.ts'
 import type { ReplicationEvents } from './event-types/replication.ts'
 import type { StorageEvents } from './event-types/storage.ts'
 
@@ -20,6 +21,7 @@ export interface EventFields
     QuorumEvents,
     ControllerEvents,
     ReplicationEvents,
+    QuotaEvents,
     StorageEvents,
     CoordinatorEvents,
     ClientEvents,
