@@ -15,6 +15,7 @@ import {
   type ApiError,
   type ControllerResult,
 } from './controller-result.ts'
+import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 import {
   initialIsr,
   partitionRecord,
@@ -29,6 +30,7 @@ type TopicResult = Input<CreatePartitionsResponse['results'][number]>
 export function createPartitions(
   context: ControlContext,
   request: CreatePartitionsRequest,
+  quota?: MutationQuota,
 ): ControllerResult<CreatePartitionsResponse> {
   const requested = new Map(request.topics.map((topic) => [topic.name, topic]))
   const records: MetadataRecord[] = []
@@ -37,7 +39,7 @@ export function createPartitions(
     const isRepeated = request.topics.filter(({ name }) => name === topic.name).length > 1
     const added = isRepeated
       ? apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')
-      : addPartitions(context, topic)
+      : addPartitions(context, topic, quota)
     if ('errorCode' in added) {
       results.push(resultFor(topic.name, added))
       continue
@@ -67,11 +69,13 @@ function resultFor(name: string, error: ApiError): TopicResult {
 function addPartitions(
   context: ControlContext,
   request: TopicRequest,
+  quota: MutationQuota | undefined,
 ): readonly MetadataRecord[] | ApiError {
   const topic = context.image.topicsByName.get(request.name)
   if (topic === undefined)
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null }
-  const problem = validateCount(topic, request)
+  const problem =
+    validateCount(topic, request) ?? chargeMutation(quota, request.count - topic.partitions.size)
   if (problem !== null) return problem
   const replicas = replicasOf(context, topic, request)
   if ('errorCode' in replicas) return replicas

@@ -17,6 +17,7 @@ import {
   type ApiError,
   type ControllerResult,
 } from './controller-result.ts'
+import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 import {
   initialIsr,
   partitionRecord,
@@ -43,6 +44,7 @@ interface CreatedTopic {
 export function createTopics(
   context: ControlContext,
   request: CreateTopicsRequest,
+  quota?: MutationQuota,
 ): ControllerResult<CreateTopicsResponse> {
   if (countPartitions(context, request) > MAX_RECORDS_PER_BATCH) {
     return policyViolation(request, 'Excessively large number of partitions per request.')
@@ -56,7 +58,7 @@ export function createTopics(
     const isRepeated = request.topics.filter(({ name }) => name === topic.name).length > 1
     const outcome = isRepeated
       ? apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')
-      : createTopic(context, topic, collisions)
+      : createTopic(context, topic, collisions, quota)
     if ('errorCode' in outcome) {
       results.push(topicError(topic.name, outcome))
       continue
@@ -115,12 +117,15 @@ function createTopic(
   context: ControlContext,
   topic: TopicRequest,
   collisions: ReadonlyMap<string, string>,
+  quota: MutationQuota | undefined,
 ): CreatedTopic | ApiError {
   const problem = validateName(context, topic.name, collisions) ?? validateConfigs(context, topic)
   if (problem !== null) return problem
   const layout =
     topic.assignments.length > 0 ? manualLayout(context, topic) : placedLayout(context, topic)
   if ('errorCode' in layout) return layout
+  const throttled = chargeMutation(quota, layout.partitions.length)
+  if (throttled !== null) return throttled
   const topicId = randomUuid((count) => context.random.bytes(count))
   return {
     result: resultOf(context, topic, topicId, layout.partitions),

@@ -17,6 +17,7 @@ import {
   type ApiError,
   type ControllerResult,
 } from './controller-result.ts'
+import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 
 /** First version that supports the TOPIC_DELETION_DISABLED error. */
 const DELETION_DISABLED_SINCE = 3
@@ -32,6 +33,7 @@ export function deleteTopics(
   context: ControlContext,
   version: number,
   request: DeleteTopicsRequest,
+  quota?: MutationQuota,
 ): ControllerResult<DeleteTopicsResponse> {
   const reject = (error: ApiError): ControllerResult<DeleteTopicsResponse> => ({
     records: [],
@@ -47,8 +49,9 @@ export function deleteTopics(
   const responses = unique.map(({ entry: reference, isRepeated }) => {
     const found = isRepeated ? repeated(reference) : find(context, reference, deleted)
     if ('errorCode' in found) return resultFor(reference, found)
-    deleted.set(found.id, found)
-    return resultFor({ name: found.name, topicId: found.id }, NO_ERROR)
+    const throttled = chargeMutation(quota, found.partitions.size)
+    if (throttled === null) deleted.set(found.id, found)
+    return resultFor({ name: found.name, topicId: found.id }, throttled ?? NO_ERROR)
   })
   const topics = [...deleted.values()]
   return {
