@@ -99,6 +99,7 @@ import { assignReplicasToDirs } from './directory-assignment.ts'
 import { updateFeatures } from './feature-changes.ts'
 import { electLeaders, electLeadersErrorResponse } from './leader-election.ts'
 import { apiError, type ControllerResult } from './controller-result.ts'
+import type { MutationQuota } from './mutation-quota.ts'
 import { createPartitions, createPartitionsErrorResponse } from './partition-creation.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { alterClientQuotas, alterQuotasErrorResponse } from './quota-changes.ts'
@@ -225,9 +226,10 @@ export class Controller {
     _version: number,
     request: CreateTopicsRequest,
     respond: Respond<CreateTopicsResponse>,
+    quota?: MutationQuota,
   ): void {
     this.#perform(
-      ({ context }) => createTopics(context, request),
+      ({ context }) => createTopics(context, request, quota),
       (errorCode) => createTopicsErrorResponse(request, apiError(errorCode)),
       respond,
     )
@@ -237,9 +239,10 @@ export class Controller {
     version: number,
     request: DeleteTopicsRequest,
     respond: Respond<DeleteTopicsResponse>,
+    quota?: MutationQuota,
   ): void {
     this.#perform(
-      ({ context }) => deleteTopics(context, version, request),
+      ({ context }) => deleteTopics(context, version, request, quota),
       (errorCode) => deleteTopicsErrorResponse(request, apiError(errorCode)),
       respond,
     )
@@ -249,9 +252,10 @@ export class Controller {
     _version: number,
     request: CreatePartitionsRequest,
     respond: Respond<CreatePartitionsResponse>,
+    quota?: MutationQuota,
   ): void {
     this.#perform(
-      ({ context }) => createPartitions(context, request),
+      ({ context }) => createPartitions(context, request, quota),
       (errorCode) => createPartitionsErrorResponse(request, apiError(errorCode)),
       respond,
     )
