@@ -3,7 +3,7 @@
 //   0, 1 and all. The checks and their order follow Kafka's ReplicaManager and UnifiedLog.
 // Added: v5 log start offset; v8 record errors; v10 current leader and its endpoint; v11
 //   TRANSACTION_ABORTABLE; v12 implicit AddPartitionsToTxn (KIP-890); v13 topic IDs.
-// Not done: client quotas.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   produceApi,

@@ -5,7 +5,7 @@
 //   batches. A partition's records end in a partial batch when they reach a byte limit.
 // Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic IDs; v15
 //   replica state; v16 leader endpoints; v17 directory IDs; v18 high watermark.
-// Not done: client quotas; replication throttles; tiered storage.
+// Not done: tiered storage.
 import { CLUSTER_RESOURCE } from '../../src/base/acl.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -17,6 +17,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import {
   fetchFailure,
+  responseBytesOf,
   type FetchEntry,
   type FetchPartitionResult,
 } from '../replica/fetch/fetch-result.ts'
@@ -71,6 +72,9 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
     )
     const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
     const finish = (results: readonly FetchPartitionResult[]): void => {
+      if (context.quota?.admitFetch(responseBytesOf(results)) === false) {
+        return respond(responseOf(context, fetch.buildThrottledResponse(), false))
+      }
       for (const { topic, records } of results) {
         context.services.replicas.stats.countSent(topic, records.length, replicaId >= 0)
       }
@@ -84,7 +88,7 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
         replicaEpoch: usesState ? request.replicaState.replicaEpoch : -1,
         maxWaitMs: request.maxWaitMs,
         minBytes: request.minBytes,
-        maxBytes: request.maxBytes,
+        maxBytes: Math.min(request.maxBytes, context.quota?.maxFetchBytes ?? Infinity),
         isolationLevel: request.isolationLevel,
         version: context.apiVersion,
         clientId: context.clientId,

@@ -3,7 +3,7 @@
 //   committed.
 // Added: v4 -1 selects the broker's defaults; v5 partition count, replication factor and configs in
 //   the response; v7 topic IDs.
-// Not done: controller mutation quotas; create.topic.policy.class.name.
+// Not done: create.topic.policy.class.name.
 import {
   createTopicsApi,
   type CreateTopicsRequest,
@@ -21,7 +21,7 @@ export const createTopicsHandler: ApiHandler<CreateTopicsRequest, CreateTopicsRe
   authorization: createTopicsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.createTopics(context.apiVersion, request, respond)
+      context.services.controller.createTopics(context.apiVersion, request, respond, context.quota)
       return
     }
     forwardToController({

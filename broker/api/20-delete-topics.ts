@@ -2,7 +2,7 @@
 // Behaviour: deletes topics by name or ID, unless delete.topic.enable is false
 //   (TOPIC_DELETION_DISABLED).
 // Added: v5 error messages; v6 topic IDs.
-// Not done: controller mutation quotas.
+// Not done: nothing.
 import {
   deleteTopicsApi,
   type DeleteTopicsRequest,
@@ -20,7 +20,7 @@ export const deleteTopicsHandler: ApiHandler<DeleteTopicsRequest, DeleteTopicsRe
   authorization: deleteTopicsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.deleteTopics(context.apiVersion, request, respond)
+      context.services.controller.deleteTopics(context.apiVersion, request, respond, context.quota)
       return
     }
     forwardToController({

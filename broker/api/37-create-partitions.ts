@@ -2,7 +2,7 @@
 // Behaviour: increases a topic's partition count. New partitions are placed like those of a new
 //   topic.
 // Added: v2 flexible; v3 quota errors.
-// Not done: controller mutation quotas.
+// Not done: nothing.
 import {
   createPartitionsApi,
   type CreatePartitionsRequest,
@@ -23,7 +23,12 @@ export const createPartitionsHandler: ApiHandler<
   authorization: createPartitionsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.createPartitions(context.apiVersion, request, respond)
+      context.services.controller.createPartitions(
+        context.apiVersion,
+        request,
+        respond,
+        context.quota,
+      )
       return
     }
     forwardToController({

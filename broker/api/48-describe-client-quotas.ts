@@ -2,7 +2,7 @@
 // Behaviour: returns the quotas of the entities that match every filter component. A strict filter
 //   excludes entities with other components (KIP-546).
 // Added: v1 flexible.
-// Not done: quotas are stored but not enforced.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClientQuotasApi,

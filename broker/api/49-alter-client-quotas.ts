@@ -2,8 +2,7 @@
 // Behaviour: sets and removes quotas for users, client IDs and IP addresses in the metadata log
 //   (KIP-546).
 // Added: v1 flexible.
-// Not done: quotas are stored but not enforced; host names are checked for syntax but
-//   not resolved.
+// Not done: host names are checked for syntax but not resolved.
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,

@@ -2,7 +2,7 @@
 // Behaviour: applies any piggybacked acknowledgements, then acquires records under a time-limited
 //   lock and returns them with their delivery counts. Supports long polling and share sessions.
 // Added: v2 strict record limit (KIP-1206), lock renewal (KIP-1222).
-// Not done: client quotas.
+// Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareFetchApi,
@@ -14,6 +14,7 @@ import { gather } from '../coordinator/gather.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import { responseBytesOf } from '../replica/fetch/fetch-result.ts'
 import type { RequestedPartition, ShareFetchResult } from '../share/share-fetch.ts'
 import {
   CLOSING_EPOCH,
@@ -144,8 +145,10 @@ function fetch(
   partitions: readonly SessionPartition[],
   done: (results: readonly PartitionResult[]) => void,
 ): void {
-  if (request.isRenewAck) return done([])
-  const { services, clientId, listenerName } = context
+  const { services, clientId, listenerName, quota } = context
+  // The quota is checked first, because discarding acquired records would use up a delivery attempt.
+  if (request.isRenewAck || quota?.admitFetch(0) === false) return done([])
+  const maxQuotaBytes = quota?.maxFetchBytes ?? Infinity
   const image = services.image()
   const known: RequestedPartition[] = []
   const rejected: PartitionResult[] = []
@@ -172,8 +175,8 @@ function fetch(
       clientId,
       listenerName,
       maxWaitMs: request.maxWaitMs,
-      minBytes: request.minBytes,
-      maxBytes: Math.min(request.maxBytes, services.config.int('fetch.max.bytes')),
+      minBytes: Math.min(request.minBytes, maxQuotaBytes),
+      maxBytes: Math.min(request.maxBytes, services.config.int('fetch.max.bytes'), maxQuotaBytes),
       maxRecords: request.maxRecords,
       batchSize: request.batchSize,
       isStrict: request.shareAcquireMode === STRICT_MODE,
@@ -183,6 +186,7 @@ function fetch(
       for (const { topic, records } of results) {
         services.replicas.stats.countSent(topic, records.length, false)
       }
+      quota?.chargeFetch(responseBytesOf(results))
       const read = results.map((result) => ({
         topicId: result.topicId,
         partition: result.partition,

@@ -11,6 +11,8 @@ import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
 import type { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { NodeQuotas } from '../quota/node-quotas.ts'
+import type { RequestQuota } from '../quota/request-quota.ts'
 import type { ZeroCopy } from '../replica/fetch/fetch-result.ts'
 import type { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
@@ -54,6 +56,7 @@ export interface NodeServices {
   readonly topicCreation: TopicCreation
   readonly telemetry: ClientTelemetry
   readonly requestStats: RequestStats
+  readonly quotas: NodeQuotas
   /** Every API of this listener with the versions served. */
   readonly apiVersions: (listener: ListenerKind) => readonly ServedApi[]
   /** False if ApiVersions imitates a release that does not report features. */
@@ -113,6 +116,8 @@ export interface RequestContext {
   readonly listenerName: string
   readonly listener: ListenerKind
   readonly services: NodeServices
+  /** Absent unless a client quota applies to this request. */
+  readonly quota?: RequestQuota
   /** Absent if the response must contain its records. */
   readonly zeroCopy?: ZeroCopy
   /** Registers a callback for when the connection closes, replacing any earlier callback. */

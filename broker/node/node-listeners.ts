@@ -4,7 +4,6 @@ import type { ListenerKind, NodeServices } from '../api/request-context.ts'
 import type { ListenerPlan, NamedListener } from '../config/listener-config.ts'
 import { listenerSecurity } from '../config/listener-security.ts'
 import { Acceptor } from '../server/acceptor.ts'
-import { connectionLimitOf } from '../server/connection-limit.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
 import { RequestBudget } from '../server/request-budget.ts'
 import type { RequestInterceptor } from '../server/request-exchange.ts'
@@ -40,8 +39,9 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
     )
     return new Acceptor({
       network,
-      clock: clock.steady,
+      clock,
       events,
+      kind,
       name: listener.name,
       address,
       openRoute: (connection) => guard(router, connection),
@@ -50,13 +50,7 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
       maxFrameBytes: config.int('socket.request.max.bytes'),
       budget,
       maxIdleMs: config.long('connections.max.idle.ms'),
-      maxConnections: () => config.int('max.connections'),
-      maxConnectionsOf: (host) =>
-        connectionLimitOf(
-          host,
-          config.int('max.connections.per.ip'),
-          config.string('max.connections.per.ip.overrides'),
-        ),
+      quotas: services.quotas,
     })
   }
   return [

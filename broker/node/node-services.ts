@@ -8,6 +8,7 @@ import type { BrokerServer } from './broker-server.ts'
 import type { ControllerServer } from './controller-server.ts'
 import type { ListenerPlan } from '../config/listener-config.ts'
 import type { RaftManager } from './raft-manager.ts'
+import { createNodeQuotas, type NodeQuotas } from '../quota/node-quotas.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { BrokerLoggers } from '../telemetry/broker-loggers.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
@@ -93,11 +94,12 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       events: ports.events,
     }),
     requestStats: options.requestStats,
+    quotas: quotasOf(options),
     apiVersions: (listener) => served[listener],
     advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {
       forwarded ??= new Router(API_HANDLERS, 'controller', services)
-      forwarded.route(frame, origin, (outcome) => {
+      forwarded.route(frame, { ...origin, isForwarded: true }, (outcome) => {
         const hasResponse = outcome !== 'none' && outcome !== 'close'
         done(hasResponse ? Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES) : null)
       })
@@ -119,4 +121,24 @@ function createAuthorizer({
     isCaughtUp: () => quorum.isCaughtUp,
     events: ports.events,
   })
+}
+
+function quotasOf({ brokerConfigs, plan, ports, quorum }: NodeServicesOptions): NodeQuotas {
+  const quotas = createNodeQuotas({
+    config: brokerConfigs.live,
+    perBroker: () => brokerConfigs.perBroker,
+    image: () => quorum.publisher.image,
+    clock: ports.clock,
+    events: ports.events,
+    listenerNames: {
+      broker: plan.brokers.map(({ name }) => name),
+      controller: plan.controllers.map(({ name }) => name),
+    },
+    interBrokerName: plan.interBrokerName,
+  })
+  quorum.publisher.subscribe(({ changedConfigs }) => {
+    if (changedConfigs.length === 0) return
+    for (const connections of Object.values(quotas.connections)) connections.admitWaiting()
+  })
+  return quotas
 }

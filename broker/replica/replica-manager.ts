@@ -24,6 +24,7 @@ import { ProduceService, type AppendInput } from './produce/produce-service.ts'
 import { TransactionalAppends } from './produce/transactional-appends.ts'
 import type { ReplicaManagerOptions } from './replica-manager-options.ts'
 import { ReplicaStats } from './replica-stats.ts'
+import { replicationQuotas, type ReplicationQuota } from './replication-quota.ts'
 import { StepRunner } from './step-runner.ts'
 import { isStorageFailure, readVerified, type StorageFailure } from './storage-failure.ts'
 
@@ -45,6 +46,7 @@ export class ReplicaManager {
   readonly #transactions: TransactionalAppends
   readonly #fetches: FetchService
   readonly #deletions: DeleteRecordsService
+  readonly #quotas: Readonly<Record<'leader' | 'follower', ReplicationQuota>>
   #isStarted = false
   #isLoaded = false
   #isClosed = false
@@ -60,6 +62,7 @@ export class ReplicaManager {
       this.#lifecycle.onStorageFailure(partition, error)
     this.#options = options
     this.#steps = steps
+    this.#quotas = replicationQuotas(options)
     this.#tasks = new PeriodicTasks(options.clock, steps)
     this.#isrUpdates = new IsrUpdates({ ...options, clock, steps, send: options.alterPartition })
     const logs = new LogManager({
@@ -83,6 +86,7 @@ export class ReplicaManager {
       clock,
       steps,
       onStorageFailure,
+      quota: this.#quotas.follower,
       settings: fetcherSettingsOf(config),
       afterTruncation: (partition, done) => logs.syncRecoveryPoint(partition, done),
     })
@@ -97,7 +101,9 @@ export class ReplicaManager {
     this.#fetches = new FetchService({
       hosted,
       lifecycle,
+      steps,
       purgatory: steps.fetchPurgatory,
+      quota: this.#quotas.leader,
       maxBytes: config.int('fetch.max.bytes'),
       selector: replicaSelectorOf(
         config.nullableString('replica.selector.class'),
@@ -162,6 +168,7 @@ export class ReplicaManager {
   start(image: MetadataImage, onLoaded: () => void = () => {}): void {
     if (this.#isStarted || this.#isClosed) return
     this.#isStarted = true
+    this.#reconfigureQuotas()
     const { work } = this.#logs
     this.#steps.run(() => {
       this.#lifecycle.applyImage(image)
@@ -225,12 +232,17 @@ export class ReplicaManager {
     this.#logs.work.endTurn()
   }
 
-  /** Reloads topic configurations after a change to the broker defaults. */
+  /** Reloads the replication throttles and topic configurations after a broker config change. */
   onConfigsChanged(): void {
     if (!this.#isStarted || this.#isClosed) return
+    this.#reconfigureQuotas()
     this.#steps.run(() => {
       for (const partition of this.partitions()) this.#hosted.configure(partition)
     })
+  }
+
+  #reconfigureQuotas(): void {
+    for (const quota of Object.values(this.#quotas)) quota.reconfigure()
   }
 
   /** Rolls and compacts every compacted log now. Calls `done` once. */
@@ -369,6 +381,7 @@ export class ReplicaManager {
     this.#logs.stopBackgroundWork()
     this.#tasks.close()
     this.#fetchers.close()
+    for (const quota of Object.values(this.#quotas)) quota.close()
     this.#isrUpdates.close()
     this.#transactions.close()
     this.#steps.close()

@@ -8,14 +8,18 @@ import type {
   Listener,
   Network,
 } from '../../src/ports/network.ts'
-import { ServerConnection } from './connection.ts'
+import type { ListenerKind } from '../api/request-context.ts'
+import type { NodeQuotas } from '../quota/node-quotas.ts'
+import { AcceptedConnection } from './accepted-connection.ts'
 import type { FrameRoute } from './frame-route.ts'
 import type { RequestBudget } from './request-budget.ts'
+import { isNodeClient } from './request-exchange.ts'
 
 export interface AcceptorOptions {
   readonly network: Network
   readonly clock: Clock
   readonly events: EventSink
+  readonly kind: ListenerKind
   readonly name: string
   readonly address: ListenAddress
   /** Creates the request route for a new connection. */
@@ -24,10 +28,7 @@ export interface AcceptorOptions {
   /** Shared by all listeners of the node. */
   readonly budget: RequestBudget
   readonly maxIdleMs: number
-  /** max.connections, read for each new connection because it is dynamic. */
-  readonly maxConnections: () => number
-  /** max.connections.per.ip, or its override for this address. */
-  readonly maxConnectionsOf: (host: string) => number
+  readonly quotas: Pick<NodeQuotas, 'connections' | 'exemptions'>
   /** Whether connections are accepted but their requests wait until `serve` is called. */
   readonly isHeld: boolean
 }
@@ -37,9 +38,7 @@ const IGNORING: ConnectionHandler = { onData: () => undefined, onClose: () => un
 /** One listener and its connections. */
 export class Acceptor {
   readonly #options: AcceptorOptions
-  readonly #connections = new Set<ServerConnection>()
-  /** The number of connections from each address. */
-  readonly #countOf = new Map<string, number>()
+  readonly #connections = new Set<AcceptedConnection>()
   #listener: Listener | null = null
   #isClosed = false
   #isHeld: boolean
@@ -74,23 +73,24 @@ export class Acceptor {
 
   /** Stops accepting and closes every connection after flushing its pending writes. */
   close(): void {
+    const { quotas, kind, name } = this.#options
     this.#isClosed = true
+    quotas.connections[kind].close(name)
     this.#listener?.close(() => undefined)
     this.#listener = null
-    for (const connection of this.#connections) connection.close()
+    for (const connection of this.#connections) connection.server.close()
     this.#connections.clear()
   }
 
   #accept(connection: Connection): ConnectionHandler {
     // The connection raced with `close`, and the request handlers may already be closed.
     if (this.#isClosed) {
-      this.#options.clock.after(0, 'acceptor.closed', () => connection.destroy())
+      this.#options.clock.steady.after(0, 'acceptor.closed', () => connection.destroy())
       return IGNORING
     }
-    const { name, openRoute, clock, events, maxFrameBytes, budget, maxIdleMs } = this.#options
-    const maxConnections = this.#options.maxConnections()
-    const { host } = connection.remote
-    const server = new ServerConnection({
+    const { kind, name, quotas, openRoute } = this.#options
+    const { clock, events, maxFrameBytes, budget, maxIdleMs } = this.#options
+    const accepted: AcceptedConnection = new AcceptedConnection({
       connection,
       listenerName: name,
       route: openRoute(connection),
@@ -100,26 +100,20 @@ export class Acceptor {
       budget,
       maxIdleMs,
       isHeld: this.#isHeld,
+      isExempt: (clientId) =>
+        quotas.exemptions.coversConnection({
+          listener: kind,
+          listenerName: name,
+          clientId,
+          hasNodeClientId: isNodeClient(clientId),
+        }),
       onClosed: () => {
-        if (this.#connections.delete(server)) this.#forget(host)
+        this.#connections.delete(accepted)
+        quotas.connections[kind].remove(name, accepted)
       },
     })
-    this.#connections.add(server)
-    this.#countOf.set(host, (this.#countOf.get(host) ?? 0) + 1)
-    const maxOfHost = this.#options.maxConnectionsOf(host)
-    const problem =
-      this.#connections.size > maxConnections
-        ? `The listener has reached max.connections=${maxConnections}`
-        : (this.#countOf.get(host) ?? 0) > maxOfHost
-          ? `${host} has reached max.connections.per.ip=${maxOfHost}`
-          : null
-    if (problem !== null) clock.after(0, 'acceptor.full', () => server.fail(new Error(problem)))
-    return server
-  }
-
-  #forget(host: string): void {
-    const left = (this.#countOf.get(host) ?? 0) - 1
-    if (left > 0) this.#countOf.set(host, left)
-    else this.#countOf.delete(host)
+    this.#connections.add(accepted)
+    quotas.connections[kind].add(name, accepted)
+    return accepted.server
   }
 }

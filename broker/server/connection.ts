@@ -6,6 +6,7 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
+import { decodeRequestHeader } from '../../src/wire/request.ts'
 import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
 import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
 import { ResponseWriter } from './response-writer.ts'
@@ -14,6 +15,7 @@ export interface ServerConnectionOptions {
   readonly connection: Connection
   readonly listenerName: string
   readonly route: FrameRoute
+  /** Throttles use this clock, so that a test can advance through them. Idle time is steady time. */
   readonly clock: Clock
   readonly events: EventSink
   /** socket.request.max.bytes */
@@ -24,6 +26,8 @@ export interface ServerConnectionOptions {
   readonly onClosed: () => void
   /** Whether requests wait until `serve` is called. */
   readonly isHeld: boolean
+  /** Called when data has arrived while requests wait for `serve`. */
+  readonly onHeldData?: () => void
 }
 
 /** Reading pauses when more than this many requests or bytes are queued. */
@@ -71,6 +75,10 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   #idleTimer: Timer | null = null
   /** The most recently registered disconnect callback. */
   #onDisconnect: (() => void) | null = null
+  /** Set while the client is throttled. */
+  #mute: { readonly timer: Timer; readonly untilMs: number } | null = null
+  /** Whether the client has closed the connection while it was muted and had requests queued. */
+  #isDraining = false
 
   constructor(options: ServerConnectionOptions) {
     this.#options = options
@@ -88,13 +96,18 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       allowPipelining: () => {
         present(this.#inFlight.at(-1), 'the current request').allowsPipelining = true
       },
+      mute: (throttleTimeMs) => this.#muteFor(throttleTimeMs),
     }
     this.#decoder = new FrameDecoder(options.maxFrameBytes, (frame) => {
       this.#queue.push(frame)
       this.#queuedBytes += frame.length
     })
-    this.#lastActivityMs = options.clock.monoMs()
+    this.#lastActivityMs = options.clock.steady.monoMs()
     this.#watchIdle(options.maxIdleMs)
+  }
+
+  get lastActivityMs(): number {
+    return this.#lastActivityMs
   }
 
   onData(bytes: Buffer): void {
@@ -119,22 +132,35 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   onDrain(): void {
     this.#isWriteBlocked = false
-    this.#lastActivityMs = this.#options.clock.monoMs()
+    this.#lastActivityMs = this.#options.clock.steady.monoMs()
     this.#next()
   }
 
   onClose(): void {
-    this.#end()
+    // A producer with acks=0 may send its last requests and disconnect without noticing a throttle.
+    if (this.#mute !== null && this.#queue.length > 0) this.#isDraining = true
+    else this.#end()
   }
 
   onRoom(): void {
     this.#next()
   }
 
+  /** The client ID of the first request that is waiting, or null if there is none. */
+  peekClientId(): string | null {
+    const frame = this.#queue[0]
+    try {
+      return frame === undefined ? null : decodeRequestHeader(frame).clientId
+    } catch (error) {
+      if (error instanceof WireError) return null
+      throw error
+    }
+  }
+
   /** Starts processing requests, beginning with those already queued. */
   serve(): void {
     this.#isHeld = false
-    this.#lastActivityMs = this.#options.clock.monoMs()
+    this.#lastActivityMs = this.#options.clock.steady.monoMs()
     this.#next()
   }
 
@@ -161,13 +187,14 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   #receive(bytes: Buffer, pool: BufferPool | null): void {
     if (this.#isClosed) return
-    this.#lastActivityMs = this.#options.clock.monoMs()
+    this.#lastActivityMs = this.#options.clock.steady.monoMs()
     try {
       this.#decoder.push(bytes, pool)
     } catch (error) {
       this.fail(error)
       return
     }
+    if (this.#isHeld) this.#options.onHeldData?.()
     this.#next()
   }
 
@@ -183,12 +210,27 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       while (this.#spent.length > 0) bufferPool.release(this.#spent.pop() as Buffer)
     }
     this.#isDispatching = false
+    if (this.#isDraining && this.#queue.length + this.#inFlight.length === 0) this.#end()
     this.#throttleReading()
+  }
+
+  #muteFor(throttleTimeMs: number): void {
+    const { clock } = this.#options
+    const untilMs = clock.monoMs() + throttleTimeMs
+    if (this.#isClosed || untilMs <= (this.#mute?.untilMs ?? -Infinity)) return
+    if (this.#mute !== null) clock.cancel(this.#mute.timer)
+    const timer = clock.after(throttleTimeMs, 'connection.throttle', () => {
+      this.#mute = null
+      this.#lastActivityMs = clock.steady.monoMs()
+      this.#next()
+    })
+    this.#mute = { timer, untilMs }
   }
 
   #canDispatch(): boolean {
     const frame = this.#queue[0]
     if (frame === undefined || this.#isWriteBlocked || this.#isClosed) return false
+    if (this.#mute !== null) return false
     const last = this.#inFlight.at(-1)
     if (last === undefined) return true
     const hasRoom = last.allowsPipelining && this.#inFlight.length < MAX_PIPELINED_REQUESTS
@@ -242,7 +284,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       return
     }
     // Within `#next`, the time has just been recorded.
-    if (!this.#isDispatching) this.#lastActivityMs = this.#options.clock.monoMs()
+    if (!this.#isDispatching) this.#lastActivityMs = this.#options.clock.steady.monoMs()
     if (!this.#isCombining) this.#sendReady()
     this.#next()
   }
@@ -258,7 +300,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   #send(outcome: RouteOutcome | WireError): void {
     if (outcome === 'none') return
-    if (outcome === 'close') return this.close()
+    if (outcome === 'close' || this.#isDraining) return this.close()
     if (outcome instanceof WireError) return this.fail(outcome)
     if ('last' in outcome) {
       this.#options.connection.write(outcome.last)
@@ -273,7 +315,8 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     const wasCounted = this.#isCounted
     const heldBytes = this.#queuedBytes + this.#decoder.heldBytes
     this.#isCounted = heldBytes > FREE_BYTES
-    const isReady = this.#inFlight.length === 0 && !this.#isWriteBlocked && !this.#isHeld
+    const isWaiting = this.#isWriteBlocked || this.#isHeld || this.#mute !== null
+    const isReady = this.#inFlight.length === 0 && !isWaiting
     const hasRoom =
       !this.#isCounted || budget.hold(this, heldBytes, isReady ? this.#decoder.frameBytes : null)
     this.#setPaused(
@@ -283,7 +326,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   }
 
   #setPaused(shouldPause: boolean): void {
-    if (shouldPause === this.#isPaused) return
+    if (shouldPause === this.#isPaused || this.#isDraining) return
     this.#isPaused = shouldPause
     if (shouldPause) this.#options.connection.pauseReading()
     else this.#options.connection.resumeReading()
@@ -291,11 +334,13 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   /** A negative connections.max.idle.ms disables the idle timeout. */
   #watchIdle(delayMs: number): void {
-    const { clock, maxIdleMs } = this.#options
+    const { maxIdleMs } = this.#options
+    const clock = this.#options.clock.steady
     if (maxIdleMs < 0) return
     this.#idleTimer = clock.after(Math.max(delayMs, MIN_IDLE_CHECK_MS), 'connection.idle', () => {
       const restMs = this.#lastActivityMs + maxIdleMs - clock.monoMs()
-      if (restMs > 0 || this.#inFlight.length > 0) return this.#watchIdle(restMs)
+      const isBusy = this.#inFlight.length > 0 || this.#mute !== null
+      if (restMs > 0 || isBusy) return this.#watchIdle(restMs)
       // A normal close would wait forever for a client that has stopped reading.
       if (this.#isWriteBlocked) this.fail(new Error(`The client read nothing for ${maxIdleMs} ms`))
       else this.close()
@@ -307,7 +352,8 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#isClosed = true
     this.#queue.length = 0
     this.#queuedBytes = 0
-    if (this.#idleTimer !== null) this.#options.clock.cancel(this.#idleTimer)
+    if (this.#idleTimer !== null) this.#options.clock.steady.cancel(this.#idleTimer)
+    if (this.#mute !== null) this.#options.clock.cancel(this.#mute.timer)
     this.#decoder.discard()
     this.#options.budget.release(this)
     this.#options.budget.wake()

@@ -16,6 +16,10 @@ export interface RequestOrigin {
   readonly queuedFrames?: readonly Buffer[]
   /** Call before handling a request to let the next Produce request start before its response. */
   readonly allowPipelining?: () => void
+  /** Processes no further request of the connection for this long (KIP-219). */
+  readonly mute?: (throttleTimeMs: number) => void
+  /** Whether the request arrived in an Envelope. */
+  readonly isForwarded?: boolean
 }
 
 /** Frames to send before closing the connection. */

@@ -2,12 +2,17 @@ import { WireError, messageOf } from '../../src/base/errors.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
-import { decodeRequestHeader, encodeResponse } from '../../src/wire/request.ts'
+import {
+  decodeRequestHeader,
+  encodeResponse,
+  type DecodedRequestHeader,
+} from '../../src/wire/request.ts'
 import { decodeMessage, type Input } from '../../src/wire/schema.ts'
+import type { RequestQuota } from '../quota/request-quota.ts'
 import type { FrameRoute, ProducePipeline, RequestOrigin, RoutedResponse } from './frame-route.ts'
 import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
-import { RequestExchange, type RequestInterceptor } from './request-exchange.ts'
+import { isNodeClient, RequestExchange, type RequestInterceptor } from './request-exchange.ts'
 import type {
   RequestHandler,
   ListenerKind,
@@ -70,6 +75,9 @@ export class Router implements FrameRoute {
       return
     }
     const request = decodeMessage(handler.api.request, apiVersion, reader)
+    const quota = this.#services.quotas.clients.isEnabled
+      ? this.#openQuota(handler, header, request, frame.length, origin)
+      : undefined
     const context = {
       apiName: handler.api.name,
       apiVersion,
@@ -80,6 +88,7 @@ export class Router implements FrameRoute {
       sasl: origin.sasl,
       listener: this.#listener,
       services: this.#services,
+      quota,
       // An interceptor may hold a response or read its records.
       zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
@@ -89,7 +98,8 @@ export class Router implements FrameRoute {
       version: apiVersion,
       client: clientId ?? '',
     })
-    const exchange = new RequestExchange(handler, context, request, origin.queuedFrames)
+    const target = quota === undefined ? handler : withQuota(handler, quota)
+    const exchange = new RequestExchange(target, context, request, origin.queuedFrames)
     const respond: Respond<unknown> = (response) => {
       let outcome: RoutedResponse = 'none'
       if (response === 'close') outcome = 'close'
@@ -100,9 +110,32 @@ export class Router implements FrameRoute {
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)
     }
-    if (handler.allowsPipelining?.(request) === true) origin.allowPipelining?.()
-    if (this.#interceptor === null) handler.handle(context, request, respond)
+    if (target.allowsPipelining?.(request) === true) origin.allowPipelining?.()
+    if (this.#interceptor === null) target.handle(context, request, respond)
     else this.#interceptor.intercept(exchange, respond)
+  }
+
+  #openQuota(
+    { api }: AnyHandler,
+    { apiVersion, correlationId, clientId }: DecodedRequestHeader,
+    body: unknown,
+    sizeBytes: number,
+    { listenerName, principal, mute, isForwarded = false }: RequestOrigin,
+  ): RequestQuota | undefined {
+    return this.#services.quotas.clients.open({
+      api,
+      apiVersion,
+      correlationId,
+      body,
+      sizeBytes,
+      clientId: clientId ?? '',
+      hasNodeClientId: isNodeClient(clientId),
+      principal,
+      listener: this.#listener,
+      listenerName,
+      isForwarded,
+      mute,
+    })
   }
 
   /** A response that cannot be encoded is a broker bug, but it only closes this connection. */
@@ -150,6 +183,20 @@ export function servedApis(
       return [{ apiKey: handler.api.key, minVersion, maxVersion }]
     })
     .sort((a, b) => a.apiKey - b.apiKey)
+}
+
+/**
+ * Applies the quota before an interceptor sees the response. The request is not pipelined, because
+ * its response decides whether the next request may start.
+ */
+function withQuota(handler: AnyHandler, quota: RequestQuota): AnyHandler {
+  return {
+    ...handler,
+    allowsPipelining: () => false,
+    handle: (context, request, respond) => {
+      handler.handle(context, request, (response) => respond(quota.complete(response)))
+    },
+  }
 }
 
 function isProduce(frame: Buffer): boolean {

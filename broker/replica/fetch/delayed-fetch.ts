@@ -13,6 +13,8 @@ export interface DelayedFetchOptions {
   readonly minBytes: number
   readonly firstResults: readonly FetchPartitionResult[]
   readonly find: (entry: FetchEntry) => Partition | null
+  /** Whether a replication throttle has ended since the first read. */
+  readonly isReleased?: () => boolean
   /** Reads again and sends the response. */
   readonly finish: () => void
 }
@@ -60,6 +62,7 @@ export class DelayedFetch implements DelayedOperation {
 
   isReady(key: string | null): boolean {
     if (key === null) return this.#hasEnough()
+    if (this.#options.isReleased?.() === true) return true
     const waiting = this.#waiting.get(key)
     return waiting !== undefined && this.#isEntryReady(waiting)
   }

@@ -75,6 +75,19 @@ export interface FetchPartitionResult {
 export const NO_RECORDS = Buffer.alloc(0)
 export const UNKNOWN_LEADER = { leaderId: -1, leaderEpoch: -1 } as const
 
+/** The approximate size of a response without partitions, and of the fields of one partition. */
+const RESPONSE_OVERHEAD_BYTES = 16
+const PARTITION_OVERHEAD_BYTES = 56
+
+/** The size that a quota charges for a response. A session omits most partitions without records. */
+export function responseBytesOf(results: readonly { readonly records: Buffer }[]): number {
+  let bytes = RESPONSE_OVERHEAD_BYTES
+  for (const { records } of results) {
+    if (records.length > 0) bytes += PARTITION_OVERHEAD_BYTES + records.length
+  }
+  return bytes
+}
+
 export function fetchFailure(
   entry: Pick<FetchEntry, 'topic' | 'topicId' | 'partition'>,
   error: ErrorCode,

@@ -4,6 +4,8 @@ import type { Lookup, HostedPartitions } from '../hosted-partitions.ts'
 import type { PartitionLifecycle } from '../partition-lifecycle.ts'
 import type { Partition } from '../partition.ts'
 import type { Purgatory } from '../purgatory.ts'
+import type { ReplicationQuota } from '../replication-quota.ts'
+import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure } from '../storage-failure.ts'
 import { DelayedFetch } from './delayed-fetch.ts'
 import {
@@ -20,11 +22,14 @@ const FOLLOWER_READ_VERSION = 11
 
 export interface FetchServiceOptions {
   readonly purgatory: Purgatory
+  readonly steps: StepRunner
   /** fetch.max.bytes. */
   readonly maxBytes: number
   readonly hosted: Pick<HostedPartitions, 'find'>
   /** From replica.selector.class. If null, all consumers read from leaders. */
   readonly selector: ReplicaSelector | null
+  /** The leader's replication throttle. */
+  readonly quota: ReplicationQuota
   readonly lifecycle: Pick<PartitionLifecycle, 'onStorageFailure'>
 }
 
@@ -36,6 +41,11 @@ export class FetchService {
 
   constructor(options: FetchServiceOptions) {
     this.#options = options
+    options.quota.onRelease((keys) => {
+      options.steps.run(() => {
+        for (const key of keys) options.purgatory.check(key)
+      })
+    })
   }
 
   /**
@@ -43,13 +53,16 @@ export class FetchService {
    * error, a diverging epoch or a preferred replica. Otherwise the request waits in the purgatory.
    * Results are in the order of the entries.
    */
-  fetch(input: FetchInput, respond: FetchRespond): void {
+  fetch(input: FetchInput, done: FetchRespond): void {
+    const respond = this.#isMetered(input) ? this.#recording(done) : done
     const maxBytes = Math.min(input.maxBytes, this.#options.maxBytes)
     const minBytes = Math.min(input.minBytes, maxBytes)
     const reader = readerOf(input, this.#options.selector)
     const firstResults = this.#read(input, reader, maxBytes, true)
     if (canRespondNow(firstResults, minBytes, input.maxWaitMs)) return respond(firstResults)
     const keys = input.entries.map(keyOf)
+    const { quota } = this.#options
+    const { releases } = quota
     const operation = new DelayedFetch({
       reader,
       entries: input.entries,
@@ -57,9 +70,21 @@ export class FetchService {
       minBytes,
       firstResults,
       find: (entry) => this.#find(entry).partition,
+      isReleased: this.#isMetered(input) ? () => quota.releases !== releases : undefined,
       finish: () => respond(this.#read(input, reader, maxBytes, false)),
     })
     this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
+  }
+
+  #isMetered({ replicaId }: FetchInput): boolean {
+    return replicaId >= 0 && this.#options.quota.isEnabled
+  }
+
+  #recording(respond: FetchRespond): FetchRespond {
+    return (results) => {
+      for (const result of results) this.#options.quota.record(result, result.records.length)
+      respond(results)
+    }
   }
 
   /** Only the first batch of the response may exceed the size limits (KIP-74). */
@@ -71,6 +96,7 @@ export class FetchService {
   ): readonly FetchPartitionResult[] {
     let bytesLeft = maxBytes
     let minOneBatch = true
+    const isMetered = this.#isMetered(input)
     return input.entries.map((entry) => {
       const { partition, error } = this.#find(entry)
       if (partition === null) return fetchFailure(entry, error)
@@ -83,6 +109,7 @@ export class FetchService {
         maxBytes: limit,
         minOneBatch,
         updatesFollower: isFirstRead,
+        isThrottled: isMetered && this.#options.quota.holdsBack(partition, input.replicaId),
         zeroCopy: input.zeroCopy,
       })
       if (result.records.length > 0) minOneBatch = false

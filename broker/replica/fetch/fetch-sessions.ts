@@ -42,6 +42,8 @@ export interface FetchContext {
     requested: readonly SessionPartition[],
     results: readonly FetchPartitionResult[],
   ): FetchSessionResponse
+  /** Call instead of `buildResponse`. It has no partitions, creates no session and caches nothing. */
+  buildThrottledResponse(): FetchSessionResponse
 }
 
 export interface FetchSessionsOptions {
@@ -108,6 +110,11 @@ export class FetchSessions {
               sessionId: session.id,
               results: [],
             },
+      buildThrottledResponse: () => ({
+        error: session.epoch === epoch ? ErrorCode.NONE : ErrorCode.INVALID_FETCH_SESSION_EPOCH,
+        sessionId: session.id,
+        results: [],
+      }),
     }
   }
 
@@ -124,6 +131,7 @@ export class FetchSessions {
         }
         return { error: ErrorCode.NONE, sessionId, results }
       },
+      buildThrottledResponse: emptyResponse,
     }
   }
 
@@ -182,7 +190,12 @@ function sessionlessContext(wanted: readonly FetchEntry[]): FetchContext {
   return {
     partitions: partitionsOf(wanted),
     buildResponse: (_, results) => ({ error: ErrorCode.NONE, sessionId: NO_SESSION, results }),
+    buildThrottledResponse: emptyResponse,
   }
+}
+
+function emptyResponse(): FetchSessionResponse {
+  return { error: ErrorCode.NONE, sessionId: NO_SESSION, results: [] }
 }
 
 /** If a partition is listed twice, the last entry wins. */

@@ -30,6 +30,8 @@ export interface PartitionRead {
   readonly minOneBatch: boolean
   /** True for the first read of a request, false for the read after the purgatory. */
   readonly updatesFollower: boolean
+  /** A throttled follower gets the offsets but no records, and its position is still recorded. */
+  readonly isThrottled?: boolean
   readonly zeroCopy?: ZeroCopy
 }
 
@@ -121,7 +123,7 @@ function divergence(
 function readRecords(partition: Partition, request: PartitionRead): Buffer {
   const endOffset = visibleEnd(partition, request.reader)
   const offset = request.entry.fetchOffset
-  if (offset >= endOffset) return NO_RECORDS
+  if (offset >= endOffset || request.isThrottled === true) return NO_RECORDS
   const { maxBytes, minOneBatch, reader, zeroCopy } = request
   // Listing the aborted transactions of a read_committed fetch needs the records.
   if (zeroCopy?.isAvailable === true && !(reader.kind === 'consumer' && reader.isCommittedOnly)) {

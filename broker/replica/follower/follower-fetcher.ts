@@ -13,6 +13,7 @@ import {
 import type { Input } from '../../../src/wire/schema.ts'
 import { completeBatches } from '../batches.ts'
 import type { Partition } from '../partition.ts'
+import type { ReplicationQuota } from '../replication-quota.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
 import { appendAsFollower } from './follower-append.ts'
@@ -36,6 +37,8 @@ export interface FollowerFetcherOptions {
   readonly clock: Clock
   readonly network: Network
   readonly settings: FetcherSettings
+  /** The follower's replication throttle, which all fetchers of the broker share. */
+  readonly quota: ReplicationQuota
   readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
   /** Makes the recovery point of a truncated log durable. */
@@ -60,6 +63,8 @@ interface PartitionFetchState {
   retryAtMs: number
   /** Fetching is paused during an offset reset and after a truncation. */
   isResetting: boolean
+  /** Whether the replication throttle kept the partition out of the last request. */
+  isThrottled: boolean
   /** The last offsets received (initially -1). They still apply if a response omits them. */
   leaderHighWatermark: Offset
   leaderLogStartOffset: Offset
@@ -116,6 +121,7 @@ export class FollowerFetcher {
       leaderEpoch: partition.leaderEpoch,
       retryAtMs: 0,
       isResetting: false,
+      isThrottled: false,
       leaderHighWatermark: known?.leaderHighWatermark ?? UNKNOWN_OFFSET,
       leaderLogStartOffset: known?.leaderLogStartOffset ?? UNKNOWN_OFFSET,
     })
@@ -136,6 +142,14 @@ export class FollowerFetcher {
     this.pump()
   }
 
+  /** The replication throttle has ended, so abandon a long poll that lacks its partitions. */
+  onThrottleReleased(): void {
+    const isWaiting = [...this.#partitions.values()].some(({ isThrottled }) => isThrottled)
+    if (!isWaiting) return
+    if (this.#inFlight !== null) this.#disconnect()
+    this.pump()
+  }
+
   close(): void {
     this.#isClosed = true
     this.#partitions.clear()
@@ -149,10 +163,22 @@ export class FollowerFetcher {
     const nowMs = this.#options.clock.monoMs()
     if (this.#inFlight !== null) return this.#interruptLater(nowMs)
     const due = [...this.#partitions.values()].filter(
-      ({ isResetting, retryAtMs }) => !isResetting && retryAtMs <= nowMs,
+      (fetched) => !fetched.isResetting && fetched.retryAtMs <= nowMs && !this.#throttle(fetched),
     )
     if (this.#retryAtMs <= nowMs && due.length > 0) this.#send(due, nowMs)
-    else this.#pumpAt(this.#nextRetryMs(), nowMs)
+    else this.#pumpAt(this.#nextRetryMs(nowMs), nowMs)
+  }
+
+  /** Updates and returns `isThrottled`. A replica that has caught up is about to join the ISR. */
+  #throttle(fetched: PartitionFetchState): boolean {
+    const { quota, brokerId } = this.#options
+    const { partition, leaderHighWatermark } = fetched
+    fetched.isThrottled =
+      quota.isEnabled &&
+      (leaderHighWatermark === UNKNOWN_OFFSET ||
+        partition.log.logEndOffset < leaderHighWatermark) &&
+      quota.holdsBack(partition, brokerId)
+    return fetched.isThrottled
   }
 
   #send(due: readonly PartitionFetchState[], nowMs: number): void {
@@ -271,6 +297,7 @@ export class FollowerFetcher {
     fetched.leaderHighWatermark = data.highWatermark
     fetched.leaderLogStartOffset = data.logStartOffset
     if (data.records === null || data.records.length === 0) return
+    this.#options.quota.record(partition, data.records.length)
     // Move the partition to the end, so that the response size limit cannot starve the others.
     this.#partitions.delete(partition.key)
     this.#partitions.set(partition.key, fetched)
@@ -328,7 +355,7 @@ export class FollowerFetcher {
     // This loop runs very often and usually finds nothing, so it builds no array.
     for (const fetched of this.#partitions.values()) {
       const isExcluded = requested?.has(fetched) !== true && !fetched.isResetting
-      if (isExcluded) dueMs = Math.min(dueMs, fetched.retryAtMs)
+      if (isExcluded && !fetched.isThrottled) dueMs = Math.min(dueMs, fetched.retryAtMs)
     }
     this.#cancelTimer()
     if (dueMs === Infinity) return
@@ -340,9 +367,13 @@ export class FollowerFetcher {
     })
   }
 
-  #nextRetryMs(): number {
+  #nextRetryMs(nowMs: number): number {
+    const recheckMs = nowMs + this.#options.settings.backoffMs
     const open = [...this.#partitions.values()].filter(({ isResetting }) => !isResetting)
-    const firstMs = open.reduce((least, { retryAtMs }) => Math.min(least, retryAtMs), Infinity)
+    const firstMs = open.reduce(
+      (least, { retryAtMs, isThrottled }) => Math.min(least, isThrottled ? recheckMs : retryAtMs),
+      Infinity,
+    )
     return Math.max(this.#retryAtMs, firstMs)
   }
 

@@ -28,6 +28,9 @@ export class FollowerFetchers {
 
   constructor(options: FollowerFetchersOptions) {
     this.#options = options
+    options.quota.onRelease(() => {
+      for (const fetcher of this.#byLeader.values()) fetcher.onThrottleReleased()
+    })
   }
 
   /** Assigns the partition to the fetcher of its current leader, if it has a leader. */

@@ -6,11 +6,11 @@ import type { EventSink } from '../../../src/ports/events.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { Store } from '../../../src/ports/store.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { ResourceType } from '../../metadata/configs-image.ts'
 import { assignedDirectory } from '../../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../../metadata/image.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition } from '../partition.ts'
+import { dynamicRateOf } from '../replication-quota.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import type { Checkpoints } from './checkpoints.ts'
@@ -159,7 +159,7 @@ export class LogMoves {
     const { future } = move
     const { partition, target } = future
     this.#guard(target, () => {
-      const rate = moveRateOf(image(), brokerId)
+      const rate = dynamicRateOf(image(), brokerId, MOVE_RATE)
       const copied = future.copy(Math.min(config.int('replica.fetch.max.bytes'), rate), (read) => {
         try {
           return read()
@@ -292,14 +292,4 @@ export class LogMoves {
     const failure = storageFailureOf(fn)
     if (failure !== null) this.#options.onDirectoryFailure(directory, failure)
   }
-}
-
-/** The dynamic-only broker setting `MOVE_RATE` in bytes per second; `Infinity` if unset. */
-function moveRateOf(image: MetadataImage, brokerId: BrokerId): number {
-  const { configs } = image
-  const text =
-    configs.of(ResourceType.BROKER, String(brokerId)).get(MOVE_RATE) ??
-    configs.of(ResourceType.BROKER, '').get(MOVE_RATE)
-  const rate = Number(text)
-  return rate > 0 ? rate : Infinity
 }

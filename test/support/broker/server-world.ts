@@ -20,6 +20,7 @@ import type {
 import { heartbeatApi } from '../../../src/wire/messages/12-heartbeat.ts'
 import { correlationIdOf, encodeRequest } from '../../../src/wire/request.ts'
 import type { Input } from '../../../src/wire/schema.ts'
+import { unlimitedQuotas } from './unlimited-quotas.ts'
 
 const SERVER_ADDRESS = { host: 'server', port: 9092 }
 
@@ -35,8 +36,6 @@ export interface ServerWorldOptions {
   readonly maxFrameBytes?: number
   readonly maxQueuedBytes?: number
   readonly maxIdleMs?: number
-  readonly maxConnectionsOf?: number
-  readonly maxConnections?: number
   readonly highWaterBytes?: number
   /** Whether clients wait for `acceptor.serve()`. */
   readonly isHeld?: boolean
@@ -62,11 +61,13 @@ export class ServerWorld {
       if (event.node === 'server') this.events.push(event)
     })
     const { network, clock, events } = this.world.node('server').ports
+    const quotas = unlimitedQuotas(this.world.node('server').ports)
     // These handlers use only the node's events and loggers.
     const services = {
       events,
       brokerLoggers: new BrokerLoggers(),
       requestStats: new RequestStats(),
+      quotas,
     } as unknown as NodeServices
     const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
     this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
@@ -74,15 +75,15 @@ export class ServerWorld {
       network,
       clock,
       events,
+      kind: 'broker',
       name: 'PLAINTEXT',
       address: SERVER_ADDRESS,
       openRoute: () => new Router(handlers, options.listener ?? 'broker', services),
       maxFrameBytes: options.maxFrameBytes ?? 1_000_000,
       budget: this.budget,
       maxIdleMs: options.maxIdleMs ?? 600_000,
-      maxConnections: () => options.maxConnections ?? 1000,
       isHeld: options.isHeld ?? false,
-      maxConnectionsOf: () => options.maxConnectionsOf ?? 1000,
+      quotas,
     })
     this.acceptor.listen((error) => {
       if (error !== null) throw error

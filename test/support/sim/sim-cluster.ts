@@ -29,6 +29,8 @@ export interface SimClusterOptions {
   /** The number of dedicated controllers (`c1`, ...). With none, nodes run in combined mode. */
   readonly controllers?: number
   readonly properties?: Readonly<Record<string, string>>
+  /** Further plaintext listeners of each broker, as ports by name. */
+  readonly listeners?: Readonly<Record<string, number>>
 }
 
 /** Complete nodes that run the production code in a simulated world. */
@@ -41,6 +43,7 @@ export class SimCluster {
   readonly #ready = new Set<number>()
   readonly #running = new Map<number, BrokerNode>()
   readonly #properties: Readonly<Record<string, string>>
+  readonly #listeners: readonly (readonly [string, number])[]
   #controllerId = -1
   #controllerEpoch = -1
 
@@ -48,6 +51,7 @@ export class SimCluster {
     const { seed, brokers, controllers = 0 } = options
     this.world = new SimWorld({ seed })
     this.#properties = { ...PROPERTIES, ...options.properties }
+    this.#listeners = Object.entries({ PLAINTEXT: CLIENT_PORT, ...options.listeners })
     this.nodes = Array.from({ length: brokers }, (_, i) => this.world.node(`b${i + 1}`))
     this.controllers = Array.from({ length: controllers }, (_, i) => this.world.node(`c${i + 1}`))
     this.world.onEvent((event) => {
@@ -123,7 +127,7 @@ export class SimCluster {
       (voter) => `${voter}@${this.#node(voter).name}:${CONTROLLER_PORT}`,
     )
     const listeners = [
-      ...(isBroker ? [`PLAINTEXT://${name}:${CLIENT_PORT}`] : []),
+      ...(isBroker ? this.#listeners.map(([each, port]) => `${each}://${name}:${port}`) : []),
       ...(isController ? [`CONTROLLER://${name}:${CONTROLLER_PORT}`] : []),
     ]
     const roles = [...(isBroker ? ['broker'] : []), ...(isController ? ['controller'] : [])]

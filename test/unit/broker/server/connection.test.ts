@@ -1,7 +1,6 @@
 // A connection handles requests in order, one at a time. A misbehaving client must affect only its
 // own connection.
 import { describe, expect, it } from 'vitest'
-import { connectionLimitOf } from '../../../../broker/server/connection-limit.ts'
 import { ServerConnection } from '../../../../broker/server/connection.ts'
 import { RequestBudget } from '../../../../broker/server/request-budget.ts'
 import { WireError } from '../../../../src/base/errors.ts'
@@ -270,40 +269,6 @@ describe('ServerConnection, bounds', () => {
 })
 
 describe('Acceptor', () => {
-  it('closes connections beyond max.connections, and accepts one again after a close', () => {
-    const server = new ServerWorld({ maxConnections: 2, answersAtOnce: true })
-    const [first, second, third] = [server.client(), server.client(), server.client()]
-    expect([first.isClosed, second.isClosed, third.isClosed]).toEqual([false, false, true])
-    expect(server.eventsOf('connection.refused')[0]!.fields['reason']).toMatch(/max.connections=2/)
-    first.connection.close()
-    server.run()
-    const fourth = server.client()
-    fourth.heartbeat(1)
-    server.run()
-    expect(fourth.answered).toEqual([1])
-  })
-
-  it('closes connections beyond the per-address limit, and accepts one again after a close', () => {
-    const server = new ServerWorld({ maxConnectionsOf: 1, answersAtOnce: true })
-    const [first, second] = [server.client(), server.client()]
-    expect([first.isClosed, second.isClosed]).toEqual([false, true])
-    const reason = server.eventsOf('connection.refused')[0]!.fields['reason']
-    expect(reason).toMatch(/max.connections.per.ip=1/)
-    first.connection.close()
-    server.run()
-    expect(server.client().isClosed).toBe(false)
-  })
-
-  it.each([
-    ['10.0.0.1', 7],
-    ['::ffff:10.0.0.1', 7],
-    ['fe80::1', 9],
-    ['10.0.0.2', 5],
-  ])('allows %s %i connections', (host, limit) => {
-    expect(connectionLimitOf(host, 5, '10.0.0.1:7, fe80::1:9')).toBe(limit)
-    expect(connectionLimitOf(host, 5, '')).toBe(5)
-  })
-
   it('ends every connection and the listener when it closes', () => {
     const server = new ServerWorld()
     const client = server.client()

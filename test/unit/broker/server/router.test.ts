@@ -54,6 +54,7 @@ class RouterWorld {
       events,
       brokerLoggers: new BrokerLoggers(),
       requestStats: new RequestStats(),
+      quotas: { clients: { isEnabled: false } },
     } as unknown as NodeServices)
   }
 

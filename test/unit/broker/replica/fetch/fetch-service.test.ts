@@ -8,6 +8,7 @@ import { DiskError } from '../../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { batchOf, fetchEntryOf, fetchInputOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench, TOPIC } from '../../../../support/broker/replica-partition.ts'
+import { unlimitedReplication } from '../../../../support/broker/unlimited-quotas.ts'
 import { Purgatory } from '../../../../../broker/replica/purgatory.ts'
 import { truncateReplica } from '../../../../../broker/replica/follower/follower-truncation.ts'
 
@@ -49,6 +50,8 @@ function setUp(maxBytes = 10_000_000): SetUp {
           : { partition: null, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
     },
     selector: null,
+    steps: bench.partition.context.steps,
+    quota: unlimitedReplication(bench.world.node('broker-1').ports).leader,
     lifecycle: { onStorageFailure: (_partition, error) => failures.push(error) },
   })
   return {

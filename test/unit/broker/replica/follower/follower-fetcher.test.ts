@@ -12,6 +12,7 @@ import { decodeRequestHeader, encodeResponse } from '../../../../../src/wire/req
 import { decodeMessage, type Input } from '../../../../../src/wire/schema.ts'
 import { batchOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench } from '../../../../support/broker/replica-partition.ts'
+import { unlimitedReplication } from '../../../../support/broker/unlimited-quotas.ts'
 import { StepRunner } from '../../../../../broker/replica/step-runner.ts'
 
 const BACKOFF_MS = 40
@@ -82,6 +83,7 @@ function setUp(address: () => { host: string; port: number } | null = () => ADDR
       requestTimeoutMs: 3000,
     },
     steps: new StepRunner(clock),
+    quota: unlimitedReplication(bench.world.node('broker-1').ports).follower,
     onStorageFailure: (_partition, error) => {
       throw error
     },
