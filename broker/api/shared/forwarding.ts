@@ -2,6 +2,7 @@ import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import { envelopeApi } from '../../../src/wire/messages/58-envelope.ts'
 import { decodeResponse, encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
+import { EXEMPT_CORRELATION_ID, isExemptListener } from '../../quota/quota-exemptions.ts'
 import type { RequestContext, Respond } from '../request-context.ts'
 import { encodeClient } from './forwarded-client.ts'
 
@@ -22,7 +23,8 @@ export interface Forwarding<Req, Res> {
 export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>): void {
   const { api, context, request, timeoutMs, respond, failure } = forwarding
   const { apiVersion, clientId, services } = context
-  const frame = Buffer.concat(encodeRequest(api, apiVersion, 0, clientId, request as Input<Req>))
+  const id = isExemptListener(services.config, context.listenerName) ? EXEMPT_CORRELATION_ID : 0
+  const frame = Buffer.concat(encodeRequest(api, apiVersion, id, clientId, request as Input<Req>))
   const envelope = {
     requestData: frame.subarray(SIZE_PREFIX_BYTES),
     ...encodeClient(context),
