@@ -2,7 +2,7 @@
 // Behaviour: starts a reassignment, or cancels it if the replica list is null (KIP-455). New
 //   replicas are added first, and old ones are removed once all target replicas are in the ISR.
 // Added: v1 option to forbid a change of replication factor (KIP-860).
-// Not done: replication throttles are stored but not enforced.
+// Not done: nothing.
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,
