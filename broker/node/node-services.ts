@@ -11,6 +11,7 @@ import type { RaftManager } from './raft-manager.ts'
 import { createNodeQuotas, type NodeQuotas } from '../quota/node-quotas.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { BrokerLoggers } from '../telemetry/broker-loggers.ts'
+import type { RoutedResponse } from '../server/frame-route.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
 import type { ListenerKind, NodeServices, ServedApi } from '../api/request-context.ts'
 import type { RequestStats } from '../telemetry/request-stats.ts'
@@ -99,13 +100,15 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {
       forwarded ??= new Router(API_HANDLERS, 'controller', services)
-      forwarded.route(frame, { ...origin, isForwarded: true }, (outcome) => {
-        const hasResponse = outcome !== 'none' && outcome !== 'close'
-        done(hasResponse ? Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES) : null)
-      })
+      forwarded.route(frame, { ...origin, isForwarded: true }, (outcome) => done(bodyOf(outcome)))
     },
   }
   return services
+}
+
+/** The response without its size prefix, or null if there is none. */
+function bodyOf(outcome: RoutedResponse): Buffer | null {
+  return typeof outcome === 'string' ? null : Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES)
 }
 
 function createAuthorizer({
