@@ -58,7 +58,7 @@ export class QuotaExemptions {
     if (isExemptListener(this.#config, request.listenerName)) return true
     if (api.isClusterAction && !ADMIN_APIS.has(api.name)) return true
     if (api.name === 'Fetch' && isFromReplica(request.body as FetchRequest)) return true
-    // Any client can claim a node's client ID, so that must not lift a byte rate or mutation quota.
+    // Any client can claim a node's client ID, so on a broker listener it lifts only request time.
     return this.#isNode(request) && (listener === 'controller' || SHARED_APIS.has(api.name))
   }
 

@@ -47,9 +47,9 @@ describe('producer_byte_rate', () => {
 
   it.each([1, -1])('holds pipelined requests with acks=%i to the rate', async (acks) => {
     const world = await worldWith({ producer_byte_rate: 10_000 })
-    const { connection } = world.client('app')
+    const app = world.client('app')
     for (let sent = 0; sent < 100; sent += 1) {
-      connection.request(produceApi, 9, produceBody('t', 10_000, acks), 200_000, () => undefined)
+      app.send(produceApi, 9, produceBody('t', 10_000, acks), () => undefined)
     }
     world.run(500)
     expect(endOffset(world)).toBeLessThanOrEqual(11)
@@ -60,12 +60,12 @@ describe('producer_byte_rate', () => {
 
   it('throttles acks=0, and keeps the requests of a client that disconnects meanwhile', async () => {
     const world = await worldWith({ producer_byte_rate: 1000 })
-    const { connection } = world.client('app')
+    const app = world.client('app')
     for (let sent = 0; sent < 3; sent += 1) {
-      connection.requestOneWay(produceApi, 9, produceBody('t', 12_000, 0), 1000, () => undefined)
+      app.send(produceApi, 9, produceBody('t', 12_000, 0))
     }
     world.run(100)
-    connection.close()
+    app.close()
     world.run(100)
     expect(endOffset(world)).toBe(1)
     world.run(30_000)

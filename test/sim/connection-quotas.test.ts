@@ -5,7 +5,7 @@ const INSIDE_PORT = 9092
 
 function connect(world: QuotaWorld, port = OUTSIDE_PORT, host = 'client', clientId = 'app') {
   const client = world.client(clientId, port, host)
-  return Object.assign(world.probe(client), { connection: client.connection })
+  return Object.assign(world.probe(client), { client })
 }
 
 describe('max.connections', () => {
@@ -16,7 +16,7 @@ describe('max.connections', () => {
     expect(world.fieldsOf('connection.throttled')).toMatchObject([
       { listener: 'OUTSIDE', limit: 'max.connections', throttleTimeMs: null },
     ])
-    all[0]!.connection.close()
+    all[0]!.client.close()
     world.run(20)
     expect(all[2]!.state).toBe('served')
   })
@@ -24,7 +24,7 @@ describe('max.connections', () => {
   it('admits an inter-broker connection by closing the least recently used other one', () => {
     const world = new QuotaWorld({ properties: { 'max.connections': '2' } })
     const all = [connect(world), connect(world), connect(world, INSIDE_PORT)]
-    expect(all.map(({ connection }) => connection.state === 'closed')).toEqual([true, false, false])
+    expect(all.map(({ client }) => client.isClosed)).toEqual([true, false, false])
     expect(all[2]!.state).toBe('served')
   })
 
@@ -53,7 +53,7 @@ describe('max.connections.per.ip', () => {
     const [first, second] = [connect(world, INSIDE_PORT), connect(world)]
     expect([first.state, second.state]).toEqual(['served', 'closed'])
     expect(world.fieldsOf('connection.refused')[0]!['reason']).toMatch(/max.connections.per.ip=1/)
-    first.connection.close()
+    first.client.close()
     world.run(20)
     expect(connect(world).state).toBe('served')
     const big = [1, 2, 3].map(() => connect(world, OUTSIDE_PORT, 'big').state)
@@ -90,7 +90,7 @@ describe('connection creation rates', () => {
     expect(burst('big').at(-1)!.state).toBe('served')
     world.run(1000)
     expect(excess!.state).toBe('closed')
-    expect([own.state, own.connection.state === 'closed']).toEqual(['served', false])
+    expect([own.state, own.client.isClosed]).toEqual(['served', false])
     world.run(11_000)
     expect(connect(world).state).toBe('served')
   })

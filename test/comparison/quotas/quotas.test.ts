@@ -2,7 +2,6 @@
 import { expect, it, vi } from 'vitest'
 import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
 import { startCluster } from '../../../fixture/index.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
 import { createPartitionsApi } from '../../../src/wire/messages/37-create-partitions.ts'
@@ -41,7 +40,7 @@ async function prepare(connect: Connect): Promise<void> {
 
 async function observe(bootstrapServers: string): Promise<Record<string, Outcome>> {
   const [host = '', port] = bootstrapServers.split(':')
-  const ports = { clock: new NodeClock(), network: new NodeNetwork() }
+  const ports = { network: new NodeNetwork() }
   const clients: QuotaClient[] = []
   const connect: Connect = (clientId) => {
     clients.push(new QuotaClient(ports, { host, port: Number(port) }, clientId))
@@ -96,7 +95,7 @@ async function observe(bootstrapServers: string): Promise<Record<string, Outcome
       'a permissive deletion': await remove('old', 4),
     }
   } finally {
-    for (const { connection } of clients) connection.close()
+    for (const client of clients) client.close()
   }
 }
 

@@ -1,31 +1,57 @@
-import { ClientConnection } from '../../../src/client/network/connection.ts'
-import type { Clock } from '../../../src/ports/clock.ts'
-import type { Address, Network } from '../../../src/ports/network.ts'
+import type { Address, Connection, Network } from '../../../src/ports/network.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 import { produceApi, type ProduceRequest } from '../../../src/wire/messages/00-produce.ts'
 import { fetchApi, type FetchRequest } from '../../../src/wire/messages/01-fetch.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
 import { alterClientQuotasApi } from '../../../src/wire/messages/49-alter-client-quotas.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
+import { decodeResponse, encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 
 const TIMEOUT_MS = 100_000
 
 /** One connection that ignores throttle times, so that only the broker enforces them. */
 export class QuotaClient {
-  readonly connection: ClientConnection
+  isClosed = false
+  readonly #connection: Connection
+  readonly #clientId: string
+  /** Each callback receives its response frame, or null if the connection closes first. */
+  readonly #pending: ((frame: Buffer | null) => void)[] = []
 
-  constructor(ports: { network: Network; clock: Clock }, address: Address, clientId: string) {
-    const { network, clock } = ports
-    this.connection = new ClientConnection({ network, clock, address, clientId })
+  constructor({ network }: { network: Network }, address: Address, clientId: string) {
+    const decoder = new FrameDecoder(10_000_000, (frame) => this.#pending.shift()!(frame))
+    this.#clientId = clientId
+    this.#connection = network.connect(address, {
+      onData: (bytes) => decoder.push(bytes),
+      onClose: () => {
+        this.isClosed = true
+        for (const done of this.#pending.splice(0)) done(null)
+      },
+    })
+  }
+
+  /** Omit `done` if the request has no response. */
+  send<Req, Res>(
+    api: Api<Req, Res>,
+    version: number,
+    body: Input<Req>,
+    done?: (response: Res | null) => void,
+  ): void {
+    if (done) this.#pending.push((frame) => done(frame && decodeResponse(api, version, frame).body))
+    this.#connection.write(encodeRequest(api, version, 0, this.#clientId, body))
   }
 
   ask<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Promise<Res> {
     return new Promise((resolve, reject) => {
-      this.connection.request(api, version, body, TIMEOUT_MS, (error, response) => {
-        if (error === null) resolve(response!)
-        else reject(error)
+      this.send(api, version, body, (response) => {
+        if (response === null) reject(new Error(`The connection closed during ${api.name}`))
+        else resolve(response)
       })
     })
+  }
+
+  close(): void {
+    this.#connection.close()
   }
 
   /** A null name is the default entity, and a null value removes the quota. */

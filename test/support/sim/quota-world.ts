@@ -12,7 +12,7 @@ const DELETE = 1
 /** A simulated cluster with a second listener, OUTSIDE, and clients that ignore throttle times. */
 export class QuotaWorld {
   readonly cluster: SimCluster
-  readonly admin: QuotaClient
+  #admin: QuotaClient | null = null
 
   constructor(options: Partial<SimClusterOptions> = {}) {
     this.cluster = new SimCluster({
@@ -27,7 +27,11 @@ export class QuotaWorld {
       },
     })
     if (!this.cluster.waitReady()) throw new Error('The cluster did not start')
-    this.admin = this.client('admin', 9092, 'admin')
+  }
+
+  /** Connects on first use, because it counts towards the connection limits. */
+  get admin(): QuotaClient {
+    return (this.#admin ??= this.client('admin', 9092, 'admin'))
   }
 
   get nowMs(): number {
@@ -75,8 +79,8 @@ export class QuotaWorld {
   /** Sends one request and runs briefly. The returned object follows the request's state. */
   probe(client: QuotaClient): { state: 'waiting' | 'served' | 'closed' } {
     const probe: ReturnType<QuotaWorld['probe']> = { state: 'waiting' }
-    client.connection.request(metadataApi, 12, { topics: [] }, 100_000, (error) => {
-      probe.state = error === null ? 'served' : 'closed'
+    client.send(metadataApi, 12, { topics: [] }, (response) => {
+      probe.state = response === null ? 'closed' : 'served'
     })
     this.run(20)
     return probe
