@@ -7,8 +7,10 @@ import type { BrokerServer } from './broker-server.ts'
 import type { ControllerServer } from './controller-server.ts'
 import type { ListenerPlan } from '../config/listener-config.ts'
 import type { RaftManager } from './raft-manager.ts'
+import { createNodeQuotas, type NodeQuotas } from '../quota/node-quotas.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { BrokerLoggers } from '../telemetry/broker-loggers.ts'
+import type { RoutedResponse } from '../server/frame-route.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
 import type { ListenerKind, NodeServices, ServedApi } from '../api/request-context.ts'
 import type { RequestStats } from '../telemetry/request-stats.ts'
@@ -93,15 +95,38 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       events: ports.events,
     }),
     requestStats: options.requestStats,
+    quotas: quotasOf(options),
     apiVersions: (listener) => served[listener],
     advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {
       forwarded ??= new Router(API_HANDLERS, 'controller', services)
-      forwarded.route(frame, origin, (outcome) => {
-        const hasResponse = outcome !== 'none' && outcome !== 'close'
-        done(hasResponse ? Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES) : null)
-      })
+      forwarded.route(frame, { ...origin, isForwarded: true }, (outcome) => done(bodyOf(outcome)))
     },
   }
   return services
+}
+
+/** The response without its size prefix, or null if there is none. */
+function bodyOf(outcome: RoutedResponse): Buffer | null {
+  return typeof outcome === 'string' ? null : Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES)
+}
+
+function quotasOf({ brokerConfigs, plan, ports, quorum }: NodeServicesOptions): NodeQuotas {
+  const quotas = createNodeQuotas({
+    config: brokerConfigs.live,
+    perBroker: () => brokerConfigs.perBroker,
+    image: () => quorum.publisher.image,
+    clock: ports.clock,
+    events: ports.events,
+    listenerNames: {
+      broker: plan.brokers.map(({ name }) => name),
+      controller: plan.controllers.map(({ name }) => name),
+    },
+    interBrokerName: plan.interBrokerName,
+  })
+  quorum.publisher.subscribe(({ changedConfigs }) => {
+    if (changedConfigs.length === 0) return
+    for (const connections of Object.values(quotas.connections)) connections.admitWaiting()
+  })
+  return quotas
 }
