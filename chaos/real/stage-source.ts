@@ -1,4 +1,5 @@
 import type { NodeStatus, TopicStatus } from '../../broker/index.ts'
+import { NodeReader } from '../../fixture/brokers/node-reader.ts'
 import type { NodeSample } from '../../fixture/dashboard/cluster-observer.ts'
 import { processStateOf } from '../../fixture/dashboard/fault-list.ts'
 import type { Frame } from '../../fixture/dashboard/model/frame.ts'
@@ -21,6 +22,11 @@ export class StageSource implements TimedSource {
   readonly feed: RunFeed
   readonly #stage: ProcessStage
   readonly #observer: PlanObserver
+  /** A node that is starting has no state to report yet. */
+  readonly #statuses = new NodeReader(
+    STATUS_TIMEOUT_MS,
+    async (node: StageNode) => (await node.status?.().catch(() => null)) ?? null,
+  )
   /** The latest snapshot to which any node responded. */
   #snapshot: ClusterSnapshot
 
@@ -43,7 +49,7 @@ export class StageSource implements TimedSource {
   async frame(): Promise<Frame> {
     if (this.#stage.mode === 'kafka') return this.#frameFromMetadata()
     const { nodes } = this.#stage
-    const statuses = await Promise.all(nodes.map(readStatus))
+    const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))
     return this.#observer.buildFrame(nodes.map((node, i) => sampleOf(node, statuses[i] ?? null)))
   }
 
@@ -82,14 +88,6 @@ export class StageSource implements TimedSource {
       report('controller.isr-changed', { isr, previousIsr: before.isr })
     }
   }
-}
-
-function readStatus(node: StageNode): Promise<NodeStatus | null> {
-  const { promise, resolve } = Promise.withResolvers<NodeStatus | null>()
-  const timer = setTimeout(resolve, STATUS_TIMEOUT_MS, null)
-  // A node that is starting has no state to report yet.
-  ;(node.status?.() ?? Promise.resolve(null)).then(resolve, () => resolve(null))
-  return promise.finally(() => clearTimeout(timer))
 }
 
 function sampleOf(
