@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { findLesson, LESSONS, summaryOf } from '../../scenarios/lessons/catalogue.ts'
 import { columns, widthOf } from '../columns.ts'
-import { integer } from '../option-values.ts'
+import { parsePort } from '../http-flags.ts'
 
 interface Flags {
   readonly list?: true
@@ -14,7 +14,7 @@ export function demoCommand(): Command {
     .description('Learn Kafka in the browser, with short lessons on a live cluster.')
     .argument('[lesson]', 'the lesson to start with; omit it to choose in the browser')
     .option('--list', 'list the lessons')
-    .option('-p, --port <port>', 'dashboard port; 0 picks a free port', integer(0, 65_535), 0)
+    .option('-p, --port <port>', 'dashboard port; 0 picks a free port', parsePort, 0)
     .option('--json', 'print one line of JSON when ready; exit when standard input closes')
     .addHelpText('after', EXAMPLES)
     .action(run)

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { DEFAULT_SETTINGS, MAX_INTERVALS } from '../../monitor/settings.ts'
+import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import type { LagMonitorFlags } from '../lag-monitor/run-monitor.ts'
 import { duration, integer } from '../option-values.ts'
 
@@ -10,13 +11,9 @@ export function lagMonitorCommand(): Command {
     .description("Evaluate consumer lag, and serve Burrow's HTTP API and Prometheus metrics.")
     .requiredOption('--bootstrap-server <servers>', 'brokers to monitor, as host:port,host:port')
     .option('--command-config <file>', 'properties file with consumer configs')
-    .option('-p, --port <port>', 'HTTP port; 0 picks a free port', integer(0, 65_535), 8000)
-    .option('--host <address>', 'address to listen on', parseName, '127.0.0.1')
-    .option(
-      '--allowed-host <name>',
-      'another host name that the HTTP server accepts; may be repeated',
-      (name: string, earlier?: readonly string[]) => [...(earlier ?? []), parseName(name)],
-    )
+    .option('-p, --port <port>', 'HTTP port; 0 picks a free port', parsePort, 8000)
+    .option('--host <address>', 'address to listen on', parseHost, '127.0.0.1')
+    .addOption(allowedHostOption())
     .option('--cluster-name <name>', 'name in URLs and labels', DEFAULT_SETTINGS.clusterName)
     .option('--json', 'print one line of JSON when listening; exit when standard input closes')
   for (const option of evaluationOptions()) command.addOption(option.helpGroup('Evaluation:'))
@@ -65,10 +62,4 @@ Examples:
 function parseFraction(text: string): number {
   if (/^\d*\.?\d+$/.test(text) && Number(text) <= 1) return Number(text)
   throw new InvalidArgumentError('Expected a number from 0 to 1, such as 0.5.')
-}
-
-/** An empty `--host`, as from an unset shell variable, would listen on every interface. */
-function parseName(text: string): string {
-  if (text.trim() !== '') return text
-  throw new InvalidArgumentError('Expected a host name or an IP address.')
 }

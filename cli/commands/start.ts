@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
-import { parsePort } from '../metrics-flags.ts'
+import { allowedHostOption, parsePort } from '../http-flags.ts'
 import { addSetting } from '../setting-flag.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
@@ -73,11 +73,7 @@ function addNetworkOptions(command: Command): Command {
       parseUnsigned,
     )
     .option('--metrics-port <port>', 'serve Prometheus metrics; 0 picks a free port', parsePort)
-    .option(
-      '--allowed-host <name>',
-      'another host name that the HTTP servers accept; may be repeated',
-      (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
-    )
+    .addOption(allowedHostOption())
     .option('--tls [mutual]', 'require TLS; "mutual" also requires a client certificate')
     .option(
       '--user <name:password>',

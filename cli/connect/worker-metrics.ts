@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
 import type { Metric } from '../../connect/index.ts'
 import type { ControlServer } from '../../fixture/control/control-server.ts'
-import { parseHost, parsePort, toMetricsOptions, type MetricsFlags } from '../metrics-flags.ts'
+import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
+import { toMetricsOptions, type MetricsFlags } from '../metrics-flags.ts'
 
 export function addMetricsOptions(command: Command): Command {
   return command
@@ -11,11 +12,7 @@ export function addMetricsOptions(command: Command): Command {
       'bind address for the metrics; default: 127.0.0.1',
       parseHost,
     )
-    .option(
-      '--allowed-host <name>',
-      'another host name that the metrics server accepts; may be repeated',
-      (name: string, earlier?: readonly string[]) => [...(earlier ?? []), parseHost(name)],
-    )
+    .addOption(allowedHostOption())
 }
 
 /**

@@ -1,9 +1,9 @@
 import { Option } from 'commander'
+import { parsePort } from '../http-flags.ts'
 import { duration, integer, list } from '../option-values.ts'
 
 const MAX_SEED = 2 ** 31 - 1
 const MAX_RUNS = 10_000
-const MAX_PORT = 65_535
 
 /** The flags that show a run in a browser. */
 export interface ViewFlags {
@@ -56,7 +56,7 @@ export function viewOptions(): readonly Option[] {
     new Option(
       '--dashboard-port <port>',
       'serve the dashboard on this port (default: any free port)',
-    ).argParser(integer(0, MAX_PORT)),
+    ).argParser(parsePort),
     new Option(
       '--dashboard-wait',
       'start when the dashboard is opened, and serve the replay until Ctrl-C (default: in a terminal)',

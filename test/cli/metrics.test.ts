@@ -133,7 +133,7 @@ describe('--metrics-port', () => {
   })
 
   it.each([
-    [['--metrics-port', '70000'], 'Expected a port from 0 to 65535'],
+    [['--metrics-port', '70000'], 'Expected an integer from 0 to 65535'],
     [['--metrics-host', '0.0.0.0'], '--metrics-host requires --metrics-port'],
     [['--metrics-port', '0', '--allowed-host', 'http://a'], 'Expected a host name'],
   ])('server rejects %j', async (flags, message) => {
