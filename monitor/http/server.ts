@@ -1,9 +1,7 @@
-import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { findRejectionReason } from '../../src/base/request-guard.ts'
-import { createHttpServer } from '../../src/real/http-server.ts'
+import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
 import type { LagMonitor } from '../lag-monitor.ts'
 import { failure, ROUTES, type ApiResponse, type RouteParams } from './routes.ts'
 
@@ -41,14 +39,7 @@ export async function serveMonitor(
     else send(reply, failure(403, reason))
   })
   addRoutes(app, monitor)
-  try {
-    await app.listen({ host, port })
-  } catch (error) {
-    await app.close()
-    throw new KafketteError('LISTEN', `cannot listen on ${host}:${port}: ${messageOf(error)}`)
-  }
-  const name = host.includes(':') ? `[${host}]` : host
-  const url = `http://${name}:${(app.server.address() as AddressInfo).port}`
+  const { url } = await listenHttp(app, { host, port }, { name: 'lag monitor', code: 'LISTEN' })
   return { url, close: () => app.close() }
 }
 

@@ -1,6 +1,9 @@
 import type { ServerOptions } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance, FastifyServerOptions } from 'fastify'
+import { KafketteError, messageOf } from '../base/errors.ts'
+import { formatHttpUrl, reachableHost } from '../base/http-url.ts'
 
 /** Saves loading ajv and fast-json-stringify at start-up. A server with schemas sets a compiler. */
 const NO_SCHEMA_COMPILERS = {
@@ -25,4 +28,30 @@ export async function createHttpServer(
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
   return app
+}
+
+export interface ListeningServer {
+  /** The base URL at which this machine reaches the server. */
+  readonly url: string
+  readonly port: number
+}
+
+/** If it cannot listen, closes the server and throws `KafketteError` with the service's `code`. */
+export async function listenHttp(
+  app: FastifyInstance,
+  { host, port }: { readonly host: string; readonly port: number },
+  service: { readonly name: string; readonly code: string },
+): Promise<ListeningServer> {
+  try {
+    await app.listen({ port, host })
+  } catch (error) {
+    await app.close()
+    const text = `The ${service.name} cannot listen on port ${port} of ${host}: ${messageOf(error)}`
+    throw new KafketteError(
+      service.code,
+      `${text}\n  hint: choose another port, or 0 for any free port`,
+    )
+  }
+  const bound = (app.server.address() as AddressInfo).port
+  return { url: formatHttpUrl(reachableHost(host), bound), port: bound }
 }
