@@ -12,6 +12,8 @@ export interface StopRequest {
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
 export const INTERRUPTED = 130
+/** npm forwards the terminal's Ctrl-C, so the process receives it twice within this time. */
+export const REPEAT_GRACE_MS = 1000
 
 /**
  * Listens for Ctrl-C, SIGTERM, a closed terminal and, optionally, the end of standard input. A
@@ -19,7 +21,7 @@ export const INTERRUPTED = 130
  */
 export function listenForShutdown(options: {
   readonly stopsOnStdinEnd: boolean
-  /** Ignores a second signal for this long, because npm forwards the terminal's Ctrl-C. */
+  /** Ignores a second signal for this long. */
   readonly repeatGraceMs?: number
 }): StopRequest {
   const { promise, resolve } = Promise.withResolvers<string>()

@@ -13,10 +13,8 @@ import type { Report } from '../../bench/report/report.ts'
 import { textReport } from '../../bench/report/text-report.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { VERSION } from '../environment.ts'
-import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { casesOf, type CaseFlags } from './cases.ts'
-
-const REPEAT_GRACE_MS = 1000
 
 interface CommonFlags extends Partial<SessionOptions> {
   readonly json?: boolean

@@ -4,10 +4,7 @@ import {
   type DemoOptions,
 } from '../../scenarios/lessons/runner/start-demo.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
-import { listenForShutdown } from '../shutdown.ts'
-
-/** npm forwards the terminal's Ctrl-C, so the process receives it twice. */
-const REPEAT_GRACE_MS = 1000
+import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 
 /** Serves the demo until shutdown is requested, and then ends the process. */
 export async function runDemo(options: DemoOptions, json: boolean): Promise<void> {

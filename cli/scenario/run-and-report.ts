@@ -6,9 +6,9 @@ import { formatJUnit, formatReport, runScenario } from '../../scenarios/index.ts
 import type { Scenario, ScenarioReport } from '../../scenarios/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
-import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import type { RunFlags } from './run-flags.ts'
-import { REPEAT_GRACE_MS, viewRuns } from './view-runs.ts'
+import { viewRuns } from './view-runs.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2 } as const
 

@@ -2,11 +2,8 @@ import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunServer } from '../../fixture/dashboard/replay/run-server.ts'
 import type { HttpOptions } from '../../fixture/http-options.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { listenForShutdown } from '../shutdown.ts'
+import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import type { ViewFlags } from './run-flags.ts'
-
-/** npm forwards the terminal's Ctrl-C, so the process gets it twice. */
-export const REPEAT_GRACE_MS = 500
 
 export interface ViewContext {
   /** Whether the runs are simulated, so that only their replay can be shown. */
