@@ -40,6 +40,8 @@ export {
   type DistributedPhase,
   type DistributedWorker,
 } from './main/start-distributed.ts'
+import { Redactor } from '../src/base/redaction.ts'
+import { collectSecrets, redactEvents } from './config/connector-secrets.ts'
 export type { TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
 
@@ -65,6 +67,8 @@ export interface StartStandaloneOptions {
   readonly onEvent?: (event: WorkerEvent) => void
   /** Formats failure traces. Default: the error and its causes, without stack frames. */
   readonly traceOf?: TraceOf
+  /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
+  readonly redactor?: Redactor
   /** Called as each phase begins. `connectors` begins once the cluster has been reached. */
   readonly onPhase?: (phase: StartPhase) => void
 }
@@ -85,19 +89,32 @@ export interface StandaloneWorker {
  * `ConnectError`.
  */
 export async function startStandalone(options: StartStandaloneOptions): Promise<StandaloneWorker> {
+  const { redactor = new Redactor() } = options
+  try {
+    return await startWorker(options, redactor)
+  } catch (error) {
+    throw redactor.redactError(error)
+  }
+}
+
+async function startWorker(
+  options: StartStandaloneOptions,
+  redactor: Redactor,
+): Promise<StandaloneWorker> {
   const { ports, workerProperties, rest } = options
   const loggers = new Loggers(ports.clock, options.logLevel)
-  const emit = loggers.filter(options.onEvent ?? (() => undefined))
+  const emit = loggers.filter(redactEvents(redactor, options.onEvent))
   options.onPhase?.('worker')
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
+  collectSecrets(redactor, plugins, workerProperties, resolved)
   const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()
   const statuses = new MemoryStatusStore()
-  const address = (await rest?.listen(worker, emit)) ?? null
+  const address = (await rest?.listen(worker, emit, redactor)) ?? null
   const herder = new StandaloneHerder({
     worker,
     plugins,
@@ -112,6 +129,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
     random: ports.random,
     emit,
     traceOf: options.traceOf ?? causesOf,
+    redactor,
     isolation: new PluginThreads(loaded.modules),
   })
   const stop = async (): Promise<void> => {

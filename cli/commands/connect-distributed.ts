@@ -20,6 +20,7 @@ import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 /** The exit codes of Kafka's connect-distributed.sh. */
 const USAGE = 1
@@ -57,10 +58,11 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
     process.exitCode = USAGE
     return
   }
-  logUncaughtErrors()
+  const redactor = new Redactor()
+  logUncaughtErrors(redactor)
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
   const metrics = new WorkerMetricsServer()
-  const worker = await startOrExplain(workerFile, flags, metrics, stop)
+  const worker = await startOrExplain(workerFile, flags, metrics, stop, redactor)
   if (worker === null) return
   metrics.attach(worker.herder)
   process.stdout.write(
@@ -81,6 +83,7 @@ async function startOrExplain(
   flags: LogFlags & MetricsFlags,
   metrics: WorkerMetricsServer,
   stop: StopRequest,
+  redactor: Redactor,
 ): Promise<DistributedWorker | null> {
   let phase: DistributedPhase = 'worker'
   let isReady = false
@@ -98,6 +101,7 @@ async function startOrExplain(
         events: workerClientEvents(flags),
       },
       rest: new RestServer(),
+      redactor,
       client: new HttpInterWorkerClient(workerProperties),
       ...workerLogging(flags),
       onPhase: (reached) => {

@@ -21,6 +21,7 @@ import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 /** The exit codes of Kafka's connect-standalone.sh. */
 const USAGE = 1
@@ -55,10 +56,11 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
     process.exitCode = USAGE
     return
   }
-  logUncaughtErrors()
+  const redactor = new Redactor()
+  logUncaughtErrors(redactor)
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
   const metrics = new WorkerMetricsServer()
-  const worker = await startOrExplain(workerFile, connectorFiles, flags, metrics, stop)
+  const worker = await startOrExplain(workerFile, connectorFiles, flags, metrics, stop, redactor)
   if (worker === null) return
   metrics.attach(worker)
   process.stdout.write(
@@ -80,6 +82,7 @@ async function startOrExplain(
   flags: LogFlags & MetricsFlags,
   metrics: WorkerMetricsServer,
   stop: StopRequest,
+  redactor: Redactor,
 ): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
   // A signal before the connectors are started exits immediately.
@@ -107,6 +110,7 @@ async function startOrExplain(
         events: workerClientEvents(flags),
       },
       rest: new RestServer(),
+      redactor,
       ...workerLogging(flags),
       onPhase: (reached) => {
         phase = reached

@@ -7,6 +7,7 @@ import type { Plugins } from '../plugins/plugins.ts'
 import type { PluginInfo, SettingDefinition } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
 import { VersionRange } from './version-range.ts'
+import { HIDDEN } from '../../src/base/redaction.ts'
 
 const LONG_MAX = '9223372036854775807'
 const LONG_MIN = '-9223372036854775808'
@@ -21,7 +22,7 @@ const LISTED = [
   ['header-converter', 'header_converter'],
 ] as const satisfies readonly (readonly [Plugin['kind'], PluginInfo['type']])[]
 
-const ALL_KINDS: readonly Plugin['kind'][] = [
+export const ALL_KINDS: readonly Plugin['kind'][] = [
   'source',
   'sink',
   'converter',
@@ -120,7 +121,7 @@ export function definitionOf(key: ConfigKey, prefix = ''): SettingDefinition {
 /** Formats a parsed value for the REST API (Java's ConfigDef.convertToString). */
 export function textOfValue(value: ConfigValue, type: ConfigType | null): string | null {
   if (value === null) return null
-  if (type === 'password') return '[hidden]'
+  if (type === 'password') return HIDDEN
   if (value === Infinity) return LONG_MAX
   if (value === -Infinity) return LONG_MIN
   if (type === 'double' && Number.isInteger(value)) return `${String(value)}.0`

@@ -19,6 +19,7 @@ import { missingConnector } from './missing-connector.ts'
 import { classNamed, versionProblem } from './plugin-settings.ts'
 import { checkSinkTopics } from './sink-topics.ts'
 import type { ValidationContext } from './validation-context.ts'
+import { redactSettings } from '../../src/base/redaction.ts'
 
 /**
  * Validates a connector's common, plugin, transform, predicate, converter and client settings. The
@@ -32,7 +33,11 @@ export async function validateConnector(
   const raw = (await context.resolve?.(properties)) ?? properties
   const className = raw['connector.class'] ?? null
   if (className === null) {
-    throw new RequestError(400, `Connector config ${javaMap(raw)} contains no connector type`)
+    // Without a class, the types of the settings are unknown, so only their names reveal secrets.
+    throw new RequestError(
+      400,
+      `Connector config ${javaMap(redactSettings(properties))} contains no connector type`,
+    )
   }
   const plugin = connectorOf(className, context.plugins)
   const problem = versionProblem(plugin, raw['connector.plugin.version'] ?? null)

@@ -5,6 +5,7 @@ import { ConnectError } from '../api/errors.ts'
 import { headersOf } from './http-sink-config.ts'
 import { listPathLiterals } from './http-sink-url.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 const MAX_BACKOFF_MS = 60_000
 const MAX_RETRY_AFTER_MS = 3_600_000
@@ -14,7 +15,6 @@ const MAX_REDIRECTS = 20
 const MAX_RESPONSE_BYTES = 65_536
 const SHOWN_CHARS = 200
 /** Hiding shorter values, such as the 2 of `?v=2`, would garble every message. */
-const MIN_SECRET_CHARS = 4
 const RETRIABLE_STATUSES = new Set([408, 425, 429, 500, 502, 503, 504])
 
 export interface HttpRequest {
@@ -36,7 +36,7 @@ export class HttpSinkClient {
   readonly #config: Config
   readonly #context: TaskContext
   readonly #headers: Headers
-  readonly #secrets: readonly string[]
+  readonly #redactor = new Redactor()
 
   constructor(config: Config, context: TaskContext) {
     this.#config = config
@@ -46,7 +46,7 @@ export class HttpSinkClient {
       'content-type': isJson ? 'application/json' : 'text/plain; charset=utf-8',
     })
     for (const [name, value] of Object.entries(headersOf(config))) this.#headers.set(name, value)
-    this.#secrets = listSecrets(config)
+    for (const secret of listSecrets(config)) this.#redactor.add(secret)
   }
 
   /** Resolves after a 2xx response. Rejects with `RejectedRequestError` or `ConnectError`. */
@@ -132,10 +132,7 @@ export class HttpSinkClient {
 
   /** Servers often quote the credentials that they reject. */
   #redact(text: string): string {
-    return this.#secrets
-      .reduce((rest, secret) => rest.replaceAll(secret, '[hidden]'), text)
-      .replaceAll(/\s+/g, ' ')
-      .slice(0, SHOWN_CHARS)
+    return this.#redactor.redact(text).replaceAll(/\s+/g, ' ').slice(0, SHOWN_CHARS)
   }
 }
 
@@ -144,17 +141,15 @@ function describe({ method, url }: HttpRequest): string {
   return `${method} ${new URL(url).origin}`
 }
 
-/** Header values, also without a scheme such as `Bearer`; the path; query values. Longest first. */
+/** Header values, also without a scheme such as `Bearer`; the path; query values. */
 function listSecrets(config: Config): readonly string[] {
   const template = config.string('http.api.url')
   const query = new URLSearchParams(/\?[^#]*/.exec(template)?.[0])
   return [
     ...listPathLiterals(template),
     ...Object.values(headersOf(config)).flatMap((value) => [value, value.replace(/^\S+ +/, '')]),
-    ...[...query.values()].flatMap((value) => [value, encodeURIComponent(value)]),
+    ...query.values(),
   ]
-    .filter((secret) => secret.length >= MIN_SECRET_CHARS)
-    .sort((a, b) => b.length - a.length)
 }
 
 async function readBodyPrefix({ body }: Response): Promise<string> {

@@ -1,6 +1,7 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
+import { redactValidation } from '../config/connector-secrets.ts'
 import { withNulls, withoutNulls } from '../config/null-values.ts'
 import { listPlugins, pluginDefinitions } from '../config/plugin-settings.ts'
 import { validateConnector } from '../config/validate-connector.ts'
@@ -22,6 +23,7 @@ import type {
   TaskReport,
 } from './herder.ts'
 import type { InstanceId, InstanceStatus, StatusStore } from '../store/status-store.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 export interface HerderOptions extends WorkerOptions {
   readonly configs: ConfigStore
@@ -93,15 +95,27 @@ export abstract class AbstractHerder {
     return pluginDefinitions(this.options.plugins, plugin, version)
   }
 
-  validate(properties: RawConfigValues): Promise<ConfigInfos> {
+  async validate(properties: RawConfigValues): Promise<ConfigInfos> {
     const { worker, plugins } = this.options
-    return validateConnector(properties, {
-      worker,
-      plugins,
-      distributed: this.distributedChecks(),
-      create: (plugin, input) => unstartedConnector(this.options, plugin, input),
-      resolve: async (input) => ({ ...input, ...(await this.worker.resolve(withoutNulls(input))) }),
-    })
+    // A copy, because the worker need not remember the secrets of a config that may never run.
+    const redactor = new Redactor(this.options.redactor.secrets)
+    const submitted = withoutNulls(properties)
+    let resolved = submitted
+    try {
+      const infos = await validateConnector(properties, {
+        worker,
+        plugins,
+        distributed: this.distributedChecks(),
+        create: (plugin, input) => unstartedConnector(this.options, plugin, input),
+        resolve: async (input) => {
+          resolved = await this.worker.resolve(submitted, redactor)
+          return { ...input, ...resolved }
+        },
+      })
+      return redactValidation(redactor, infos, submitted, resolved)
+    } catch (error) {
+      throw redactor.redactError(error)
+    }
   }
 
   /** Worker, connector and task metrics, under Kafka Connect's MBean names. */
@@ -166,7 +180,7 @@ export abstract class AbstractHerder {
     const properties = id.task === null && stored?.nullKeys ? undefined : stored?.properties
     const status: InstanceStatus = {
       state,
-      trace,
+      trace: trace === null ? null : this.options.redactor.redact(trace),
       workerId: this.options.workerId,
       generation: this.generation(),
       version: this.pluginOf(properties)?.version ?? null,

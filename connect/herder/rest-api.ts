@@ -1,6 +1,7 @@
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { WorkerEventListener } from '../common/worker-event.ts'
 import type { Herder } from './herder.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 /**
  * The worker's view of its REST server. The server listens before the herder exists, because the
@@ -8,7 +9,11 @@ import type { Herder } from './herder.ts'
  */
 export interface RestApi {
   /** Emits an event per response. Rejects with `ConfigError` or `ConnectError`. */
-  listen(worker: WorkerConfig, emit?: WorkerEventListener): Promise<RestAddress>
+  listen(
+    worker: WorkerConfig,
+    emit?: WorkerEventListener,
+    redactor?: Redactor,
+  ): Promise<RestAddress>
   serve(herder: Herder): void
   close(): Promise<void>
 }

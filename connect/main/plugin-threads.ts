@@ -152,6 +152,7 @@ class TaskThread {
       workerProperties: worker.properties,
       connectorProperties,
       taskProperties,
+      secrets: this.#task.redactor.secrets,
       target: lifecycle.isPaused ? 'PAUSED' : 'STARTED',
       modules: this.#modules,
       isDistributed: group !== null,

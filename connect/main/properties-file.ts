@@ -4,6 +4,7 @@ import { parsePropertiesText } from '../../src/base/properties-text.ts'
 import { readConfigText } from '../../src/real/properties-file.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
+import { redactText } from '../../src/base/redaction.ts'
 
 const INITIAL_STATES: Readonly<Record<string, TargetState>> = {
   RUNNING: 'STARTED',
@@ -44,7 +45,9 @@ function parseObject(text: string): object {
     json = JSON.parse(text, keepLongDigits)
   } catch (error) {
     const hint = /(?:^|\s)(?:\/[/*]|#)/.test(text) ? ' (JSON does not allow comments)' : ''
-    throw new ConfigError(`invalid JSON${hint}: ${messageOf(error).replaceAll(/\s+/g, ' ')}`)
+    throw new ConfigError(
+      `invalid JSON${hint}: ${redactText(messageOf(error)).replaceAll(/\s+/g, ' ')}`,
+    )
   }
   if (typeof json === 'object' && json !== null && !Array.isArray(json)) return json
   throw new ConfigError('expected a JSON object with the configuration of one connector')

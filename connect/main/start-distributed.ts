@@ -15,6 +15,8 @@ import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
 import { PluginThreads } from './plugin-threads.ts'
 import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
+import { Redactor } from '../../src/base/redaction.ts'
+import { collectSecrets, redactEvents } from '../config/connector-secrets.ts'
 
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
@@ -36,6 +38,8 @@ export interface StartDistributedOptions {
   readonly onSuppressedEvent?: (event: WorkerEvent) => void
   /** Formats failure traces. Default: the error and its causes, without stack frames. */
   readonly traceOf?: TraceOf
+  /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
+  readonly redactor?: Redactor
   readonly onPhase?: (phase: DistributedPhase) => void
 }
 
@@ -55,16 +59,32 @@ export interface DistributedWorker {
 export async function startDistributed(
   options: StartDistributedOptions,
 ): Promise<DistributedWorker> {
+  const { redactor = new Redactor() } = options
+  try {
+    return await startWorker(options, redactor)
+  } catch (error) {
+    throw redactor.redactError(error)
+  }
+}
+
+async function startWorker(
+  options: StartDistributedOptions,
+  redactor: Redactor,
+): Promise<DistributedWorker> {
   const { ports, rest, client, workerProperties, onPhase } = options
   onPhase?.('worker')
   const loggers = new Loggers(ports.clock, options.logLevel)
-  const emit = loggers.filter(options.onEvent ?? (() => undefined), options.onSuppressedEvent)
+  const emit = loggers.filter(
+    redactEvents(redactor, options.onEvent),
+    redactEvents(redactor, options.onSuppressedEvent),
+  )
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
+  collectSecrets(redactor, plugins, workerProperties, resolved)
   const worker = parseDistributedConfig(resolved, createWorkerLogger(emit, null))
   checkConverters(worker, plugins)
-  const { advertisedUrl, workerId } = await rest.listen(worker, emit)
+  const { advertisedUrl, workerId } = await rest.listen(worker, emit, redactor)
   const stores = createGroupStores(worker, ports, createWorkerLogger(emit, null))
   const herder = new DistributedHerder({
     worker,
@@ -79,6 +99,7 @@ export async function startDistributed(
     random: ports.random,
     emit,
     traceOf: options.traceOf ?? causesOf,
+    redactor,
     workerId,
     url: advertisedUrl,
     ports,

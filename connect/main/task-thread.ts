@@ -28,6 +28,7 @@ import { ThreadOffsets } from './thread-offsets.ts'
 import { loadThreadPlugins } from './thread-plugins.ts'
 import { HEARTBEAT_MS } from './watched-thread.ts'
 import type { CreatedTask } from '../runtime/task-options.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 // The entry point of a thread that runs one task. Ports cannot cross threads, so it creates its
 // own.
@@ -103,6 +104,7 @@ async function create(): Promise<CreatedTask> {
     random: ports.random,
     emit,
     traceOf: stacksOf,
+    redactor: new Redactor(data.secrets),
     ...(data.isDistributed && { group: groupOffsets(worker, ports, warn) }),
   }
   const created: CreatedTask = createTask(options, {

@@ -11,6 +11,8 @@ export interface ThreadData {
   readonly workerProperties: Properties
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
+  /** The `secrets` of the worker's redactor, for the headers of dead letters. */
+  readonly secrets: ReadonlyMap<string, string>
   readonly target: TargetState
   /** The URLs of the modules loaded from `plugin.path`. */
   readonly modules: readonly string[]

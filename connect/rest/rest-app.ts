@@ -14,6 +14,7 @@ import type { BasicAuth } from './basic-auth.ts'
 import { forward } from './forwarding.ts'
 import { JsonBody } from './json-body.ts'
 import type { Method, RestResponse, RestRoute } from './rest-route.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 const JSON_TYPE = 'application/json'
 /** A placeholder that stops Fastify from adding a content type. It is removed before sending. */
@@ -43,6 +44,7 @@ export interface RestAppOptions {
   readonly allowedOrigins: string
   readonly allowedMethods: string
   readonly headerRules: string
+  readonly redactor: Redactor
   /** Receives the access log line of each response. */
   readonly onResponse: (line: string) => void
   /** Called when the Origin and Host guard rejects a request. */
@@ -59,7 +61,7 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: 1000 },
   })
   app.setNotFoundHandler((_, reply) => sendBare(reply, 404))
-  app.setErrorHandler((error, _, reply) => sendError(reply, error))
+  app.setErrorHandler((error, _, reply) => sendError(reply, options.redactor.redactError(error)))
   addGuard(app, options)
   await allowOrigins(app, options)
   addHeaders(app, parseHeaderRules(options.headerRules))

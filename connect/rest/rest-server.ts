@@ -25,6 +25,7 @@ import { loggerRoutes } from './routes/loggers.ts'
 import { pluginRoutes } from './routes/plugins.ts'
 import { rootRoutes } from './routes/root.ts'
 import { clientTls, serverTls } from '../../src/real/tls-settings.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 const REQUEST_TIMEOUT_MS = 90_000
 const LOGGER = 'org.apache.kafka.connect.runtime.rest.RestServer'
@@ -45,6 +46,7 @@ export class RestServer implements RestApi {
   readonly #options: RestServerOptions
   readonly #apps: RestApp[] = []
   #herder: Herder | null = null
+  #redactor = new Redactor()
   #log: WorkerLogger | null = null
   /** The requests that arrived during a pause; null unless the server is paused. */
   #held: { readonly socket: Socket; readonly proceed: () => void }[] | null = null
@@ -53,7 +55,12 @@ export class RestServer implements RestApi {
     this.#options = options
   }
 
-  async listen(worker: WorkerConfig, emit?: WorkerEventListener): Promise<RestAddress> {
+  async listen(
+    worker: WorkerConfig,
+    emit?: WorkerEventListener,
+    redactor?: Redactor,
+  ): Promise<RestAddress> {
+    if (redactor !== undefined) this.#redactor = redactor
     if (emit !== undefined) this.#log = createWorkerLogger(emit, null, null, LOGGER)
     const { config } = worker
     const hasAdmin = config.value('admin.listeners') !== null
@@ -153,6 +160,7 @@ export class RestServer implements RestApi {
       // As in Kafka Connect, CORS and custom headers do not apply to admin listeners.
       allowedOrigins: isMain ? config.string('access.control.allow.origin') : '',
       allowedMethods: config.string('access.control.allow.methods'),
+      redactor: this.#redactor,
       headerRules: isMain ? config.string('response.http.headers.config') : '',
       onResponse: (line) => this.#log?.emit('rest.answered', 'info', line),
       onRejected: (message) => this.#log?.emit('rest.rejected', 'warn', message),

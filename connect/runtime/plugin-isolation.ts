@@ -15,6 +15,7 @@ import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
 import type { TaskLifecycle } from './task-lifecycle.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 const SETTING = 'task.isolation'
 
@@ -24,6 +25,7 @@ export interface IsolatedTask {
   /** Config provider references are already resolved. */
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
+  readonly redactor: Redactor
   readonly offsets: OffsetStore
   readonly group: GroupOffsets | null
   readonly checks: ExactlyOnceChecks | null

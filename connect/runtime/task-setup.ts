@@ -17,6 +17,7 @@ import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
 import type { PluginIsolation } from './plugin-isolation.ts'
 import type { TaskLifecycle } from './task-lifecycle.ts'
 import type { TaskOptions } from './task-options.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 /** The dependencies that all tasks of a worker share. */
 export interface TaskFactoryOptions {
@@ -28,6 +29,8 @@ export interface TaskFactoryOptions {
   readonly random: Random
   readonly emit: WorkerEventListener
   readonly traceOf: TraceOf
+  /** Collects the secrets of the configs, to keep them out of events, traces and errors. */
+  readonly redactor: Redactor
   /** Set only in distributed mode. */
   readonly group?: GroupOffsets
   /** Implements `task.isolation=thread`. If omitted, that value is rejected. */

@@ -1,13 +1,14 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { checkOverrides } from '../config/client-settings.ts'
+import { collectSecrets } from '../config/connector-secrets.ts'
 import { warnAboutIgnoredSettings } from '../config/ignored-settings.ts'
 import { missingConnector } from '../config/missing-connector.ts'
 import { parseConnectorConfig, type ConnectorConfig } from '../config/connector-config.ts'
 import { requireNonNull, withoutNulls } from '../config/null-values.ts'
 import { ConnectError } from '../api/errors.ts'
 import { storedTaskConfigs } from '../store/task-configs.ts'
-import { ConfigResolver } from '../plugins/config-resolver.ts'
+import { ConfigResolver, type ResolvedProperties } from '../plugins/config-resolver.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import { createWorkerLogger } from '../common/worker-event.ts'
@@ -23,6 +24,7 @@ import { isolationOf } from './plugin-isolation.ts'
 import type { TaskFactoryOptions } from './task-setup.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 import type { CreatedTask } from './task-options.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 export interface WorkerListener {
   /** `trace` is null unless the state is FAILED. */
@@ -93,8 +95,11 @@ export class Worker {
   }
 
   /** Resolves config provider references. The result holds secrets: never store or expose it. */
-  async resolve(properties: Properties): Promise<Properties> {
-    return (await this.#resolver.resolve(properties)).properties
+  async resolve(
+    properties: Properties,
+    redactor: Redactor = this.#options.redactor,
+  ): Promise<Properties> {
+    return (await this.#resolve(properties, redactor)).properties
   }
 
   /** If the start fails, marks the connector FAILED and rejects. */
@@ -233,6 +238,12 @@ export class Worker {
     return this.#metrics.all(new Map(connectors), tasks)
   }
 
+  async #resolve(submitted: Properties, redactor: Redactor): Promise<ResolvedProperties> {
+    const resolved = await this.#resolver.resolve(submitted)
+    collectSecrets(redactor, this.#options.plugins, submitted, resolved.properties)
+    return resolved
+  }
+
   async #create(start: TaskStart, task: ManagedTask): Promise<CreatedTask> {
     const { id, connectorProperties, taskProperties, taskCount, checks = null } = start
     const config = await this.#configOf(id.connector, connectorProperties, () => undefined)
@@ -282,7 +293,7 @@ export class Worker {
     emit: WorkerOptions['emit'],
   ): Promise<ConnectorConfig> {
     const { plugins, worker } = this.#options
-    const { properties, ttlMs } = await this.#resolver.resolve(submitted)
+    const { properties, ttlMs } = await this.#resolve(submitted, this.#options.redactor)
     // The worker that accepted the config may have a plugin that this one lacks.
     const missing = missingConnector(properties['connector.class'] ?? '', plugins)
     if (missing !== null) throw new ConnectError(missing)

@@ -28,6 +28,7 @@ import {
 } from './plain-data.ts'
 import { VirtualTime, type VirtualClock } from './virtual-time.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 
 const LIMIT_MS = 60_000
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
@@ -299,6 +300,7 @@ export class TestConnector implements AsyncDisposable {
         if (!run.hasEnded) this.events.push(event)
       },
       traceOf: causesOf,
+      redactor: new Redactor(),
     })
     const run: WorkerRun = { herder, clock, hasEnded: false }
     return run

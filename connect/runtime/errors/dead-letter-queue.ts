@@ -7,6 +7,7 @@ import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import { javaClassOf, type TraceOf } from './failure-trace.ts'
 import type { ConnectAdmin, ConnectProducer } from '../kafka-clients.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
+import type { Redactor } from '../../../src/base/redaction.ts'
 
 const PREFIX = '__connect.errors.'
 const CLOSE_MS = 30_000
@@ -25,6 +26,7 @@ export interface DeadLetterQueueOptions {
   /** Creates a short-lived admin client for checking and creating the topic. */
   readonly admin: () => ConnectAdmin
   readonly traceOf: TraceOf
+  readonly redactor: Redactor
   readonly log: WorkerLogger
   readonly metrics: TaskMetrics
 }
@@ -92,7 +94,7 @@ export class DeadLetterQueue implements ErrorReporter {
   }
 
   #context({ stage, className, error, raw }: RecordFailure): readonly ProducerHeader[] {
-    const { id, traceOf } = this.#options
+    const { id, traceOf, redactor } = this.#options
     const values = {
       topic: raw?.topic ?? '',
       partition: String(raw?.partition ?? -1),
@@ -102,8 +104,8 @@ export class DeadLetterQueue implements ErrorReporter {
       stage,
       'class.name': className,
       'exception.class.name': javaClassOf(error),
-      'exception.message': error.message,
-      'exception.stacktrace': traceOf(error),
+      'exception.message': redactor.redact(error.message),
+      'exception.stacktrace': redactor.redact(traceOf(error)),
     }
     return Object.entries(values).map(([name, value]) => ({ key: `${PREFIX}${name}`, value }))
   }

@@ -44,7 +44,7 @@ export function createSinkTask(
 }
 
 function deadLettersOf(
-  { worker, clients, traceOf }: TaskFactoryOptions,
+  { worker, clients, traceOf, redactor }: TaskFactoryOptions,
   { config, id }: Pick<TaskSpec, 'config' | 'id'>,
   { log }: Pick<TaskOptions, 'log'>,
   metrics: SinkTaskMetrics,
@@ -62,6 +62,7 @@ function deadLettersOf(
     producer: clients.producer(deadLetterProducerSettings(worker, config, id.task)),
     admin: () => clients.admin(adminSettings(worker, config, DLQ_ADMIN_ID)),
     traceOf,
+    redactor,
     log,
     metrics,
   })

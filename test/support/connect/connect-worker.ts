@@ -11,6 +11,7 @@ import { SimWorld } from '../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../connect/testing/memory-kafka.ts'
 import { MemoryOffsets } from '../../../connect/testing/memory-offsets.ts'
 import { settle, settleFor } from '../sim/sim-promise.ts'
+import { Redactor } from '../../../src/base/redaction.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 
@@ -57,6 +58,7 @@ export class WorkerFixture {
         random,
         emit: (event) => this.events.push(event),
         traceOf: causesOf,
+        redactor: new Redactor(),
         ...(more.group && { group: more.group }),
       },
       {

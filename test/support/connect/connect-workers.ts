@@ -25,6 +25,7 @@ import { createWorkerLogger, type WorkerEvent } from '../../../connect/common/wo
 import { ConfigDef } from '../../../src/base/config-def.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
+import { Redactor } from '../../../src/base/redaction.ts'
 
 const COUNTING_SOURCE = 'test.CountingSourceConnector'
 /** The timeout for requests between workers. */
@@ -81,6 +82,7 @@ export class ConnectWorkers {
       random: ports.random,
       emit,
       traceOf: causesOf,
+      redactor: new Redactor(),
       workerId: `${name}:8083`,
       url: urlOf(name),
       ports,

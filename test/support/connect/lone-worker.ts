@@ -11,6 +11,7 @@ import { groupOffsets } from '../../../connect/store/group-stores.ts'
 import { taskName } from '../../../connect/common/task-id.ts'
 import { createWorkerLogger } from '../../../connect/common/worker-event.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
+import { Redactor } from '../../../src/base/redaction.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 
@@ -65,6 +66,7 @@ export class LoneWorker {
         random: ports.random,
         emit: ({ message }) => void this.messages.push(message),
         traceOf: causesOf,
+        redactor: new Redactor(),
         ...(more.isolation && { isolation: more.isolation }),
         group,
       },

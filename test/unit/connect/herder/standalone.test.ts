@@ -15,6 +15,7 @@ import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { scriptedSource } from '../../../support/connect/connect-scripts.ts'
 import { settle, settleFor } from '../../../support/sim/sim-promise.ts'
+import { Redactor } from '../../../../src/base/redaction.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 const NEW = { replaces: false, target: null } as const
@@ -61,6 +62,7 @@ function createHerder(): StandaloneHerder {
     random,
     emit: () => undefined,
     traceOf: causesOf,
+    redactor: new Redactor(),
   })
 }
 

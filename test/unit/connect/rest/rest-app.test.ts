@@ -17,6 +17,7 @@ import { internalRoutes } from '../../../../connect/rest/routes/internal.ts'
 import { rootRoutes } from '../../../../connect/rest/routes/root.ts'
 import { scriptedHerder } from '../../../support/connect/scripted-herder.ts'
 import { TEST_CERTIFICATE, TEST_KEY } from '../../../support/ports/test-certificate.ts'
+import { Redactor } from '../../../../src/base/redaction.ts'
 
 const INFO = { name: 'c', properties: {}, tasks: [], type: 'source' } as const
 const apps: RestApp[] = []
@@ -35,6 +36,7 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
     auth: null,
     allowedOrigins: '',
     allowedMethods: '',
+    redactor: new Redactor(),
     headerRules: '',
     hosts: { bindHost: '', allowedHosts: null },
     onRejected: () => undefined,
