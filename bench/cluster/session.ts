@@ -7,6 +7,7 @@ import type { Properties } from '../../chaos/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/cluster-options.ts'
 import type { CaseResult, Report } from '../report/report.ts'
 import { Target } from './target.ts'
+import { redactSettings } from '../../src/base/redaction.ts'
 
 /** By default, both brokers keep a deleted topic's files for a minute, well into later runs. */
 export const PROMPT_DELETION = {
@@ -99,7 +100,12 @@ export class Session {
       format: 1,
       benchmark,
       ...this.#heading,
-      settings: { runs, bootstrapServer, brokerProperties: this.properties, ...settings },
+      settings: {
+        runs,
+        bootstrapServer,
+        brokerProperties: redactSettings(this.properties),
+        ...settings,
+      },
       cases,
     }
   }

@@ -9,6 +9,7 @@ import { colors } from '../../src/real/colors.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import type { RunFlags } from './run-flags.ts'
 import { viewRuns } from './view-runs.ts'
+import { redactCommand } from '../../src/base/redaction.ts'
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2 } as const
 
@@ -52,7 +53,7 @@ async function run(
       onProgress: ({ text, atMs }) =>
         process.stderr.write(`${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`),
       onOutput: flags.verbose === true ? (text) => process.stderr.write(text) : undefined,
-      rerun: (...selection) => rerunCommand(words, ...selection),
+      rerun: (...selection) => rerunCommand(redactCommand(words), ...selection),
     })
   } catch (error) {
     if (!stop.signal.aborted) throw error

@@ -12,11 +12,13 @@ import type { RunReport, TimelineEntry } from './report.ts'
 import { EVIDENCE_APIS } from './request-evidence.ts'
 import { formatMs, RunClock } from './run-clock.ts'
 import type { Input, Scenario } from './scenario.ts'
+import { createRedactor, redactFindings } from './scenario-secrets.ts'
 import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
 import { AppStage } from './stage.ts'
 import { AppFailure, Supervisor } from './supervisor.ts'
 import { Traffic } from './traffic.ts'
 import { deliveriesOf, expectationsOf, inputOf, isInline, requestsOf } from './validate.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 
 /** Longer than the clients' default session timeouts, which a group may have to wait for. */
 const DEFAULT_TIMEOUT = '60s'
@@ -47,6 +49,7 @@ class AppRun {
   readonly #options: AppRunOptions
   readonly #clock: RunClock
   readonly #traffic: Traffic
+  readonly #redactor: Redactor
   readonly #timeoutMs: number
   readonly #faults: readonly ReturnType<typeof emptyReport>[]
   readonly #judge = new Judge(() => this.#evidence())
@@ -61,6 +64,7 @@ class AppRun {
     this.#options = options
     this.#clock = new RunClock(options.signal)
     this.#traffic = new Traffic(this.#clock)
+    this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
     this.#faults = options.faults.map(emptyReport)
   }
@@ -89,14 +93,15 @@ class AppRun {
     const stopError = await this.#close()
     signal?.throwIfAborted()
     error = violation === null ? (error ?? stopError) : null
+    const findings = redactFindings(this.#redactor, { error, violation, checks })
     const outcome: RunOutcome = {
       seed,
       verdict: violation !== null ? 'fail' : error === null ? 'pass' : 'error',
       tookMs: this.#clock.nowMs(),
-      error,
-      violation,
+      error: findings.error,
+      violation: findings.violation,
       faults: this.#faults.map((fault) => ({ ...fault })),
-      checks,
+      checks: findings.checks,
       crashes: this.#supervisor?.crashes ?? 0,
     }
     viewer?.conclude(outcomeOf(outcome, endMs))
@@ -287,8 +292,9 @@ class AppRun {
     this.#progress(text, isInjection)
   }
 
-  #progress(text: string, isInjection = false): void {
+  #progress(message: string, isInjection = false): void {
     if (this.#clock.signal.aborted) return
+    const text = this.#redactor.redact(message)
     const { viewer, onProgress } = this.#options
     const atMs = this.#clock.nowMs()
     if (isInjection) viewer?.feed.noteFault(atMs, text)
