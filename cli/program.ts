@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { COMMANDS } from './commands.ts'
 import { VERSION } from './environment.ts'
+import { HIDDEN, redactText } from '../src/base/redaction.ts'
 
 /** Commands that mirror Kafka's tools use Kafka's exit codes instead of these. */
 const FAILED = 1
@@ -15,6 +16,7 @@ export async function run(argv: readonly string[]): Promise<void> {
     .version(VERSION, '-V, --version')
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')
+    .configureOutput({ outputError: (text, write) => write(hideOptionValue(text)) })
     .exitOverride()
     .enablePositionalOptions()
   const [, , wanted = ''] = argv
@@ -47,6 +49,11 @@ function withoutUnknownHelp(argv: readonly string[]): readonly string[] {
   return first === 'help' && name !== undefined && !isCommand(name) ? argv.toSpliced(2, 1) : argv
 }
 
+/** Commander quotes all of a misspelled `--user=alice:secret`. */
+function hideOptionValue(message: string): string {
+  return message.replace(/^(error: unknown option '[^=']*=).*'/s, `$1${HIDDEN}'`)
+}
+
 /** A closed pipe, as with `| head`, is not an error. */
 function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') throw error
@@ -60,6 +67,6 @@ function report(error: unknown): number {
     return error.code === 'CONFIG' ? USAGE : FAILED
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : messageOf(error)
-  process.stderr.write(`kafkette: unexpected error, please report it\n${text}\n`)
+  process.stderr.write(`kafkette: unexpected error, please report it\n${redactText(text)}\n`)
   return FAILED
 }

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from 'commander'
+import { ConfigError } from '../src/base/errors.ts'
 
 /** Collects the values of a repeated `--set name=value`. */
 export function addSetting(
@@ -6,6 +6,7 @@ export function addSetting(
   earlier: Readonly<Record<string, string>> | undefined,
 ): Readonly<Record<string, string>> {
   const at = text.indexOf('=')
-  if (at <= 0) throw new InvalidArgumentError('expected name=value')
+  // Commander would quote the argument of an `InvalidArgumentError`, which may hold a password.
+  if (at <= 0) throw new ConfigError('--set: expected name=value')
   return { ...earlier, [text.slice(0, at).trim()]: text.slice(at + 1).trim() }
 }

@@ -10,6 +10,7 @@ import { toMetricsOptions } from '../metrics-flags.ts'
 import { optionHelp } from '../options/option-help.ts'
 import { flag, option, parseOptions, type ParsedOptions } from '../options/option-parser.ts'
 import { OptionError, UsageError } from '../tool-errors.ts'
+import { HIDDEN } from '../../src/base/redaction.ts'
 
 const FAILED = 1
 
@@ -68,7 +69,10 @@ async function serve(args: readonly string[], io: ToolIo): Promise<number> {
     const overrides = options.values('override')
     const problem = overrides.find((entry) => entry.indexOf('=') <= 0)
     if (problem !== undefined) {
-      io.err(`error: --override: expected property=value, not "${problem}"`)
+      // The text after a mistyped separator may be a password.
+      io.err(
+        `error: --override: expected property=value, not "${problem.replace(/([^\w.-]).+/s, `$1${HIDDEN}`)}"`,
+      )
       return FAILED
     }
     const logLevel = parseValue(options, 'log-level', parseLogLevel)

@@ -8,6 +8,7 @@ import {
 import type { Admin, ScramUpsertion } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { executionMessage, withCallName, ToolError } from '../tool-errors.ts'
+import { HIDDEN } from '../../src/base/redaction.ts'
 
 const SALT_BYTES = 20
 
@@ -21,7 +22,9 @@ export function scramUpsertion(name: string, text: string): ScramUpsertion {
   const [match, iterationsText, password = ''] =
     /^(?:iterations=(-?[0-9]*),)?password=(.*)$/.exec(text) ?? []
   if (match === undefined) {
-    throw new ToolError(`Invalid credential property ${name.replaceAll('-', '_')}=${text}`)
+    throw new ToolError(
+      `Invalid credential property ${name.replaceAll('-', '_')}=${HIDDEN}; expected [iterations=N,]password=PASSWORD`,
+    )
   }
   const isDefault = iterationsText === undefined || iterationsText === '-1'
   const iterations = isDefault ? MIN_SCRAM_ITERATIONS : Number(iterationsText)

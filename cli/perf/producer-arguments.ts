@@ -14,6 +14,7 @@ import {
 } from '../options/argument-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 import { filePayloads, monotonicPayloads, randomPayloads, type Payloads } from './payloads.ts'
+import { redactCommand } from '../../src/base/redaction.ts'
 
 const DEFAULT_TRANSACTION_DURATION_MS = 3000
 const DEFAULT_REPORTING_INTERVAL_MS = 5000
@@ -153,7 +154,8 @@ function propertiesOf({ values, repeated }: ParsedArguments): Properties {
   }
   for (const entry of repeated.get('command-property') ?? repeated.get('producer-props') ?? []) {
     const [, name, value] = /^([^=]+)=([^=]+)$/.exec(entry) ?? []
-    if (name === undefined || value === undefined) throw new ToolError(`Invalid property: ${entry}`)
+    if (name === undefined || value === undefined)
+      throw new ToolError(`Invalid property: ${redactCommand([entry]).join()}`)
     properties[name] = value
   }
   const servers = textOf(values, 'bootstrap-server')

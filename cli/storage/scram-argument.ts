@@ -9,6 +9,7 @@ import {
   type ScramMechanism,
 } from '../../src/base/scram.ts'
 import type { ScramCredential } from '../../fixture/server/format-storage.ts'
+import { HIDDEN } from '../../src/base/redaction.ts'
 
 const SALT_BYTES = 20
 const KNOWN: ReadonlySet<string> = new Set([
@@ -21,11 +22,12 @@ const KNOWN: ReadonlySet<string> = new Set([
 
 /**
  * Parses `SCRAM-SHA-256=[name=alice,password=secret]`. `iterations` and `salt` are optional, and
- * `saltedpassword` may replace `password`. Throws a FORMAT error with Kafka's message.
+ * `saltedpassword` may replace `password`. Throws a FORMAT error with Kafka's message, but without the
+ * parts that may be a password.
  */
 export function scramCredential(text: string): ScramCredential {
   const at = text.indexOf('=')
-  if (at < 0) throw formatError(`Failed to find equals sign in SCRAM argument '${text}'`)
+  if (at < 0) throw formatError(`Failed to find equals sign in SCRAM argument ${HIDDEN}`)
   const mechanism = mechanismOf(text.slice(0, at))
   const fields = parseFields(text.slice(at + 1))
   const name = fields.get('name')
@@ -60,7 +62,7 @@ function parseFields(text: string): ReadonlyMap<string, string> {
   return new Map(
     entries.map((entry) => {
       const at = entry.indexOf('=')
-      if (at < 0) throw formatError(`No equals sign found in SCRAM component: ${entry}`)
+      if (at < 0) throw formatError(`No equals sign found in SCRAM component: ${HIDDEN}`)
       return [entry.slice(0, at), entry.slice(at + 1).replace(/^"(.*)"$/s, '$1')] as const
     }),
   )
@@ -106,7 +108,8 @@ function resolveSaltedPassword(
 
 function bytesOf(what: string, text: string): Buffer {
   const isBase64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/
-  if (!isBase64.test(text)) throw formatError(`Failed to decode given ${what}: ${text}`)
+  if (!isBase64.test(text))
+    throw formatError(`Failed to decode given ${what}: ${what === 'salt' ? text : HIDDEN}`)
   return Buffer.from(text, 'base64')
 }
 

@@ -365,7 +365,7 @@ describe('kafkette storage', () => {
       'streams.version=1 is not supported by this version, only streams.version=0.',
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
-    [['--add-scram', 'x'], "Failed to find equals sign in SCRAM argument 'x'"],
+    [['--add-scram', 'x'], 'Failed to find equals sign in SCRAM argument [hidden]'],
   ])('rejects %o', async (flags, message) => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)

@@ -93,7 +93,7 @@ describe('scramUpsertion', () => {
       'Iterations 12 is less than the minimum 4096 required for SCRAM-SHA-256',
     )
     expect(() => scramUpsertion('SCRAM-SHA-256', 'pass=a')).toThrow(
-      'Invalid credential property SCRAM_SHA_256=pass=a',
+      'Invalid credential property SCRAM_SHA_256=[hidden]; expected [iterations=N,]password=PASSWORD',
     )
   })
 })

@@ -33,12 +33,12 @@ describe('the credential of --add-scram', () => {
   })
 
   it.each([
-    ['nonsense', "Failed to find equals sign in SCRAM argument 'nonsense'"],
+    ['nonsense', 'Failed to find equals sign in SCRAM argument [hidden]'],
     ['SCRAM-SHA-1=[name=a,password=x]', 'The add-scram mechanism SCRAM-SHA-1 is not supported.'],
     [`${SHA_256}name=a`, 'Expected configuration string to start with ['],
     [`${SHA_256}[`, 'Expected configuration string to end with ]'],
-    [`${SHA_256}[]`, 'No equals sign found in SCRAM component: '],
-    [`${SHA_256}[name="a,b",password=x]`, 'No equals sign found in SCRAM component: b"'],
+    [`${SHA_256}[]`, 'No equals sign found in SCRAM component: [hidden]'],
+    [`${SHA_256}[name="a,b",password=x]`, 'No equals sign found in SCRAM component: [hidden]'],
     [`${SHA_256}[password=x]`, "You must supply 'name' to add-scram"],
     [`${SHA_256}[name=a,salt=%%%,iterations=1]`, 'Failed to decode given salt: %%%'],
     [`${SHA_256}[name=a,iterations=x]`, 'Failed to parse iterations count: x'],
