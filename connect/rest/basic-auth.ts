@@ -1,5 +1,5 @@
-import { timingSafeEqual, createHash } from 'node:crypto'
 import { ConfigError } from '../../src/base/errors.ts'
+import { isSameSecret } from '../../src/real/same-secret.ts'
 import { readConfigText, readPropertiesFile } from '../../src/real/properties-file.ts'
 
 const ENTRY = /KafkaConnect\s*\{([^}]*)\}/
@@ -15,10 +15,10 @@ const INTERNAL = [
 
 /** Basic authentication against a properties file (Kafka's BasicAuthSecurityRestExtension). */
 export class BasicAuth {
-  readonly #users: ReadonlyMap<string, Buffer>
+  readonly #users: ReadonlyMap<string, string>
 
   constructor(users: Readonly<Record<string, string>>) {
-    this.#users = new Map(Object.entries(users).map(([name, password]) => [name, digest(password)]))
+    this.#users = new Map(Object.entries(users))
   }
 
   /**
@@ -54,11 +54,6 @@ export class BasicAuth {
     const colon = credentials.indexOf(':')
     const expected = this.#users.get(credentials.slice(0, colon))
     if (colon < 0 || expected === undefined) return false
-    return timingSafeEqual(digest(credentials.slice(colon + 1)), expected)
+    return isSameSecret(credentials.slice(colon + 1), expected)
   }
-}
-
-/** Hashing gives all passwords the same length, which a constant-time comparison needs. */
-function digest(password: string): Buffer {
-  return createHash('sha256').update(password).digest()
 }
