@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
+import { setFileOption } from '../secret-input.ts'
 import { addSetting } from '../setting-flag.ts'
 import { duration, integer, list, size } from '../option-values.ts'
 
@@ -27,6 +28,7 @@ export function commonOptions(runs: string): readonly Option[] {
     new Option('--set <name=value>', 'set a broker property on both sides; may be repeated')
       .argParser(addSetting)
       .conflicts(EXTERNAL),
+    setFileOption().conflicts(EXTERNAL),
     option('--runs <count>', `measured runs per side (default: ${runs})`, integer(1, 1000)),
     new Option('--json', 'print JSON instead of tables'),
     new Option('--html <file>', 'also write a page with charts'),

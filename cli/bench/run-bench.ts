@@ -13,10 +13,12 @@ import type { Report } from '../../bench/report/report.ts'
 import { textReport } from '../../bench/report/text-report.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { VERSION } from '../environment.ts'
+import { readSettings } from '../secret-input.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { casesOf, type CaseFlags } from './cases.ts'
 
 interface CommonFlags extends Partial<SessionOptions> {
+  readonly setFile?: string
   readonly json?: boolean
   readonly html?: string
 }
@@ -82,7 +84,10 @@ async function run(
   })
   try {
     const report = await benchmark(
-      await Session.open(flags, { version: VERSION, signal, progress }),
+      await Session.open(
+        { ...flags, set: readSettings(flags) },
+        { version: VERSION, signal, progress },
+      ),
     )
     progress('')
     process.stdout.write(

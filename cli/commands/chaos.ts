@@ -5,6 +5,7 @@ import { choiceOption } from '../log-flags.ts'
 import { duration, integer } from '../option-values.ts'
 import type { ChaosFlags } from '../scenario/run-chaos.ts'
 import { parseSeed, runOptions, viewOptions } from '../scenario/run-flags.ts'
+import { setFileOption } from '../secret-input.ts'
 import { addSetting } from '../setting-flag.ts'
 
 export function chaosCommand(): Command {
@@ -42,6 +43,7 @@ export function chaosCommand(): Command {
     .option('--partitions <count>', 'partitions of each topic (default: 3)', integer(1, 1000))
     .option('--brokers <count>', 'number of brokers (default: 3)', integer(1, 100))
     .option('--set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
+    .addOption(setFileOption())
     .option(
       '--timeout <time>',
       'how long the application may take to start or to make progress (default: 60s)',

@@ -2,8 +2,9 @@ import { Command } from 'commander'
 import { findLesson, LESSONS, summaryOf } from '../../scenarios/lessons/catalogue.ts'
 import { columns, widthOf } from '../columns.ts'
 import { parsePort } from '../http-flags.ts'
+import { readToken, tokenFileOption, type TokenFlags } from '../secret-input.ts'
 
-interface Flags {
+interface Flags extends TokenFlags {
   readonly list?: true
   readonly port: number
   readonly json?: true
@@ -15,17 +16,19 @@ export function demoCommand(): Command {
     .argument('[lesson]', 'the lesson to start with; omit it to choose in the browser')
     .option('--list', 'list the lessons')
     .option('-p, --port <port>', 'dashboard port; 0 picks a free port', parsePort, 0)
+    .addOption(tokenFileOption())
     .option('--json', 'print one line of JSON when ready; exit when standard input closes')
     .addHelpText('after', EXAMPLES)
     .action(run)
 }
 
-async function run(lesson: string | undefined, { list, port, json }: Flags): Promise<void> {
+async function run(lesson: string | undefined, flags: Flags): Promise<void> {
+  const { list, port, json } = flags
   if (lesson !== undefined) findLesson(lesson)
   if (list === true) return console.log(json ? JSON.stringify(LESSONS.map(summaryOf)) : listText())
   // Imported lazily, because it loads the broker, Connect and kafkajs.
   const { runDemo } = await import('../demo/run-demo.ts')
-  await runDemo({ lesson, port }, json === true)
+  await runDemo({ lesson, port, token: readToken(flags) }, json === true)
 }
 
 function listText(): string {

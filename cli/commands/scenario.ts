@@ -7,7 +7,7 @@ import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/r
 type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
 
 const FILE_ONLY = ['runs', 'only', 'shrink', 'repeats', 'junit'] as const
-const RUN_ONLY = ['html', 'dashboard', 'dashboardPort', 'dashboardWait'] as const
+const RUN_ONLY = ['html', 'dashboard', 'dashboardPort', 'dashboardWait', 'tokenFile'] as const
 const BUILTIN_ONLY = ['seeds', 'twins', 'bootstrapServer', 'out', 'records'] as const
 
 export function scenarioCommand(): Command {

@@ -1,8 +1,10 @@
 import { Command, InvalidArgumentError } from 'commander'
+import { TOKEN_VARIABLE } from '../../fixture/http-options.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
 import { allowedHostOption, parsePort } from '../http-flags.ts'
+import { setFileOption, tokenFileOption, userFileOption } from '../secret-input.ts'
 import { addSetting } from '../setting-flag.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
@@ -39,6 +41,7 @@ export function startCommand(): Command {
     )
     .option('--dashboard', 'serve a web page that shows the cluster and injects faults')
     .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
+    .addOption(setFileOption())
     .option('--json', 'print one line of JSON when ready; exit when standard input closes')
     .addOption(logLevelOption('warn'))
     .addOption(logFormatOption())
@@ -74,12 +77,14 @@ function addNetworkOptions(command: Command): Command {
     )
     .option('--metrics-port <port>', 'serve Prometheus metrics; 0 picks a free port', parsePort)
     .addOption(allowedHostOption())
+    .addOption(tokenFileOption())
     .option('--tls [mutual]', 'require TLS; "mutual" also requires a client certificate')
     .option(
       '--user <name:password>',
       'require a SASL login; may be repeated. GET /clients/java returns the client settings',
       addUser,
     )
+    .addOption(userFileOption())
 }
 
 const EXAMPLES = `
@@ -143,12 +148,13 @@ async function runUntilShutdown(
 /** The command owns standard output and the exit code. */
 async function runCommand(
   command: readonly string[],
-  { cluster, control, containerServers }: Started,
+  { cluster, control, containerServers, token }: Started,
   stop: StopRequest,
 ): Promise<void> {
   const env = {
     ...cluster.env,
     ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }),
+    ...(token !== undefined && { [TOKEN_VARIABLE]: token }),
     ...(cluster.dashboardUrl !== null && { KAFKETTE_DASHBOARD_URL: cluster.dashboardUrl }),
     ...(cluster.metricsUrl !== null && { KAFKETTE_METRICS_URL: cluster.metricsUrl }),
     ...(containerServers !== null && { KAFKETTE_CONTAINER_BOOTSTRAP_SERVERS: containerServers }),
@@ -188,7 +194,8 @@ function addUser(
 ): Readonly<Record<string, string>> {
   const [, name, password] = /^([^:]+):(.+)$/.exec(text) ?? []
   if (name === undefined || password === undefined) {
-    throw new InvalidArgumentError('expected name:password')
+    // Commander would quote the argument of an `InvalidArgumentError`.
+    throw new ConfigError('--user: expected name:password')
   }
   return { ...earlier, [name]: password }
 }

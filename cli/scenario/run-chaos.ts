@@ -1,10 +1,12 @@
 import { readRecordsFile } from '../../scenarios/application/records-file.ts'
 import { randomFaults } from '../../scenarios/index.ts'
 import type { Guarantee, RandomFaultKind, RecordMatch, Scenario } from '../../scenarios/index.ts'
+import { readSettings, type SettingFlags } from '../secret-input.ts'
 import { runAndReport } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
+import { redactCommand } from '../../src/base/redaction.ts'
 
-export interface ChaosFlags extends RunFlags {
+export interface ChaosFlags extends RunFlags, SettingFlags {
   readonly input: string
   readonly output: string
   readonly expect: Guarantee
@@ -16,19 +18,18 @@ export interface ChaosFlags extends RunFlags {
   readonly topic?: readonly string[]
   readonly partitions?: number
   readonly brokers?: number
-  readonly set?: Readonly<Record<string, string>>
   readonly timeout?: number
 }
 
 export async function runChaos(command: readonly string[], flags: ChaosFlags): Promise<void> {
   const { input, output, match, outputMatch, partitions, records } = flags
   const scenario: Scenario = {
-    name: command.join(' '),
+    name: redactCommand(command).join(' '),
     cluster: {
       brokers: flags.brokers,
       properties: {
         ...(partitions !== undefined && { 'num.partitions': partitions }),
-        ...flags.set,
+        ...readSettings(flags),
       },
     },
     topics: Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
@@ -61,6 +62,7 @@ function scenarioWords(flags: ChaosFlags): readonly string[] {
     partitions,
     brokers,
     set: Object.entries(flags.set ?? {}).map((setting) => setting.join('=')),
+    'set-file': flags.setFile,
     timeout: timeout === undefined ? undefined : `${timeout}ms`,
   }
   return Object.entries(values).flatMap(([name, value]) =>

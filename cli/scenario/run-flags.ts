@@ -1,12 +1,13 @@
 import { Option } from 'commander'
 import { parsePort } from '../http-flags.ts'
 import { duration, integer, list } from '../option-values.ts'
+import { tokenFileOption, type TokenFlags } from '../secret-input.ts'
 
 const MAX_SEED = 2 ** 31 - 1
 const MAX_RUNS = 10_000
 
 /** The flags that show a run in a browser. */
-export interface ViewFlags {
+export interface ViewFlags extends TokenFlags {
   readonly html?: string
   readonly dashboard?: boolean
   readonly dashboardPort?: number
@@ -62,5 +63,6 @@ export function viewOptions(): readonly Option[] {
       'start when the dashboard is opened, and serve the replay until Ctrl-C (default: in a terminal)',
     ),
     new Option('--no-dashboard-wait', 'start at once, and exit when the run ends'),
+    tokenFileOption(),
   ]
 }

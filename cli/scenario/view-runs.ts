@@ -2,6 +2,7 @@ import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunServer } from '../../fixture/dashboard/replay/run-server.ts'
 import type { HttpOptions } from '../../fixture/http-options.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { readToken } from '../secret-input.ts'
 import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import type { ViewFlags } from './run-flags.ts'
 
@@ -47,8 +48,11 @@ export async function viewRuns(flags: ViewFlags, context: ViewContext, runs: Run
 
 function dashboardOf(flags: ViewFlags, { http = null }: ViewContext): HttpOptions | null {
   const { dashboard, dashboardPort: port, dashboardWait } = flags
-  if (port !== undefined) return { ...http, port }
-  if (dashboard === true || http !== null) return http ?? {}
+  if (dashboard === true || port !== undefined || http !== null) {
+    const token = (flags.tokenFile === undefined ? http?.token : undefined) ?? readToken(flags)
+    return { ...http, port: port ?? http?.port, token }
+  }
+  if (flags.tokenFile !== undefined) throw new ConfigError('--token-file requires --dashboard')
   if (dashboardWait === undefined) return null
   throw new ConfigError(`--${dashboardWait ? '' : 'no-'}dashboard-wait requires --dashboard`)
 }

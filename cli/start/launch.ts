@@ -1,14 +1,24 @@
 import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/cluster-options.ts'
 import type { Cluster } from '../../fixture/cluster.ts'
 import type { ControlServer } from '../../fixture/control/control-server.ts'
+import type { HttpOptions } from '../../fixture/http-options.ts'
 import { CONTAINER_PORT, HOST } from '../../fixture/node/node-plan.ts'
 import { startCluster } from '../../fixture/start-cluster.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
+import {
+  readSettings,
+  readToken,
+  readUsers,
+  type SettingFlags,
+  type TokenFlags,
+  type UserFlags,
+} from '../secret-input.ts'
 import { loggingFromVariables } from '../server/kafka-variables.ts'
 import { readStartVariables } from './start-variables.ts'
 
-export interface StartFlags extends LogFlags {
+export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, UserFlags {
   readonly brokers: number
   readonly port?: number
   readonly advertisedHost?: string
@@ -25,14 +35,14 @@ export interface StartFlags extends LogFlags {
   readonly isolation: Isolation
   readonly clock?: ClockKind
   readonly tls?: true | 'mutual'
-  readonly user?: Readonly<Record<string, string>>
-  readonly set?: Readonly<Record<string, string>>
   readonly json?: boolean
 }
 
 export interface Started {
   readonly cluster: Cluster
   readonly control: ControlServer | null
+  /** The token of the control API, the dashboard and the metrics. */
+  readonly token: string | undefined
   /** The bind address of the brokers' main listener. */
   readonly bindHost: string
   /** The bind address of the HTTP servers whose port the user chose. */
@@ -50,14 +60,19 @@ const KAFKA_DEFAULTS = { 'auto.create.topics.enable': 'true' }
 
 /** Starts the cluster and the control API that the flags and the environment describe. */
 export async function launch(
-  flags: StartFlags,
+  given: StartFlags,
   hasCommand: boolean,
   signal: AbortSignal,
 ): Promise<Started> {
+  const flags = { ...given, user: readUsers(given), set: readSettings(given) }
+  const token = tokenOf(flags)
   const { properties, clusterId } = readStartVariables(process.env, hasCommand, printWarning)
+  if (token !== undefined && connectOptions(flags) !== undefined) {
+    printWarning('The token does not protect the Connect REST API')
+  }
   const logging = loggingFromVariables(process.env, flags.logLevel, printWarning)
   const cluster = await startCluster({
-    ...toClusterOptions(flags),
+    ...toClusterOptions(flags, token),
     clusterId,
     properties: {
       ...KAFKA_DEFAULTS,
@@ -76,11 +91,13 @@ export async function launch(
   try {
     return {
       cluster,
-      control: port === undefined ? null : await cluster.control({ port, ...httpAccess(flags) }),
+      control:
+        port === undefined ? null : await cluster.control({ port, token, ...httpAccess(flags) }),
+      token,
       bindHost: advertisedHost === HOST ? HOST : ALL_INTERFACES,
       httpHost: httpAccess(flags).host,
       containerServers: containerServers(flags, cluster),
-      fromVariables: Object.keys(properties).filter((name) => flags.set?.[name] === undefined),
+      fromVariables: Object.keys(properties).filter((name) => flags.set[name] === undefined),
     }
   } catch (error) {
     await cluster.stop()
@@ -94,7 +111,16 @@ function timestampDefaults(flags: StartFlags): Readonly<Record<string, string>> 
   return hasImpliedClock ? { 'log.message.timestamp.type': 'CreateTime' } : {}
 }
 
-function toClusterOptions(flags: StartFlags): StartClusterOptions {
+/** Returns undefined if no server would check the token. */
+function tokenOf(flags: StartFlags): string | undefined {
+  const { controlPort, metricsPort, tokenFile } = flags
+  if ((controlPort ?? metricsPort) !== undefined || dashboardOptions(flags) !== false)
+    return readToken(flags)
+  if (tokenFile === undefined) return undefined
+  throw new ConfigError('--token-file requires --control-port, --dashboard or --metrics-port')
+}
+
+function toClusterOptions(flags: StartFlags, token: string | undefined): StartClusterOptions {
   const { tls, user, metricsPort } = flags
   const dashboard = dashboardOptions(flags)
   return {
@@ -106,8 +132,8 @@ function toClusterOptions(flags: StartFlags): StartClusterOptions {
     connect: connectOptions(flags),
     security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
     isolation: flags.isolation,
-    dashboard,
-    metrics: metricsPort !== undefined && { port: metricsPort, ...httpAccess(flags) },
+    dashboard: dashboard && { ...dashboard, token },
+    metrics: metricsPort !== undefined && { port: metricsPort, token, ...httpAccess(flags) },
     // The dashboard has a button that advances the clock.
     clock: flags.clock ?? (dashboard === false ? 'real' : 'virtual'),
     storage: 'disk',
@@ -128,7 +154,7 @@ function connectOptions(flags: StartFlags): StartClusterOptions['connect'] {
 }
 
 /** Like the REST API, the dashboard stays on the loopback interface unless the user chose its port. */
-function dashboardOptions(flags: StartFlags): StartClusterOptions['dashboard'] {
+function dashboardOptions(flags: StartFlags): HttpOptions | false {
   const { dashboard, dashboardPort: port } = flags
   if (port !== undefined) return { port, ...httpAccess(flags) }
   return dashboard === true && { ...httpAccess(flags), host: HOST }

@@ -47,6 +47,7 @@ export function banner(started: Started): string {
     ...(cluster.metricsUrl === null
       ? []
       : [`  metrics at ${cluster.metricsUrl}${bindNote(httpHost)}`]),
+    ...(started.token === undefined ? [] : ['  HTTP requests require the token']),
     `  data in ${cluster.dataDir ?? 'memory'}`,
     ...(fromVariables.length === 0
       ? []

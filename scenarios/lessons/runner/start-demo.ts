@@ -7,6 +7,8 @@ import { LessonRunner } from './lesson-runner.ts'
 export interface DemoOptions {
   /** The dashboard's port; 0 picks a free one. */
   readonly port: number
+  /** The token that the dashboard requires. */
+  readonly token?: string
   /** The lesson to start with. */
   readonly lesson?: string
 }
@@ -26,7 +28,7 @@ const PROPERTIES = {
 }
 
 /** Starts three brokers, two Connect workers and a dashboard with the lessons. */
-export async function startDemo({ port, lesson }: DemoOptions): Promise<Demo> {
+export async function startDemo({ port, token, lesson }: DemoOptions): Promise<Demo> {
   const k = await startCluster({
     brokers: 3,
     connect: { workers: 2 },
@@ -42,7 +44,7 @@ export async function startDemo({ port, lesson }: DemoOptions): Promise<Demo> {
   }
   try {
     const { url } = await serveClusterDashboard(k, {
-      http: { port },
+      http: { port, token },
       title: 'Demo',
       addLessons: (source) => {
         runner = new LessonRunner(k, source, LESSONS)

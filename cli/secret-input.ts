@@ -1,0 +1,145 @@
+// Secrets from files and environment variables, which the process list does not show. No error
+// quotes their content.
+import { closeSync, openSync, readSync } from 'node:fs'
+import { Option } from 'commander'
+import { checkToken, TOKEN_VARIABLE } from '../fixture/http-options.ts'
+import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { decodeConfigText } from '../src/base/properties-text.ts'
+import { printWarning } from './print-problem.ts'
+
+type Entries = Readonly<Record<string, string>>
+
+const MAX_FILE_BYTES = 1024 * 1024
+const USERS_VARIABLE = 'KAFKETTE_USERS'
+const SETTINGS_VARIABLE = 'KAFKETTE_SETTINGS'
+const USER = /^([\w.@-]+)\s*:\s*(.+)$/s
+const SETTING = /^([a-z][\w-]*\.[\w.-]+)\s*=\s*(.*)$/s
+
+interface Line {
+  /** The source and the line number, for error messages. */
+  readonly where: string
+  readonly text: string
+}
+
+export interface TokenFlags {
+  readonly tokenFile?: string
+}
+
+export interface UserFlags {
+  readonly user?: Entries
+  readonly userFile?: string
+}
+
+export interface SettingFlags {
+  readonly set?: Entries
+  readonly setFile?: string
+}
+
+export function tokenFileOption(): Option {
+  return new Option(
+    '--token-file <file>',
+    `require this file's token on HTTP requests (default: $${TOKEN_VARIABLE}, or no token)`,
+  )
+}
+
+export function userFileOption(): Option {
+  return new Option(
+    '--user-file <file>',
+    `like --user, with one user per line; also $${USERS_VARIABLE}`,
+  )
+}
+
+export function setFileOption(): Option {
+  return new Option(
+    '--set-file <file>',
+    `like --set, with one config per line; also $${SETTINGS_VARIABLE}`,
+  )
+}
+
+/** The file takes precedence over the variable. Throws `ConfigError`, also for an empty token. */
+export function readToken(
+  { tokenFile }: TokenFlags,
+  env: NodeJS.ProcessEnv = process.env,
+): string | undefined {
+  if (tokenFile === undefined) return checkToken(TOKEN_VARIABLE, env[TOKEN_VARIABLE]?.trim())
+  const [first, second] = readLines('--token-file', tokenFile)
+  if (first === undefined) throw new ConfigError(`--token-file ${tokenFile} has no token`)
+  if (second !== undefined) throw new ConfigError(`${second.where}: expected only one token`)
+  return checkToken(`${first.where}: the token`, first.text)
+}
+
+/** Merges the variable, the file and the flags, in this order. Throws `ConfigError`. */
+export function readUsers(
+  { user, userFile }: UserFlags,
+  env: NodeJS.ProcessEnv = process.env,
+): Entries {
+  const variable = env[USERS_VARIABLE]
+  // An empty source would start a cluster without authentication.
+  const parse = (source: string, lines: readonly Line[]): Entries => {
+    if (lines.length === 0) throw new ConfigError(`${source} has no users; expected name:password`)
+    return parseEntries(lines, USER, 'name:password, with a name of letters, digits and . _ @ -')
+  }
+  const fromVariable =
+    variable === undefined ? {} : parse(USERS_VARIABLE, splitLines(USERS_VARIABLE, variable))
+  if (Object.values(fromVariable).some((password) => /[,; ][\w.@-]+:/.test(password))) {
+    printWarning(
+      `${USERS_VARIABLE} has a password that looks like a list; put each user on its own line`,
+    )
+  }
+  return {
+    ...fromVariable,
+    ...(userFile !== undefined &&
+      parse(`--user-file ${userFile}`, readLines('--user-file', userFile))),
+    ...user,
+  }
+}
+
+/** Merges the variable, the file and the flags, in this order. Throws `ConfigError`. */
+export function readSettings(
+  { set, setFile }: SettingFlags,
+  env: NodeJS.ProcessEnv = process.env,
+): Entries {
+  const lines = [
+    ...splitLines(SETTINGS_VARIABLE, env[SETTINGS_VARIABLE] ?? ''),
+    ...(setFile === undefined ? [] : readLines('--set-file', setFile)),
+  ]
+  return { ...parseEntries(lines, SETTING, 'name=value on one line'), ...set }
+}
+
+function parseEntries(lines: readonly Line[], pattern: RegExp, expected: string): Entries {
+  return Object.fromEntries(
+    lines.map(({ where, text }) => {
+      const [, name, value = ''] = pattern.exec(text) ?? []
+      if (name === undefined) throw new ConfigError(`${where}: expected ${expected}`)
+      return [name, value]
+    }),
+  )
+}
+
+/** Omits blank lines and comments. A "#" later in a line may be part of a password. */
+function splitLines(source: string, text: string): readonly Line[] {
+  return text
+    .split(/\r\n|[\r\n]/)
+    .map((line, index) => ({ where: `${source}, line ${index + 1}`, text: line.trim() }))
+    .filter((line) => line.text !== '' && !line.text.startsWith('#'))
+}
+
+/** Reads up to the limit instead of checking the size, because the file may be a pipe. */
+function readLines(flag: string, path: string): readonly Line[] {
+  const bytes = Buffer.alloc(MAX_FILE_BYTES + 1)
+  let [length, count] = [0, 0]
+  let fd: number | undefined
+  try {
+    fd = openSync(path, 'r')
+    do {
+      count = readSync(fd, bytes, length, bytes.length - length, null)
+      length += count
+    } while (count > 0 && length < bytes.length)
+  } catch (error) {
+    throw new ConfigError(`cannot read ${flag} ${path}: ${messageOf(error)}`)
+  } finally {
+    if (fd !== undefined) closeSync(fd)
+  }
+  if (length > MAX_FILE_BYTES) throw new ConfigError(`${flag} ${path} is larger than 1 MiB`)
+  return splitLines(`${flag} ${path}`, decodeConfigText(bytes.subarray(0, length)))
+}
