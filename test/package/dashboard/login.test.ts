@@ -1,13 +1,11 @@
 import { expect, it } from 'vitest'
 import { checkPage, openPage } from '../support/browser.ts'
 import { startDashboard } from '../support/dashboard.ts'
-import { UserProject } from '../support/user-project.ts'
 
 const TOKEN = 'a+b/c='
 
 it('asks for the token, and logs in through the form or a link', async () => {
-  ;(await UserProject.shared()).write('token', TOKEN)
-  const { url } = await startDashboard('--token-file token')
+  const { url } = await startDashboard('--token-file token', { token: TOKEN })
   const page = await openPage(`${url}/#topics`)
   const logIn = async (token: string) => {
     await page.getByLabel('Token').fill(token)

@@ -4,8 +4,9 @@ import { eventually } from '../../support/eventually.ts'
 import { UserProject } from './user-project.ts'
 
 /** Runs the installed `kafkette start --dashboard` until the test ends. */
-export async function startDashboard(flags: string) {
+export async function startDashboard(flags: string, files: Record<string, string> = {}) {
   const project = await UserProject.shared()
+  for (const [name, text] of Object.entries(files)) project.write(name, text)
   // With --json, the cluster stops when its standard input closes.
   const command = project.start(
     `tail -f /dev/null | TMPDIR=$PWD kafkette start --dashboard --port 0 --json ${flags} >ready`,
