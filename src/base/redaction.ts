@@ -43,7 +43,7 @@ const REFERENCE = /\$\{[^${}]*\}/g
 const JSON_EXCERPT = /(Unexpected token '.'), [^]{1,64} is not valid JSON/g
 
 /** Whether the name of a setting, variable or flag suggests that its value is a secret. */
-export function isSecretName(name: string): boolean {
+function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name)
 }
 
