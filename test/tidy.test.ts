@@ -105,6 +105,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ...CONNECT,
     'src/real/http-server.ts',
     'src/real/properties-file.ts',
+    'src/real/same-secret.ts',
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],
