@@ -1,5 +1,6 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import { nearestHint } from '../tool-errors.ts'
+import { redactText } from '../../src/base/redaction.ts'
 
 /** An option of a tool that Kafka implements with argparse4j. */
 export interface ArgumentSpec {
@@ -67,7 +68,7 @@ export function parseArguments(tool: ArgumentTool, args: readonly string[]): Par
   const word = takeOptions(tool, usageOf(tool, null), () => toolHelp(tool), rest, values)
   if (tool.subcommands.length === 0) {
     if (word !== null) {
-      throw new ArgumentError(`unrecognized arguments: '${word}'`, usageOf(tool, null))
+      throw new ArgumentError(`unrecognized arguments: '${redactText(word)}'`, usageOf(tool, null))
     }
     checkRequired(tool, usageOf(tool, null), values)
     return { command: '', values, repeated: values.repeated }
@@ -82,7 +83,8 @@ export function parseArguments(tool: ArgumentTool, args: readonly string[]): Par
   }
   const usage = usageOf(tool, command)
   const extra = takeOptions(command, usage, () => commandHelp(tool, command), rest, values)
-  if (extra !== null) throw new ArgumentError(`unrecognized arguments: '${extra}'`, usage)
+  if (extra !== null)
+    throw new ArgumentError(`unrecognized arguments: '${redactText(extra)}'`, usage)
   checkRequired(command, usage, values)
   checkRequired(tool, usageOf(tool, null), values)
   return { command: command.name, values, repeated: values.repeated }

@@ -264,12 +264,13 @@ it('takes the secrets of "start" from files and variables, and passes the token 
 it.for([
   'start --user canary',
   'start --usr=alice:canary',
+  'storage format -c a -t b SCRAM-SHA-256=[name=a,password=canary]',
   'start --set ssl.key.password:canary',
   'server absent.properties --override ssl.key.password:canary',
 ])('does not quote the secret in a mistyped "%s"', async (line) => {
   const { code, stderr } = await kafkette(...line.split(' ')).end()
   expect(code).toBeGreaterThan(0)
-  expect(stderr).toMatch(/expected|unknown option/)
+  expect(stderr).toMatch(/expected|unknown option|unrecognized/)
   expect(leaksIn(stderr)).toEqual([])
 })
 
