@@ -16,7 +16,7 @@ export async function run(argv: readonly string[]): Promise<void> {
     .version(VERSION, '-V, --version')
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')
-    .configureOutput({ outputError: (text, write) => write(hideOptionValue(text)) })
+    .configureOutput({ outputError: (text, write) => write(redactText(hideOptionValue(text))) })
     .exitOverride()
     .enablePositionalOptions()
   const [, , wanted = ''] = argv

@@ -270,7 +270,7 @@ it.for([
 ])('does not quote the secret in a mistyped "%s"', async (line) => {
   const { code, stderr } = await kafkette(...line.split(' ')).end()
   expect(code).toBeGreaterThan(0)
-  expect(stderr).toMatch(/expected|unknown option|unrecognized/)
+  expect(stderr).toMatch(/expected|unknown option|too many arguments/)
   expect(leaksIn(stderr)).toEqual([])
 })
 
