@@ -16,7 +16,6 @@ export async function run(argv: readonly string[]): Promise<void> {
     .version(VERSION, '-V, --version')
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')
-    .configureOutput({ outputError: (text, write) => write(redactText(hideOptionValue(text))) })
     .exitOverride()
     .enablePositionalOptions()
   const [, , wanted = ''] = argv
@@ -26,6 +25,7 @@ export async function run(argv: readonly string[]): Promise<void> {
     }
   }
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program)
+  redactUsageErrors(program)
   try {
     await program.parseAsync(withoutUnknownHelp(argv))
   } catch (error) {
@@ -47,6 +47,14 @@ function isCommand(name: string): boolean {
 function withoutUnknownHelp(argv: readonly string[]): readonly string[] {
   const [, , first, name] = argv
   return first === 'help' && name !== undefined && !isCommand(name) ? argv.toSpliced(2, 1) : argv
+}
+
+/** Commander quotes the arguments that it rejects. Subcommands do not inherit this setting. */
+function redactUsageErrors(command: Command): void {
+  command.configureOutput({
+    outputError: (text, write) => write(redactText(hideOptionValue(text))),
+  })
+  for (const subcommand of command.commands) redactUsageErrors(subcommand)
 }
 
 /** Commander quotes all of a misspelled `--user=alice:secret`. */
