@@ -107,9 +107,10 @@ async function startWorker(
   options.onPhase?.('worker')
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
-  const resolved = await resolveWorkerProperties(workerProperties, plugins)
+  const log = createWorkerLogger(emit, null)
+  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
   collectSecrets(redactor, plugins, workerProperties, resolved)
-  const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
+  const worker = parseStandaloneConfig(resolved, log)
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()

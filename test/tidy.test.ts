@@ -50,6 +50,7 @@ const BROKER_SERVICES = [
   'broker/share',
   'broker/controller',
   'broker/telemetry',
+  'broker/quota',
 ]
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
@@ -64,7 +65,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/sim': ['src/base', 'src/ports'],
   'src/client': CORE,
   broker: [...CORE, 'src/client'],
-  'broker/config/config.ts': ['src/base', 'broker/config/config-keys.ts'],
+  'broker/config/config.ts': [
+    'src/base',
+    'broker/config/config-keys.ts',
+    'broker/config/setting-checks.ts',
+  ],
   'broker/config/config-keys.ts': [],
   'broker/log': CORE,
   'broker/metadata': ['src/base', 'src/wire'],
@@ -74,13 +79,16 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/client/consumer/fetch-session.ts',
     'broker/log',
     'broker/metadata',
+    'broker/quota/sampled-rate.ts',
   ],
+  'broker/quota': [...CORE, 'broker/metadata'],
   'broker/coordinator': CORE,
   'broker/group': [...CORE, 'broker/coordinator', 'broker/metadata'],
   'broker/transaction': [...CORE, CONNECTION, 'broker/coordinator', 'broker/metadata'],
   'broker/share-coordinator': [...CORE, 'broker/coordinator'],
   'broker/share': [...CORE, CONNECTION, 'broker/replica'],
   'broker/controller': [...CORE, 'broker/log', 'broker/metadata'],
+  'broker/authorizer': [...CORE, 'broker/metadata'],
   'broker/telemetry': [...CORE, 'broker/metadata'],
   'broker/api': [
     ...CORE,
@@ -109,6 +117,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],
+  'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
   'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],

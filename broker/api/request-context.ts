@@ -5,11 +5,14 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
+import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { BrokerConfigSources } from '../config/config.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
 import type { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { NodeQuotas } from '../quota/node-quotas.ts'
+import type { RequestQuota } from '../quota/request-quota.ts'
 import type { ZeroCopy } from '../replica/fetch/fetch-result.ts'
 import type { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
@@ -32,6 +35,8 @@ export interface NodeServices {
   readonly config: Config
   readonly brokerConfigs: BrokerSettings
   readonly brokerLoggers: BrokerLoggers
+  /** Null unless authorizer.class.name is set. */
+  readonly authorizer: Authorizer | null
   readonly clock: Clock
   readonly events: EventSink
   /** The quorum voters and their controller listener addresses. */
@@ -51,6 +56,7 @@ export interface NodeServices {
   readonly topicCreation: TopicCreation
   readonly telemetry: ClientTelemetry
   readonly requestStats: RequestStats
+  readonly quotas: NodeQuotas
   /** Every API of this listener with the versions served. */
   readonly apiVersions: (listener: ListenerKind) => readonly ServedApi[]
   /** False if ApiVersions imitates a release that does not report features. */
@@ -99,6 +105,7 @@ export interface TopicCreation {
 }
 
 export interface RequestContext {
+  readonly apiName: string
   readonly apiVersion: number
   readonly clientId: string | null
   readonly client: Address
@@ -109,6 +116,8 @@ export interface RequestContext {
   readonly listenerName: string
   readonly listener: ListenerKind
   readonly services: NodeServices
+  /** Absent unless a client quota applies to this request. */
+  readonly quota?: RequestQuota
   /** Absent if the response must contain its records. */
   readonly zeroCopy?: ZeroCopy
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
@@ -118,7 +127,26 @@ export interface RequestContext {
 /** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */
 export type Respond<Res> = (response: Input<Res> | null | 'close') => void
 
-export interface ApiHandler<Req, Res> {
+/** A request on its way to its handler. */
+export interface GuardedCall<Req, Res> {
+  readonly api: Api<Req, Res>
+  readonly context: RequestContext
+  readonly request: Req
+  readonly respond: Respond<Res>
+  /** Passes the allowed part of the request on. */
+  readonly next: (request: Req, respond: Respond<Res>) => void
+}
+
+/** How an API is authorized. `authorization/rules.ts` has the building blocks. */
+export interface Authorization<Req, Res> {
+  /** The ACLs that a request needs, for the reference page. */
+  readonly needs: string
+  /** Calls either `respond` or `next`. Null if there is nothing to check before the handler. */
+  readonly guard: ((call: GuardedCall<Req, Res>) => void) | null
+}
+
+/** What a router dispatches to. */
+export interface RequestHandler<Req, Res> {
   readonly api: Api<Req, Res>
   readonly minVersion: number
   readonly maxVersion: number
@@ -128,6 +156,11 @@ export interface ApiHandler<Req, Res> {
   /** Whether the request takes effect in order even if the next one starts before its response. */
   allowsPipelining?(request: Req): boolean
   handle(context: RequestContext, request: Req, respond: Respond<Res>): void
+}
+
+/** The handler of an API. `withAuthorization` turns it into a `RequestHandler` for the router. */
+export interface ApiHandler<Req, Res> extends RequestHandler<Req, Res> {
+  readonly authorization: Authorization<Req, Res>
 }
 
 /** A topic as a request identifies it, by name or by ID. */

@@ -1,7 +1,11 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.ts'
+import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
+import { Authorizer } from '../authorizer/authorizer.ts'
+import { authorizerConfigFrom } from '../authorizer/authorizer-config.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
+import { IgnoredConfigs } from '../config/ignored-configs.ts'
 import { BrokerServer } from './broker-server.ts'
 import { ControllerServer } from './controller-server.ts'
 import { listenerPlan, type ListenerPlan } from '../config/listener-config.ts'
@@ -16,6 +20,7 @@ import {
 import { createAcceptors } from './node-listeners.ts'
 import { nodeServices } from './node-services.ts'
 import type { NodeView } from '../inspect/node-view.ts'
+import { controllerNetwork, interBrokerNetwork } from './peer-networks.ts'
 import { RaftManager } from './raft-manager.ts'
 import type { CompactionSummary } from '../replica/log-manager/log-cleaner.ts'
 import type { Acceptor } from '../server/acceptor.ts'
@@ -60,6 +65,7 @@ export class BrokerNode {
   readonly #broker: BrokerServer | null
   /** Null on a broker-only node. */
   readonly #controller: ControllerServer | null
+  readonly #authorizer: Authorizer | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
   readonly #requestStats = new RequestStats()
@@ -74,16 +80,21 @@ export class BrokerNode {
     this.#plan = listenerPlan(this.config)
     const { clusterId } = options
     const { nodeId, config } = this
+    const toControllers = controllerNetwork(config, ports)
+    const toBrokers = interBrokerNetwork(config, this.#plan, ports)
     this.#directories = openDirectories(config, ports, { clusterId, nodeId })
     const { metadataId: directoryId, previousBrokerEpoch } = this.#directories
     const common = { nodeId, clusterId, directoryId, config, ports }
     this.#quorum = new RaftManager({
       ...common,
+      ports: { ...ports, network: toControllers },
       voters: this.#plan.voters,
       isCleanStart: previousBrokerEpoch !== null,
       listener: this.#quorumListener(),
     })
+    const ignored = new IgnoredConfigs(ports.events, options.properties)
     this.#quorum.publisher.subscribe((delta, image) => {
+      ignored.report(delta, image)
       if (this.#configs.apply(delta, image)) this.#broker?.onConfigsChanged()
     })
     const { isBroker, isController } = this.#plan.roles
@@ -94,7 +105,8 @@ export class BrokerNode {
           quorum: () => this.#quorum,
         })
       : null
-    this.#broker = isBroker ? this.#createBroker() : null
+    this.#broker = isBroker ? this.#createBroker(toBrokers, toControllers) : null
+    this.#authorizer = this.#createAuthorizer()
     this.#acceptors = this.#createAcceptors()
     this.#view = new LiveNodeView({
       nodeId,
@@ -137,9 +149,11 @@ export class BrokerNode {
   /**
    * For the reset of a test cluster: marks the records below these offsets (by `topic-partition`)
    * as obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip
-   * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records.
+   * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records,
+   * and restarts the audit of needed ACLs.
    */
   discardRecords(offsets: Readonly<Record<string, number>>): void {
+    this.#authorizer?.audit.clear()
     const replicas = this.#broker?.replicas
     if (replicas === undefined) return
     for (const each of replicas.partitions()) each.discardedBefore = offsets[each.key] ?? 0
@@ -286,16 +300,18 @@ export class BrokerNode {
     }
   }
 
-  #createBroker(): BrokerServer {
+  #createBroker(toBrokers: Network, toControllers: Network): BrokerServer {
     return new BrokerServer({
       nodeId: this.nodeId,
       clusterId: this.#options.clusterId,
       directories: this.#directories,
       config: this.config,
       plan: this.#plan,
-      ports: this.#ports,
+      ports: { ...this.#ports, network: toBrokers },
+      controllerNetwork: toControllers,
       quorum: this.#quorum,
       onServing: () => {
+        this.#authorizer?.onLoaded()
         for (const acceptor of this.#acceptors) acceptor.serve()
       },
       onUnfenced: () => this.#maybeSignalReady(),
@@ -305,6 +321,7 @@ export class BrokerNode {
 
   /** An unfenced broker has caught up with the metadata, as the controller checked its offset. */
   #maybeSignalReady(): void {
+    if (this.#quorum.isCaughtUp) this.#authorizer?.onLoaded()
     if (this.#wasReady || this.#isStopping) return
     const isReady =
       this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.lifecycle.isUnfenced
@@ -313,12 +330,20 @@ export class BrokerNode {
     this.#options.onReady()
   }
 
+  #createAuthorizer(): Authorizer | null {
+    const config = authorizerConfigFrom(this.config)
+    if (config === null) return null
+    const { image } = this.#quorum.publisher
+    return new Authorizer({ ...config, acls: () => image.acls, events: this.#ports.events })
+  }
+
   #createAcceptors(): readonly Acceptor[] {
     const cap = ProtocolCap.of(this.config.nullableString('kafkette.protocol.version'))
     const services = nodeServices({
       nodeId: this.nodeId,
       clusterId: this.#options.clusterId,
       brokerConfigs: this.#configs,
+      authorizer: this.#authorizer,
       plan: this.#plan,
       ports: this.#ports,
       quorum: this.#quorum,

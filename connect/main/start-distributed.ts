@@ -80,12 +80,14 @@ async function startWorker(
   )
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
-  const resolved = await resolveWorkerProperties(workerProperties, plugins)
+  const log = createWorkerLogger(emit, null)
+  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
   collectSecrets(redactor, plugins, workerProperties, resolved)
-  const worker = parseDistributedConfig(resolved, createWorkerLogger(emit, null))
+  const worker = parseDistributedConfig(resolved, log)
   checkConverters(worker, plugins)
+  client.configure?.(worker.properties)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit, redactor)
-  const stores = createGroupStores(worker, ports, createWorkerLogger(emit, null))
+  const stores = createGroupStores(worker, ports, log)
   const herder = new DistributedHerder({
     worker,
     plugins,

@@ -1,5 +1,6 @@
 // The files in event-types/ declare every event. After changing one, run `npm run generate` to
 // update docs/reference/events.md and the list of kinds that `k.events()` accepts.
+import type { AuthorizationEvents } from './event-types/authorization.ts'
 import type { ClientEvents } from './event-types/client.ts'
 import type { ConnectEvents } from './event-types/connect.ts'
 import type { ControllerEvents } from './event-types/controller.ts'
@@ -7,6 +8,7 @@ import type { CoordinatorEvents } from './event-types/coordinators.ts'
 import type { NetworkEvents } from './event-types/network.ts'
 import type { NodeEvents } from './event-types/node.ts'
 import type { QuorumEvents } from './event-types/quorum.ts'
+import type { QuotaEvents } from './event-types/quotas.ts'
 import type { ReplicationEvents } from './event-types/replication.ts'
 import type { StorageEvents } from './event-types/storage.ts'
 
@@ -15,9 +17,11 @@ export interface EventFields
   extends
     NodeEvents,
     NetworkEvents,
+    AuthorizationEvents,
     QuorumEvents,
     ControllerEvents,
     ReplicationEvents,
+    QuotaEvents,
     StorageEvents,
     CoordinatorEvents,
     ClientEvents,

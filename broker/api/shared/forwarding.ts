@@ -2,7 +2,9 @@ import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import { envelopeApi } from '../../../src/wire/messages/58-envelope.ts'
 import { decodeResponse, encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
+import { EXEMPT_CORRELATION_ID, isExemptListener } from '../../quota/quota-exemptions.ts'
 import type { RequestContext, Respond } from '../request-context.ts'
+import { encodeClient } from './forwarded-client.ts'
 
 const ENVELOPE_VERSION = 0
 const SIZE_PREFIX_BYTES = 4
@@ -20,12 +22,12 @@ export interface Forwarding<Req, Res> {
 /** Forwards a request to the active controller in an Envelope and relays the response (KIP-590). */
 export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>): void {
   const { api, context, request, timeoutMs, respond, failure } = forwarding
-  const { apiVersion, clientId, client, services } = context
-  const frame = Buffer.concat(encodeRequest(api, apiVersion, 0, clientId, request as Input<Req>))
+  const { apiVersion, clientId, services } = context
+  const id = isExemptListener(services.config, context.listenerName) ? EXEMPT_CORRELATION_ID : 0
+  const frame = Buffer.concat(encodeRequest(api, apiVersion, id, clientId, request as Input<Req>))
   const envelope = {
     requestData: frame.subarray(SIZE_PREFIX_BYTES),
-    requestPrincipal: null,
-    clientHostAddress: Buffer.from(client.host),
+    ...encodeClient(context),
   }
   services.controllerChannel.send(
     envelopeApi,
