@@ -1,15 +1,13 @@
 // Secrets from files and environment variables, which the process list does not show. No error
 // quotes their content.
-import { closeSync, openSync, readSync } from 'node:fs'
 import { Option } from 'commander'
 import { checkToken, TOKEN_VARIABLE } from '../fixture/http-options.ts'
-import { ConfigError, messageOf } from '../src/base/errors.ts'
-import { decodeConfigText } from '../src/base/properties-text.ts'
+import { ConfigError } from '../src/base/errors.ts'
+import { readInputFile } from './input-file.ts'
 import { printWarning } from './print-problem.ts'
 
 type Entries = Readonly<Record<string, string>>
 
-const MAX_FILE_BYTES = 1024 * 1024
 const USERS_VARIABLE = 'KAFKETTE_USERS'
 const SETTINGS_VARIABLE = 'KAFKETTE_SETTINGS'
 const USER = /^([\w.@-]+)\s*:\s*(.+)$/s
@@ -124,22 +122,6 @@ function splitLines(source: string, text: string): readonly Line[] {
     .filter((line) => line.text !== '' && !line.text.startsWith('#'))
 }
 
-/** Reads up to the limit instead of checking the size, because the file may be a pipe. */
 function readLines(flag: string, path: string): readonly Line[] {
-  const bytes = Buffer.alloc(MAX_FILE_BYTES + 1)
-  let [length, count] = [0, 0]
-  let fd: number | undefined
-  try {
-    fd = openSync(path, 'r')
-    do {
-      count = readSync(fd, bytes, length, bytes.length - length, null)
-      length += count
-    } while (count > 0 && length < bytes.length)
-  } catch (error) {
-    throw new ConfigError(`cannot read ${flag} ${path}: ${messageOf(error)}`)
-  } finally {
-    if (fd !== undefined) closeSync(fd)
-  }
-  if (length > MAX_FILE_BYTES) throw new ConfigError(`${flag} ${path} is larger than 1 MiB`)
-  return splitLines(`${flag} ${path}`, decodeConfigText(bytes.subarray(0, length)))
+  return splitLines(`${flag} ${path}`, readInputFile(flag, path))
 }

@@ -85,6 +85,7 @@ function addNetworkOptions(command: Command): Command {
       addUser,
     )
     .addOption(userFileOption())
+    .option('--acls <file>', 'enable the authorizer with the ACLs in this JSON file')
 }
 
 const EXAMPLES = `

@@ -16,6 +16,7 @@ import {
   type UserFlags,
 } from '../secret-input.ts'
 import { loggingFromVariables } from '../server/kafka-variables.ts'
+import { readAclFile } from './acl-file.ts'
 import { readStartVariables } from './start-variables.ts'
 
 export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, UserFlags {
@@ -34,6 +35,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, UserFlag
   readonly dataDir?: string
   readonly isolation: Isolation
   readonly clock?: ClockKind
+  readonly acls?: string
   readonly tls?: true | 'mutual'
   readonly json?: boolean
 }
@@ -121,7 +123,7 @@ function tokenOf(flags: StartFlags): string | undefined {
 }
 
 function toClusterOptions(flags: StartFlags, token: string | undefined): StartClusterOptions {
-  const { tls, user, metricsPort } = flags
+  const { tls, user, acls, metricsPort } = flags
   const dashboard = dashboardOptions(flags)
   return {
     brokers: flags.brokers,
@@ -130,7 +132,7 @@ function toClusterOptions(flags: StartFlags, token: string | undefined): StartCl
     containerHost: flags.containerHost,
     containerPort: flags.containerPort,
     connect: connectOptions(flags),
-    security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
+    security: { tls, users: user, acls: acls === undefined ? undefined : readAclFile(acls) },
     isolation: flags.isolation,
     dashboard: dashboard && { ...dashboard, token },
     metrics: metricsPort !== undefined && { port: metricsPort, token, ...httpAccess(flags) },
