@@ -43,6 +43,8 @@ const SECURITY: readonly Row[] = [
   ['sasl.oauthbearer.token.endpoint.url', 'string', null],
   ['sasl.oauthbearer.client.credentials.client.id', 'string', null],
   ['sasl.oauthbearer.client.credentials.client.secret', 'password', null],
+  ['sasl.oauthbearer.assertion.file', 'string', null],
+  ['sasl.oauthbearer.assertion.private.key.file', 'string', null],
   ['sasl.oauthbearer.scope', 'string', null],
   ['sasl.oauthbearer.header.urlencode', 'boolean', false],
   ['sasl.oauthbearer.jwt.retriever.class', 'string', null],

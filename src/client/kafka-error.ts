@@ -1,4 +1,10 @@
-import { ConnectionError, KafketteError, TimeoutError } from '../base/errors.ts'
+import {
+  ConfigError,
+  ConnectionError,
+  KafketteError,
+  TimeoutError,
+  TlsError,
+} from '../base/errors.ts'
 import { ErrorCode, errorMessage, errorName, isRetriable } from '../wire/error-codes.ts'
 
 /** Errors that require a metadata refresh (Java's InvalidMetadataException). */
@@ -19,6 +25,12 @@ const NEEDS_METADATA: ReadonlySet<number> = new Set([
 const NEEDS_COORDINATOR: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
+])
+
+const AUTHENTICATION_ERRORS: ReadonlySet<number> = new Set([
+  ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+  ErrorCode.ILLEGAL_SASL_STATE,
+  ErrorCode.SASL_AUTHENTICATION_FAILED,
 ])
 
 /** A protocol error. `code` is its name, such as `NOT_CONTROLLER`, and `errorCode` its number. */
@@ -47,6 +59,12 @@ export class UnsupportedVersionError extends KafkaError {
 export function isRetriableError(error: Error): boolean {
   if (error instanceof KafkaError) return error.isRetriable
   return error instanceof ConnectionError || error instanceof TimeoutError
+}
+
+/** True if a connection failed for a reason that a retry cannot fix: TLS, SASL or their configs. */
+export function isAuthenticationError(error: Error): boolean {
+  if (error instanceof KafkaError) return AUTHENTICATION_ERRORS.has(error.errorCode)
+  return error instanceof TlsError || error instanceof ConfigError
 }
 
 /** Also retries STALE_MEMBER_EPOCH, because the next heartbeat returns the current epoch. */

@@ -22,6 +22,8 @@ export function backoffMs(failures: number, options: BackoffOptions, random: Ran
 /** The connections that an operation needs. */
 export interface Closable {
   readonly isClosed: boolean
+  /** Explains a timeout that a wrong security protocol may have caused. */
+  readonly securityHint?: string | null
   /** Calls `listener` on close. Returns a function that removes it. */
   onClose(listener: () => void): () => void
 }
@@ -93,7 +95,8 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
       attempt,
     )
   }
-  const onDeadline = (): void => end(timedOut(options.what, options.timeoutMs, lastError), null)
+  const onDeadline = (): void =>
+    end(withHint(timedOut(options.what, options.timeoutMs, lastError), cluster), null)
   const deadline =
     options.timeoutMs === Infinity
       ? null
@@ -110,6 +113,11 @@ export function timedOut(what: string, timeoutMs: number, last: Error | null): T
   const why = last === null ? '' : `; last error: ${last.message}`
   const error = new TimeoutError(`${what}: timed out after ${Math.round(timeoutMs)} ms${why}`)
   if (last !== null) error.cause = last
+  return error
+}
+
+export function withHint(error: TimeoutError, { securityHint }: Closable): TimeoutError {
+  if (typeof securityHint === 'string') error.message += ` (${securityHint})`
   return error
 }
 

@@ -68,7 +68,7 @@ export function clientTls(
 /** Trims the values as Kafka does, and drops empty ones unless they have a meaning. */
 function settingsOf(properties: Properties, prefix: string): Properties {
   const settings = Object.fromEntries(
-    Object.entries({ ...properties, ...withPrefix(properties, prefix) })
+    Object.entries(withOverrides(properties, withPrefix(properties, prefix)))
       .map(([name, value]): [string, string] => [name, value.trim()])
       .filter(
         ([name, value]) => value !== '' || [IDENTIFICATION, 'ssl.client.auth'].includes(name),
@@ -76,6 +76,17 @@ function settingsOf(properties: Properties, prefix: string): Properties {
   )
   for (const [name, choices] of Object.entries(JAVA_CHOICES)) choiceOf(settings, name, choices)
   return settings
+}
+
+/** A Connect worker's unprefixed stores may be for Kafka, and must not hide those for HTTPS. */
+function withOverrides(properties: Properties, overrides: Properties): Properties {
+  const inherited = { ...properties }
+  if ('ssl.truststore.location' in overrides) delete inherited['ssl.truststore.certificates']
+  if ('ssl.keystore.location' in overrides) {
+    delete inherited['ssl.keystore.key']
+    if ('ssl.keystore.password' in overrides) delete inherited['ssl.key.password']
+  }
+  return { ...inherited, ...overrides }
 }
 
 /** Matches case-insensitively. Returns null if the setting is absent. */

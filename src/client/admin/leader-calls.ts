@@ -44,8 +44,12 @@ export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>
       // An attempt fails only while some partition has no final outcome.
       isRetriable: () => true,
       attempt: (_remainingMs, finishAttempt) => {
-        updater.refresh(() => {
+        updater.refresh((error) => {
           const remaining = items.filter((item) => !outcomes.has(keyOf(item)))
+          if (error !== null) {
+            for (const item of remaining) outcomes.set(keyOf(item), error)
+            return finishAttempt(null, true)
+          }
           sendToLeaders(calls, { remaining, outcomes, lastErrors }, (last) =>
             finishAttempt(last, last === null ? true : null),
           )

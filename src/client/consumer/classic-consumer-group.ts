@@ -242,7 +242,8 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     }
     const topics = new Set(members.flatMap((member) => member.topics))
     updater.track(topics)
-    updater.refresh(() => {
+    updater.refresh((error) => {
+      if (error !== null) return done(error, null)
       this.#assignedPartitionCounts = countsOf(cluster, topics)
       const assignment = assignor.assign(this.#assignedPartitionCounts, members)
       const encoded = [...assignment].map(

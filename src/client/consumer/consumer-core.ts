@@ -69,7 +69,10 @@ export class ConsumerCore {
     this.cluster = new Cluster(config, ports)
     this.#ports = this.cluster.ports
     const allowAutoTopicCreation = config.boolean('allow.auto.create.topics')
-    this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation })
+    this.updater = new MetadataUpdater(this.cluster, {
+      allowAutoTopicCreation,
+      onAuthenticationError: (error) => this.#onError(error),
+    })
     this.#autoCommitAtMs = this.#ports.clock.monoMs() + config.int('auto.commit.interval.ms')
     this.group = this.#createGroup()
     this.#positions = this.#createPositions()

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
 import { byTopic } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
-import { KafkaError } from '../kafka-error.ts'
+import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
 
@@ -104,13 +104,13 @@ function sendToLeaders(
   let failure: Error | null = null
   for (const query of remaining) {
     const leader = metadata.partition(query.topic, query.partition)?.leader ?? -1
-    if (leader < 0) failure = unknownLeader(lookup, query)
+    if (leader < 0) failure = lookup.updater.authenticationError ?? unknownLeader(lookup, query)
     else byLeader.set(leader, [...(byLeader.get(leader) ?? []), query])
   }
   let pending = byLeader.size
   const onResponse = (error: Error | null): void => {
     pending -= 1
-    const takesPrecedence = error instanceof KafkaError && !error.isRetriable
+    const takesPrecedence = error !== null && !isRetriableError(error)
     if (error !== null && (failure === null || takesPrecedence)) failure = error
     if (pending > 0) return
     if (failure !== null) lookup.updater.requestUpdate()

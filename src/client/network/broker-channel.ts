@@ -74,6 +74,14 @@ export class BrokerChannel {
     return this.#connection.state === 'closed'
   }
 
+  get isEstablished(): boolean {
+    return this.#connection.isEstablished
+  }
+
+  get securityHint(): string | null {
+    return this.#connection.securityHint
+  }
+
   get pendingCount(): number {
     return this.#connection.pendingCount + this.#waiting.length
   }

@@ -7,6 +7,7 @@ import type { SinkEvents } from '../../ports/events.ts'
 import type { ApiVersions } from './api-versions.ts'
 import { BrokerChannel, type Call, type CallDone } from './broker-channel.ts'
 import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.ts'
+import { isAuthenticationError } from '../kafka-error.ts'
 import { Metadata, type ClusterNode } from './metadata.ts'
 import { backoffMs, type BackoffOptions, type RetryOptions } from '../retry.ts'
 import { securedNetwork, type ClientNetwork } from '../security/secured-network.ts'
@@ -27,6 +28,8 @@ interface Peer {
   failures: number
   /** The end of the reconnect backoff. */
   retryAtMs: number
+  /** Why the last connection failed to authenticate. Requests get it during the backoff. */
+  authenticationError: Error | null
 }
 
 /**
@@ -44,6 +47,8 @@ export class Cluster {
   readonly #peers = new Map<BrokerId, Peer>()
   readonly #closeListeners = new Set<() => void>()
   #isClosed = false
+  #lastHint: string | null = null
+  #isHintRepeated = false
   /** The ApiVersions response with the highest features epoch. */
   #features: ApiVersions | null = null
 
@@ -63,6 +68,13 @@ export class Cluster {
 
   get isClosed(): boolean {
     return this.#isClosed
+  }
+
+  /** The likely reason why brokers keep closing new connections, for timeout messages. */
+  get securityHint(): string | null {
+    const channels = [...this.#peers.values()].flatMap((peer) => [...peer.channels.values()])
+    const isWorking = channels.some((channel) => channel.isEstablished)
+    return this.#isHintRepeated && !isWorking ? this.#lastHint : null
   }
 
   /** Returns the latest known finalized level of a feature, or 0. */
@@ -87,7 +99,10 @@ export class Cluster {
     return this.config.int('request.timeout.ms')
   }
 
-  /** Fails fast with `ConnectionError` if the broker is unknown or in reconnect backoff. */
+  /**
+   * Fails fast if the broker is unknown or in reconnect backoff: with the authentication error that
+   * caused the backoff, or else with `ConnectionError`.
+   */
   request<Req, Res>(to: Target, lane: Lane, call: Call<Req, Res>, done: CallDone<Res>): void {
     const channel = this.#channel(to, lane)
     if (channel instanceof Error) return this.#later(() => done(channel, null, -1))
@@ -157,21 +172,24 @@ export class Cluster {
     for (const channel of channels) channel.close()
   }
 
-  #channel(to: Target, lane: Lane): BrokerChannel | ConnectionError {
+  #channel(to: Target, lane: Lane): BrokerChannel | Error {
     if (this.#isClosed) return new ConnectionError('the client is closed')
     const peer = this.#choose(to)
     if (peer instanceof Error) return peer
     const open = peer.channels.get(lane)
     if (open !== undefined) return open
     if (peer.retryAtMs > this.ports.clock.monoMs()) {
-      return new ConnectionError(
-        `${describe(peer.node)} is disconnected; waiting for the reconnect backoff`,
+      return (
+        peer.authenticationError ??
+        new ConnectionError(
+          `${describe(peer.node)} is disconnected; waiting for the reconnect backoff`,
+        )
       )
     }
     return this.#open(peer, lane)
   }
 
-  #choose(to: Target): Peer | ConnectionError {
+  #choose(to: Target): Peer | Error {
     const { nodes, controllerId } = this.metadata
     if (typeof to === 'number') {
       const node = nodes.get(to) ?? this.#bootstrap.find((each) => each.id === to)
@@ -184,6 +202,8 @@ export class Cluster {
     const best = this.#leastLoaded([...nodes.values()])
     if (best !== null) return best
     if (nodes.size > 0) {
+      const rejection = this.#authenticationError([...nodes.values()])
+      if (rejection !== null) return rejection
       const isAllowed = this.config.string('metadata.recovery.strategy').toLowerCase() !== 'none'
       if (!isAllowed) return new ConnectionError('no known broker can be reached')
       this.rebootstrap('no known broker can be reached')
@@ -191,8 +211,14 @@ export class Cluster {
     const names = this.#bootstrap.map(describe).join(', ')
     return (
       this.#leastLoaded(this.#bootstrap) ??
+      this.#authenticationError(this.#bootstrap) ??
       new ConnectionError(`none of the bootstrap servers can be reached: ${names}`)
     )
+  }
+
+  #authenticationError(nodes: readonly ClusterNode[]): Error | null {
+    const errors = nodes.map((node) => this.#peer(node).authenticationError)
+    return errors.find((error) => error !== null) ?? null
   }
 
   /** Prefers the least busy connected broker, then a connecting one, then a random one. */
@@ -214,7 +240,13 @@ export class Cluster {
   #peer(node: ClusterNode): Peer {
     const old = this.#peers.get(node.id)
     if (old !== undefined && old.node.host === node.host && old.node.port === node.port) return old
-    const peer: Peer = { node, channels: new Map(), failures: 0, retryAtMs: 0 }
+    const peer: Peer = {
+      node,
+      channels: new Map(),
+      failures: 0,
+      retryAtMs: 0,
+      authenticationError: null,
+    }
     this.#peers.set(node.id, peer)
     for (const channel of old?.channels.values() ?? []) channel.close()
     return peer
@@ -235,7 +267,7 @@ export class Cluster {
         this.#updateFeatures(channel.versions)
         this.emit('client.connected', { broker: id, address: `${host}:${port}`, lane })
       },
-      onClosed: (error) => this.#onClosed(peer, lane, error),
+      onClosed: (error) => this.#onClosed(peer, lane, error, channel.securityHint),
     })
     peer.channels.set(lane, channel)
     return channel
@@ -246,11 +278,21 @@ export class Cluster {
     if (versions !== null && versions.featuresEpoch >= known) this.#features = versions
   }
 
-  #onClosed(peer: Peer, lane: Lane, error: Error | null): void {
+  #onClosed(peer: Peer, lane: Lane, error: Error | null, hint: string | null): void {
     peer.channels.delete(lane)
     const { id, host, port } = peer.node
     const why = error === null ? null : error.message
-    this.emit('client.disconnected', { broker: id, address: `${host}:${port}`, lane, why })
+    const connection = { broker: id, address: `${host}:${port}`, lane }
+    peer.authenticationError = error !== null && isAuthenticationError(error) ? error : null
+    if (peer.authenticationError !== null) {
+      this.emit('client.authentication-failed', {
+        ...connection,
+        why: peer.authenticationError.message,
+      })
+    }
+    this.emit('client.disconnected', { ...connection, why })
+    this.#isHintRepeated = hint === this.#lastHint
+    this.#lastHint = hint
     if (error === null) return
     peer.failures += 1
     const delayMs = backoffMs(peer.failures, this.#reconnect, this.ports.random)

@@ -13,6 +13,7 @@ import type { Address, Connection, Network } from '../../ports/network.ts'
 import { FrameDecoder } from '../../wire/frame.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../wire/request.ts'
 import type { Api, Input } from '../../wire/schema.ts'
+import { mismatchHint, tlsAlertError, type Progress } from '../security/protocol-mismatch.ts'
 import { SaslSession } from '../security/sasl-session.ts'
 import type { ClientNetwork } from '../security/secured-network.ts'
 
@@ -88,6 +89,8 @@ export class ClientConnection {
   /** When the timer fires, or `Infinity` if it is not set. */
   #wakeAtMs = Infinity
   #isBlocked = false
+  #progress: Progress = 'none'
+  #securityHint: string | null = null
   #throttle: { readonly timer: Timer; readonly untilMs: number } | null = null
   /** Whether the chunk being decoded still belongs to the network. */
   #isChunkBorrowed = false
@@ -115,6 +118,16 @@ export class ClientConnection {
 
   get state(): ConnectionState {
     return this.#state
+  }
+
+  /** Whether the broker has responded to a request other than ApiVersions. */
+  get isEstablished(): boolean {
+    return this.#progress === 'established'
+  }
+
+  /** Set if the broker closed the connection in a way that suggests a wrong security protocol. */
+  get securityHint(): string | null {
+    return this.#securityHint
   }
 
   /** The number of queued and in-flight requests. */
@@ -279,8 +292,17 @@ export class ClientConnection {
       cause: error,
     })
     // A broker rejects a request by closing the connection normally.
-    const isClean = error === null && this.#inFlight.length === 0
+    const isClean = error === null && this.#inFlight.length === 0 && !this.#isInTlsHandshake()
+    const wasAccepted =
+      this.#state === 'open' || (this.#isInTlsHandshake() && !/ECONNREFUSED|ENOTFOUND/.test(why))
+    if (!isClean && wasAccepted) {
+      this.#securityHint = mismatchHint(this.#options.network.security, this.#progress)
+    }
     this.#end(isClean ? null : failure, failure)
+  }
+
+  #isInTlsHandshake(): boolean {
+    return this.#state === 'connecting' && this.#options.network.security?.usesTls === true
   }
 
   #onData(bytes: Buffer, isBorrowed: boolean): void {
@@ -290,7 +312,9 @@ export class ClientConnection {
       this.#decoder.push(bytes, this.#options.borrowsResponses === true ? bufferPool : null)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      this.#fail(invalidResponseError(this.#name(), error))
+      const alert = this.#progress === 'none' ? tlsAlertError(bytes, this.#name()) : null
+      if (alert !== null) this.#failAuthentication(alert)
+      else this.#fail(invalidResponseError(this.#name(), error))
     }
   }
 
@@ -305,6 +329,8 @@ export class ClientConnection {
       )
     }
     this.#inFlight.shift()
+    if (pending.api.key !== API_VERSIONS_KEY) this.#progress = 'established'
+    else if (this.#progress === 'none') this.#progress = 'api-versions'
     let response: unknown
     try {
       response = decodeResponseBody(pending.api, pending.version, frame)

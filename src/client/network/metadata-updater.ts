@@ -4,13 +4,15 @@ import type { Timer } from '../../ports/clock.ts'
 import { ErrorCode, errorName, isRetriable } from '../../wire/error-codes.ts'
 import { metadataApi, type MetadataResponse } from '../../wire/messages/03-metadata.ts'
 import type { Cluster } from './cluster.ts'
-import { firstError, KafkaError } from '../kafka-error.ts'
+import { firstError, isAuthenticationError, KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from './metadata.ts'
-import { backoffMs } from '../retry.ts'
+import { backoffMs, withHint } from '../retry.ts'
 
 export interface MetadataUpdaterOptions {
   /** Whether brokers with `auto.create.topics.enable` may create missing topics. */
   readonly allowAutoTopicCreation: boolean
+  /** Called when a refresh fails because the client cannot authenticate. */
+  readonly onAuthenticationError?: (error: Error) => void
 }
 
 interface TopicWaiter {
@@ -23,7 +25,7 @@ interface TopicWaiter {
 interface RefreshWaiter {
   /** The number of requests sent before the refresh was requested. */
   readonly after: number
-  readonly done: () => void
+  readonly done: (error: Error | null) => void
 }
 
 /**
@@ -47,12 +49,18 @@ export class MetadataUpdater {
   #failures = 0
   #failingSinceMs: number | null = null
   #lastError: Error | null = null
+  #authenticationError: Error | null = null
   #timer: Timer | null = null
   #isClosed = false
 
   constructor(cluster: Cluster, options: MetadataUpdaterOptions) {
     this.#cluster = cluster
     this.#options = options
+  }
+
+  /** Set if the latest refresh failed because the client could not authenticate. */
+  get authenticationError(): Error | null {
+    return this.#authenticationError
   }
 
   /** Calls `listener` after every update. Returns a function that removes it. */
@@ -84,10 +92,11 @@ export class MetadataUpdater {
   }
 
   /**
-   * Refreshes now, and calls `done` once a request sent after this call has updated the cache.
-   * That may never happen, so the caller must have its own timeout and end on close.
+   * Refreshes now, and calls `done` once a request sent after this call has updated the cache or
+   * failed to authenticate. That may never happen, so the caller must have its own timeout and end
+   * on close.
    */
-  refresh(done: () => void): void {
+  refresh(done: RefreshWaiter['done']): void {
     this.#refreshWaiters.push({ after: this.#sentCount, done })
     this.#refreshNow()
   }
@@ -112,7 +121,7 @@ export class MetadataUpdater {
       done,
       timer: clock.after(timeoutMs, 'client.topic.timeout', () => {
         this.#waiters = this.#waiters.filter((each) => each !== waiter)
-        done(this.#timedOut(waiter, timeoutMs), null)
+        done(withHint(this.#timedOut(waiter, timeoutMs), this.#cluster), null)
       }),
     }
     this.#waiters.push(waiter)
@@ -185,8 +194,10 @@ export class MetadataUpdater {
     this.#isInFlight = false
     if (this.#isClosed) return
     const failure = error ?? (response && firstError([response]))
+    this.#authenticationError = error !== null && isAuthenticationError(error) ? error : null
     if (failure !== null || response === null) {
       this.#onFailure(failure)
+      if (this.#authenticationError !== null) this.#failWaiters(this.#authenticationError)
     } else {
       this.#failingSinceMs = null
       this.#cluster.metadata.apply(response, isFull)
@@ -231,6 +242,15 @@ export class MetadataUpdater {
     }
   }
 
+  #failWaiters(error: Error): void {
+    for (const waiter of this.#waiters.splice(0)) {
+      this.#cluster.ports.clock.cancel(waiter.timer)
+      waiter.done(error, null)
+    }
+    for (const waiter of this.#refreshWaiters.splice(0)) waiter.done(error)
+    this.#options.onAuthenticationError?.(error)
+  }
+
   #scheduleMaxAge(): void {
     this.#cancelTimer()
     const { clock } = this.#cluster.ports
@@ -265,7 +285,7 @@ export class MetadataUpdater {
     const completed = this.#refreshWaiters.filter(isComplete)
     this.#refreshWaiters = this.#refreshWaiters.filter((waiter) => !isComplete(waiter))
     if (this.#refreshWaiters.length > 0) this.#isStale = true
-    for (const waiter of completed) waiter.done()
+    for (const waiter of completed) waiter.done(null)
   }
 
   #topicFor(waiter: TopicWaiter): TopicMetadata | null {

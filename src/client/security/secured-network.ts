@@ -7,6 +7,7 @@ type Properties = Readonly<Record<string, string>>
 
 /** How the connections of a `ClientNetwork` are secured. */
 export interface ConnectionSecurity {
+  readonly usesTls: boolean
   /** Null for the SSL protocol. */
   readonly sasl: SaslMechanism | null
   /** Called when a TLS handshake or a SASL exchange fails. */
@@ -43,10 +44,11 @@ export function securedNetwork(options: SecuredNetworkOptions): ClientNetwork {
   const tls = Object.fromEntries(
     Object.entries(properties).filter(([name]) => /^(ssl\.|security\.providers$)/.test(name)),
   )
+  const usesTls = protocol !== 'SASL_PLAINTEXT'
   return {
-    security: { sasl, onFailure },
+    security: { usesTls, sasl, onFailure },
     listen: (address, accept, done) => network.listen(address, accept, done),
     connect: ({ host, port }, handler) =>
-      network.connect(protocol.endsWith('SSL') ? { host, port, tls } : { host, port }, handler),
+      network.connect(usesTls ? { host, port, tls } : { host, port }, handler),
   }
 }

@@ -69,7 +69,10 @@ export class ShareConsumerCore {
     this.#isImplicit = config.string('share.acknowledgement.mode').toLowerCase() === 'implicit'
     this.#cluster = new Cluster(config, ports)
     this.#ports = this.#cluster.ports
-    this.#updater = new MetadataUpdater(this.#cluster, { allowAutoTopicCreation: false })
+    this.#updater = new MetadataUpdater(this.#cluster, {
+      allowAutoTopicCreation: false,
+      onAuthenticationError: (error) => this.#onError(error),
+    })
     this.#updater.onUpdate(() => this.#step())
     this.#member = new ShareMember({
       cluster: this.#cluster,

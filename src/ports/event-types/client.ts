@@ -8,6 +8,8 @@ export interface ClientEvents {
   'client.connected': Channel
   /** A connection closed or could not be opened; `why` is null for a clean close. */
   'client.disconnected': Channel & { why: string | null }
+  /** TLS or SASL failed on a connection to a broker. `client.disconnected` follows. */
+  'client.authentication-failed': Channel & { why: string }
   /** The client discarded the known brokers and returned to the bootstrap servers. */
   'client.rebootstrapped': Client & { why: string }
   /** The operation `what` failed and will be retried. */

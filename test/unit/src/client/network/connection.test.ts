@@ -57,6 +57,32 @@ const groups = (broker: ScriptedBroker): readonly string[] =>
   broker.requests(heartbeatApi).map(({ body }) => body.groupId)
 
 describe('ClientConnection', () => {
+  it('waits for the throttle time, which does not count towards request timeouts', () => {
+    const { world, broker, ended, send } = setUp({ maxInFlight: 1 })
+    broker.next(heartbeatApi, (_request, reply) => reply({ throttleTimeMs: 5000 }))
+    send('throttled')
+    send('queued')
+    world.runFor(100)
+    send('later')
+    world.runFor(4800)
+    expect(groups(broker)).toEqual(['throttled'])
+    world.runFor(200)
+    expect(ended).toEqual(['throttled ok', 'queued ok', 'later ok'])
+  })
+
+  it('extends the timeout of a request that is in flight when the broker mutes it', () => {
+    const { world, broker, ports, ended, send } = setUp()
+    broker.next(
+      heartbeatApi,
+      (_request, reply) => reply({ throttleTimeMs: 5000 }),
+      (_request, reply) => ports.clock.after(5000, 'muted', () => reply({})),
+      () => undefined,
+    )
+    for (const name of ['throttled', 'muted', 'lost']) send(name)
+    world.runFor(6100)
+    expect(ended).toEqual(['throttled ok', 'muted ok', 'lost TIMEOUT'])
+  })
+
   it('connects at the first request and delivers responses in order', () => {
     const { world, broker, connection, ended, send } = setUp()
     expect([connection.state, broker.connectionCount]).toEqual(['idle', 0])
