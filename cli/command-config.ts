@@ -12,15 +12,17 @@ import { ToolError } from './tool-errors.ts'
 /** Reads a client's properties and resolves its config provider references. Throws `ToolError`. */
 export function readProperties(path: string): Properties {
   try {
-    const { properties, warnings } = resolveSettings(readLiteralProperties(path))
-    for (const warning of warnings) printWarning(warning)
-    return Object.fromEntries(
-      Object.entries(properties).filter(([name]) => !isProviderSetting(name)),
-    )
+    return withProviders(readLiteralProperties(path))
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new ToolError(error.message, 'org.apache.kafka.common.config.ConfigException')
   }
+}
+
+function withProviders(literal: Properties): Properties {
+  const { properties, warnings } = resolveSettings(literal)
+  for (const warning of warnings) printWarning(warning)
+  return Object.fromEntries(Object.entries(properties).filter(([name]) => !isProviderSetting(name)))
 }
 
 /** Throws a `ToolError` that mirrors Java's exception if the file cannot be read. */
@@ -45,6 +47,17 @@ export function brokersOf(options: ParsedOptions): Connection {
     to: 'brokers',
     servers: options.value('bootstrap-server') ?? '',
     properties: file === null ? {} : readProperties(file),
+  }
+}
+
+/** Reads `--command-config` for a command that Kafka does not have. Throws `ConfigError`. */
+export function readCommandConfig(path: string | undefined): Properties {
+  if (path === undefined) return {}
+  try {
+    return withProviders(parsePropertiesText(readTextFile(path)))
+  } catch (error) {
+    if (!(error instanceof ToolError)) throw error
+    throw new ConfigError(`cannot read --command-config: ${messageOf(error.cause)}`)
   }
 }
 

@@ -5,6 +5,11 @@ import { monotonicMs } from '../src/real/system-timers.ts'
 const ATTEMPTS = 5
 /** Failures further apart than this are unrelated. */
 const WINDOW_MS = 60_000
+const CONNECTION_EVENTS = new Set([
+  'client.connected',
+  'client.authentication-failed',
+  'client.disconnected',
+])
 
 /** Tells the user why a client keeps retrying. Each warning is printed once. */
 export function connectionWarnings(print: (line: string) => void): EventSink {
@@ -16,7 +21,7 @@ export function unreachableBrokerWarnings(warn: (message: string) => void): Even
   const warnings = new RetryWarnings(warn)
   return {
     emit: (kind, fields) => {
-      if (kind === 'client.connected' || kind === 'client.disconnected') warnings.emit(kind, fields)
+      if (CONNECTION_EVENTS.has(kind)) warnings.emit(kind, fields)
     },
   }
 }
@@ -27,6 +32,7 @@ class RetryWarnings implements EventSink {
   readonly #printed = new Set<string>()
   readonly #open = new Set<string>()
   #hasConnected = false
+  #authenticationFailure: EventField | undefined
 
   constructor(warn: (message: string) => void) {
     this.#warn = warn
@@ -38,6 +44,8 @@ class RetryWarnings implements EventSink {
     if (kind === 'client.connected') {
       this.#hasConnected = true
       this.#open.add(connection)
+    } else if (kind === 'client.authentication-failed') {
+      this.#authenticationFailure = why
     } else if (kind === 'client.disconnected') {
       const wasOpen = this.#open.delete(connection)
       if (typeof why === 'string') this.#onConnectionError(String(address), why, wasOpen)
@@ -49,12 +57,19 @@ class RetryWarnings implements EventSink {
   }
 
   #onConnectionError(address: string, why: string, wasOpen: boolean): void {
+    if (why === this.#authenticationFailure) {
+      // The first operation fails with this error, so only later failures need a warning.
+      if (this.#hasConnected) this.#warnAfter(1, `cannot authenticate to ${address} (${why})`)
+      return
+    }
     if (wasOpen) {
       this.#warnAfter(ATTEMPTS, `${address} keeps closing the connection (it may require SASL)`)
       return
     }
     const [code] = /\bE[A-Z]{4,}\b/.exec(why) ?? [why]
-    this.#warnAfter(this.#hasConnected ? 2 : 1, `${address} cannot be reached (${code})`)
+    const isRejected = !this.#hasConnected && /closed by the peer|ECONNRESET|secure TLS/.test(why)
+    const hint = isRejected ? '; check security.protocol and the ssl.* configs' : ''
+    this.#warnAfter(this.#hasConnected ? 2 : 1, `${address} cannot be reached (${code}${hint})`)
   }
 
   #warnAfter(attempts: number, problem: string): void {

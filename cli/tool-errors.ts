@@ -1,4 +1,4 @@
-import { KafketteError, TimeoutError } from '../src/base/errors.ts'
+import { KafketteError, TimeoutError, TlsError } from '../src/base/errors.ts'
 import { nearestName } from '../src/base/nearest-name.ts'
 import { KafkaError } from '../src/client/index.ts'
 
@@ -65,6 +65,7 @@ const JAVA_CLASSES: ReadonlyMap<string, string> = new Map([
   ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'TransactionalIdAuthorizationException'],
   ['KAFKA_STORAGE_ERROR', 'KafkaStorageException'],
   ['SASL_AUTHENTICATION_FAILED', 'SaslAuthenticationException'],
+  ['SSL_AUTHENTICATION_FAILED', 'SslAuthenticationException'],
   ['DELEGATION_TOKEN_AUTH_DISABLED', 'DelegationTokenDisabledException'],
   ['DELEGATION_TOKEN_REQUEST_NOT_ALLOWED', 'UnsupportedByAuthenticationException'],
   ['DELEGATION_TOKEN_AUTHORIZATION_FAILED', 'DelegationTokenAuthorizationException'],
@@ -74,19 +75,20 @@ const JAVA_CLASSES: ReadonlyMap<string, string> = new Map([
   ['INVALID_REGULAR_EXPRESSION', 'InvalidRegularExpression'],
 ])
 
+type ClusterError = KafkaError | TimeoutError | TlsError
+
 /** `org.apache.kafka.common.errors.TopicExistsException` for TOPIC_ALREADY_EXISTS. */
-export function javaClassOf(error: KafkaError | TimeoutError): string {
-  if (error instanceof TimeoutError) return `${PACKAGE}.TimeoutException`
+export function javaClassOf(error: ClusterError): string {
   return `${PACKAGE}.${JAVA_CLASSES.get(error.code) ?? `${camelCase(error.code)}Exception`}`
 }
 
-/** True for an error response or a timeout, as opposed to the tool's own errors. */
-export function isFromCluster(error: unknown): error is KafkaError | TimeoutError {
-  return error instanceof KafkaError || error instanceof TimeoutError
+/** True for an error response, a timeout or a TLS failure, as opposed to the tool's own errors. */
+export function isFromCluster(error: unknown): error is ClusterError {
+  return error instanceof KafkaError || error instanceof TimeoutError || error instanceof TlsError
 }
 
 /** `class: message`, as Java prints the cause of a failed request. */
-export function causeText(error: KafkaError | TimeoutError): string {
+export function causeText(error: ClusterError): string {
   return `${javaClassOf(error)}: ${error.message}`
 }
 

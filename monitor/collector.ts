@@ -18,6 +18,8 @@ export class Collector {
   readonly #properties: Properties
   readonly #settings: Settings
   readonly #store: OffsetStore
+  readonly #rejection = Promise.withResolvers<Error>()
+  #hasMetadata = false
   readonly #updater: MetadataUpdater
   readonly #poller: EndOffsetPoller
   #reader: OffsetsReader | null = null
@@ -33,8 +35,17 @@ export class Collector {
     this.cluster = new Cluster(config, ports)
     this.#settings = settings
     this.#store = store
-    this.#updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
+    this.#updater = new MetadataUpdater(this.cluster, {
+      allowAutoTopicCreation: false,
+      onAuthenticationError: (error) => {
+        if (!this.#hasMetadata) this.#rejection.resolve(error)
+      },
+    })
     this.#poller = new EndOffsetPoller(this.cluster, store, () => this.#onEndOffsets())
+  }
+
+  get rejected(): Promise<Error> {
+    return this.#rejection.promise
   }
 
   get isReady(): boolean {
@@ -78,6 +89,7 @@ export class Collector {
   }
 
   #onMetadata(): void {
+    this.#hasMetadata = true
     this.#store.setTopics([...this.cluster.metadata.topics.values()])
     this.#poller.pollNew()
     this.#onEndOffsets()

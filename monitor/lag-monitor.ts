@@ -38,6 +38,11 @@ export class LagMonitor {
     return this.#collector.isReady
   }
 
+  /** Resolves with the error if TLS or SASL fails before the monitor has ever reached the cluster. */
+  get rejected(): Promise<Error> {
+    return this.#collector.rejected
+  }
+
   /** Connects in the background. Does nothing if the monitor was already started or closed. */
   start(): void {
     this.#collector.start()

@@ -68,8 +68,8 @@ function table(keys: readonly ConfigKey[]): readonly string[] {
 }
 
 function clientSettingText(name: string): string {
-  return name === 'security.protocol'
-    ? 'Only PLAINTEXT is supported.'
+  return /^(security|ssl|sasl)\./.test(name)
+    ? 'See [client security](client-security.md).'
     : 'A standard Kafka client setting.'
 }
 

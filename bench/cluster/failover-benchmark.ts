@@ -63,11 +63,12 @@ async function failOver(
   const configs = { 'min.insync.replicas': String(Math.min(2, replicationFactor - 1)) }
   return await target.withTopic({ ...placement, configs }, async (topic) => {
     const old = (await openTopic(target, topic, 1)).leaders[0]!
-    const { bootstrapServers } = target
+    const { bootstrapServers, security } = target
     await generator.prepare({
       kind: 'failover',
       client,
       bootstrapServers,
+      security,
       topic,
       payload,
       acks,

@@ -52,6 +52,7 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
       kind: 'produce',
       client: settings.client,
       bootstrapServers: target.bootstrapServers,
+      security: target.security,
       topic: name,
       payload,
       routes: planRoutes(topic.leaders, settings.connections),

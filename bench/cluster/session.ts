@@ -16,6 +16,8 @@ export const PROMPT_DELETION = {
 
 export interface SessionOptions {
   readonly bootstrapServer?: string
+  /** The client's security configs for `bootstrapServer`. They are not part of the report. */
+  readonly security?: Properties
   readonly against?: 'kafka'
   readonly kafkaHome?: string
   /** Broker properties for every cluster that the session starts. */
@@ -77,10 +79,12 @@ export class Session {
     brokers: number | null,
     action: (targets: readonly Target[]) => Promise<T>,
   ): Promise<T> {
-    const { bootstrapServer } = this.options
+    const { bootstrapServer, security } = this.options
     const targets: Target[] = []
     try {
-      if (bootstrapServer !== undefined) targets.push(await Target.connect(bootstrapServer, this))
+      if (bootstrapServer !== undefined) {
+        targets.push(await Target.connect(bootstrapServer, this, security))
+      }
       for (const distribution of this.distributions) {
         this.signal.throwIfAborted()
         this.progress(`Starting ${distribution.name} (brokers: ${brokers})`)

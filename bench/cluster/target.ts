@@ -5,7 +5,7 @@ import type { Distribution } from '../../chaos/process/distribution.ts'
 import type { LaunchedProcess } from '../../chaos/process/launched-process.ts'
 import { LocalCluster, type LocalClusterOptions } from '../../chaos/process/local-cluster.ts'
 import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
-import { Admin, type NewTopic } from '../../src/client/index.ts'
+import { Admin, type NewTopic, type Properties } from '../../src/client/index.ts'
 import { CLIENT_ID, RETRY_BACKOFF_MS } from '../load/client.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
 import { realPorts } from '../../chaos/real/real-ports.ts'
@@ -27,6 +27,7 @@ interface Hooks {
 export class Target {
   readonly name: string
   readonly bootstrapServers: string
+  readonly security: Properties
   readonly #cluster: LocalCluster | null
   readonly #hooks: Hooks
   /** The processes that should be running. */
@@ -35,10 +36,17 @@ export class Target {
   #creation: Promise<unknown> = Promise.resolve()
   #crash: KafketteError | null = null
 
-  private constructor(name: string, servers: string, cluster: LocalCluster | null, hooks: Hooks) {
+  private constructor(
+    name: string,
+    servers: string,
+    cluster: LocalCluster | null,
+    hooks: Hooks,
+    security: Properties = {},
+  ) {
     this.name = name
     this.bootstrapServers = servers
-    this.#admin = createAdmin(servers, PATIENT_MS)
+    this.security = security
+    this.#admin = createAdmin(this, PATIENT_MS)
     this.#cluster = cluster
     this.#hooks = hooks
     cluster?.ports.forEach((_, index) => this.#watch(cluster.process(index)))
@@ -58,18 +66,18 @@ export class Target {
     return new Target(name, cluster.bootstrapServers, cluster, hooks)
   }
 
-  static async connect(servers: string, hooks: Hooks): Promise<Target> {
-    const admin = createAdmin(servers, CONNECT_TIMEOUT_MS)
+  static async connect(servers: string, hooks: Hooks, security: Properties = {}): Promise<Target> {
+    const admin = createAdmin({ bootstrapServers: servers, security }, CONNECT_TIMEOUT_MS)
     hooks.signal.addEventListener('abort', () => void admin.close())
     try {
       await admin.listTopics()
     } catch (error) {
-      const message = `cannot reach a PLAINTEXT listener at ${servers}: ${messageOf(error)}`
+      const message = `cannot reach a cluster at ${servers}: ${messageOf(error)}`
       throw new KafketteError('CONNECTION', message)
     } finally {
       await admin.close()
     }
-    return new Target(servers, servers, null, hooks)
+    return new Target(servers, servers, null, hooks, security)
   }
 
   /** Closed when the benchmark is aborted or a broker dies, which rejects any pending call. */
@@ -115,7 +123,7 @@ export class Target {
     await this.#delete(name)
     // The client would keep asking for the deleted topic's metadata during later runs.
     await this.#admin.close()
-    this.#admin = createAdmin(this.bootstrapServers, PATIENT_MS)
+    this.#admin = createAdmin(this, PATIENT_MS)
     return result
   }
 
@@ -188,7 +196,7 @@ export class Target {
 
   /** Removing the files also discards their dirty pages, so no writeback disturbs the next run. */
   async #delete(topic: string): Promise<void> {
-    if (this.#cluster === null) return await deleteExternalTopic(this.bootstrapServers, topic)
+    if (this.#cluster === null) return await deleteExternalTopic(this, topic)
     await this.admin.deleteTopics([topic], { ifExists: true })
     const { logDirs } = this.#cluster
     await this.until(`remove the files of ${topic}`, () =>
@@ -215,8 +223,8 @@ function hasEntry(path: string, prefix: string): boolean {
 }
 
 /** Uses a new client, which an abort does not close. */
-async function deleteExternalTopic(servers: string, topic: string): Promise<void> {
-  const admin = createAdmin(servers, DELETE_TIMEOUT_MS)
+async function deleteExternalTopic(target: Target, topic: string): Promise<void> {
+  const admin = createAdmin(target, DELETE_TIMEOUT_MS)
   try {
     await admin.deleteTopics([topic], { ifExists: true })
   } catch (error) {
@@ -226,10 +234,14 @@ async function deleteExternalTopic(servers: string, topic: string): Promise<void
   }
 }
 
-function createAdmin(servers: string, timeoutMs: number): Admin {
+function createAdmin(
+  { bootstrapServers, security }: Pick<Target, 'bootstrapServers' | 'security'>,
+  timeoutMs: number,
+): Admin {
   const [timeout, backoff] = [String(timeoutMs), String(RETRY_BACKOFF_MS)]
   const properties = {
-    'bootstrap.servers': servers,
+    ...security,
+    'bootstrap.servers': bootstrapServers,
     'client.id': CLIENT_ID,
     'default.api.timeout.ms': timeout,
     'request.timeout.ms': timeout,

@@ -1,4 +1,5 @@
 // The messages between a benchmark and its load generator process.
+import type { Properties } from '../../src/client/index.ts'
 import type { Percentiles } from './latency-histogram.ts'
 import type { PayloadSpec } from './payload.ts'
 
@@ -18,6 +19,8 @@ export interface Route {
 interface TopicJob {
   readonly client: ClientName
   readonly bootstrapServers: string
+  /** The client's `security.protocol`, `ssl.*` and `sasl.*` configs. Default: PLAINTEXT. */
+  readonly security?: Properties
   readonly topic: string
   readonly payload: PayloadSpec
 }

@@ -32,6 +32,7 @@ export function createClient(payload: PayloadSpec): Client {
 export function createRetryingProducer(job: FailoverJob): Promise<RetryingProducer> {
   const backoff = String(RETRY_BACKOFF_MS)
   const properties = {
+    ...job.security,
     'bootstrap.servers': job.bootstrapServers,
     'client.id': CLIENT_ID,
     acks: job.acks,

@@ -44,6 +44,7 @@ export class RawConsumer implements ConsumerConnection, FetchParserListener {
     this.#request = Buffer.concat(encodeRequest(fetchApi, FETCH_VERSION, 0, CLIENT_ID, body))
     this.#socket = new RawSocket(
       route,
+      job.security,
       (bytes, length) => parser.push(bytes, length),
       (error) => listener.onError(error),
     )

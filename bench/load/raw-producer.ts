@@ -65,6 +65,7 @@ export class RawProducer implements ProducerConnection {
     this.#partial = Buffer.alloc(RESPONSE.bytes + job.topic.length)
     this.#socket = new RawSocket(
       route,
+      job.security,
       (bytes, length) => this.#read(bytes, length),
       (error) => listener.onError(error),
     )

@@ -1,7 +1,16 @@
 import { connect, type Socket } from 'node:net'
+import { realPorts } from '../../chaos/real/real-ports.ts'
 import { ConnectionError } from '../../src/base/errors.ts'
+import type { Properties } from '../../src/client/index.ts'
+import type { SaslMechanism } from '../../src/client/security/sasl-mechanism.ts'
+import { SaslSession } from '../../src/client/security/sasl-session.ts'
+import {
+  securedNetwork,
+  type ConnectionSecurity,
+} from '../../src/client/security/secured-network.ts'
+import { connectTls } from '../../src/real/tls-client.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
-import { encodeRequest } from '../../src/wire/request.ts'
+import { decodeResponse, encodeRequest } from '../../src/wire/request.ts'
 import { CLIENT_ID, REQUEST_TIMEOUT_MS } from './client.ts'
 import type { Route } from './job.ts'
 
@@ -11,22 +20,32 @@ export const CORRELATION_ID_AT = 8
 /** All sockets read into this buffer, because each chunk is parsed before the next is read. */
 const READ_BUFFER = Buffer.allocUnsafeSlow(1024 * 1024)
 const PING = Buffer.concat(encodeRequest(apiVersionsApi, 0, 0, CLIENT_ID, {}))
+const PLAINTEXT: Properties = {}
 
 /** Only the first `length` bytes are valid, and only during the call. */
 type OnData = (bytes: Buffer, length: number) => void
 
-/** A TCP connection that allocates nothing per read. */
+/** The connections of a job share their login, so that they need only one token. */
+const logins = new WeakMap<Properties, ConnectionSecurity | undefined>()
+
+/** A connection that allocates nothing per read, unless it uses TLS. It does not re-authenticate. */
 export class RawSocket {
   readonly socket: Socket
+  #pendingLogin: ConnectionSecurity['sasl']
   #onData: OnData
   #onError: (error: unknown) => void
 
-  constructor({ host, port }: Route, onData: OnData, onError: (error: unknown) => void) {
+  constructor(
+    { host, port }: Route,
+    properties: Properties = PLAINTEXT,
+    onData: OnData,
+    onError: (error: unknown) => void,
+  ) {
     this.#onData = onData
     this.#onError = onError
-    const callback = (length: number): boolean => {
+    const receive = (bytes: Buffer, length: number): boolean => {
       try {
-        this.#onData(READ_BUFFER, length)
+        this.#onData(bytes, length)
       } catch (error) {
         this.#onError(error)
         this.close()
@@ -35,7 +54,23 @@ export class RawSocket {
     }
     const fail = (reason: string): void =>
       this.#onError(new ConnectionError(`the connection to ${host}:${port} ${reason}`))
-    this.socket = connect({ host, port, noDelay: true, onread: { buffer: READ_BUFFER, callback } })
+    if (!logins.has(properties)) {
+      logins.set(properties, securedNetwork({ ...realPorts(), properties }).security)
+    }
+    const security = logins.get(properties)
+    this.#pendingLogin = security?.sasl ?? null
+    const onread = {
+      buffer: READ_BUFFER,
+      callback: (length: number) => receive(READ_BUFFER, length),
+    }
+    this.socket =
+      security?.usesTls === true
+        ? connectTls({ host, port }, properties).on('data', (bytes: Buffer) =>
+            receive(bytes, bytes.length),
+          )
+        : connect({ host, port, onread })
+    this.socket
+      .setNoDelay(true)
       .on('error', (error) => fail(`failed: ${error.message}`))
       .on('end', () => fail('was closed by the broker'))
       .on('timeout', () => fail('timed out'))
@@ -43,9 +78,31 @@ export class RawSocket {
 
   /**
    * Waits for an ApiVersions response, which shows that the broker has accepted the connection and
-   * handled all earlier requests. No other response may be outstanding.
+   * handled all earlier requests. No other response may be outstanding. The first call logs in.
    */
   async ping(): Promise<void> {
+    const mechanism = this.#pendingLogin
+    this.#pendingLogin = null
+    if (mechanism !== null) await this.#logIn(mechanism)
+    await this.#exchange(PING)
+  }
+
+  #logIn(mechanism: SaslMechanism): Promise<void> {
+    return new Promise((resolve, reject) => {
+      new SaslSession(mechanism, realPorts().clock, {
+        send: (api, version, body, done) => {
+          this.#exchange(Buffer.concat(encodeRequest(api, version, 0, CLIENT_ID, body)))
+            .then((frame) => done(decodeResponse(api, version, frame).body))
+            .catch(reject)
+        },
+        onAuthenticated: resolve,
+        onFailed: reject,
+      }).authenticate()
+    })
+  }
+
+  /** Sends a request and returns its response without the size prefix. */
+  async #exchange(request: Buffer): Promise<Buffer> {
     const [onData, onError] = [this.#onData, this.#onError]
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     let frame = Buffer.alloc(0)
@@ -54,11 +111,12 @@ export class RawSocket {
       frame = Buffer.concat([frame, bytes.subarray(0, length)])
       if (frame.length >= SIZE_BYTES && frame.length >= SIZE_BYTES + frame.readInt32BE(0)) resolve()
     }
-    this.socket.setTimeout(REQUEST_TIMEOUT_MS).write(PING)
+    this.socket.setTimeout(REQUEST_TIMEOUT_MS).write(request)
     await promise
     this.socket.setTimeout(0)
     this.#onData = onData
     this.#onError = onError
+    return frame.subarray(SIZE_BYTES)
   }
 
   close(): void {

@@ -24,6 +24,7 @@ export function commonOptions(runs: string): readonly Option[] {
       'an Apache Kafka installation (default: KAFKA_HOME, or else download it with Maven)',
     ),
     new Option('--bootstrap-server <servers>', 'measure this cluster instead of starting one'),
+    new Option('--command-config <file>', 'TLS and SASL client configs for --bootstrap-server'),
     new Option('--set <name=value>', 'set a broker property on both sides; may be repeated')
       .argParser(addSetting)
       .conflicts(EXTERNAL),

@@ -11,7 +11,9 @@ import { runStartupBenchmark } from '../../bench/cluster/startup-benchmark.ts'
 import { htmlReport } from '../../bench/report/html-report.ts'
 import type { Report } from '../../bench/report/report.ts'
 import { textReport } from '../../bench/report/text-report.ts'
+import type { Properties } from '../../src/client/index.ts'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
+import { readCommandConfig } from '../command-config.ts'
 import { VERSION } from '../environment.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
 import { casesOf, type CaseFlags } from './cases.ts'
@@ -19,6 +21,7 @@ import { casesOf, type CaseFlags } from './cases.ts'
 const REPEAT_GRACE_MS = 1000
 
 interface CommonFlags extends Partial<SessionOptions> {
+  readonly commandConfig?: string
   readonly json?: boolean
   readonly html?: string
 }
@@ -34,6 +37,10 @@ export type StartupFlags = CommonFlags & { readonly brokers?: number; readonly e
 export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Promise<void> {
   const cases = casesOf(benchmark, flags)
   const options = { cases, warmUpMs: flags.warmUp, maxWarmUpMs: flags.maxWarmUp }
+  checkClients(
+    flags,
+    cases.map(({ settings }) => settings),
+  )
   await run({ runs: 3, ...flags }, (session) => runLoadBenchmark(benchmark, session, options))
 }
 
@@ -57,6 +64,7 @@ export async function benchFailover(flags: FailoverFlags): Promise<void> {
       'failover makes one run with --bootstrap-server, because you stop the broker',
     )
   }
+  checkClients(flags, [settings])
   const runs = isExternal ? 1 : 3
   await run({ runs, ...flags }, (session) => runFailoverBenchmark(session, settings))
 }
@@ -78,13 +86,14 @@ async function run(
   }
   if (flags.html !== undefined) checkWritable(flags.html)
   const progress = (line: string): void => void process.stderr.write(`${line}\n`)
+  const security = securityConfigs(flags, progress)
   const { signal, release } = listenForShutdown({
     stopsOnStdinEnd: false,
     repeatGraceMs: REPEAT_GRACE_MS,
   })
   try {
     const report = await benchmark(
-      await Session.open(flags, { version: VERSION, signal, progress }),
+      await Session.open({ ...flags, security }, { version: VERSION, signal, progress }),
     )
     progress('')
     process.stdout.write(
@@ -98,6 +107,25 @@ async function run(
   } finally {
     release()
   }
+}
+
+function checkClients(flags: CommonFlags, cases: readonly { readonly client: string }[]): void {
+  if (flags.commandConfig === undefined || cases.every(({ client }) => client === 'raw')) return
+  throw new ConfigError('--command-config requires --client raw')
+}
+
+/** Other client configs would change what is measured. */
+function securityConfigs(flags: CommonFlags, warn: (line: string) => void): Properties {
+  if (flags.commandConfig === undefined) return {}
+  if (flags.bootstrapServer === undefined) {
+    throw new ConfigError('--command-config requires --bootstrap-server')
+  }
+  const security: Record<string, string> = {}
+  for (const [name, value] of Object.entries(readCommandConfig(flags.commandConfig))) {
+    if (/^(security|ssl|sasl)\./.test(name)) security[name] = value
+    else warn(`warning: ${name} is ignored; bench uses only security.protocol, ssl.* and sasl.*`)
+  }
+  return security
 }
 
 /** Fails before the benchmark rather than after it. */

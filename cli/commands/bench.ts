@@ -37,7 +37,9 @@ export function benchCommand(): Command {
     ...failoverOptions(),
   ]).action(async (flags: FailoverFlags) => (await load()).benchFailover(flags))
   add('startup', 'Measure the time until a new cluster acknowledges its first record.', [
-    ...commonOptions('5').map((option) => option.hideHelp(option.long === '--bootstrap-server')),
+    ...commonOptions('5').map((option) =>
+      option.hideHelp(['--bootstrap-server', '--command-config'].includes(option.long ?? '')),
+    ),
     ...startupOptions(),
   ])
     .alias('start')

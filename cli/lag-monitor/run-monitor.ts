@@ -1,12 +1,8 @@
 import { serveMonitor } from '../../monitor/http/server.ts'
 import { LagMonitor, type LagMonitorOptions } from '../../monitor/index.ts'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { parsePropertiesText } from '../../src/base/properties-text.ts'
-import type { Properties } from '../../src/client/index.ts'
-import { readTextFile } from '../command-config.ts'
+import { readCommandConfig } from '../command-config.ts'
 import { warnUnknownSettings } from '../console/client-settings.ts'
 import { listenForShutdown } from '../shutdown.ts'
-import { ToolError } from '../tool-errors.ts'
 import { toolPorts } from '../tool-ports.ts'
 
 /** Durations are in milliseconds. */
@@ -32,7 +28,10 @@ export interface LagMonitorFlags {
 /** Runs the monitor and its HTTP server until shutdown is requested. */
 export async function runMonitor(flags: LagMonitorFlags): Promise<void> {
   const err = (line: string): void => void process.stderr.write(`${line}\n`)
-  const properties = { ...readConfig(flags), 'bootstrap.servers': flags.bootstrapServer }
+  const properties = {
+    ...readCommandConfig(flags.commandConfig),
+    'bootstrap.servers': flags.bootstrapServer,
+  }
   const monitor = new LagMonitor(properties, toolPorts(err), optionsOf(flags))
   warnUnknownSettings(monitor.unknownProperties, { err })
   const { host, port, allowedHost = [], clusterName: cluster, json = false } = flags
@@ -47,21 +46,12 @@ export async function runMonitor(flags: LagMonitorFlags): Promise<void> {
         ? `${JSON.stringify({ url, cluster, pid: process.pid })}\n`
         : `Monitoring ${flags.bootstrapServer}\n  groups   ${groupsUrl}\n  metrics  ${url}/metrics\n`,
     )
-    await stop.requested
+    const rejection = await Promise.race([stop.requested.then(() => null), monitor.rejected])
     await server.close()
+    if (rejection !== null) throw rejection
   } finally {
     await monitor.close()
     stop.release()
-  }
-}
-
-function readConfig({ commandConfig }: LagMonitorFlags): Properties {
-  if (commandConfig === undefined) return {}
-  try {
-    return parsePropertiesText(readTextFile(commandConfig))
-  } catch (error) {
-    if (!(error instanceof ToolError)) throw error
-    throw new ConfigError(`cannot read --command-config: ${messageOf(error.cause)}`)
   }
 }
 
