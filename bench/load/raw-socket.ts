@@ -90,9 +90,9 @@ export class RawSocket {
   #logIn(mechanism: SaslMechanism): Promise<void> {
     return new Promise((resolve, reject) => {
       new SaslSession(mechanism, realPorts().clock, {
-        send: (api, version, body, done) => {
+        send: (api, version, body, onResponse) => {
           this.#exchange(Buffer.concat(encodeRequest(api, version, 0, CLIENT_ID, body)))
-            .then((frame) => done(decodeResponse(api, version, frame).body))
+            .then((frame) => onResponse(decodeResponse(api, version, frame).body))
             .catch(reject)
         },
         onAuthenticated: resolve,

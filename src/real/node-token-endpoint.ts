@@ -9,10 +9,16 @@ const MAX_RESPONSE_BYTES = 1024 * 1024
 
 /** Requests tokens over HTTP or HTTPS, or reads them from a file. */
 export const nodeTokenEndpoint: TokenEndpoint = {
-  request(request, done) {
-    const response = request.url.startsWith('file:') ? read(new URL(request.url)) : post(request)
-    void response.then(done, (error) => done(isError(error) ? error : new Error(messageOf(error))))
-  },
+  request: (request, done) => void respond(request, done),
+}
+
+async function respond(...[request, done]: Parameters<TokenEndpoint['request']>): Promise<void> {
+  const response = request.url.startsWith('file:') ? read(new URL(request.url)) : post(request)
+  done(
+    await response.catch((error: unknown) =>
+      isError(error) ? error : new Error(messageOf(error)),
+    ),
+  )
 }
 
 async function read(url: URL): Promise<TokenResponse> {

@@ -5,7 +5,7 @@ type Properties = Readonly<Record<string, string>>
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const
 /** The names of Java's SSL contexts that support every version in `VERSIONS`. */
-const UNRESTRICTED_CONTEXTS = ['tlsv1.3', 'tls', 'ssl', 'default']
+const UNRESTRICTED_CONTEXTS = new Set(['tlsv1.3', 'tls', 'ssl', 'default'])
 
 /**
  * Converts `ssl.enabled.protocols`, `ssl.protocol` and `ssl.cipher.suites`. A version is enabled
@@ -25,7 +25,7 @@ export function protocolOptions(
   const context = settings['ssl.protocol'] ?? 'TLSv1.3'
   const isTls12 = context.toLowerCase() === 'tlsv1.2'
   // As in Java, the context limits only the versions that a client offers.
-  if (side === 'client' && !UNRESTRICTED_CONTEXTS.includes(context.toLowerCase())) {
+  if (side === 'client' && !UNRESTRICTED_CONTEXTS.has(context.toLowerCase())) {
     if (!isTls12) throw new ConfigError(`ssl.protocol is "${context}", expected TLSv1.2 or TLSv1.3`)
     versions = versions.filter((version) => version === 'TLSv1.2')
   }

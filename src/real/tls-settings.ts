@@ -15,7 +15,6 @@ const STORE_TYPES = ['JKS', 'PKCS12', 'PEM']
 const JAVA_CHOICES: Readonly<Record<string, readonly string[]>> = {
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'ssl.provider': ['SunJSSE'],
-  'ssl.keymanager.algorithm': ['SunX509', 'NewSunX509', 'PKIX'],
   'ssl.trustmanager.algorithm': ['PKIX', 'SunPKIX', 'SunX509', 'X509', 'X.509'],
   'ssl.keystore.type': STORE_TYPES,
   'ssl.truststore.type': STORE_TYPES,

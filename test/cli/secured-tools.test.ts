@@ -72,7 +72,7 @@ describe('with --command-config', () => {
     const line =
       'bench latency --duration 100ms --warm-up 0 --runs 1 --connections 1 --partitions 1 --json'
     const { code, stdout, stderr } = await run('valid', line).end()
-    expect(code, stderr).toBe(0)
+    expect({ code, stderr }).toMatchObject({ code: 0 })
     expect(JSON.parse(stdout)).toMatchObject({ benchmark: 'latency' })
     expect(stdout + stderr).not.toContain('hunter2')
   })

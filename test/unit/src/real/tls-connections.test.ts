@@ -45,7 +45,7 @@ async function handshake(server: Properties, client: Properties, host = '127.0.0
         connection.write([Buffer.from(JSON.stringify(view))])
         return { onData: () => undefined, onClose: () => undefined }
       },
-      (error, opened) => (opened === null ? reject(error as Error) : resolve(opened)),
+      (error, opened) => (opened === null ? reject(error) : resolve(opened)),
     )
   })
   onTestFinished(() => new Promise<void>((resolve) => listener.close(resolve)))
