@@ -72,6 +72,7 @@ export {
 } from './server/sent-batches.ts'
 export { PROTOCOL_VERSIONS } from './server/protocol-cap.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
+export { controllerNetwork } from './node/peer-networks.ts'
 export { findVoters, type VoterSearch } from './node/voter-discovery.ts'
 export {
   readVotersCheckpoint,

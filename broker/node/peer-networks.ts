@@ -1,6 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { withPrefix } from '../../src/base/with-prefix.ts'
-import type { LoginPorts } from '../../src/client/security/sasl-login.ts'
+import type { LoginPorts } from '../../src/client/security/sasl-mechanism.ts'
 import { securedNetwork } from '../../src/client/security/secured-network.ts'
 import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -13,7 +13,7 @@ import {
 /** Nodes retry within milliseconds, so a repeated failure is reported only this often. */
 const REPORT_INTERVAL_MS = 30_000
 
-export type PeerPorts = LoginPorts & Pick<NodePorts, 'network' | 'events'>
+type PeerPorts = LoginPorts & Pick<NodePorts, 'network' | 'events'>
 
 /** The network for connections to controllers. Throws `ConfigError`. */
 export function controllerNetwork(config: Config, ports: PeerPorts): Network {

@@ -1,8 +1,7 @@
 import { ConfigError, ConnectionError } from '../../base/errors.ts'
 import type { TokenRequest, TokenResponse } from '../../ports/token-endpoint.ts'
 import type { AccessToken, TokenSource } from './access-token.ts'
-import type { LoginPorts } from './sasl-login.ts'
-import { saslFailure } from './sasl-mechanism.ts'
+import { saslFailure, type LoginPorts } from './sasl-mechanism.ts'
 import type { SaslSettings } from './sasl-settings.ts'
 
 type Options = Readonly<Record<string, string>>

@@ -3,8 +3,12 @@ import type { JaasEntry } from '../../base/jaas-config.ts'
 import { withPrefix } from '../../base/with-prefix.ts'
 import { TokenCache, type TokenSource } from './access-token.ts'
 import { endpointTokens } from './endpoint-tokens.ts'
-import type { LoginPorts } from './sasl-login.ts'
-import { saslFailure, type SaslClient, type SaslMechanism } from './sasl-mechanism.ts'
+import {
+  saslFailure,
+  type LoginPorts,
+  type SaslClient,
+  type SaslMechanism,
+} from './sasl-mechanism.ts'
 import type { SaslSettings } from './sasl-settings.ts'
 import { unsecuredTokens } from './unsecured-tokens.ts'
 

@@ -1,19 +1,15 @@
 import { ConfigError } from '../../base/errors.ts'
 import { parseJaas, type JaasEntry } from '../../base/jaas-config.ts'
 import { SCRAM_MECHANISMS } from '../../base/scram.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { Network } from '../../ports/network.ts'
-import type { Random } from '../../ports/random.ts'
 import { oauthBearerMechanism } from './oauth-bearer-mechanism.ts'
-import { credentialsOf, plainMechanism, type SaslMechanism } from './sasl-mechanism.ts'
+import {
+  credentialsOf,
+  plainMechanism,
+  type LoginPorts,
+  type SaslMechanism,
+} from './sasl-mechanism.ts'
 import { SaslSettings, SECURITY_PACKAGE, type SaslProperties } from './sasl-settings.ts'
 import { ScramLogin } from './scram-mechanism.ts'
-
-export interface LoginPorts {
-  readonly clock: Clock
-  readonly random: Random
-  readonly network: Network
-}
 
 const PLAIN_MODULE = `${SECURITY_PACKAGE}.plain.PlainLoginModule`
 const SCRAM_MODULE = `${SECURITY_PACKAGE}.scram.ScramLoginModule`

@@ -1,7 +1,10 @@
 import { ConfigError } from '../../base/errors.ts'
 import type { JaasEntry } from '../../base/jaas-config.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
+import type { ClientPorts } from '../client-ports.ts'
 import { KafkaError } from '../kafka-error.ts'
+
+export type LoginPorts = Omit<ClientPorts, 'events'>
 
 /** The client's side of one SASL exchange. */
 export interface SaslClient {

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../base/errors.ts'
 import type { Address, Network } from '../../ports/network.ts'
-import { saslMechanismOf, type LoginPorts } from './sasl-login.ts'
-import type { SaslMechanism } from './sasl-mechanism.ts'
+import { saslMechanismOf } from './sasl-login.ts'
+import type { LoginPorts, SaslMechanism } from './sasl-mechanism.ts'
 
 type Properties = Readonly<Record<string, string>>
 
