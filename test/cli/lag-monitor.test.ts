@@ -157,7 +157,7 @@ describe('kafkette lag-monitor', () => {
     ['Expected a number from 0 to 1', () => ['--minimum-complete', '2'], 2],
     ['Expected a host name', () => ['--host', ''], 2],
     ['cannot read --command-config: ENOENT', () => ['--command-config', join(directory, 'no')], 2],
-    ['PLAINTEXT', () => ['--command-config', configFile('tls', 'security.protocol=SSL')], 2],
+    ['GSSAPI', () => ['--command-config', configFile('sasl', 'security.protocol=SASL_SSL')], 2],
     ['EADDRINUSE', () => ['--port', new URL(url).port], 1],
   ])('fails with "%s"', async ([message, args, code]) => {
     const result = await lagMonitor(...args()).end()
