@@ -58,6 +58,8 @@ export function clientTls(
     ...keyOptions(settings),
     ...trustOptions(settings),
     ...protocolOptions(settings, 'client'),
+    // Java trusts every certificate in the trust store, not only the root CAs.
+    allowPartialTrustChain: true,
     // Otherwise NODE_TLS_REJECT_UNAUTHORIZED could disable the trust store.
     rejectUnauthorized: true,
     ...(isNameChecked ? {} : { checkServerIdentity: () => undefined }),

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { generateCertificates } from '../../../../fixture/security/certificates.ts'
 import type { Properties } from '../../../../src/client/index.ts'
 import type { Listener } from '../../../../src/ports/network.ts'
 import type { NodeConnection } from '../../../../src/real/node-connection.ts'
@@ -128,6 +129,14 @@ describe('a TLS connection', () => {
   it('sends a host name with SNI, but not an IP address', async () => {
     expect(await handshake(KEY, TRUST, 'localhost')).toMatchObject({ serverName: 'localhost' })
     expect(await handshake(KEY, TRUST)).toMatchObject({ serverName: false })
+  })
+
+  it("trusts a certificate in the client's trust store without its issuer", async () => {
+    const { key, cert } = (await generateCertificates([], [])).broker
+    const server = { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert }
+    const pinned = { 'ssl.truststore.certificates': cert }
+    expect(await handshake(server, pinned)).toMatchObject({ version: 'TLSv1.3' })
+    await expect(handshake(server, TRUST)).rejects.toThrow('SSL handshake failed')
   })
 
   it('verifies the chain even if the host name is not checked', async () => {
