@@ -15,7 +15,6 @@ const STORE_TYPES = ['JKS', 'PKCS12', 'PEM']
 const JAVA_CHOICES: Readonly<Record<string, readonly string[]>> = {
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'ssl.provider': ['SunJSSE'],
-  'ssl.keymanager.algorithm': ['SunX509', 'NewSunX509', 'PKIX'],
   'ssl.trustmanager.algorithm': ['PKIX', 'SunPKIX', 'SunX509', 'X509', 'X.509'],
   'ssl.keystore.type': STORE_TYPES,
   'ssl.truststore.type': STORE_TYPES,
@@ -59,6 +58,8 @@ export function clientTls(
     ...keyOptions(settings),
     ...trustOptions(settings),
     ...protocolOptions(settings, 'client'),
+    // Java trusts every certificate in the trust store, not only the root CAs.
+    allowPartialTrustChain: true,
     // Otherwise NODE_TLS_REJECT_UNAUTHORIZED could disable the trust store.
     rejectUnauthorized: true,
     ...(isNameChecked ? {} : { checkServerIdentity: () => undefined }),
@@ -68,7 +69,7 @@ export function clientTls(
 /** Trims the values as Kafka does, and drops empty ones unless they have a meaning. */
 function settingsOf(properties: Properties, prefix: string): Properties {
   const settings = Object.fromEntries(
-    Object.entries({ ...properties, ...withPrefix(properties, prefix) })
+    Object.entries(withOverrides(properties, withPrefix(properties, prefix)))
       .map(([name, value]): [string, string] => [name, value.trim()])
       .filter(
         ([name, value]) => value !== '' || [IDENTIFICATION, 'ssl.client.auth'].includes(name),
@@ -76,6 +77,17 @@ function settingsOf(properties: Properties, prefix: string): Properties {
   )
   for (const [name, choices] of Object.entries(JAVA_CHOICES)) choiceOf(settings, name, choices)
   return settings
+}
+
+/** A Connect worker's unprefixed stores may be for Kafka, and must not hide those for HTTPS. */
+function withOverrides(properties: Properties, overrides: Properties): Properties {
+  const inherited = { ...properties }
+  if ('ssl.truststore.location' in overrides) delete inherited['ssl.truststore.certificates']
+  if ('ssl.keystore.location' in overrides) {
+    delete inherited['ssl.keystore.key']
+    if ('ssl.keystore.password' in overrides) delete inherited['ssl.key.password']
+  }
+  return { ...inherited, ...overrides }
 }
 
 /** Matches case-insensitively. Returns null if the setting is absent. */
