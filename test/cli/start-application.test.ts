@@ -1,6 +1,9 @@
 // Programs find the cluster through the environment of a wrapped command, or through --json.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 
 describe('kafkette start -- command', () => {
@@ -93,4 +96,64 @@ it('kafkette start --advertised-host gives clients that name, and listens for al
   const { brokers } = await admin.describeCluster()
   expect(brokers.map(({ host }) => host)).toEqual(['localhost', 'localhost'])
   await admin.disconnect()
+})
+
+describe('kafkette start --acls', () => {
+  const acl = { user: 'shop', allow: ['DESCRIBE'], topic: 'orders' }
+  function aclFile(text: string): string {
+    const directory = temporaryDirectory()
+    onTestFinished(() => removeDirectory(directory))
+    writeFileSync(join(directory, 'acls.json'), text)
+    return join(directory, 'acls.json')
+  }
+
+  it('enforces the file, and the control API explains and changes the ACLs', async () => {
+    const file = aclFile(`\uFEFF${JSON.stringify([acl])} \r\n`)
+    const users = ['--user', 'other:a', '--user', 'shop:b']
+    await using cli = kafkette(
+      'start',
+      '-p',
+      '0',
+      '--json',
+      '--control-port',
+      '0',
+      '--acls',
+      file,
+      ...users,
+    )
+    const { controlUrl } = JSON.parse((await cli.text(/^.*\n/))[0]) as Record<string, string>
+    const call = async (path: string, body?: object): Promise<unknown> => {
+      const init = {
+        method: 'POST',
+        body: JSON.stringify(body),
+        headers: { 'content-type': 'application/json' },
+      }
+      return (await fetch(`${controlUrl}${path}`, body === undefined ? {} : init)).json()
+    }
+    const config = (await call('/clients/kafkajs?user=shop')) as KafkaConfig
+    const admin = new Kafka({ ...config, logLevel: logLevel.NOTHING }).admin()
+    const create = () =>
+      admin.createTopics({ topics: [{ topic: 'orders' }], waitForLeaders: false })
+    await expect(create()).rejects.toThrow('Topic creation errors')
+    expect(await call('/acls/denials')).toMatchObject([
+      { principal: 'User:shop', operation: 'CREATE' },
+    ])
+    const acls = await call('/acls/needed?user=shop')
+    await call('/acls/add', { acls })
+    expect(await create()).toBe(true)
+    await admin.disconnect()
+    await call('/acls/remove', { acls })
+    expect(await call('/acls')).toEqual([acl])
+  })
+
+  it.each([
+    ['[{', 'JSON'],
+    ['{}', 'expected an array'],
+    ['[{ "user": "shop", "allow": "Read", "topic": "orders" }]', 'ACL 1 has the unknown operation'],
+  ])('rejects the file %s', async (text, message) => {
+    const file = aclFile(text)
+    const { code, stderr } = await kafkette('start', '-p', '0', '--acls', file).end()
+    expect([code, stderr]).toEqual([2, expect.stringContaining(message)])
+    expect(stderr).toContain(file)
+  })
 })
