@@ -13,14 +13,14 @@ const MAX_CACHED_NAMES = 10_000
 export class JavaPattern {
   /** Whether the whole name matches, as `Matcher.matches`. */
   readonly test: (name: string) => boolean
+  readonly groupCount: number
   readonly #program: Program
-  readonly #groupCount: number
   readonly #groupNames: ReadonlyMap<string, number>
 
   constructor(source: string) {
     const { root, groupCount, groupNames, hasBackreference } = parseJavaPattern(source)
     this.#program = { source, start: compileJavaPattern(root), hasBackreference }
-    this.#groupCount = groupCount
+    this.groupCount = groupCount
     this.#groupNames = groupNames
     this.test = cacheByName((name) => new JavaMatcher(this.#program, name).matches())
   }
@@ -35,10 +35,20 @@ export class JavaPattern {
     const matcher = new JavaMatcher(this.#program, text)
     const match = matcher.find()
     if (match === null) return text
-    const expanded = replacement.replaceAll(/\\.?|\$(?:\{\w+\}|\d*)/gs, (token) =>
-      this.#expand(token, matcher),
-    )
+    const expanded = this.#expandAll(replacement, matcher)
     return matcher.slice(0, match.start) + expanded + matcher.slice(match.end)
+  }
+
+  /** As `Matcher.replaceAll`. */
+  replaceAll(text: string, replacement: string): string {
+    const matcher = new JavaMatcher(this.#program, text)
+    let result = ''
+    let end = 0
+    for (let match = matcher.find(); match !== null; match = matcher.find()) {
+      result += matcher.slice(end, match.start) + this.#expandAll(replacement, matcher)
+      end = match.end
+    }
+    return result + matcher.slice(end)
   }
 
   /** As `Pattern.split`: groups are not included, and by default trailing empty parts are dropped. */
@@ -61,6 +71,12 @@ export class JavaPattern {
     return this.#program.source
   }
 
+  #expandAll(replacement: string, matcher: JavaMatcher): string {
+    return replacement.replaceAll(/\\.?|\$(?:\{\w+\}|\d*)/gs, (token) =>
+      this.#expand(token, matcher),
+    )
+  }
+
   #expand(token: string, matcher: JavaMatcher): string {
     if (token === '\\') throw new PatternError('character to be escaped is missing')
     if (token === '$') throw new PatternError('Illegal group reference')
@@ -73,10 +89,9 @@ export class JavaPattern {
     }
     // The reference takes as many digits as still name a group.
     let digits = 1
-    while (digits < rest.length && Number(rest.slice(0, digits + 1)) <= this.#groupCount)
-      digits += 1
+    while (digits < rest.length && Number(rest.slice(0, digits + 1)) <= this.groupCount) digits += 1
     const group = Number(rest.slice(0, digits))
-    if (group > this.#groupCount) throw new PatternError(`No group ${group}`)
+    if (group > this.groupCount) throw new PatternError(`No group ${group}`)
     return matcher.group(group) + rest.slice(digits)
   }
 }
