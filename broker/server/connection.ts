@@ -35,6 +35,7 @@ const MAX_QUEUED_FRAMES = 16
 const MAX_QUEUED_BYTES = 1024 * 1024
 const MAX_PIPELINED_REQUESTS = 64
 const MIN_IDLE_CHECK_MS = 1000
+const SIZE_BYTES = 4
 
 interface InFlightRequest {
   /** Null until the request is complete. */
@@ -211,6 +212,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     }
     this.#isDispatching = false
     if (this.#isDraining && this.#queue.length + this.#inFlight.length === 0) this.#end()
+    this.#checkPartialFrame()
     this.#throttleReading()
   }
 
@@ -225,6 +227,13 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       this.#next()
     })
     this.#mute = { timer, untilMs }
+  }
+
+  /** The limit may depend on the requests ahead of the frame, so those must have completed. */
+  #checkPartialFrame(): void {
+    if (this.#decoder.heldBytes === 0 || this.#inFlight.length + this.#queue.length > 0) return
+    const error = this.#options.route.checkFrameSize?.(this.#decoder.frameBytes - SIZE_BYTES)
+    if (error !== undefined && error !== null) this.fail(error)
   }
 
   #canDispatch(): boolean {

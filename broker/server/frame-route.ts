@@ -37,6 +37,8 @@ export interface FrameRoute {
   route(frame: Buffer, origin: RequestOrigin, done: (outcome: RouteOutcome) => void): void
   /** Absent or null if Produce requests get no special treatment. */
   readonly produces?: ProducePipeline | null
+  /** Rejects the next request by its size, so that the connection need not read all of it. */
+  checkFrameSize?(bytes: number): Error | null
 }
 
 /** Lets a connection process consecutive Produce requests together, and without copying them. */
