@@ -1,4 +1,5 @@
 import { WireError } from '../../src/base/errors.ts'
+import type { Principal } from '../../src/base/principal.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import { errorResponse, errorCodesIn } from '../../src/wire/error-response.ts'
@@ -84,6 +85,10 @@ export class RequestExchange {
 
   get clientId(): string | null {
     return this.#context.clientId
+  }
+
+  get principal(): Principal {
+    return this.#context.principal
   }
 
   /** Whether another node sent the request, such as a follower or a coordinator. */
