@@ -1,6 +1,7 @@
 import type { Clock } from './clock.ts'
 import type { Disk } from './disk.ts'
 import type { EventSink } from './events.ts'
+import type { JwksEndpoint } from './jwks.ts'
 import type { Network } from './network.ts'
 import type { Random } from './random.ts'
 import type { Store } from './store.ts'
@@ -19,4 +20,6 @@ export interface NodePorts {
   readonly store: Store
   readonly random: Random
   readonly events: EventSink
+  /** Opens the key set for signed OAUTHBEARER tokens; throws if the URL is unusable. */
+  readonly jwks?: (url: string) => JwksEndpoint
 }

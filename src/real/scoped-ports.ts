@@ -40,6 +40,7 @@ export class ScopedPorts {
       }),
       store: new ScopedStore(ports.store, this.#lifetime),
       random: ports.random,
+      jwks: ports.jwks,
       events: {
         emit: (kind, fields) => {
           if (this.#lifetime.isAlive) ports.events.emit(kind, fields)
