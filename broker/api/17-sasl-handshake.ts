@@ -1,9 +1,8 @@
 // Versions: 0-1.
-// Behaviour: `server/sasl-authenticator.ts` handles this request during authentication. After
-//   authentication, or on a listener without SASL, this handler returns ILLEGAL_SASL_STATE
-//   (KIP-152).
+// Behaviour: selects the mechanism for authentication or re-authentication (KIP-368). At any other
+//   time, or on a listener without SASL, it returns ILLEGAL_SASL_STATE (KIP-152).
 // Added: v1 tokens are sent in SaslAuthenticate requests instead of raw frames.
-// Not done: GSSAPI and OAUTHBEARER; a broker configured with either fails to start.
+// Not done: GSSAPI (Kerberos); a broker configured with it fails to start.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   saslHandshakeApi,
@@ -19,7 +18,8 @@ export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshak
   maxVersion: 1,
   listeners: ['broker', 'controller'],
   authorization: UNRESTRICTED,
-  handle(_context, _request, respond) {
-    respond({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] })
+  handle({ sasl, apiVersion }, { mechanism }, respond) {
+    if (sasl?.state === 'handshake') respond(sasl.handshake(mechanism, apiVersion))
+    else respond({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] })
   },
 }

@@ -1,9 +1,8 @@
 // Versions: 0-2.
-// Behaviour: `server/sasl-authenticator.ts` handles this request during authentication. After
-//   authentication, or on a listener without SASL, this handler returns ILLEGAL_SASL_STATE
-//   (KIP-152).
+// Behaviour: passes a token to the mechanism that SaslHandshake selected. After authentication, or
+//   on a listener without SASL, it returns ILLEGAL_SASL_STATE (KIP-152).
 // Added: v1 session lifetime (KIP-368); v2 flexible.
-// Not done: session expiry and re-authentication (connections.max.reauth.ms, KIP-368).
+// Not done: SCRAM with delegation tokens.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   saslAuthenticateApi,
@@ -22,7 +21,8 @@ export const saslAuthenticateHandler: ApiHandler<
   maxVersion: 2,
   listeners: ['broker', 'controller'],
   authorization: UNRESTRICTED,
-  handle(_context, _request, respond) {
+  handle({ sasl }, { authBytes }, respond) {
+    if (sasl?.state === 'tokens') return sasl.authenticate(authBytes, respond)
     respond({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       errorMessage: 'SaslAuthenticate request received after successful authentication',

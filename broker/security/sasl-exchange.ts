@@ -1,11 +1,25 @@
-/** The server's reply to a client token. A failure carries Kafka's error message. */
+/** The server's reply to a client token. */
 export type SaslReply =
   | { readonly kind: 'more'; readonly token: Buffer }
-  | { readonly kind: 'authenticated'; readonly token: Buffer; readonly user: string }
-  | { readonly kind: 'failed'; readonly message: string }
+  /** OAUTHBEARER sends its error as a challenge, which the client acknowledges (RFC 7628). */
+  | { readonly kind: 'rejected'; readonly token: Buffer; readonly reason: string }
+  | {
+      readonly kind: 'authenticated'
+      readonly token: Buffer
+      readonly user: string
+      /** The wall time at which the credential expires. */
+      readonly expiresAtMs?: number
+    }
+  /** `message` is Kafka's error message. If it is null, the client gets a generic one. */
+  | { readonly kind: 'failed'; readonly message: string | null }
 
 /** One authentication attempt. It is called with each client token in turn. */
-export type SaslExchange = (token: Buffer) => SaslReply
+export type SaslExchange = (token: Buffer, done: (reply: SaslReply) => void) => void
+
+/** An exchange that replies immediately. */
+export type SaslStep = (token: Buffer) => SaslReply
+
+export const INVALID_CREDENTIALS: SaslReply = { kind: 'failed', message: null }
 
 export const AUTHORIZATION_ID_MISMATCH: SaslReply = {
   kind: 'failed',

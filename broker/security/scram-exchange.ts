@@ -1,6 +1,6 @@
 import { verifyScramProof, serverSignatureOf, type ScramMechanism } from '../../src/base/scram.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
-import { AUTHORIZATION_ID_MISMATCH, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
+import { AUTHORIZATION_ID_MISMATCH, INVALID_CREDENTIALS, type SaslStep } from './sasl-exchange.ts'
 
 const CLIENT_FIRST =
   /^n,(?:a=([^,]*))?,((?:m=[^,]*,)?n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/s
@@ -15,20 +15,16 @@ export interface ScramExchangeOptions {
 }
 
 /** SCRAM (RFC 5802) without channel binding: a challenge, then a proof from each side. */
-export function scramExchange(options: ScramExchangeOptions): SaslExchange {
+export function scramExchange(options: ScramExchangeOptions): SaslStep {
   const { mechanism, credentialOf, nonce } = options
-  const failure: SaslReply = {
-    kind: 'failed',
-    message: `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism.name}`,
-  }
-  let nextStep: SaslExchange = (token) => {
+  let nextStep: SaslStep = (token) => {
     const [, identity = '', bare, name = '', clientNonce] =
       CLIENT_FIRST.exec(token.toString('utf8')) ?? []
-    if (bare === undefined) return failure
+    if (bare === undefined) return INVALID_CREDENTIALS
     const user = unescaped(name)
     if (identity !== '' && unescaped(identity) !== user) return AUTHORIZATION_ID_MISMATCH
     const credential = credentialOf(user)
-    if (credential === null) return failure
+    if (credential === null) return INVALID_CREDENTIALS
     const { salt, iterations } = credential
     const combinedNonce = `${clientNonce}${nonce}`
     const first = `r=${combinedNonce},s=${salt.toString('base64')},i=${iterations}`
@@ -39,7 +35,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
       const isProven =
         finalNonce === combinedNonce &&
         verifyScramProof(mechanism, credential, Buffer.from(proof, 'base64'), authMessage)
-      if (!isProven) return failure
+      if (!isProven) return INVALID_CREDENTIALS
       const signature = serverSignatureOf(mechanism, credential, authMessage).toString('base64')
       return { kind: 'authenticated', token: Buffer.from(`v=${signature}`), user }
     }

@@ -23,6 +23,12 @@ const ROUTINE_ERRORS: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_SUBSCRIPTION_ID',
 ])
 
+/** The `authentication.failed` event reports these. */
+const LOGIN_ERRORS: ReadonlySet<ErrorName> = new Set([
+  'SASL_AUTHENTICATION_FAILED',
+  'UNSUPPORTED_SASL_MECHANISM',
+])
+
 /** Retriable errors that usually last until someone fixes the cause. */
 const PERSISTENT_ERRORS: ReadonlySet<ErrorName> = new Set([
   'CORRUPT_MESSAGE',
@@ -67,6 +73,7 @@ export function emitRequestOutcome(
 
 function isRejection(error: ErrorName): boolean {
   if (PERSISTENT_ERRORS.has(error)) return true
+  if (LOGIN_ERRORS.has(error)) return false
   return !ROUTINE_ERRORS.has(error) && !isRetriable(ErrorCode[error])
 }
 

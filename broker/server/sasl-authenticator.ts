@@ -1,5 +1,4 @@
 import { WireError } from '../../src/base/errors.ts'
-import { userPrincipal } from '../../src/base/principal.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import { errorResponse } from '../../src/wire/error-response.ts'
@@ -10,143 +9,128 @@ import { saslAuthenticateApi } from '../../src/wire/messages/36-sasl-authenticat
 import { apis } from '../../src/wire/messages/index.ts'
 import {
   decodeRequestHeader,
+  decodeResponse,
   encodeResponse,
   type DecodedRequestHeader,
 } from '../../src/wire/request.ts'
 import { decodeMessage, type Api } from '../../src/wire/schema.ts'
-import type { SaslExchange, SaslReply } from '../security/sasl-exchange.ts'
 import type { SaslMechanisms } from '../security/sasl-mechanisms.ts'
+import { SaslSession } from '../security/sasl-session.ts'
 import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
 
 const SIZE_BYTES = 4
 
 export interface SaslAuthenticatorOptions {
-  /** The route for requests after authentication. */
   readonly next: FrameRoute
   readonly mechanisms: SaslMechanisms
   readonly clock: Clock
   readonly events: EventSink
   /** connection.failed.authentication.delay.ms */
   readonly failureDelayMs: number
+  /** sasl.server.max.receive.size */
+  readonly maxReceiveBytes: number
 }
 
 type Done = (outcome: RouteOutcome) => void
 
-/** `tokens` follows SaslHandshake v1. `bare-tokens` follows v0, which has no request headers. */
-type AuthState = 'new' | 'handshake' | 'tokens' | 'bare-tokens' | 'authenticated'
-
 /**
- * Authenticates a connection on a SASL listener (KIP-43, KIP-152). Until it succeeds, only
- * ApiVersions, SaslHandshake and SaslAuthenticate are allowed, in that order. Any other request
- * closes the connection.
+ * Guards a connection on a SASL listener (KIP-43, KIP-152). Until authentication succeeds, only
+ * ApiVersions, SaslHandshake and SaslAuthenticate reach the router, in that order. Any other request
+ * closes the connection, as does a request after the session has expired (KIP-368).
  */
 export class SaslAuthenticator implements FrameRoute {
   readonly #options: SaslAuthenticatorOptions
-  #state: AuthState = 'new'
-  #mechanism = ''
-  #exchange: SaslExchange | null = null
+  #session: SaslSession | null = null
+  #allowsApiVersions = true
 
   constructor(options: SaslAuthenticatorOptions) {
     this.#options = options
   }
 
-  route(frame: Buffer, origin: RequestOrigin, done: Done): void {
-    if (this.#state === 'authenticated') return this.#options.next.route(frame, origin, done)
-    if (this.#state === 'bare-tokens') return this.#handleBareToken(frame, origin, done)
-    const header = decodeRequestHeader(frame)
-    if (this.#state === 'tokens') return this.#handleToken(header, origin, done)
-    if (header.apiKey === apiVersionsApi.key && this.#state === 'new') {
-      // A client whose version is too new gets UNSUPPORTED_VERSION and may try again.
-      if (isSupported(apiVersionsApi, header.apiVersion)) this.#state = 'handshake'
-      return this.#options.next.route(frame, origin, done)
-    }
-    if (header.apiKey === saslHandshakeApi.key) return this.#handleHandshake(header, origin, done)
-    throw new WireError(`Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`)
-  }
-
   get produces(): FrameRoute['produces'] {
-    return this.#state === 'authenticated' ? this.#options.next.produces : null
+    return this.#session?.state === 'authenticated' ? this.#options.next.produces : null
   }
 
-  #handleHandshake(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
-    const { apiVersion, correlationId, reader } = header
-    apiOf(header)
-    const { mechanism } = decodeMessage(saslHandshakeApi.request, apiVersion, reader)
-    const { names } = this.#options.mechanisms
-    this.#exchange = this.#options.mechanisms.begin(mechanism)
-    this.#mechanism = mechanism
-    this.#state = apiVersion === 0 ? 'bare-tokens' : 'tokens'
-    const errorCode =
-      this.#exchange === null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE
-    if (this.#exchange === null) {
-      this.#emitFailure(origin, `Unsupported SASL mechanism; enabled: ${names.join(', ')}`)
-    }
-    const response = { errorCode, mechanisms: names }
-    const frames = encodeResponse(saslHandshakeApi, apiVersion, correlationId, response)
-    done(this.#exchange === null ? { last: frames } : frames)
-  }
-
-  #handleToken(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
-    const { apiVersion, correlationId, reader } = header
-    if (header.apiKey !== saslAuthenticateApi.key) {
-      const last = illegalStateResponse(header)
-      this.#emitFailure(origin, `Expected SaslAuthenticate, but received ${nameOf(header)}`)
-      return done({ last })
-    }
-    apiOf(header)
-    const { authBytes } = decodeMessage(saslAuthenticateApi.request, apiVersion, reader)
-    const reply = this.#reply(authBytes, origin)
-    const encoded = (errorCode: ErrorCode, errorMessage: string, token: Buffer): Buffer[] =>
-      encodeResponse(saslAuthenticateApi, apiVersion, correlationId, {
-        errorCode,
-        errorMessage,
-        authBytes: token,
-      })
-    if (reply.kind !== 'failed') return done(encoded(ErrorCode.NONE, '', reply.token))
-    const { message } = reply
-    this.#afterFailureDelay(() =>
-      done({ last: encoded(ErrorCode.SASL_AUTHENTICATION_FAILED, message, Buffer.alloc(0)) }),
+  checkFrameSize(bytes: number): WireError | null {
+    const limit = this.#options.maxReceiveBytes
+    if (bytes <= limit || this.#session?.state === 'authenticated') return null
+    return new WireError(
+      `A request of ${bytes} bytes before authentication exceeds sasl.server.max.receive.size=${limit}`,
     )
   }
 
+  route(frame: Buffer, origin: RequestOrigin, done: Done): void {
+    const { next } = this.#options
+    const session = (this.#session ??= this.#openSession(origin))
+    if (session.state === 'authenticated') {
+      const isHandshake = frame[0] === 0 && frame[1] === saslHandshakeApi.key
+      if (!isHandshake || !session.beginReauthentication()) {
+        return session.endIfExpired() ? done('close') : next.route(frame, origin, done)
+      }
+    }
+    const oversized = this.checkFrameSize(frame.length)
+    if (oversized !== null) throw oversized
+    if (session.state === 'failed') return this.#afterFailureDelay(() => done('close'))
+    if (session.state === 'bare-tokens') return this.#handleBareToken(session, frame, done)
+    const header = decodeRequestHeader(frame)
+    const expected = session.state === 'tokens' ? saslAuthenticateApi : saslHandshakeApi
+    if (header.apiKey === expected.key) {
+      this.#allowsApiVersions = false
+      return next.route(frame, origin, (outcome) => this.#respond(session, header, outcome, done))
+    }
+    if (session.state === 'tokens') {
+      const last = illegalStateResponse(header)
+      session.fail(`Expected SaslAuthenticate, but received ${nameOf(header)}`)
+      return done({ last })
+    }
+    if (header.apiKey === apiVersionsApi.key && this.#allowsApiVersions) {
+      // A client whose version is too new gets UNSUPPORTED_VERSION and may try again.
+      this.#allowsApiVersions = !isSupported(apiVersionsApi, header.apiVersion)
+      return next.route(frame, origin, done)
+    }
+    throw new WireError(`Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`)
+  }
+
+  #openSession(origin: RequestOrigin): SaslSession {
+    const { mechanisms, clock, events } = this.#options
+    origin.sasl = new SaslSession({
+      mechanisms,
+      clock,
+      events,
+      client: `${origin.client.host}:${origin.client.port}`,
+      listener: origin.listenerName,
+      onAuthenticated: (principal) => {
+        origin.principal = principal
+      },
+    })
+    return origin.sasl
+  }
+
+  /** Any error ends the connection. It is read from the response, which a fault may have replaced. */
+  #respond(
+    session: SaslSession,
+    header: DecodedRequestHeader,
+    outcome: RouteOutcome,
+    done: Done,
+  ): void {
+    if (typeof outcome === 'string' || 'last' in outcome) return done(outcome)
+    const frame = Buffer.concat(outcome).subarray(SIZE_BYTES)
+    const { body } = decodeResponse(apiOf(header), header.apiVersion, frame)
+    const { errorCode } = body as { readonly errorCode: number }
+    if (errorCode === ErrorCode.NONE) return done(outcome)
+    session.fail(`${nameOf(header)} failed with ${errorName(errorCode)}`)
+    if (header.apiKey === saslHandshakeApi.key) done({ last: outcome })
+    else this.#afterFailureDelay(() => done({ last: outcome }))
+  }
+
   /** Clients older than Kafka 1.0 send tokens without a header and get no error response. */
-  #handleBareToken(frame: Buffer, origin: RequestOrigin, done: Done): void {
-    const reply = this.#reply(frame, origin)
-    if (reply.kind === 'failed') return this.#afterFailureDelay(() => done('close'))
-    const size = Buffer.alloc(SIZE_BYTES)
-    size.writeInt32BE(reply.token.length)
-    done([size, reply.token])
-  }
-
-  #reply(token: Buffer, origin: RequestOrigin): SaslReply {
-    const reply: SaslReply = this.#exchange?.(token) ?? { kind: 'failed', message: '' }
-    if (reply.kind === 'authenticated') {
-      this.#state = 'authenticated'
-      this.#exchange = null
-      origin.principal = userPrincipal(reply.user)
-      this.#options.events.emit('connection.authenticated', {
-        ...this.#describe(origin),
-        user: reply.user,
-      })
-    } else if (reply.kind === 'failed') {
-      this.#emitFailure(origin, reply.message)
-    }
-    return reply
-  }
-
-  #emitFailure(origin: RequestOrigin, reason: string): void {
-    this.#options.events.emit('authentication.failed', { ...this.#describe(origin), reason })
-  }
-
-  #describe({
-    client,
-    listenerName,
-  }: RequestOrigin): Record<'client' | 'listener' | 'mechanism', string> {
-    return {
-      client: `${client.host}:${client.port}`,
-      listener: listenerName,
-      mechanism: this.#mechanism,
-    }
+  #handleBareToken(session: SaslSession, frame: Buffer, done: Done): void {
+    session.authenticate(frame, ({ errorCode, authBytes }) => {
+      if (errorCode !== ErrorCode.NONE) return this.#afterFailureDelay(() => done('close'))
+      const size = Buffer.alloc(SIZE_BYTES)
+      size.writeInt32BE(authBytes.length)
+      done([size, authBytes])
+    })
   }
 
   /** Delays a failure to slow down password guessing. */

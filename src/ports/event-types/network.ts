@@ -1,4 +1,5 @@
 type Connection = { client: string; listener: string }
+type Login = Connection & { mechanism: string; user: string }
 type Request = {
   api: string
   version: number
@@ -11,14 +12,22 @@ type Request = {
 
 export interface NetworkEvents {
   /**
-   * The broker closed a connection from `client` (host:port) because of a failed TLS handshake or
-   * an invalid request.
+   * The broker closed a connection from `client` (host:port) because of a failed TLS handshake, a
+   * certificate that no mapping rule matches, or an invalid request.
    */
   'connection.refused': Connection & { reason: string }
-  /** A client completed SASL authentication. */
-  'connection.authenticated': Connection & { mechanism: string; user: string }
-  /** A client failed SASL authentication. */
+  /** A client completed SASL authentication; `sessionLifetimeMs` is 0 if there is no limit. */
+  'connection.authenticated': Login & { sessionLifetimeMs: number }
+  /** A client renewed its SASL session on the same connection (KIP-368). */
+  'connection.reauthenticated': Login & { sessionLifetimeMs: number }
+  /** The broker closed a connection that sent a request after its SASL session had expired. */
+  'connection.session-expired': Login
+  /** A client failed SASL authentication or re-authentication. */
   'authentication.failed': Connection & { mechanism: string; reason: string }
+  /** The key set for OAUTHBEARER could not be loaded. The previous keys, if any, stay in use. */
+  'authentication.jwks-failed': { listener: string; reason: string }
+  /** At start-up, a listener ignores a security setting or has a token check disabled. */
+  'authentication.config-warning': { listener: string; setting: string; reason: string }
   /** A response was discarded because its connection had closed. */
   'connection.answer-dropped': { listener: string }
   /** A request arrived; `client` is its client ID. */

@@ -48,6 +48,20 @@ export class SaslClient {
     return this.#exchange(Buffer.concat([size, Buffer.from(token)]))
   }
 
+  /** The size prefix of a request whose body never follows. */
+  sendSize(bytes: number): Promise<Buffer | typeof CLOSED> {
+    const size = Buffer.alloc(4)
+    size.writeInt32BE(bytes)
+    return this.#exchange(size)
+  }
+
+  /** Sends the requests in one write, and returns the response frame for each. */
+  async pipeline(requests: readonly (readonly Buffer[])[]): Promise<(Buffer | typeof CLOSED)[]> {
+    const responses = [await this.#exchange(Buffer.concat(requests.flat()))]
+    while (responses.length < requests.length) responses.push(await this.#exchange(Buffer.alloc(0)))
+    return responses
+  }
+
   shakeHands(mechanism: string, version = 1) {
     return this.ask(saslHandshakeApi, version, { mechanism })
   }
