@@ -1,22 +1,26 @@
-// Replays the SASL exchanges that test/comparison/sasl recorded from Apache Kafka, and expects
-// identical responses.
-import { readFileSync } from 'node:fs'
+// Repeats on `kafkette server` the SASL exchanges and the logins of the Node clients that
+// test/comparison/sasl recorded from Apache Kafka, and expects identical results.
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { CONVERSATIONS, hold, USERS, type Transcript } from '../comparison/sasl/conversations.ts'
+import { kafketteDistribution } from '../../chaos/process/distribution.ts'
+import { holdAll } from '../comparison/sasl/conversations.ts'
+import { loginsFor, type Outcomes } from '../comparison/sasl/logins.ts'
+import { logInWithNode } from '../comparison/sasl/node-logins.ts'
+import { recording } from '../comparison/sasl/recording.ts'
+import { startSecuredBroker, type SecuredBroker } from '../comparison/sasl/secured-broker.ts'
 
-const VECTOR = new URL('../vectors/sasl.json', import.meta.url)
-const recorded = JSON.parse(readFileSync(VECTOR, 'utf8')) as Transcript
-let cluster: Cluster
+let broker: SecuredBroker
 
 beforeAll(async () => {
-  cluster = await startCluster({ security: { users: USERS } })
+  broker = await startSecuredBroker(() => kafketteDistribution())
+}, 60_000)
+
+afterAll(() => broker[Symbol.asyncDispose]())
+
+it('responds to SASL exchanges as Apache Kafka does', async () => {
+  expect(await holdAll(broker)).toEqual(recording('sasl'))
 })
 
-afterAll(async () => {
-  await cluster.stop()
-})
-
-it.each(Object.entries(CONVERSATIONS))('%s', async (name, steps) => {
-  expect(await hold(steps, cluster.broker(1).port)).toEqual(recorded[name])
+it.each(['kafkajs', 'platformatic'] as const)('%s logs in as with Apache Kafka', async (client) => {
+  const recorded = recording<Record<string, Outcomes>>('logins')
+  expect(await logInWithNode(client, loginsFor(broker))).toEqual(recorded[client])
 })
