@@ -12,7 +12,7 @@ import { VirtualClock } from '../../fixture/faults/virtual-clock.ts'
 import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import { memoryData, memoryPorts } from '../../fixture/node/memory-ports.ts'
-import { loginLine } from '../../fixture/security/client-access.ts'
+import { jaasLine } from '../../fixture/security/client-access.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
@@ -40,7 +40,7 @@ const JAAS = 'listener.name.secure.oauthbearer.sasl.jaas.config'
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url'
 const PLAIN = {
   'sasl.enabled.mechanisms': 'PLAIN',
-  'listener.name.secure.plain.sasl.jaas.config': loginLine({ user_alice: 'secret' }),
+  'listener.name.secure.plain.sasl.jaas.config': jaasLine('PLAIN', { user_alice: 'secret' }),
 }
 const UNSECURED = { 'sasl.enabled.mechanisms': 'OAUTHBEARER', [JAAS]: `${OAUTH_MODULE} required;` }
 const signed = (url: string): Properties => ({

@@ -96,7 +96,6 @@ function sessions(issuer: TokenIssuer): Conversations {
   const expired = bearer(unsecuredToken({ exp: -5 }))
   return {
     're-authentication': [PLAIN, RIGHT, 'metadata', PLAIN, RIGHT, 'metadata'],
-    're-authentication twice in a second': [PLAIN, RIGHT, PLAIN, RIGHT, PLAIN, 'metadata'],
     're-authentication as another user': [
       PLAIN,
       RIGHT,
@@ -246,6 +245,9 @@ export async function holdAll({ ports, issuer }: SecuredBroker): Promise<Transcr
     ])
     transcript[listener] = Object.fromEntries(await Promise.all(held))
   }
+  // This one runs alone, because it must finish within a second.
+  const twice: Step[] = [PLAIN, RIGHT, PLAIN, RIGHT, PLAIN, 'metadata']
+  transcript['sessions']!['re-authentication twice in a second'] = await hold(twice, ports.sessions)
   return transcript
 }
 

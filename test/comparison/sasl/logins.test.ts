@@ -34,8 +34,12 @@ function accessOf({ tls, sasl }: Login): ClientAccess {
   return {
     ca,
     certificate: cert === undefined || key === undefined ? null : { cert, key },
-    user:
-      sasl === undefined ? null : { name: 'alice', password: 'token' in sasl ? '' : sasl.password },
+    login:
+      sasl === undefined
+        ? null
+        : 'token' in sasl
+          ? { ...sasl, username: 'alice', token: () => sasl.token }
+          : sasl,
   }
 }
 
@@ -46,11 +50,6 @@ function javaConfig(login: Login, { directory }: SecuredBroker): object {
     // The client retries a closed connection until the timeout.
     ...(sasl === undefined &&
       !isValid && { 'request.timeout.ms': '3000', 'default.api.timeout.ms': '3000' }),
-    ...(sasl !== undefined && { 'sasl.mechanism': sasl.mechanism }),
-  }
-  if (sasl?.mechanism.startsWith('SCRAM') === true) {
-    const jaas = config['sasl.jaas.config']?.replace('plain.Plain', 'scram.Scram')
-    return { ...config, 'sasl.jaas.config': jaas }
   }
   if (sasl === undefined || !('token' in sasl)) return config
   const file = join(directory, `token-${isValid}`)
@@ -66,10 +65,11 @@ function javaConfig(login: Login, { directory }: SecuredBroker): object {
 
 function librdkafkaConfig(login: Login): object {
   const { sasl } = login
+  if (sasl === undefined || !('token' in sasl)) return librdkafkaAccess(accessOf(login))
   return {
-    ...librdkafkaAccess(accessOf(login)),
-    ...(sasl !== undefined && { 'sasl.mechanism': sasl.mechanism }),
-    ...(sasl !== undefined && 'token' in sasl && { token: sasl.token }),
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': sasl.mechanism,
+    token: sasl.token,
   }
 }
 

@@ -2,13 +2,20 @@ import type { KeyPair } from '../../../fixture/security/certificates.ts'
 import { TokenIssuer } from '../../support/client/oauth-tokens.ts'
 import { USERS, type SecuredBroker } from './secured-broker.ts'
 
+const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+type PasswordMechanism = (typeof PASSWORD_MECHANISMS)[number]
+
 /** One attempt to connect and fetch metadata. */
 export interface Login {
   readonly isValid: boolean
   readonly port: number
   readonly tls?: { readonly ca: string } & Partial<KeyPair>
   readonly sasl?:
-    | { readonly mechanism: string; readonly username: string; readonly password: string }
+    | {
+        readonly mechanism: PasswordMechanism
+        readonly username: string
+        readonly password: string
+      }
     | { readonly mechanism: 'OAUTHBEARER'; readonly token: string }
 }
 
@@ -17,14 +24,15 @@ export type Logins = Readonly<Record<string, Login>>
 export type Outcomes = Readonly<Record<string, string>>
 
 export function loginsFor({ ports, certificates, issuer }: SecuredBroker): Logins {
-  const { ca, client } = certificates
-  const user = (mechanism: string, password = USERS.alice) => ({
+  const { ca } = certificates
+  const client = certificates.clients.get('client')
+  const user = (mechanism: PasswordMechanism, password = USERS.alice) => ({
     sasl: { mechanism, username: 'alice', password },
   })
   const bearer = (token: string) => ({ sasl: { mechanism: 'OAUTHBEARER', token } as const })
   const valid = (port: number) => ({ isValid: true, port })
   const invalid = (port: number) => ({ isValid: false, port })
-  const passwords = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].flatMap((name) => [
+  const passwords = PASSWORD_MECHANISMS.flatMap((name) => [
     [name, { ...valid(ports.passwords), ...user(name) }],
     [`${name} with a wrong password`, { ...invalid(ports.passwords), ...user(name, 'wrong') }],
   ])

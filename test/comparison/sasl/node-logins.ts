@@ -1,6 +1,9 @@
-import { Admin, type SASLOptions as PlatformaticSasl } from '@platformatic/kafka'
+import { Admin } from '@platformatic/kafka'
 import { Kafka, type SASLOptions } from 'kafkajs'
 import { normalize, type Login, type Logins, type Outcomes } from './logins.ts'
+
+/** The first TLS handshake of a JVM can exceed the clients' defaults on a busy machine. */
+const TIMEOUT_MS = 20_000
 
 export async function logInWithNode(
   client: 'kafkajs' | 'platformatic',
@@ -24,6 +27,8 @@ async function withKafkajs({ port, tls, sasl }: Login): Promise<void> {
     brokers: [`127.0.0.1:${port}`],
     ssl: tls,
     sasl: options as SASLOptions | undefined,
+    connectionTimeout: TIMEOUT_MS,
+    authenticationTimeout: TIMEOUT_MS,
     logLevel: 0,
     retry: { retries: 0 },
   }).admin()
@@ -39,9 +44,11 @@ async function withPlatformatic({ port, tls, sasl }: Login): Promise<void> {
   const admin = new Admin({
     clientId: 'test',
     bootstrapBrokers: [`127.0.0.1:${port}`],
+    connectTimeout: TIMEOUT_MS,
+    timeout: TIMEOUT_MS,
     retries: 0,
     ...(tls !== undefined && { tls }),
-    ...(sasl !== undefined && { sasl: sasl as PlatformaticSasl }),
+    ...(sasl !== undefined && { sasl }),
   })
   try {
     await admin.listTopics()

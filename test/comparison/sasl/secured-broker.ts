@@ -10,7 +10,7 @@ import { HOST, serverProperties, type Properties } from '../../../chaos/process/
 import { newClusterId } from '../../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { generateCertificates, type Certificates } from '../../../fixture/security/certificates.ts'
-import { loginLine } from '../../../fixture/security/client-access.ts'
+import { jaasLine } from '../../../fixture/security/client-access.ts'
 import { addScramUsers } from '../../../fixture/security/scram-users.ts'
 import { Admin } from '../../../src/client/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
@@ -70,7 +70,7 @@ export async function startSecuredBroker(
   await using stack = new AsyncDisposableStack()
   const directory = stack.adopt(temporaryDirectory(), removeDirectory)
   const issuer = new TokenIssuer()
-  const certificates = await generateCertificates()
+  const certificates = await generateCertificates([], ['client'])
   const jwksUrl = pathToFileURL(join(directory, 'jwks.json'))
   writeFileSync(jwksUrl, issuer.jwks)
   const ports = {} as Record<ListenerName, number>
@@ -133,7 +133,7 @@ function tlsProperties(directory: string, { ca, broker }: Certificates): Propert
 
 function saslProperties(jwksUrl: string): Properties {
   const users = Object.entries(USERS).map(([name, password]) => [`user_${name}`, password])
-  const plain = { 'plain.sasl.jaas.config': loginLine(Object.fromEntries(users)) }
+  const plain = { 'plain.sasl.jaas.config': jaasLine('PLAIN', Object.fromEntries(users)) }
   const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required;'
   const passwords = {
     ...plain,
