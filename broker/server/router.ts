@@ -120,8 +120,10 @@ export class Router implements FrameRoute {
     { apiVersion, correlationId, clientId }: DecodedRequestHeader,
     body: unknown,
     sizeBytes: number,
-    { listenerName, principal, mute, isForwarded = false }: RequestOrigin,
+    { listenerName, principal, mute, sasl, isForwarded = false }: RequestOrigin,
   ): RequestQuota | undefined {
+    // As in Kafka, a login is not charged. Otherwise all logins would share the anonymous quota.
+    if (sasl !== undefined && sasl.state !== 'authenticated') return undefined
     return this.#services.quotas.clients.open({
       api,
       apiVersion,
