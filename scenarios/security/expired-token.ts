@@ -4,8 +4,6 @@ import { onSecuredStage } from './secured-stage.ts'
 const options = {
   clock: 'virtual',
   security: { mechanisms: ['OAUTHBEARER'] },
-  // Without this setting, a session outlives its token.
-  properties: { 'connections.max.reauth.ms': 3_600_000 },
 } as const
 
 export const playExpiredToken: Play = onSecuredStage('expired-token', options, async (stage) => {
