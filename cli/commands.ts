@@ -26,6 +26,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
   'Topics and configs:': {
     topics: async () => (await import('./commands/topics.ts')).topicsCommand(),
     configs: async () => (await import('./commands/configs.ts')).configsCommand(),
+    acls: async () => (await import('./commands/acls.ts')).aclsCommand(),
     'client-metrics': async () =>
       (await import('./commands/client-metrics.ts')).clientMetricsCommand(),
   },

@@ -8,6 +8,7 @@ import { ShareConsumer } from './share/share-consumer.ts'
 export { Admin } from './admin/admin.ts'
 export type { NewTopic } from './admin/admin.ts'
 
+export { ANY_ACL } from './admin/admin-acls.ts'
 export type { EndpointDescription } from './admin/admin-cluster.ts'
 export type { DescribedConfig, ResourceAlteration } from './admin/admin-config-resources.ts'
 export { AlterOperation, ConfigResourceType } from './admin/admin-configs.ts'

@@ -26,6 +26,11 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
     '$B --alter --name all --interval 1000',
     /Altered client metrics config for all/,
   ],
+  [
+    'acls',
+    '$B --add --allow-principal User:alice --consumer --topic orders --group shipping',
+    /principal=User:alice, host=\*, operation=READ/,
+  ],
   ['consumer-groups', '$B --describe --group shipping', /shipping +orders +0 +2 +2 +0/],
   ['share-groups', '$B --list --state', /GROUP +STATE/],
   ['groups', '$B --list', /shipping +Classic/],
@@ -82,6 +87,8 @@ beforeAll(async () => {
     controller.quorum.voters=1@127.0.0.1:${controllerPort}
     offsets.topic.replication.factor=1
     group.initial.rebalance.delay.ms=0
+    authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+    super.users=User:ANONYMOUS
     log.dirs=data`,
   )
   await project.run('kafkette storage format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qg')

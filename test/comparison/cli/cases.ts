@@ -1,3 +1,4 @@
+import { ACL_CASES } from './acl-cases.ts'
 import type { ToolName } from './kafka-tools.ts'
 
 const CONTROLLER = 'node.id=9\nprocess.roles=controller\n'
@@ -43,6 +44,7 @@ const PATTERNS = [
  * `FILES`. `{n}` is a different name for each implementation, which isolates their changes.
  */
 export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
+  acls: ACL_CASES,
   topics: [
     '',
     '--help',

@@ -8,6 +8,7 @@ const TOOLS = 'org.apache.kafka.tools'
 
 /** The main classes behind the scripts of Apache Kafka. */
 export const KAFKA_TOOLS = {
+  acls: `${TOOLS}.AclCommand`,
   topics: `${TOOLS}.TopicCommand`,
   configs: 'kafka.admin.ConfigCommand',
   'get-offsets': `${TOOLS}.GetOffsetShell`,

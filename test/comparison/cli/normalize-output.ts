@@ -8,6 +8,7 @@ import type { ToolName } from './kafka-tools.ts'
  * - the program name and line wrapping in usage messages;
  * - the order of options and states in a message, which Java's sets randomize;
  * - APIs that our client knows and this Kafka release does not;
+ * - the order of ACLs and their resources, and the error for a prompt without input;
  * - the order of lists that are merged from several brokers' responses;
  * - IDs, timestamps and metadata log offsets, which differ between runs.
  */
@@ -25,6 +26,7 @@ export function normalizeOutput(
       .replaceAll(/(?<=-NAME +)\S+:\d+ {2}\(\d+\)/g, 'COORDINATOR')
       .replaceAll(/(TopicId: )\S{22}/g, '$1ID')
       .trimEnd()
+    if (tool === 'acls') return acls(plain)
     if (isArgparse) return argparse(plain, tool)
     return isList ? plain.split('\n').sort().join('\n') : plain
   }
@@ -55,6 +57,18 @@ export function withoutTraces(text: string, isException: boolean): string {
     .split('\n')
     .filter((line) => !trace.test(line) && (isException || !exception.test(line)))
     .join('\n')
+}
+
+/** Sorts the resources, and the ACLs of each resource. */
+function acls(text: string): string {
+  const sorted = (list: string, separator: string): string =>
+    list.split(separator).sort().join(separator)
+  const tidy = text
+    .replace(/(?<=ACL command: ).*(?:System\.console|Standard input ended).*/, 'NO INPUT')
+    .replace(/(?<=supports operations \[).*(?=\])/, (list) => sorted(list, ', '))
+    .replaceAll(/\t\(principal=.*(?:\n\t\(principal=.*)*/g, (list) => sorted(list, '\n'))
+    .replace(/^ACLs for principal .*\n/, '$&\n')
+  return sorted(tidy, '\n\n')
 }
 
 /** Removes the line wrapping from a usage message. */

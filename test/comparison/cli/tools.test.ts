@@ -4,7 +4,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { aclsTool } from '../../../cli/commands/acls.ts'
 import { brokerApiVersionsTool } from '../../../cli/commands/broker-api-versions.ts'
 import { runCluster } from '../../../cli/commands/cluster.ts'
 import { clientMetricsTool } from '../../../cli/commands/client-metrics.ts'
@@ -21,6 +23,7 @@ import { reassignPartitionsTool } from '../../../cli/commands/reassign-partition
 import { shareGroupsTool } from '../../../cli/commands/share-groups.ts'
 import { topicsTool } from '../../../cli/commands/topics.ts'
 import { runTransactions } from '../../../cli/commands/transactions.ts'
+import * as acl from '../../../src/base/acl.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
@@ -38,6 +41,11 @@ import { LiveGroups } from './live-groups.ts'
 import { normalizeOutput } from './normalize-output.ts'
 
 const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> = {
+  acls: (line) =>
+    runLine(
+      aclsTool(() => Readable.from([])),
+      line,
+    ),
   topics: (line) => runLine(topicsTool, line),
   configs: (line) => runLine(configsTool, line),
   'get-offsets': (line) => runLine(getOffsetsTool, line),
@@ -59,8 +67,12 @@ const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> =
 const NAMES = ['kafkas', 'kettes'] as const
 const RECORDS = 3
 const LOST_PRODUCER = 4711
-/** Disabling verification makes it possible to create a hanging transaction. */
-const PROPERTIES = { 'transaction.partition.verification.enable': 'false' }
+const PROPERTIES = {
+  // Disabling verification makes it possible to create a hanging transaction.
+  'transaction.partition.verification.enable': 'false',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
 
 const runtime = await findKafka()
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-compare-'))
@@ -85,6 +97,24 @@ async function untilNothingMoves(): Promise<void> {
     timeout: 30_000,
     interval: 100,
   })
+}
+
+/** Brokers apply changes in order, so one that has seen the marker has seen all earlier changes. */
+async function untilAclsAreApplied(): Promise<void> {
+  const admin = watcher!.admin()
+  const marker = {
+    resourceType: acl.AclResourceType.GROUP,
+    resourceName: 'marker',
+    patternType: acl.AclPatternType.LITERAL,
+    principal: 'User:marker',
+    host: '*',
+    operation: acl.AclOperation.READ,
+    permissionType: acl.AclPermissionType.ALLOW,
+  }
+  await admin.acls.create([marker])
+  await admin.acls.untilBrokersApply({ created: [marker] })
+  await admin.acls.untilBrokersApply({ deleted: await admin.acls.delete([marker]) })
+  await admin.close()
 }
 
 async function transact(client: Client, transactionalId: string): Promise<void> {
@@ -173,6 +203,8 @@ describe.skipIf(runtime === null || tools.length === 0)(
         const kafka = await kafkaTools!.run(tool, lineFor(line, theirs))
         if (tool === 'reassign-partitions') await untilNothingMoves()
         const kafkette = await OURS[tool](lineFor(line, ours))
+        if (tool === 'acls' && kafka.code === 0 && !line.includes('--list'))
+          await untilAclsAreApplied()
         const tidy = (outcome: ToolOutcome): ToolOutcome =>
           normalizeOutput(
             outcome,
