@@ -14,7 +14,7 @@ RUN --mount=type=bind,from=build,source=/build/kafkette.tgz,target=/tmp/kafkette
         /data /var/lib/kafka/data /tmp/kraft-combined-logs
 COPY --chmod=755 docker/*.sh /opt/kafkette/
 RUN mkdir -p /opt/kafka/bin \
-    && for tool in broker-api-versions client-metrics cluster configs console-consumer \
+    && for tool in acls broker-api-versions client-metrics cluster configs console-consumer \
         console-producer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
         features get-offsets groups leader-election log-dirs metadata-quorum producer-perf-test \
         reassign-partitions share-groups storage topics \
