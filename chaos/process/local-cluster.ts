@@ -15,6 +15,8 @@ export interface LocalClusterOptions {
   readonly properties?: Properties
   /** Only for a cluster with one broker. */
   readonly listener?: ExtraListener
+  /** A second controller listener, also only for a cluster with one broker. */
+  readonly controllerListener?: ExtraListener
 }
 
 interface NodePorts {
@@ -37,7 +39,7 @@ export class LocalCluster implements AsyncDisposable {
   private constructor(
     distribution: Distribution,
     ports: readonly NodePorts[],
-    { properties, listener }: LocalClusterOptions,
+    { properties, brokers: _brokers, ...listeners }: LocalClusterOptions,
   ) {
     this.ports = ports
     this.bootstrapServers = ports.map(({ port }) => `${HOST}:${port}`).join()
@@ -53,7 +55,7 @@ export class LocalCluster implements AsyncDisposable {
         distribution,
         clusterId: this.clusterId,
         logDir,
-        properties: serverProperties({ ...node, logDirs: [logDir], listener }, cluster),
+        properties: serverProperties({ ...node, logDirs: [logDir], ...listeners }, cluster),
       })
     })
   }

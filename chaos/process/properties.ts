@@ -18,6 +18,7 @@ export interface NodeSpec {
   readonly controllerPort: number | null
   readonly logDirs: readonly string[]
   readonly listener?: ExtraListener
+  readonly controllerListener?: ExtraListener
 }
 
 export interface ClusterSpec {
@@ -34,9 +35,10 @@ export function serverProperties(node: NodeSpec, cluster: ClusterSpec): Properti
   const protocols = ['PLAINTEXT:PLAINTEXT', 'CONTROLLER:PLAINTEXT']
   if (node.controllerPort !== null)
     listeners.push({ name: 'CONTROLLER', port: node.controllerPort })
-  if (node.listener !== undefined) {
-    listeners.push(node.listener)
-    protocols.push(`${node.listener.name}:${node.listener.protocol}`)
+  for (const extra of [node.listener, node.controllerListener]) {
+    if (extra === undefined) continue
+    listeners.push(extra)
+    protocols.push(`${extra.name}:${extra.protocol}`)
   }
   const replicationFactor = String(Math.min(3, cluster.brokers))
   return {
@@ -50,7 +52,7 @@ export function serverProperties(node: NodeSpec, cluster: ClusterSpec): Properti
     'controller.quorum.voters': cluster.voters
       .map(({ id, port }) => `${id}@${HOST}:${port}`)
       .join(),
-    'controller.listener.names': 'CONTROLLER',
+    'controller.listener.names': ['CONTROLLER', node.controllerListener?.name ?? []].flat().join(),
     'listener.security.protocol.map': protocols.join(),
     listeners: listeners.map(({ name, port }) => `${name}://${HOST}:${port}`).join(),
     'log.dirs': node.logDirs.join(),
