@@ -1,13 +1,18 @@
-import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { TimeoutError, WireError } from '../../src/base/errors.ts'
 import { apis } from '../../src/wire/messages/index.ts'
-import { encodeToBuffer, type Api, type Input } from '../../src/wire/schema.ts'
+import type { Input } from '../../src/wire/schema.ts'
 import { CASES } from './cases/index.ts'
-import { batch, DATA_RECORDS, DATA_TOPIC, produceBody, WIDE_TOPIC } from './cases/data-cases.ts'
-import type { BodyValue, TestCase, Step } from './case.ts'
+import type { TestCase } from './case.ts'
 import type { Difference } from './differences.ts'
 import { normalForm } from './normal-form.ts'
 import { judge, type Play } from './retry-differences.ts'
+import {
+  hasError,
+  isEncodable,
+  prepareCluster,
+  RETRY_MS,
+  runStep,
+  type AnyApi,
+} from './setup-steps.ts'
 import { bothOutcomes, SILENCE_MS, type Outcome, type Target, type VersionRange } from './target.ts'
 import type { Tolerated, ToleratedList } from './tolerated.ts'
 import { bodyOfVersion, variationsOf } from './variations.ts'
@@ -42,8 +47,6 @@ export interface ComparisonOptions {
   readonly onPair: (done: number, of: number, pair: Pair) => void
 }
 
-type AnyApi = Api<unknown, unknown>
-
 interface Wanted {
   readonly api: AnyApi
   readonly version: number
@@ -61,7 +64,7 @@ export class Comparison {
 
   async run(): Promise<readonly Pair[]> {
     const wanted = await this.#wanted()
-    await this.#prepare()
+    for (const target of this.#targets) await prepareCluster(target)
     const pairs: Pair[] = []
     for (const one of wanted) {
       const pair = await this.#comparePair(one)
@@ -90,40 +93,6 @@ export class Comparison {
       }
     }
     return wanted
-  }
-
-  async #prepare(): Promise<void> {
-    const api = apiOf(0)
-    for (const target of this.#targets) {
-      for (const topic of [DATA_TOPIC, WIDE_TOPIC]) await target.needTopic(topic, 0)
-      const body = bodyOfVersion(
-        produceBody(DATA_TOPIC.name, batch(DATA_RECORDS)),
-        api.request.fields,
-        9,
-      )
-      await target.send(api, 9, await target.fill(body, 0))
-      await this.#awaitCoordinators(target)
-      // Wait until the broker has fetched its first block of producer IDs.
-      const noTransaction = { transactionalId: null, transactionTimeoutMs: 1000 }
-      await this.#sendWhenReady(target, apiOf(22), 0, noTransaction)
-    }
-  }
-
-  /** The coordinators' internal topics are created by the first FindCoordinator request. */
-  async #awaitCoordinators(target: Target): Promise<void> {
-    const find = apiOf(10)
-    await this.#sendWhenReady(target, find, 0, { key: 'any' })
-    const describe = apiOf(15)
-    const groups = Array.from({ length: 20 }, (_, index) => `any-${index}`)
-    await this.#sendWhenReady(target, describe, 0, { groups })
-    const keyType = SHARE
-    const coordinatorKeys = [`any:${ZERO_UUID}:0`]
-    await this.#sendWhenReady(target, find, 6, { keyType, coordinatorKeys })
-    const partitions = Array.from({ length: 20 }, (_, partition) => ({ partition, leaderEpoch: 0 }))
-    const topics = [{ topicId: ZERO_UUID, partitions }]
-    await this.#sendWhenReady(target, apiOf(84), 0, { groupId: 'any', topics })
-    await this.#sendWhenReady(target, find, 1, { key: 'any', keyType: 1 })
-    await this.#sendWhenReady(target, apiOf(65), 0, { transactionalIds: groups })
   }
 
   async #comparePair({ api, version, isServed }: Wanted): Promise<Pair> {
@@ -197,7 +166,7 @@ export class Comparison {
     bodies: readonly Input<unknown>[],
   ): Promise<void> {
     for (let attempt = 0; attempt < MAX_RETRIES; attempt += 1) {
-      const [kafka, ours] = outcomes.map(isNotReady)
+      const [kafka, ours] = outcomes.map((outcome) => hasError(outcome, NOT_READY))
       if (kafka === ours) return
       const index = kafka === true ? 0 : 1
       const [target, body] = [this.#targets[index], bodies[index]]
@@ -209,54 +178,8 @@ export class Comparison {
 
   async #bodyFor(testCase: TestCase, target: Target, caseNumber: number): Promise<Input<unknown>> {
     for (const topic of testCase.topics ?? []) await target.needTopic(topic, caseNumber)
-    for (const step of testCase.before ?? []) await this.#prelude(step, target, caseNumber)
+    for (const step of testCase.before ?? []) await runStep(step, target, caseNumber)
     return target.fill(testCase.body, caseNumber)
-  }
-
-  async #prelude(step: Step, target: Target, caseNumber: number): Promise<void> {
-    const api = apiOf(step.key)
-    const body = bodyOfVersion(step.body, api.request.fields, step.version)
-    const filled = await target.fill(body, caseNumber)
-    const outcome = await this.#sendUntil(step, target, () =>
-      this.#sendWhenReady(target, api, step.version, filled),
-    )
-    if (outcome.kind !== 'answer') return
-    for (const [name, field] of Object.entries(step.capture ?? {})) {
-      target.capture(name, valueAt(outcome.body, field))
-    }
-  }
-
-  async #sendUntil(
-    { until }: Step,
-    { name }: Target,
-    send: () => Promise<Outcome>,
-  ): Promise<Outcome> {
-    for (let attempt = 1; ; attempt += 1) {
-      const outcome = await send()
-      if (until === undefined || outcome.kind !== 'answer') return outcome
-      const [path, wanted] = until
-      if (valueAt(outcome.body, path) === wanted) return outcome
-      if (attempt === MAX_ATTEMPTS) {
-        throw new TimeoutError(`${name}: ${path} did not become ${JSON.stringify(wanted)}`)
-      }
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
-    }
-  }
-
-  /** Retries while a coordinator is loading or unavailable, as clients do. */
-  async #sendWhenReady(
-    target: Target,
-    api: AnyApi,
-    version: number,
-    body: Input<unknown>,
-  ): Promise<Outcome> {
-    for (let attempt = 1; ; attempt += 1) {
-      const outcome = await target.send(api, version, body)
-      const isLoading =
-        outcome.kind === 'answer' && LOADING.test(JSON.stringify(outcome.body, errorFieldsOnly))
-      if (!isLoading || attempt === MAX_ATTEMPTS) return outcome
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
-    }
   }
 
   get #targets(): readonly Target[] {
@@ -268,53 +191,15 @@ export class Comparison {
 const UNADVERTISED: ReadonlyMap<number, VersionRange> = new Map(
   [71, 72].map((key) => [key, { min: 0, max: 0 }]),
 )
-/** The key type of share partitions. */
-const SHARE = 2
-const MAX_ATTEMPTS = 400
-const RETRY_MS = 50
-/** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
-const LOADING = /"errorCode":(14|15|16)\b/
 
 const MAX_RETRIES = 40
 /** NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS. */
 const NOT_READY = /"errorCode":(6|14|51)\b/
 
-function isNotReady(outcome: Outcome): boolean {
-  return outcome.kind === 'answer' && NOT_READY.test(JSON.stringify(outcome.body, errorFieldsOnly))
-}
-
-function valueAt(body: unknown, path: string): BodyValue {
-  const value = path
-    .split('.')
-    .reduce<unknown>((inner, name) => (inner as Record<string, unknown> | undefined)?.[name], body)
-  return (value ?? '') as BodyValue
-}
-
-function errorFieldsOnly(_: string, value: unknown): unknown {
-  if (Buffer.isBuffer(value) || typeof value === 'bigint') return null
-  return value
-}
-
 function stateOf(differences: readonly FoundDifference[]): PairState {
   if (differences.length === 0) return 'equal'
   if (differences.some(({ tolerated }) => tolerated === null)) return 'different'
   return differences.some(({ tolerated }) => tolerated?.isOpen === true) ? 'open' : 'tolerated'
-}
-
-function isEncodable(api: AnyApi, version: number, body: Input<unknown>): boolean {
-  try {
-    encodeToBuffer(api.request, version, body)
-    return true
-  } catch (error) {
-    if (error instanceof WireError) return false
-    throw error
-  }
-}
-
-function apiOf(key: number): AnyApi {
-  const api = apis.find((candidate) => candidate.key === key)
-  if (api === undefined) throw new WireError(`Unknown API key ${key}`)
-  return api
 }
 
 function merged(

@@ -10,12 +10,14 @@ import { kafkaVersion } from '../../chaos/apache-kafka/jars.ts'
 import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
 import { kafketteDistribution } from '../../chaos/process/distribution.ts'
 import { LocalCluster } from '../../chaos/process/local-cluster.ts'
+import { compareMatrix } from './authorization/compare-matrix.ts'
 import {
   CLIENT_PROGRAMS,
   runClient,
   type ClientResult,
   type KafkaOrMissing,
 } from './client-programs.ts'
+import { PROPERTIES } from './cluster-properties.ts'
 import { Comparison, type Pair } from './comparison.ts'
 import { runFuzz } from './fuzz/run.ts'
 import { isGood, printed, record, type ConformanceResult } from './report.ts'
@@ -25,24 +27,6 @@ import { ToleratedList } from './tolerated.ts'
 const RECORD = new URL('../../docs/reference/conformance.md', import.meta.url)
 const BAR_COLUMNS = 30
 const CLIENT_BROKERS = 3
-/** Both single-node clusters use these settings. */
-const PROPERTIES = {
-  'offsets.topic.replication.factor': '1',
-  'offsets.topic.num.partitions': '5',
-  'transaction.state.log.replication.factor': '1',
-  'transaction.state.log.min.isr': '1',
-  'transaction.state.log.num.partitions': '5',
-  'share.coordinator.state.topic.replication.factor': '1',
-  'share.coordinator.state.topic.min.isr': '1',
-  'share.coordinator.state.topic.num.partitions': '5',
-  // Abort timed-out transactions promptly.
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
-  'group.initial.rebalance.delay.ms': '0',
-  // Longer than any case, so that a second member's assignment does not depend on timing.
-  'group.consumer.assignment.interval.ms': '15000',
-  'group.share.assignment.interval.ms': '15000',
-}
-
 interface Options {
   readonly only: readonly string[]
   readonly json: boolean
@@ -66,7 +50,7 @@ async function main(args: readonly string[]): Promise<void> {
     .option('--only <name...>', 'run only these APIs (by key or name) or clients', [])
     .option(
       '--short',
-      'run only hand-written cases, on the oldest and newest version of each API',
+      'run only hand-written cases, on the oldest and newest version of each API, and the authorization matrix',
       false,
     )
     .option('--json', 'print the result as JSON', false)
@@ -92,11 +76,16 @@ async function main(args: readonly string[]): Promise<void> {
   const tolerated = ToleratedList.read()
   const skipped = 'missing' in kafka ? [`the comparison with Apache Kafka. ${kafka.missing}`] : []
   const pairs = await compare(kafka, selection, options, tolerated)
+  const authorization =
+    'missing' in kafka || pairs.length === 0
+      ? null
+      : await compareMatrix(kafka, selection.keys, tolerated)
   const clients = await runClients(kafka, selection, options)
   const isFullComparison = selection.isFull && !options.short && pairs.length > 0
   const result: ConformanceResult = {
     kafkaVersion: kafkaVersion(),
     pairs,
+    authorization,
     clients,
     skipped,
     unusedTolerated: isFullComparison ? tolerated.unused() : [],

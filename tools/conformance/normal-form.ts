@@ -13,6 +13,9 @@ export type Normal =
   | readonly Normal[]
   | { readonly [name: string]: Normal }
 
+/** The values that are specific to one cluster. */
+type Identity = Pick<Target, 'addresses' | 'placeholders'>
+
 const SMALLEST_TIME = 1_500_000_000_000
 const UUID = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
 const OWN_DIRECTORY = /\/[\w/.-]*kafkette-\w+/g
@@ -37,7 +40,7 @@ export function normalForm(
   api: Api<unknown, unknown>,
   version: number,
   outcome: Outcome,
-  target: Target,
+  target: Identity,
   caseNumber: number,
   isOrdered = false,
 ): Normal {
@@ -50,7 +53,7 @@ export function normalForm(
 interface Scope {
   readonly key: number
   readonly version: number
-  readonly target: Target
+  readonly target: Identity
   readonly caseNumber: number
   readonly isOrdered: boolean
 }
@@ -101,7 +104,7 @@ function scalar(field: Field, value: unknown, scope: Scope): Normal {
   return typeof value === 'boolean' ? value : String(value)
 }
 
-function text(field: Field, value: string, target: Target): string {
+function text(field: Field, value: string, target: Identity): string {
   if (field.type.endsWith('uuid')) {
     return value === ZERO_UUID ? 'zero' : (target.placeholders.get(value) ?? '<uuid>')
   }
@@ -109,6 +112,11 @@ function text(field: Field, value: string, target: Target): string {
   if (field.name === 'documentation' && value !== '') return '<documentation>'
   // The accepted timestamp range depends on the broker's clock.
   let normal = value.replace(/within \[-?\d+, -?\d+\]$/, 'within <range>')
+  // Kafka prints the whole request, with connection IDs and buffer addresses.
+  normal = normal.replace(
+    /^Request .* (?=is not authorized\.$|needs \w+ permission\.$)/s,
+    'Request ',
+  )
   for (const [own, common] of target.placeholders) normal = normal.replaceAll(own, common)
   normal = normal.replaceAll(OWN_DIRECTORY, '<directory>')
   normal = normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')

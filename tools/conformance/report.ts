@@ -1,6 +1,7 @@
 import { cpus, platform, release, totalmem } from 'node:os'
 import Table from 'cli-table3'
 import { currentCommit } from '../../chaos/campaign/current-commit.ts'
+import type { MatrixResult } from './authorization/compare-matrix.ts'
 import type { ClientResult } from './client-programs.ts'
 import type { FoundDifference, Pair, PairState } from './comparison.ts'
 import type { Tolerated } from './tolerated.ts'
@@ -10,6 +11,8 @@ const GIB = 1024 ** 3
 export interface ConformanceResult {
   readonly kafkaVersion: string
   readonly pairs: readonly Pair[]
+  /** Null if the comparison with Apache Kafka did not run. */
+  readonly authorization: MatrixResult | null
   readonly clients: readonly ClientResult[]
   /** The parts that could not run, each with the prerequisite to install. */
   readonly skipped: readonly string[]
@@ -24,8 +27,11 @@ interface KeyRow {
   readonly pairs: number
 }
 
-export function isGood({ pairs, clients, unusedTolerated }: ConformanceResult): boolean {
+export function isGood(result: ConformanceResult): boolean {
+  const { pairs, authorization, clients, unusedTolerated } = result
   return (
+    (authorization === null ||
+      authorization.differences.length + authorization.problems.length === 0) &&
     pairs.every(({ state }) => state !== 'different' && state !== 'not compared') &&
     clients.every(({ state }) => state !== 'failed') &&
     unusedTolerated.length === 0
@@ -38,12 +44,22 @@ export function verdict(pairs: readonly Pair[]): string {
   return `${equal} of ${pairs.length} API versions match Apache Kafka or have only documented differences`
 }
 
+function matrixVerdict({ apis }: MatrixResult): string {
+  const sum = (name: 'cases' | 'denied' | 'different'): number =>
+    apis.reduce((total, api) => total + api[name], 0)
+  return (
+    `${sum('cases') - sum('different')} of ${sum('cases')} authorization cases on ${apis.length} ` +
+    `APIs match Apache Kafka, which denies or filters ${sum('denied')} of them`
+  )
+}
+
 export function printed(result: ConformanceResult): string {
   const lines: string[] = []
   if (result.pairs.length > 0) lines.push(keyTable(result.pairs))
   for (const pair of result.pairs) {
-    lines.push(...differenceLines(pair, pair.differences))
-    for (const line of differenceLines(pair, pair.unsteady)) {
+    const subject = `${pair.api} v${pair.version}`
+    lines.push(...differenceLines(subject, pair.differences))
+    for (const line of differenceLines(subject, pair.unsteady)) {
       lines.push(`Apache Kafka matched only on a retry: ${line}`)
     }
   }
@@ -55,6 +71,12 @@ export function printed(result: ConformanceResult): string {
   for (const line of result.skipped) lines.push(`skipped: ${line}`)
   for (const { api, versions, path, reason } of result.unusedTolerated) {
     lines.push(`tolerated.json: remove the unused entry ${api} ${versions} ${path} (${reason})`)
+  }
+  if (result.authorization !== null) {
+    const { differences, problems } = result.authorization
+    lines.push(...differenceLines('authorization:', differences))
+    lines.push(...problems.map((problem) => `authorization: ${problem}`))
+    lines.push(matrixVerdict(result.authorization))
   }
   if (result.pairs.length > 0) lines.push(verdict(result.pairs))
   return `${lines.join('\n')}\n`
@@ -91,7 +113,7 @@ function keyTable(pairs: readonly Pair[]): string {
 
 /** Prints one example of each distinct difference. */
 function differenceLines(
-  { api, version }: Pair,
+  subject: string,
   differences: readonly FoundDifference[],
 ): readonly string[] {
   const kinds = new Map<string, { readonly first: FoundDifference; count: number }>()
@@ -104,7 +126,7 @@ function differenceLines(
   }
   return [...kinds.values()].map(
     ({ first, count }) =>
-      `${api} v${version} ${first.path === '' ? 'response' : first.path}: Kafka ${short(first.kafka)}, ` +
+      `${subject} ${first.path === '' ? 'response' : first.path}: Kafka ${short(first.kafka)}, ` +
       `Kafkette ${short(first.ours)} (${first.case}${count > 1 ? `, and ${count - 1} more` : ''})`,
   )
 }
@@ -137,6 +159,7 @@ export function record(result: ConformanceResult, now: Date): string {
         `| ${key} | ${api} | ${cases} | ${own.equal} | ${own.tolerated} | ${own.open} | ${own.different} | ${own['not served']} |`,
     ),
     '',
+    ...(result.authorization === null ? [] : matrixSection(result.authorization)),
     '## Clients',
     '',
     'Each client runs against three Kafkette broker processes. It covers admin calls, producing, consuming, groups and every compression codec, unless its row lists other tests.',
@@ -149,6 +172,26 @@ export function record(result: ConformanceResult, now: Date): string {
     ),
     '',
   ].join('\n')
+}
+
+function matrixSection(matrix: MatrixResult): readonly string[] {
+  return [
+    '## Authorization',
+    '',
+    `${matrixVerdict(matrix)}.`,
+    '',
+    'Both nodes run the StandardAuthorizer. Users log in with SASL/PLAIN on the broker and on the controller, and send each request with no ACL, exactly the needed ACLs, one of them missing, only other operations, a DENY over an ALLOW, and prefixed, wildcard and host rules. Other cases mix allowed, denied and missing resources, reuse fetch and share sessions, and validate ACLs and filters.',
+    '',
+    'Whole responses are compared, except for the dump of the request that Apache Kafka puts in some error messages. No difference that concerns authorization is tolerated.',
+    '',
+    '| key | API | cases | denied or filtered | different |',
+    '| --- | --- | --- | --- | --- |',
+    ...matrix.apis.map(
+      ({ key, api, cases, denied, different }) =>
+        `| ${key} | ${api} | ${cases} | ${denied} | ${different} |`,
+    ),
+    '',
+  ]
 }
 
 function keyRows(pairs: readonly Pair[]): readonly KeyRow[] {

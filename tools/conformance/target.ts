@@ -61,10 +61,14 @@ export class Target {
     this.#connections.clear()
   }
 
+  isConnected(listener: ListenerName): boolean {
+    return this.#connections.get(listener)?.state === 'open'
+  }
+
   /** The versions that a listener advertises, by key. */
   async versions(listener: ListenerName): Promise<ReadonlyMap<number, VersionRange>> {
     const body = { clientSoftwareName: 'conformance', clientSoftwareVersion: '1' }
-    const response = await this.#request(apiVersionsApi, 3, body, listener)
+    const response = await this.request(apiVersionsApi, 3, body, listener)
     const ranges = response.apiKeys.map(
       ({ apiKey, minVersion, maxVersion }): [number, VersionRange] => [
         apiKey,
@@ -111,7 +115,7 @@ export class Target {
     const topic = named(name, caseNumber)
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
     const topics = [{ name: topic, numPartitions: partitions, replicationFactor: 1, configs }]
-    await this.#request(createTopicsApi, 7, { timeoutMs: 5000, topics }, 'broker')
+    await this.request(createTopicsApi, 7, { timeoutMs: 5000, topics }, 'broker')
     await this.topicId(topic, partitions)
   }
 
@@ -120,7 +124,7 @@ export class Target {
     const deadlineMs = this.#clock.monoMs() + SETTLE_TIMEOUT_MS
     for (;;) {
       const body = { topics: [{ name }], allowAutoTopicCreation: false }
-      const [topic] = (await this.#request(metadataApi, 12, body, 'broker')).topics
+      const [topic] = (await this.request(metadataApi, 12, body, 'broker')).topics
       const led = topic?.partitions.filter(({ leaderId }) => leaderId >= 0).length ?? 0
       if (
         topic !== undefined &&
@@ -148,7 +152,7 @@ export class Target {
       timestamp: -1,
     }))
     const body = { replicaId: -1, topics: [{ name, partitions }] }
-    const { topics } = await this.#request(listOffsetsApi, 1, body, 'broker')
+    const { topics } = await this.request(listOffsetsApi, 1, body, 'broker')
     return topics.every((topic) => topic.partitions.every(({ errorCode }) => errorCode === 0))
   }
 
@@ -178,7 +182,8 @@ export class Target {
     return captured ?? filled
   }
 
-  async #request<Req, Res>(
+  /** Throws `WireError` unless there is a response. */
+  async request<Req, Res>(
     api: Api<Req, Res>,
     version: number,
     body: Input<Req>,
@@ -206,7 +211,7 @@ export class Target {
   }
 }
 
-function named(text: string, caseNumber: number): string {
+export function named(text: string, caseNumber: number): string {
   return text.replaceAll('{c}', String(caseNumber))
 }
 

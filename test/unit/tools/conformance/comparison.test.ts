@@ -158,6 +158,7 @@ describe('the verdict', () => {
   ): ConformanceResult => ({
     kafkaVersion: '1',
     pairs,
+    authorization: null,
     clients: [],
     skipped: [],
     unusedTolerated: [],
@@ -172,6 +173,14 @@ describe('the verdict', () => {
     expect(isGood(result(pairs))).toBe(true)
     expect(isGood(result([...pairs, pair('different')]))).toBe(false)
     expect(isGood(result([...pairs, pair('not compared')]))).toBe(false)
+  })
+
+  it('is bad with a difference or a problem in the authorization matrix', () => {
+    const matrix = { apis: [], differences: [], problems: [] }
+    const differences = [{ case: 'c', path: 'errorCode', kafka: 'A', ours: 'B', tolerated: null }]
+    expect(isGood(result([], { authorization: matrix }))).toBe(true)
+    expect(isGood(result([], { authorization: { ...matrix, differences } }))).toBe(false)
+    expect(isGood(result([], { authorization: { ...matrix, problems: ['no row'] } }))).toBe(false)
   })
 
   it('is bad with a client that failed, or an entry that nothing needs', () => {
