@@ -113,10 +113,7 @@ function text(field: Field, value: string, target: Identity): string {
   // The accepted timestamp range depends on the broker's clock.
   let normal = value.replace(/within \[-?\d+, -?\d+\]$/, 'within <range>')
   // Kafka prints the whole request, with connection IDs and buffer addresses.
-  normal = normal.replace(
-    /^Request .* (?=is not authorized\.$|needs \w+ permission\.$)/s,
-    'Request ',
-  )
+  normal = normal.replace(/^Request .* (?=needs \w+ permission\.$)/s, 'Request ')
   for (const [own, common] of target.placeholders) normal = normal.replaceAll(own, common)
   normal = normal.replaceAll(OWN_DIRECTORY, '<directory>')
   normal = normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')
@@ -130,7 +127,8 @@ function number(field: Field, value: number, { key, target }: Scope): Normal {
   if (/errorCode$/i.test(name)) return errorName(value)
   if (name === 'port') {
     if (value === target.addresses.brokerPort) return '<broker port>'
-    return value === target.addresses.controllerPort ? '<controller port>' : value
+    if (value === target.addresses.controllerPort) return '<controller port>'
+    return target.placeholders.get(`:${value}`) ?? value
   }
   // Zero means that there is no fetch session. Other IDs are random.
   if (name === 'sessionId' && value > 0) return '<sessionId>'

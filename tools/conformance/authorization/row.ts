@@ -70,6 +70,7 @@ function grantsOn(resourceType: number): (operation: OperationName, name: string
 
 export const topic = grantsOn(AclResourceType.TOPIC)
 export const group = grantsOn(AclResourceType.GROUP)
+export const user = grantsOn(AclResourceType.USER)
 export const transactionalId = grantsOn(AclResourceType.TRANSACTIONAL_ID)
 
 export function cluster(operation: OperationName): Grant {

@@ -25,6 +25,8 @@ export class SecuredCluster implements AsyncDisposable {
   private constructor(name: string, cluster: LocalCluster, ports: Partial<TargetAddresses>) {
     this.#cluster = cluster
     this.superUser = new Target(name, addressesOf(cluster))
+    const { placeholders, addresses } = this.superUser
+    placeholders.set(`:${addresses.controllerPort}`, ':<first controller port>')
     this.#saslAddresses = { ...this.superUser.addresses, ...ports }
   }
 

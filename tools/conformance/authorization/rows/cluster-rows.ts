@@ -2,7 +2,7 @@ import { deleteTopicsApi } from '../../../../src/wire/messages/20-delete-topics.
 import { encodeRequest } from '../../../../src/wire/request.ts'
 import type { Body } from '../../case.ts'
 import { CASES } from '../../cases/index.ts'
-import { cluster, topic, type OperationName, type Row } from '../row.ts'
+import { cluster, topic, user, type OperationName, type Row } from '../row.ts'
 import { OTHER_HOST } from './resources.ts'
 
 /** These APIs need one operation on the cluster, and use the first case of the main comparison. */
@@ -13,8 +13,10 @@ const CLUSTER_APIS: readonly (readonly [OperationName, readonly number[]])[] = [
   ['DESCRIBE_CONFIGS', [48, 74]],
   ['CLUSTER_ACTION', [52, 53, 54, 56, 59, 62, 63, 67, 70, 73, 82]],
 ]
-/** SASL, ApiVersions, delegation tokens (which are disabled) and telemetry. */
-const OPEN_APIS = [17, 18, 36, 38, 39, 40, 41, 71, 72]
+/** SASL, ApiVersions and telemetry. */
+const OPEN_APIS = [17, 18, 36, 71, 72]
+/** Tokens are disabled on both sides, and Kafkette's controllers do not serve these APIs. */
+const TOKEN_APIS = [38, 39, 40, 41]
 
 function firstCaseOf(key: number): Pick<Row, 'key' | 'name' | 'body' | 'before'> {
   const { name, body, before = [] } = CASES.get(key)![0]!
@@ -82,6 +84,27 @@ export const CLUSTER_ROWS: readonly Row[] = [
     keys.map((key) => ({ ...firstCaseOf(key), needs: [cluster(operation)] })),
   ),
   ...OPEN_APIS.map((key) => ({ ...firstCaseOf(key), needs: [] })),
+  ...TOKEN_APIS.map((key): Row => ({ ...firstCaseOf(key), listener: 'broker', needs: [] })),
+  {
+    key: 38,
+    name: 'for another user',
+    listener: 'broker',
+    minVersion: 3,
+    needs: [user('CREATE_TOKENS', 'User:owner')],
+    body: { ownerPrincipalType: 'User', ownerPrincipalName: 'owner' },
+  },
+  {
+    key: 38,
+    name: 'a renewer that is not a user',
+    listener: 'broker',
+    holds: [],
+    body: {
+      ownerPrincipalType: null,
+      ownerPrincipalName: null,
+      renewers: [{ principalType: 'Group', principalName: 'g' }],
+    },
+    denials: 0,
+  },
   ...ENVELOPE_ROWS,
   // Before version 3, the response has no error code.
   { ...firstCaseOf(35), needs: [cluster('DESCRIBE')], shows: '"data"' },

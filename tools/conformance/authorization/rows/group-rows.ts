@@ -87,6 +87,17 @@ function deleteOffsets(groupId: string, names: readonly string[]): Body {
 const OFFSET_ROWS: readonly Row[] = [
   {
     key: 8,
+    name: 'the zero topic ID',
+    minVersion: 10,
+    holds: [group('READ', 'reader')],
+    body: {
+      groupId: 'reader',
+      topics: [{ topicId: ZERO_UUID, partitions: [{ partitionIndex: 0 }] }],
+    },
+    denials: 0,
+  },
+  {
+    key: 8,
     name: 'one topic',
     versions: [9],
     needs: [group('READ', 'writer'), topic('READ', 'data')],

@@ -188,6 +188,16 @@ const OFFSET_ROWS: readonly Row[] = [
   },
 ]
 
+const UNKNOWN_GROUP_ROWS: readonly Row[] = [91, 92].flatMap((key) =>
+  ['reader', GROUP].map((groupId) => ({
+    key,
+    name: `a denied topic of ${groupId === GROUP ? 'an unknown' : 'a classic'} group`,
+    holds: [group('ALL', groupId)],
+    body: shareOffsetsBody(groupId, ['secret']),
+    denials: key === 91 && groupId === GROUP ? 1 : 0,
+  })),
+)
+
 const STATE_ROWS: readonly Row[] = [83, 84, 85, 86, 87].map((key) => ({
   key,
   name: 'one partition',
@@ -195,4 +205,9 @@ const STATE_ROWS: readonly Row[] = [83, 84, 85, 86, 87].map((key) => ({
   body: stateBody(['data']),
 }))
 
-export const SHARE_ROWS: readonly Row[] = [...SESSION_ROWS, ...OFFSET_ROWS, ...STATE_ROWS]
+export const SHARE_ROWS: readonly Row[] = [
+  ...SESSION_ROWS,
+  ...OFFSET_ROWS,
+  ...UNKNOWN_GROUP_ROWS,
+  ...STATE_ROWS,
+]

@@ -254,6 +254,13 @@ const DELETE = { key: 20, topic: OLD }
 const DELETE_BY_ID = { key: 20, minVersion: 6 }
 
 const DELETE_ROWS: readonly Row[] = [
+  {
+    ...DELETE_BY_ID,
+    name: 'a denied name with its ID',
+    holds: [],
+    body: remove([{ name: 'secret', topicId: idOf('secret') }]),
+    denials: 0,
+  },
   { ...DELETE, name: 'by name', needs: [topic('DELETE', OLD)], body: remove(byName([OLD])) },
   {
     ...DELETE,
@@ -442,6 +449,30 @@ export const TOPIC_ROWS: readonly Row[] = [
   ...CREATE_ROWS,
   ...DELETE_ROWS,
   ...CONFIG_ROWS,
+  {
+    key: 44,
+    name: 'a logger with ALTER_CONFIGS',
+    listener: 'controller',
+    holds: [cluster('ALTER_CONFIGS')],
+    body: configs([LOGGER]),
+    denials: 1,
+  },
+  {
+    key: 44,
+    name: 'a logger with CLUSTER_ACTION',
+    listener: 'broker',
+    holds: [cluster('CLUSTER_ACTION')],
+    body: configs([LOGGER]),
+    denials: 1,
+  },
+  {
+    key: 32,
+    name: 'a denied topic and an unknown type',
+    holds: [],
+    body: configs([topicConfig('secret'), [ResourceType.UNKNOWN, 'x', 'a', 'b']]),
+    denials: 0,
+    hides: 'retention',
+  },
   {
     key: 32,
     name: 'an ALLOW for every user',

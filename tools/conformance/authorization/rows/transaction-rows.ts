@@ -28,6 +28,7 @@ const PRODUCER_ID_ROWS: readonly Row[] = [
     body: { ...IDEMPOTENT, transactionalId: '' },
     denials: 1,
   },
+  // This runs as soon as version 6 is served.
   {
     key: 22,
     name: 'two-phase commit',
