@@ -127,8 +127,7 @@ function toEntries(
   const entries: AppendEntry[] = []
   for (const data of topics) {
     const { name, id, isKnown } = resolveTopic(context, { name: data.name, id: data.topicId })
-    const topicError =
-      requestError === ErrorCode.NONE ? validateTopic(context, name, isKnown) : requestError
+    const topicError = validateTopic(context, name, isKnown, requestError)
     for (const { index, records } of data.partitionData) {
       const entry = { topic: name, topicId: id, partition: index, records: records ?? NO_RECORDS }
       const error =
@@ -143,9 +142,16 @@ function toEntries(
   return entries
 }
 
-function validateTopic(context: RequestContext, topic: string, isKnown: boolean): ErrorCode {
+function validateTopic(
+  context: RequestContext,
+  topic: string,
+  isKnown: boolean,
+  requestError: ErrorCode,
+): ErrorCode {
+  if (requestError === DENIED.TRANSACTIONAL_ID) return requestError
   if (!isKnown && context.apiVersion >= 13) return ErrorCode.UNKNOWN_TOPIC_ID
   if (!authorize(context, 'WRITE', 'TOPIC', topic)) return DENIED.TOPIC
+  if (requestError !== ErrorCode.NONE) return requestError
   if (!isKnown) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   const isForbidden = isInternalTopic(topic) && context.clientId !== ADMIN_CLIENT_ID
   return isForbidden ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE

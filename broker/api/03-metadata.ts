@@ -117,11 +117,13 @@ function describeTopics(
   image: MetadataImage,
 ): TopicResponse[] {
   const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
+  const operationsOf = (name: string): TopicResponse =>
+    request.includeTopicAuthorizedOperations
+      ? { topicAuthorizedOperations: authorizedOperations(context, 'TOPIC', name) }
+      : {}
   const withOperations = (topic: TopicImage): TopicResponse => ({
     ...describe(context, topic, image),
-    ...(request.includeTopicAuthorizedOperations
-      ? { topicAuthorizedOperations: authorizedOperations(context, 'TOPIC', topic.name) }
-      : {}),
+    ...operationsOf(topic.name),
   })
   if (isAll) {
     return [...image.topicsByName.values()]
@@ -146,9 +148,9 @@ function describeTopics(
     const name = requested.name ?? ''
     if (!authorize(context, 'DESCRIBE', 'TOPIC', name)) return { name, errorCode: DENIED.TOPIC }
     const topic = image.topicsByName.get(name)
-    return topic === undefined
-      ? describeMissingTopic(context, request, name)
-      : withOperations(topic)
+    if (topic !== undefined) return withOperations(topic)
+    const missing = describeMissingTopic(context, request, name)
+    return missing.errorCode === DENIED.TOPIC ? missing : { ...missing, ...operationsOf(name) }
   })
   return topics.sort((a, b) => responseRank(a) - responseRank(b))
 }

@@ -52,15 +52,18 @@ export const findCoordinatorHandler: ApiHandler<FindCoordinatorRequest, FindCoor
       respond({ ...found, errorMessage: isFound ? 'NONE' : errorMessage(found.errorCode) })
       return
     }
-    // In batched responses, Kafka includes an error message only for an unknown key type.
+    // In batched responses, Kafka has a message only for an unknown key type or a denied cluster.
     const isKnownType = keyType === GROUP || keyType === TRANSACTION || keyType === SHARE
-    const message = isKnownType ? '' : errorMessage(ErrorCode.INVALID_REQUEST)
     respond({
-      coordinators: coordinatorKeys.map((each) => ({
-        key: each,
-        ...find(context, keyType, each),
-        errorMessage: message,
-      })),
+      coordinators: coordinatorKeys.map((each) => {
+        const found = find(context, keyType, each)
+        const hasMessage = !isKnownType || found.errorCode === DENIED.CLUSTER
+        return {
+          key: each,
+          ...found,
+          errorMessage: hasMessage ? errorMessage(found.errorCode) : '',
+        }
+      }),
     })
   },
 }

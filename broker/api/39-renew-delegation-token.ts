@@ -1,9 +1,8 @@
 // Versions: 1-2.
-// Behaviour: returns DELEGATION_TOKEN_REQUEST_NOT_ALLOWED on every listener, as Kafka does on
-//   unauthenticated ones (KIP-48).
+// Behaviour: returns DELEGATION_TOKEN_AUTH_DISABLED, or DELEGATION_TOKEN_REQUEST_NOT_ALLOWED to an
+//   unauthenticated client, as Kafka does without a token secret (KIP-48).
 // Added: v2 flexible.
-// Not done: delegation tokens, so the result is always DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.
-import { ErrorCode } from '../../src/wire/error-codes.ts'
+// Not done: delegation tokens, so the result is always an error.
 import {
   renewDelegationTokenApi,
   type RenewDelegationTokenRequest,
@@ -11,8 +10,7 @@ import {
 } from '../../src/wire/messages/39-renew-delegation-token.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
-
-const NO_TIME = -1
+import { expiryResponse } from './shared/delegation-tokens.ts'
 
 export const renewDelegationTokenHandler: ApiHandler<
   RenewDelegationTokenRequest,
@@ -23,10 +21,7 @@ export const renewDelegationTokenHandler: ApiHandler<
   maxVersion: 2,
   listeners: ['broker'],
   authorization: UNRESTRICTED,
-  handle(_context, _request, respond) {
-    respond({
-      errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
-      expiryTimestampMs: NO_TIME,
-    })
+  handle(context, _request, respond) {
+    respond(expiryResponse(context))
   },
 }

@@ -1,9 +1,8 @@
 // Versions: 1-3.
-// Behaviour: returns DELEGATION_TOKEN_REQUEST_NOT_ALLOWED on every listener, as Kafka does on
-//   unauthenticated ones (KIP-48).
+// Behaviour: returns DELEGATION_TOKEN_AUTH_DISABLED, or DELEGATION_TOKEN_REQUEST_NOT_ALLOWED to an
+//   unauthenticated client, as Kafka does without a token secret (KIP-48).
 // Added: v2 flexible; v3 token requester (KIP-373).
-// Not done: delegation tokens, so the result is always DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.
-import { ErrorCode } from '../../src/wire/error-codes.ts'
+// Not done: delegation tokens, so the result is always an error.
 import {
   describeDelegationTokenApi,
   type DescribeDelegationTokenRequest,
@@ -11,6 +10,7 @@ import {
 } from '../../src/wire/messages/41-describe-delegation-token.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
+import { tokenError } from './shared/delegation-tokens.ts'
 
 export const describeDelegationTokenHandler: ApiHandler<
   DescribeDelegationTokenRequest,
@@ -21,7 +21,7 @@ export const describeDelegationTokenHandler: ApiHandler<
   maxVersion: 3,
   listeners: ['broker'],
   authorization: UNRESTRICTED,
-  handle(_context, _request, respond) {
-    respond({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] })
+  handle(context, _request, respond) {
+    respond({ errorCode: tokenError(context), tokens: [] })
   },
 }

@@ -5,6 +5,7 @@
 // Added: nothing since v0.
 // Not done: nothing.
 import { WireError } from '../../src/base/errors.ts'
+import { formatIpAddress } from '../../src/base/ip-address.ts'
 import { ANONYMOUS } from '../../src/base/principal.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
@@ -30,6 +31,9 @@ export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
     if (!services.controller.isActive) {
       respond({ errorCode: ErrorCode.NOT_CONTROLLER })
       return
+    }
+    if (services.authorizer !== null && formatIpAddress(request.clientHostAddress) === null) {
+      return respond({ errorCode: ErrorCode.INVALID_REQUEST })
     }
     // Brokers of the first release sent no principal, which matters only to an authorizer.
     const forwarded = decodeClient(request)

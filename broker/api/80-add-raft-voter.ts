@@ -27,7 +27,10 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
       const change = {
         what: 'adding',
         clusterId,
-        problem: validateRequest(request, context),
+        problem: validateRequest(
+          request,
+          context.services.config.list('controller.listener.names')[0]?.toUpperCase() ?? '',
+        ),
       } as const
       respond(rejectVoterChange(change, quorumOf(context.services)))
       return
@@ -45,7 +48,7 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
 
 function validateRequest(
   { voterId, voterDirectoryId, listeners }: AddRaftVoterRequest,
-  { listenerName }: { readonly listenerName: string },
+  listenerName: string,
 ): string | null {
   if (voterId < 0 || voterDirectoryId === ZERO_UUID) {
     return "Add voter request didn't include a valid voter"

@@ -181,7 +181,9 @@ function validateResource(
   if (resourceType === ResourceType.GROUP) {
     return resourceName === '' ? invalid('Default group resources are not allowed.') : null
   }
-  return invalid(`Unknown resource type ${resourceType}`)
+  return resourceType === ResourceType.BROKER_LOGGER
+    ? invalid('Unexpected resource type BROKER_LOGGER.')
+    : apiError(ErrorCode.UNSUPPORTED_VERSION, `Unknown resource type ${resourceType}.`)
 }
 
 function validateTopic(context: ControlContext, name: string): ApiError | null {

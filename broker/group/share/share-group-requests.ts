@@ -82,7 +82,10 @@ export class ShareGroupRequests {
       this.#options.request<Input<DescribedGroup>>(groupId, {
         run: (shard) => {
           const group = shard.shares.find(groupId)
-          const response = group === null ? undescribed(groupId) : this.#described(group)
+          const response =
+            group === null
+              ? undescribed(groupId, shard.groups.has(groupId))
+              : this.#described(group)
           return { records: [], response }
         },
         onError: (errorCode) => ({ groupId, errorCode, errorMessage: errorMessage(errorCode) }),
@@ -163,7 +166,8 @@ function validateHeartbeat(request: ShareGroupHeartbeatRequest): string | null {
     : null
 }
 
-function undescribed(groupId: string): Input<DescribedGroup> {
+function undescribed(groupId: string, isOtherType: boolean): Input<DescribedGroup> {
   const errorCode = ErrorCode.GROUP_ID_NOT_FOUND
-  return { groupId, errorCode, errorMessage: `Group ${groupId} not found.` }
+  const problem = isOtherType ? 'is not a share group' : 'not found'
+  return { groupId, errorCode, errorMessage: `Group ${groupId} ${problem}.` }
 }
