@@ -7,7 +7,7 @@ import {
   type SyncGroupRequest,
   type SyncGroupResponse,
 } from '../../src/wire/messages/14-sync-group.ts'
-import { onGroup } from './authorization/rules.ts'
+import { syncGroupRule } from './authorization/group-rules.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> = {
@@ -15,7 +15,7 @@ export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> =
   minVersion: 0,
   maxVersion: 5,
   listeners: ['broker'],
-  authorization: onGroup('READ'),
+  authorization: syncGroupRule,
   handle({ services, apiVersion }, request, respond) {
     services.groups.syncGroup(apiVersion, request, respond)
   },

@@ -12,7 +12,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import { authorize, DENIED } from './authorization/access.ts'
-import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
+import { allOf, checkedByHandler, onShareGroup } from './authorization/rules.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 import { responseBytesOf } from '../replica/fetch/fetch-result.ts'
 import type { RequestedPartition, ShareFetchResult } from '../share/share-fetch.ts'
@@ -48,7 +48,7 @@ export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
-  authorization: allOf(onGroup('READ'), checkedByHandler('READ on each topic')),
+  authorization: allOf(onShareGroup(), checkedByHandler('READ on each topic')),
   handle(context, request, respond) {
     const { groupId, memberId } = request
     if (!areSharesEnabled(context)) return respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })

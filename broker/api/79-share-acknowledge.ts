@@ -9,7 +9,7 @@ import {
   type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponse,
 } from '../../src/wire/messages/79-share-acknowledge.ts'
-import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
+import { allOf, checkedByHandler, onShareGroup } from './authorization/rules.ts'
 import type { ApiHandler } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
 import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
@@ -23,7 +23,7 @@ export const shareAcknowledgeHandler: ApiHandler<
   minVersion: 1,
   maxVersion: 2,
   listeners: ['broker'],
-  authorization: allOf(onGroup('READ'), checkedByHandler('READ on each topic')),
+  authorization: allOf(onShareGroup(), checkedByHandler('READ on each topic')),
   handle(context, request, respond) {
     const { groupId, memberId, shareSessionEpoch } = request
     if (!areSharesEnabled(context)) return respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })

@@ -1,4 +1,5 @@
 import {
+  aclCodeName,
   AclOperation,
   AclPatternType,
   AclPermissionType,
@@ -54,6 +55,11 @@ export function deleteAcls(
   const acls = [...image.acls.all()]
   let ids = new Set<Uuid>()
   const filterResults = filters.map((filter) => {
+    const unknown = unknownFieldOf(filter)
+    if (unknown !== null) {
+      const part = unknown === 'resourceType' || unknown === 'patternType' ? 'pattern' : 'entry'
+      return apiError(ErrorCode.INVALID_REQUEST, `Unknown ${part}Filter.`)
+    }
     const matchingAcls = acls.filter((acl) => matchesAclFilter(filter, acl))
     const more = new Set([...ids, ...matchingAcls.map(({ id }) => id)])
     if (more.size > MAX_RECORDS_PER_BATCH) {
@@ -61,7 +67,10 @@ export function deleteAcls(
       return apiError(ErrorCode.INVALID_REQUEST, message)
     }
     ids = more
-    return { matchingAcls }
+    return {
+      errorMessage: null,
+      matchingAcls: matchingAcls.map((acl) => ({ ...acl, errorMessage: null })),
+    }
   })
   const records = [...ids].map((id) => metadataRecord('RemoveAccessControlEntryRecord', { id }))
   return { records, response: { filterResults } }
@@ -78,12 +87,23 @@ export function hasFilterCode(acl: AclBinding): boolean {
   )
 }
 
-function validateAcl({ resourceType, resourceName, principal }: AclBinding): ApiError | null {
+/** The first field whose code is not in the protocol. */
+function unknownFieldOf(acl: AclFilter): keyof AclFilter | null {
+  if (aclCodeName(AclResourceType, acl.resourceType) === 'UNKNOWN') return 'resourceType'
+  if (aclCodeName(AclPatternType, acl.patternType) === 'UNKNOWN') return 'patternType'
+  if (aclCodeName(AclOperation, acl.operation) === 'UNKNOWN') return 'operation'
+  return aclCodeName(AclPermissionType, acl.permissionType) === 'UNKNOWN' ? 'permissionType' : null
+}
+
+function validateAcl(acl: AclBinding): ApiError | null {
+  const { resourceType, resourceName, principal } = acl
   const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)
   if (resourceType === AclResourceType.CLUSTER && resourceName !== CLUSTER_RESOURCE) {
     return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_RESOURCE}`)
   }
   if (resourceName === '') return invalid('Invalid empty resource name')
+  const unknown = unknownFieldOf(acl)
+  if (unknown !== null) return invalid(`Invalid ${unknown} UNKNOWN`)
   if (isPrincipal(principal)) return null
   return invalid(
     `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`,

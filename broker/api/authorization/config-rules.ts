@@ -7,7 +7,7 @@ import { incrementalAlterConfigsApi } from '../../../src/wire/messages/44-increm
 import { ResourceType, type ConfigResource } from '../../metadata/configs-image.ts'
 import type { RequestContext } from '../request-context.ts'
 import { authorize, DENIED } from './access.ts'
-import { perEntry } from './rules.ts'
+import { depending, IN_HANDLER, perEntry } from './rules.ts'
 
 function denyResource(context: RequestContext, operation: OperationName, resource: ConfigResource) {
   const { resourceType, resourceName } = resource
@@ -19,24 +19,54 @@ function denyResource(context: RequestContext, operation: OperationName, resourc
   return { resourceType, resourceName, errorCode, errorMessage: errorMessage(errorCode) }
 }
 
-export const describeConfigsRule = perEntry(describeConfigsApi, {
+const KNOWN_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
+
+const eachDescribed = perEntry(describeConfigsApi, {
   needs: 'DESCRIBE_CONFIGS on each topic or group, or on the cluster for other resources',
   from: 'resources',
   to: 'results',
   deny: (context, resource) => denyResource(context, 'DESCRIBE_CONFIGS', resource),
 })
 
-/** A broker changes its own loggers, and forwards every other resource to the controller. */
+/** If one resource has an unknown type, the handler rejects all of them. */
+export const describeConfigsRule: typeof eachDescribed = depending(
+  eachDescribed.needs,
+  (_, { resources }) =>
+    resources.every(({ resourceType }) => KNOWN_TYPES.has(resourceType))
+      ? eachDescribed
+      : IN_HANDLER,
+)
+
 const alteration = {
   needs: 'ALTER_CONFIGS on each topic or group, or on the cluster for other resources',
   from: 'resources',
   to: 'responses',
   order: 'in-place',
-  deny: (context: RequestContext, resource: ConfigResource) =>
-    context.listener === 'controller' || resource.resourceType === ResourceType.BROKER_LOGGER
-      ? denyResource(context, 'ALTER_CONFIGS', resource)
-      : null,
 } as const
 
-export const alterConfigsRule = perEntry(alterConfigsApi, alteration)
-export const incrementalAlterConfigsRule = perEntry(incrementalAlterConfigsApi, alteration)
+/** Brokers forward these resources. The controller rejects an unknown type for every client. */
+function denyForwarded(context: RequestContext, resource: ConfigResource) {
+  const isChecked = context.listener === 'controller' && KNOWN_TYPES.has(resource.resourceType)
+  return isChecked ? denyResource(context, 'ALTER_CONFIGS', resource) : null
+}
+
+/** AlterConfigs rejects loggers for every client. */
+export const alterConfigsRule = perEntry(alterConfigsApi, {
+  ...alteration,
+  deny: (context, resource) => (isLogger(resource) ? null : denyForwarded(context, resource)),
+})
+
+/** Each node changes its own loggers. A controller requires CLUSTER_ACTION for that. */
+export const incrementalAlterConfigsRule = perEntry(incrementalAlterConfigsApi, {
+  ...alteration,
+  deny: (context, resource) => {
+    if (!isLogger(resource)) return denyForwarded(context, resource)
+    const isBroker = context.listener === 'broker'
+    const denial = denyResource(context, isBroker ? 'ALTER_CONFIGS' : 'CLUSTER_ACTION', resource)
+    return denial !== null && isBroker ? { ...denial, errorMessage: null } : denial
+  },
+})
+
+function isLogger({ resourceType }: ConfigResource): boolean {
+  return resourceType === ResourceType.BROKER_LOGGER
+}

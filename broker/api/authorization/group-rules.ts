@@ -1,5 +1,10 @@
 // The rules of the APIs that join, list, describe and delete groups.
 import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type {
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from '../../../src/wire/messages/14-sync-group.ts'
 import { describeGroupsApi } from '../../../src/wire/messages/15-describe-groups.ts'
 import type {
   ListGroupsRequest,
@@ -10,7 +15,8 @@ import { consumerGroupDescribeApi } from '../../../src/wire/messages/69-consumer
 import { shareGroupDescribeApi } from '../../../src/wire/messages/77-share-group-describe.ts'
 import type { Authorization, RequestContext } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
-import { allOf, filtering, onGroup, perEntry, reject } from './rules.ts'
+import { denialResponse } from './denial-response.ts'
+import { allOf, filtering, onGroup, perEntry, unlessInvalid } from './rules.ts'
 
 interface Subscribing {
   groupId: string
@@ -40,10 +46,21 @@ export function heartbeatRule<Req extends Subscribing, Res>(): Authorization<Req
       const names = request.subscribedTopicNames ?? []
       const denied = names.filter((name) => !authorize(context, 'DESCRIBE', 'TOPIC', name))
       if (denied.length === 0) next(request, respond)
-      else reject(call, DENIED.TOPIC)
+      else respond(denialResponse(call, DENIED.TOPIC, 'DESCRIBE'))
     },
   })
 }
+
+/** First SyncGroup version that must name the protocol (KIP-559). */
+const SYNC_PROTOCOL_VERSION = 5
+
+export const syncGroupRule = unlessInvalid<SyncGroupRequest, SyncGroupResponse>(
+  ({ protocolType, protocolName }, version) =>
+    version >= SYNC_PROTOCOL_VERSION && (protocolType === null || protocolName === null)
+      ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+      : null,
+  onGroup('READ'),
+)
 
 const description = {
   needs: 'DESCRIBE on each group',
@@ -59,6 +76,7 @@ export const deleteGroupsRule = perEntry(deleteGroupsApi, {
   from: 'groupsNames',
   to: 'results',
   deny: denyGroup('DELETE'),
+  combine: (denied) => [...new Map(denied.map((each) => [each.groupId, each])).values()],
 })
 
 export const listGroupsRule = filtering<ListGroupsRequest, ListGroupsResponse>(

@@ -1,6 +1,6 @@
 // The rules of the APIs that commit, read and delete the offsets of groups.
 import type { OperationName } from '../../../src/base/acl.ts'
-import { errorMessage } from '../../../src/wire/error-codes.ts'
+import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { offsetCommitApi } from '../../../src/wire/messages/08-offset-commit.ts'
 import {
   offsetFetchApi,
@@ -27,6 +27,9 @@ const BATCHED_VERSION = 8
 /** First OffsetFetch version with an error code for the entire group. */
 const GROUP_ERROR_VERSION = 2
 
+/** First OffsetCommit version with topic IDs instead of names. */
+const TOPIC_IDS_VERSION = 10
+
 function afterGroup<Req extends { groupId: string }, Res>(
   operation: OperationName,
   rule: Authorization<Req, Res>,
@@ -42,7 +45,17 @@ const readTopics = {
   deny: denyPartitions('READ'),
 } as const
 
-export const offsetCommitRule = afterGroup('READ', perEntry(offsetCommitApi, readTopics))
+export const offsetCommitRule = afterGroup(
+  'READ',
+  perEntry(offsetCommitApi, {
+    ...readTopics,
+    // The zero ID is left for the handler to reject, like any other unknown ID.
+    deny: (context, topic) =>
+      context.apiVersion >= TOPIC_IDS_VERSION && topic.topicId === ZERO_UUID
+        ? null
+        : readTopics.deny(context, topic),
+  }),
+)
 
 export const txnOffsetCommitRule = allOf<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
   onTransaction(),
@@ -50,18 +63,24 @@ export const txnOffsetCommitRule = allOf<TxnOffsetCommitRequest, TxnOffsetCommit
   perEntry(txnOffsetCommitApi, readTopics),
 )
 
-export const offsetDeleteRule = afterGroup('DELETE', perEntry(offsetDeleteApi, readTopics))
+export const offsetDeleteRule = afterGroup(
+  'DELETE',
+  perEntry(offsetDeleteApi, { ...readTopics, hasTopLevelError: true }),
+)
 
 export const alterShareGroupOffsetsRule = afterGroup(
   'READ',
   perEntry(alterShareGroupOffsetsApi, {
     ...readTopics,
     to: 'responses',
+    hasTopLevelError: true,
     deny: (context, { topicName, partitions }) =>
       authorize(context, 'READ', 'TOPIC', topicName)
         ? null
         : {
             topicName,
+            // Kafka includes the ID of a denied topic.
+            topicId: context.services.image().topicsByName.get(topicName)?.id,
             partitions: partitions.map(({ partitionIndex }) => ({
               partitionIndex,
               ...TOPIC_DENIED,
@@ -75,6 +94,7 @@ export const deleteShareGroupOffsetsRule = afterGroup(
   perEntry(deleteShareGroupOffsetsApi, {
     ...readTopics,
     to: 'responses',
+    hasTopLevelError: true,
     deny: (context, { topicName }) =>
       authorize(context, 'READ', 'TOPIC', topicName) ? null : { topicName, ...TOPIC_DENIED },
   }),
@@ -87,7 +107,10 @@ interface NamedTopic {
 }
 
 function nameOf(context: RequestContext, topic: NamedTopic): string | undefined {
-  return topic.topicName ?? topicNameOf(context, topic)
+  // The offsets of a deleted topic can outlive its ID, and still reveal its name.
+  return (
+    topic.topicName ?? topicNameOf(context, topic) ?? (topic.name === '' ? undefined : topic.name)
+  )
 }
 
 /**
@@ -180,16 +203,12 @@ const eachGroup = {
   from: 'groups',
   to: 'groups',
   order: 'in-place',
+  deny: (context: RequestContext, { groupId }: { readonly groupId: string }) =>
+    authorize(context, 'DESCRIBE', 'GROUP', groupId) ? null : { groupId, errorCode: DENIED.GROUP },
 } as const
 
 const batchedOffsetFetchRule = allOf(
-  perEntry(offsetFetchApi, {
-    ...eachGroup,
-    deny: (context, { groupId }) =>
-      authorize(context, 'DESCRIBE', 'GROUP', groupId)
-        ? null
-        : { groupId, errorCode: DENIED.GROUP },
-  }),
+  perEntry(offsetFetchApi, eachGroup),
   hideOffsetsOfGroups((topic: FetchedTopic) => withoutOffsets(topic)),
 )
 
@@ -198,13 +217,7 @@ export const offsetFetchRule = depending(batchedOffsetFetchRule.needs, ({ apiVer
 )
 
 export const describeShareGroupOffsetsRule = allOf(
-  perEntry(describeShareGroupOffsetsApi, {
-    ...eachGroup,
-    deny: (context, { groupId }) =>
-      authorize(context, 'DESCRIBE', 'GROUP', groupId)
-        ? null
-        : { groupId, errorCode: DENIED.GROUP, errorMessage: errorMessage(DENIED.GROUP) },
-  }),
+  perEntry(describeShareGroupOffsetsApi, eachGroup),
   hideOffsetsOfGroups(
     ({
       topicName,

@@ -1,10 +1,10 @@
 // The building blocks from which each handler declares its `authorization`.
 import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
-import { errorName } from '../../../src/wire/error-codes.ts'
-import { errorResponse } from '../../../src/wire/error-response.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { ApiHandler, Authorization, GuardedCall, RequestContext } from '../request-context.ts'
 import { authorize, DENIED, type GuardedType } from './access.ts'
+import { denialResponse } from './denial-response.ts'
 
 type ListKey<T> = { [Key in keyof T]: T[Key] extends readonly unknown[] ? Key : never }[keyof T]
 type Entry<List> = List extends readonly (infer Element)[] ? Element : never
@@ -50,7 +50,7 @@ export function onResource<Req, Res>(
     guard: (call) => {
       const { context, request, respond, next } = call
       if (authorize(context, operation, type, nameOf(request))) next(request, respond)
-      else reject(call, DENIED[type])
+      else respond(denialResponse(call, DENIED[type], operation))
     },
   }
 }
@@ -59,10 +59,31 @@ export function onCluster<Req, Res>(operation: OperationName): Authorization<Req
   return onResource(operation, 'CLUSTER', () => CLUSTER_RESOURCE)
 }
 
-export function onGroup<Req extends { groupId: string | null }, Res>(
+export function onGroup<Req extends { groupId: string }, Res>(
   operation: OperationName,
 ): Authorization<Req, Res> {
-  return onResource(operation, 'GROUP', ({ groupId }) => groupId ?? '')
+  return onResource(operation, 'GROUP', ({ groupId }) => groupId)
+}
+
+/** For ShareFetch and ShareAcknowledge, in which the group ID can be null. */
+export function onShareGroup<Req extends { groupId: string | null }, Res>(): Authorization<
+  Req,
+  Res
+> {
+  const rule = onResource<Req, Res>('READ', 'GROUP', ({ groupId }) => groupId ?? '')
+  return unlessInvalid(({ groupId }) => (groupId === null ? ErrorCode.INVALID_REQUEST : null), rule)
+}
+
+/** For a check that Kafka makes before authorization. `validate` returns a top-level error. */
+export function unlessInvalid<Req, Res>(
+  validate: (request: Req, version: number) => ErrorCode | null,
+  rule: Authorization<Req, Res>,
+): Authorization<Req, Res> {
+  return depending(rule.needs, ({ apiVersion }, request) => {
+    const errorCode = validate(request, apiVersion)
+    if (errorCode === null) return rule
+    return { needs: '', guard: ({ respond }) => respond({ errorCode } as Input<Res>) }
+  })
 }
 
 export function onTransaction<Req extends { transactionalId: string }, Res>(): Authorization<
@@ -116,22 +137,37 @@ export interface PerEntry<Req, Res, From extends keyof Req, To extends keyof Res
   readonly deny: (context: RequestContext, entry: Entry<Req[From]>) => Input<Entry<Res[To]>> | null
   /** Where Kafka lists denied entries. `in-place` needs one result per entry. Default: `last`. */
   readonly order?: 'first' | 'last' | 'in-place'
+  /** Combines the results of denied entries, for APIs that treat repeated entries specially. */
+  readonly combine?: (denied: Input<Entry<Res[To]>>[]) => Input<Entry<Res[To]>>[]
+  /** The handler runs even if every entry is denied, and its top-level error replaces all results. */
+  readonly hasTopLevelError?: boolean
 }
 
 /** Removes denied entries from the request, and adds their results to the response. */
 export function perEntry<Req, Res, From extends ListKey<Req>, To extends ListKey<Res>>(
   _api: Api<Req, Res>,
-  { needs, from, to, deny, order = 'last' }: PerEntry<Req, Res, From, To>,
+  {
+    needs,
+    from,
+    to,
+    deny,
+    order = 'last',
+    combine,
+    hasTopLevelError = false,
+  }: PerEntry<Req, Res, From, To>,
 ): Authorization<Req, Res> {
   const guard = ({ context, request, respond, next }: GuardedCall<Req, Res>): void => {
     const entries = request[from] as readonly Entry<Req[From]>[]
     const denials = entries.map((entry) => deny(context, entry))
-    const denied = denials.filter((denial) => denial !== null)
-    if (denied.length === 0) return next(request, respond)
+    const found = denials.filter((denial) => denial !== null)
+    if (found.length === 0) return next(request, respond)
+    const denied = combine?.(found) ?? found
     const allowed = entries.filter((_, index) => denials[index] === null)
-    if (allowed.length === 0) return respond({ [to]: denied } as Input<Res>)
+    if (allowed.length === 0 && !hasTopLevelError) return respond({ [to]: denied } as Input<Res>)
     next({ ...request, [from]: allowed }, (response) => {
       if (response === null || response === 'close') return respond(response)
+      const { errorCode = ErrorCode.NONE } = response as { errorCode?: number }
+      if (hasTopLevelError && errorCode !== ErrorCode.NONE) return respond(response)
       const results = [...(((response as Res)[to] ?? []) as readonly unknown[])]
       const merged =
         order === 'in-place' && results.length === allowed.length
@@ -159,10 +195,4 @@ export function filtering<Req, Res>(
       })
     },
   }
-}
-
-/** Responds with the error in every error field. */
-export function reject<Req, Res>(call: GuardedCall<Req, Res>, code: number): void {
-  const { api, context, request, respond } = call
-  respond(errorResponse(api, context.apiVersion, request, { code, name: errorName(code) }))
 }

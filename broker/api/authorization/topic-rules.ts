@@ -9,7 +9,9 @@ import { deleteRecordsApi } from '../../../src/wire/messages/21-delete-records.t
 import { offsetForLeaderEpochApi } from '../../../src/wire/messages/23-offset-for-leader-epoch.ts'
 import { createPartitionsApi } from '../../../src/wire/messages/37-create-partitions.ts'
 import { describeProducersApi } from '../../../src/wire/messages/61-describe-producers.ts'
+import { METADATA_TOPIC, validateTopicName } from '../../metadata/topic-name.ts'
 import type { RequestContext } from '../request-context.ts'
+import { mergedTopics } from '../shared/repeated-topics.ts'
 import { allows, authorize, DENIED } from './access.ts'
 import { allOf, atController, filtering, perEntry } from './rules.ts'
 
@@ -56,6 +58,15 @@ export const deleteRecordsRule = perEntry(deleteRecordsApi, {
   from: 'topics',
   to: 'topics',
   deny: denyPartitions('DELETE', { lowWatermark: -1 }),
+  combine: (denied) =>
+    mergedTopics(denied, {
+      key: ({ name = '' }) => name,
+      partitions: ({ partitions = [] }) => partitions,
+      with: (topic, all) => ({
+        ...topic,
+        partitions: [...new Map(all.map((each) => [each.partitionIndex, each])).values()],
+      }),
+    }),
 })
 
 export const offsetForLeaderEpochRule = perEntry(offsetForLeaderEpochApi, {
@@ -73,8 +84,9 @@ export const describeProducersRule = perEntry(describeProducersApi, {
   from: 'topics',
   to: 'topics',
   order: 'in-place',
+  // The handler rejects an invalid name, which Kafka checks first.
   deny: (context, { name, partitionIndexes }) =>
-    authorize(context, 'READ', 'TOPIC', name)
+    validateTopicName(name) !== null || authorize(context, 'READ', 'TOPIC', name)
       ? null
       : {
           name,
@@ -85,6 +97,23 @@ export const describeProducersRule = perEntry(describeProducersApi, {
         },
 })
 
+/** The controller rejects a repeated topic once, and Kafka does so before authorization. */
+function rejectDuplicates<Result extends { name?: string | null; topicId?: string }>(
+  denied: Result[],
+): Result[] {
+  const hasId = ({ topicId = ZERO_UUID }: Result): boolean => topicId !== ZERO_UUID
+  const byTopic = Map.groupBy(denied, (each) =>
+    hasId(each) ? `id ${each.topicId}` : `name ${each.name}`,
+  )
+  return [...byTopic.values()].flatMap(([first, second]) => {
+    if (first === undefined || second === undefined) return first ?? []
+    const invalid = { ...first, errorCode: ErrorCode.INVALID_REQUEST }
+    return hasId(first)
+      ? { ...invalid, name: null, errorMessage: 'Duplicate topic id.' }
+      : { ...invalid, errorMessage: 'Duplicate topic name.' }
+  })
+}
+
 export const createPartitionsRule = atController(
   perEntry(createPartitionsApi, {
     needs: 'ALTER on each topic',
@@ -92,6 +121,7 @@ export const createPartitionsRule = atController(
     to: 'results',
     deny: (context, { name }) =>
       authorize(context, 'ALTER', 'TOPIC', name) ? null : { name, errorCode },
+    combine: rejectDuplicates,
   }),
 )
 
@@ -108,8 +138,10 @@ export const createTopicsRule = atController(
       needs: 'CREATE on each topic or on the cluster',
       from: 'topics',
       to: 'topics',
+      combine: rejectDuplicates,
+      // The controller rejects the metadata topic for every client.
       deny: (context, { name }) =>
-        authorize(context, 'CREATE', 'TOPIC', name, 'CREATE')
+        name === METADATA_TOPIC || authorize(context, 'CREATE', 'TOPIC', name, 'CREATE')
           ? null
           : { name, errorCode, errorMessage: 'Authorization failed.' },
     }),
@@ -129,15 +161,26 @@ export const createTopicsRule = atController(
 function denyDeletion(context: RequestContext, topic: { name: string | null; topicId: string }) {
   // The controller deletes by its own image, which includes uncommitted topics.
   const image = context.services.controller.image ?? context.services.image()
+  const isByName = topic.name !== null
   const name = topic.name ?? image.topicsById.get(topic.topicId)?.name
-  if (name === undefined || authorize(context, 'DELETE', 'TOPIC', name, 'DELETE')) return null
+  // The controller rejects an unknown ID, and a name that is combined with an ID.
+  if (name === undefined || (isByName && topic.topicId !== ZERO_UUID)) return null
+  if (authorize(context, 'DELETE', 'TOPIC', name, 'DELETE')) {
+    // DELETE implies DESCRIBE, but a DENY of DESCRIBE prevents the lookup by name.
+    const isHidden = isByName && !authorize(context, 'DESCRIBE', 'TOPIC', name, 'DELETE')
+    return isHidden ? { ...topic, ...TOPIC_DENIED } : null
+  }
   if (!allows(context, 'DESCRIBE', 'TOPIC', name)) return { ...topic, ...TOPIC_DENIED }
   if (image.topicsByName.has(name)) return { ...topic, name, ...TOPIC_DENIED }
   const unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   return { ...topic, errorCode: unknown, errorMessage: errorMessage(unknown) }
 }
 
-const deletion = { needs: 'DELETE on each topic or on the cluster', to: 'responses' } as const
+const deletion = {
+  needs: 'DELETE on each topic or on the cluster',
+  to: 'responses',
+  combine: rejectDuplicates,
+} as const
 
 export const deleteTopicsRule = atController({
   ...allOf(

@@ -15,7 +15,8 @@ import type {
 } from '../../../src/wire/messages/66-list-transactions.ts'
 import type { Authorization } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
-import { allOf, filtering, perEntry, reject } from './rules.ts'
+import { denialResponse } from './denial-response.ts'
+import { allOf, filtering, perEntry } from './rules.ts'
 
 export const initProducerIdRule: Authorization<InitProducerIdRequest, InitProducerIdResponse> = {
   needs:
@@ -39,7 +40,7 @@ export const writeTxnMarkersRule: Authorization<WriteTxnMarkersRequest, WriteTxn
     const { context, request, respond, next } = call
     if (authorize(context, 'ALTER', 'CLUSTER', CLUSTER_RESOURCE, 'CLUSTER_ACTION')) {
       next(request, respond)
-    } else reject(call, DENIED.CLUSTER)
+    } else respond(denialResponse(call, DENIED.CLUSTER, 'CLUSTER_ACTION'))
   },
 }
 

@@ -1,5 +1,4 @@
 import {
-  aclCodeName,
   AclOperation,
   AclPatternType,
   AclPermissionType,
@@ -28,12 +27,12 @@ export function toAclFilter(filter: DeleteAclsFilter): AclFilter {
   }
 }
 
-/** True if an ACL or filter contains an unknown code. Kafka then closes the connection. */
+/** Kafka closes the connection if a field has the code of UNKNOWN. */
 export function hasUnknownCode(acl: AclFilter): boolean {
-  return [
-    aclCodeName(AclResourceType, acl.resourceType),
-    aclCodeName(AclPatternType, acl.patternType),
-    aclCodeName(AclOperation, acl.operation),
-    aclCodeName(AclPermissionType, acl.permissionType),
-  ].includes('UNKNOWN')
+  return (
+    acl.resourceType === AclResourceType.UNKNOWN ||
+    acl.patternType === AclPatternType.UNKNOWN ||
+    acl.operation === AclOperation.UNKNOWN ||
+    acl.permissionType === AclPermissionType.UNKNOWN
+  )
 }

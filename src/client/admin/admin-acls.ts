@@ -1,4 +1,5 @@
 import {
+  aclKey,
   AclOperation,
   AclPatternType,
   AclPermissionType,
@@ -128,10 +129,4 @@ function bindingsOf(response: DescribeAclsResponse): AclBinding[] {
   return response.resources.flatMap(({ acls, ...pattern }) =>
     acls.map((entry) => ({ ...pattern, ...entry })),
   )
-}
-
-function aclKey(acl: AclBinding): string {
-  const { resourceType, resourceName, patternType, principal, host } = acl
-  const pattern = [resourceType, resourceName, patternType]
-  return JSON.stringify([...pattern, principal, host, acl.operation, acl.permissionType])
 }

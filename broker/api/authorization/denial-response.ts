@@ -1,0 +1,133 @@
+// The response to a request that is denied as a whole. Kafka builds it differently for each API.
+import { errorMessage, errorName } from '../../../src/wire/error-codes.ts'
+import { errorResponse } from '../../../src/wire/error-response.ts'
+import { isInVersions } from '../../../src/wire/field.ts'
+import { joinGroupApi } from '../../../src/wire/messages/11-join-group.ts'
+import { alterReplicaLogDirsApi } from '../../../src/wire/messages/34-alter-replica-log-dirs.ts'
+import { listPartitionReassignmentsApi } from '../../../src/wire/messages/46-list-partition-reassignments.ts'
+import { describeClientQuotasApi } from '../../../src/wire/messages/48-describe-client-quotas.ts'
+import { alterClientQuotasApi } from '../../../src/wire/messages/49-alter-client-quotas.ts'
+import { alterUserScramCredentialsApi } from '../../../src/wire/messages/51-alter-user-scram-credentials.ts'
+import type { Api, Field, Input } from '../../../src/wire/schema.ts'
+import type { Struct } from '../../../src/wire/topic-layout.ts'
+import type { GuardedCall } from '../request-context.ts'
+
+/** These responses have only the top-level error. Others repeat it for each requested entry. */
+const TOP_LEVEL_ONLY: ReadonlySet<string> = new Set([
+  'AddPartitionsToTxn',
+  'AlterPartition',
+  'AlterShareGroupOffsets',
+  'AssignReplicasToDirs',
+  'BeginQuorumEpoch',
+  'DeleteShareGroupOffsets',
+  'DescribeLogDirs',
+  'DescribeQuorum',
+  'EndQuorumEpoch',
+  'Fetch',
+  'FetchSnapshot',
+  'LeaveGroup',
+  'OffsetDelete',
+  'ShareAcknowledge',
+  'ShareFetch',
+  'UpdateFeatures',
+  'Vote',
+])
+
+/** The messages of these APIs name the missing operation. */
+const DETAILED_MESSAGE: ReadonlySet<string> = new Set([
+  'AlterPartitionReassignments',
+  'AlterUserScramCredentials',
+  'CreateAcls',
+  'DeleteAcls',
+  'DescribeAcls',
+  'DescribeCluster',
+  'ElectLeaders',
+  'ListPartitionReassignments',
+  'UnregisterBroker',
+  'UpdateFeatures',
+])
+
+const NO_MESSAGE: ReadonlySet<string> = new Set([
+  'ConsumerGroupHeartbeat',
+  'DescribeClientQuotas',
+  'DescribeUserScramCredentials',
+  'ShareAcknowledge',
+  'ShareFetch',
+  'ShareGroupHeartbeat',
+])
+
+const NULL_PROTOCOL_VERSION = 7
+
+type Build<Req, Res> = (request: Req, errorCode: number, version: number) => Input<Res>
+
+function builder<Req, Res>(api: Api<Req, Res>, build: Build<Req, Res>) {
+  return [api.key, build as Build<unknown, unknown>] as const
+}
+
+/** The responses that do not follow from the structure of their request. */
+const BUILDERS: ReadonlyMap<number, Build<unknown, unknown>> = new Map([
+  builder(joinGroupApi, (_, errorCode, version) => ({
+    errorCode,
+    protocolName: version >= NULL_PROTOCOL_VERSION ? null : '',
+  })),
+  builder(alterReplicaLogDirsApi, ({ dirs }, errorCode) => ({
+    results: dirs
+      .flatMap(({ topics }) => topics)
+      .map(({ name, partitions }) => ({
+        topicName: name,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      })),
+  })),
+  builder(listPartitionReassignmentsApi, ({ topics }, errorCode) => ({
+    errorCode,
+    topics: topics?.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
+    })),
+  })),
+  builder(describeClientQuotasApi, (_, errorCode) => ({ errorCode, entries: null })),
+  builder(alterClientQuotasApi, ({ entries }, errorCode) => ({
+    entries: entries.map(({ entity }) => ({ entity, errorCode })),
+  })),
+  builder(alterUserScramCredentialsApi, ({ deletions, upsertions }, errorCode) => {
+    const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
+    return { results: [...users].sort().map((user) => ({ user, errorCode })) }
+  }),
+])
+
+export function denialResponse<Req, Res>(
+  { api, context, request }: GuardedCall<Req, Res>,
+  code: number,
+  operation: string,
+): Input<Res> {
+  const version = context.apiVersion
+  const response = TOP_LEVEL_ONLY.has(api.name)
+    ? { errorCode: code }
+    : (BUILDERS.get(api.key)?.(request, code, version) ??
+      errorResponse(api, version, request, { code, name: errorName(code) }))
+  const message = DETAILED_MESSAGE.has(api.name)
+    ? `Request ${api.name} from ${context.principal} needs ${operation} permission.`
+    : NO_MESSAGE.has(api.name)
+      ? null
+      : errorMessage(code)
+  return withMessage(api.response.fields, response as Struct, version, message) as Input<Res>
+}
+
+/** Sets every error message field of the version, and drops the fields that the version lacks. */
+function withMessage(
+  fields: readonly Field[],
+  value: Struct,
+  version: number,
+  message: string | null,
+): Struct {
+  const result: Record<string, unknown> = {}
+  for (const { name, versions, fields: inner } of fields) {
+    if (versions !== undefined && !isInVersions(versions, version)) continue
+    const own = value[name]
+    if (name === 'errorMessage') result[name] = message
+    else if (inner !== undefined && Array.isArray(own)) {
+      result[name] = (own as Struct[]).map((each) => withMessage(inner, each, version, message))
+    } else if (own !== undefined) result[name] = own
+  }
+  return result
+}
