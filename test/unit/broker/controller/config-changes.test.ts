@@ -119,7 +119,7 @@ describe('IncrementalAlterConfigs', () => {
       [resource(BROKER, 'one', ['log.retention.ms', SET, '1']), ErrorCode.INVALID_REQUEST],
       [resource(BROKER, '-1', ['log.retention.ms', SET, '1']), ErrorCode.INVALID_REQUEST],
       [resource(16, '', ['interval.ms', SET, '1']), ErrorCode.INVALID_REQUEST],
-      [resource(99, 'x', ['a', SET, '1']), ErrorCode.INVALID_REQUEST],
+      [resource(99, 'x', ['a', SET, '1']), ErrorCode.UNSUPPORTED_VERSION],
     ]
     for (const [bad, error] of cases) {
       expect(alter(world, bad)[0]?.errorCode).toBe(error)
@@ -168,7 +168,7 @@ describe('AlterConfigs', () => {
     [TOPIC, 't', { 'segment.ms': 'x' }, ErrorCode.INVALID_CONFIG],
     [TOPIC, 't', { 'segment.ms': null }, ErrorCode.INVALID_REQUEST],
     [TOPIC, 'none', {}, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-    [3, 't', {}, ErrorCode.INVALID_REQUEST],
+    [3, 't', {}, ErrorCode.UNSUPPORTED_VERSION],
   ])('rejects %i %s %j and changes nothing', (type, name, configs, errorCode) => {
     const world = running()
     alter(world, resource(TOPIC, 't', ['retention.ms', SET, '5']))
