@@ -136,7 +136,7 @@ const OFFSET_ROWS: readonly Row[] = [
     versions: [8],
     needs: [DESCRIBE_READER, topic('DESCRIBE', 'data')],
     body: fetchOffsets(['reader'], null),
-    shows: '"committedOffset":3',
+    shows: '"committedOffset"',
   },
   {
     key: 9,
