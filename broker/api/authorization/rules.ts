@@ -40,7 +40,7 @@ export function checkedByHandler(needs: string): { needs: string; guard: null } 
 export const IN_HANDLER = checkedByHandler('')
 
 /** Fails the entire request unless the operation is allowed on the resource that it names. */
-export function onResource<Req, Res>(
+function onResource<Req, Res>(
   operation: OperationName,
   type: GuardedType,
   nameOf: (request: Req) => string,
