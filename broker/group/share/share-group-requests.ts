@@ -24,6 +24,8 @@ import { SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 type Respond<Response> = (response: Input<Response>) => void
 
 interface ShardWithShares {
+  /** The groups of every type. */
+  readonly groups: ReadonlyMap<string, unknown>
   readonly shares: ShareGroups
 }
 
