@@ -67,7 +67,7 @@ function acls(text: string): string {
     .replace(/(?<=ACL command: ).*(?:System\.console|Standard input ended).*/, 'NO INPUT')
     .replace(/(?<=supports operations \[).*(?=\])/, (list) => sorted(list, ', '))
     .replaceAll(/\t\(principal=.*(?:\n\t\(principal=.*)*/g, (list) => sorted(list, '\n'))
-    .replace(/^ACLs for principal .*\n/, '$&\n')
+    .replace(/^(?:ACLs for principal|Did not load) .*\n/, '$&\n')
   return sorted(tidy, '\n\n')
 }
 
