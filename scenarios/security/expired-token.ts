@@ -37,10 +37,13 @@ export const playExpiredToken: Play = onSecuredStage('expired-token', options, a
     expired.size === 2,
     [...expired].join(', '),
   )
+  // kafkajs does not read the broker's rejection, so its own error names only the SASL state.
+  const reasons = k.events({ kind: 'authentication.failed' }).map(({ fields }) => fields.reason)
+  const reason = reasons.find((each) => /expir/i.test(each))
   stage.check(
     'the expired token is rejected',
-    /authentication failed/i.test(staleError ?? ''),
-    String(staleError),
+    staleError !== null && reason !== undefined,
+    reason ?? reasons.join(', '),
   )
   stage.check('a new token is accepted', freshError === null, freshError ?? 'acknowledged')
   const written = ['caching 1', 'refreshing 1', 'refreshing 2']
