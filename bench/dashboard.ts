@@ -23,5 +23,5 @@ if (part !== 'page') {
     if (url !== undefined) await page.locator('article.partition').first().waitFor()
   }
   const sides = { plain: { flags: [], beforeRun }, changed: { flags: ['--dashboard'], beforeRun } }
-  console.table(await comparePairs(sides, positiveInteger(rounds)))
+  console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 6, slices: 1 }))
 }

@@ -11,6 +11,7 @@ import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'
 
 const ACLS = 1000
+const METHOD = { pairsPerStart: 1, slices: 10 }
 
 /** A third each: other users of the topic, other topics of the user, and prefixes. */
 function distraction(index: number): Acl {
@@ -20,7 +21,7 @@ function distraction(index: number): Acl {
   return { user, deny: 'WRITE', topic: `load-${index}`, prefixed: true }
 }
 
-const [pairs = '24', main] = process.argv.slice(3)
+const [pairs = '16', main] = process.argv.slice(3)
 buildPackage()
 const directory = temporaryDirectory()
 try {
@@ -34,7 +35,7 @@ try {
     plain: { flags: [], main },
     changed: { flags: main === undefined ? ['--acls', file] : [] },
   }
-  console.table(await comparePairs(sides, positiveInteger(pairs)))
+  console.table(await comparePairs(sides, positiveInteger(pairs), METHOD))
 } finally {
   removeDirectory(directory)
 }

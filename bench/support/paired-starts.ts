@@ -14,10 +14,12 @@ import { cpuMs } from './process-figures.ts'
 
 const RUN_MS = 1500
 const WARM_UP_PAIRS = 1
-const PAIRS_PER_START = 6
-const MAX_RUN_BYTES = 2 ** 30
+const MAX_BYTES = 2 ** 30
+/** More than a run with one record per request can write. */
+const SINGLE_RECORD_BYTES = 2 ** 26
 const CONNECTIONS = 4
 const IN_FLIGHT = 5
+const SIDES = ['plain', 'changed'] as const
 
 interface Case extends Omit<PayloadSpec, 'compression'> {
   readonly partitions: number
@@ -38,6 +40,13 @@ export interface Contender {
   readonly beforeRun?: (dashboardUrl: string | undefined) => Promise<void>
 }
 
+interface Method {
+  /** Two processes differ by several percent by chance, so a low value gives a better median. */
+  readonly pairsPerStart: number
+  /** The runs of a pair are interleaved in this many slices, so that a slow second affects both. */
+  readonly slices: number
+}
+
 interface Server extends AsyncDisposable {
   readonly pid: number
   readonly port: number
@@ -45,19 +54,21 @@ interface Server extends AsyncDisposable {
   readonly admin: Admin
 }
 
-/**
- * Compares the produce throughput of two ways to run `kafkette start`, in alternating runs. Two
- * processes differ by a few percent by chance, so the pairs are spread over several starts.
- */
+/** Compares the produce throughput of two ways to run `kafkette start`, in alternating runs. */
 export async function comparePairs(
   sides: Readonly<Record<Side, Contender>>,
   pairs: number,
+  method: Method,
 ): Promise<Record<string, Figures>> {
   await using generator = new Generator(new AbortController().signal)
   const table: Record<string, Figures> = {}
   for (const [name, load] of Object.entries(CASES)) {
     const runs: Pair[] = []
-    while (runs.length < pairs) runs.push(...(await runPairs(generator, sides, load)))
+    for (let start = 0; runs.length < pairs; start += 1) {
+      runs.push(
+        ...(await runPairs(generator, sides, load, { ...method, isReversed: start % 2 === 1 })),
+      )
+    }
     const ratios = (figure: keyof Run): number[] =>
       runs.map(({ plain, changed }) => changed[figure] / plain[figure]).sort((a, b) => a - b)
     table[name] = {
@@ -75,25 +86,45 @@ async function runPairs(
   generator: Generator,
   sides: Readonly<Record<Side, Contender>>,
   load: Case,
+  { slices, pairsPerStart, isReversed }: Method & { readonly isReversed: boolean },
 ): Promise<readonly Pair[]> {
-  await using plain = await startServer(sides.plain, load)
-  await using changed = await startServer(sides.changed, load)
-  const run = async (server: Server): Promise<Run> => {
-    await sides[server === plain ? 'plain' : 'changed'].beforeRun?.(server.dashboardUrl)
-    return produce(generator, server, load)
-  }
+  await using first = await startServer(isReversed ? sides.changed : sides.plain, load)
+  await using second = await startServer(isReversed ? sides.plain : sides.changed, load)
+  const servers = isReversed ? { plain: second, changed: first } : { plain: first, changed: second }
   const pairs: Pair[] = []
-  for (let index = -WARM_UP_PAIRS; index < PAIRS_PER_START; index += 1) {
-    const pair =
-      index % 2 === 0
-        ? { plain: await run(plain), changed: await run(changed) }
-        : { changed: await run(changed), plain: await run(plain) }
-    if (index >= 0) pairs.push(pair)
+  for (let index = -WARM_UP_PAIRS; index < pairsPerStart; index += 1) {
+    const usage = { plain: noUsage(), changed: noUsage() }
+    for (let slice = 0; slice < slices; slice += 1) {
+      for (const side of (index + slice) % 2 === 0 ? SIDES : SIDES.toReversed()) {
+        const server = servers[side]
+        await sides[side].beforeRun?.(server.dashboardUrl)
+        if (slice === 0)
+          await touchPageCache(load.batchBytes === 1 ? SINGLE_RECORD_BYTES : MAX_BYTES)
+        await produce(generator, server, { ...load, slices }, usage[side])
+        // Otherwise the writeback of this run's records would slow down the next run.
+        if (slice === slices - 1) await recreateTopic(server, load)
+      }
+    }
+    if (index >= 0) pairs.push({ plain: runOf(usage.plain), changed: runOf(usage.changed) })
   }
   return pairs
 }
 
-type Side = 'plain' | 'changed'
+interface Usage {
+  records: number
+  elapsedMs: number
+  cpuMs: number
+}
+
+function noUsage(): Usage {
+  return { records: 0, elapsedMs: 0, cpuMs: 0 }
+}
+
+function runOf({ records, elapsedMs, cpuMs: usedMs }: Usage): Run {
+  return { rate: (records * 1000) / elapsedMs, cpuPerRecord: usedMs / records }
+}
+
+type Side = (typeof SIDES)[number]
 type Pair = Readonly<Record<Side, Run>>
 
 interface Run {
@@ -125,8 +156,14 @@ async function startServer(
   }
 }
 
-async function produce(generator: Generator, server: Server, load: Case): Promise<Run> {
-  const { partitions, ...payload } = load
+/** Runs one slice of a run, and adds it to `usage`. */
+async function produce(
+  generator: Generator,
+  server: Server,
+  load: Case & { readonly slices: number },
+  usage: Usage,
+): Promise<void> {
+  const { partitions, slices, ...payload } = load
   const all = Array.from({ length: partitions }, (_, partition) => partition)
   await generator.prepare({
     kind: 'produce',
@@ -138,20 +175,20 @@ async function produce(generator: Generator, server: Server, load: Case): Promis
     partitions,
     acks: 'all',
     inFlight: IN_FLIGHT,
-    durationMs: RUN_MS,
-    maxBatches: Math.floor(MAX_RUN_BYTES / load.batchBytes),
+    durationMs: RUN_MS / slices,
+    maxBatches: Math.floor(MAX_BYTES / slices / load.batchBytes),
     rate: null,
     consumers: [],
   })
-  await touchPageCache(MAX_RUN_BYTES)
   const startCpuMs = cpuMs(server.pid)
   const { records, elapsedMs } = await generator.run()
-  const cpuPerRecord = (cpuMs(server.pid) - startCpuMs) / records
+  usage.cpuMs += cpuMs(server.pid) - startCpuMs
+  usage.records += records
+  usage.elapsedMs += elapsedMs
   await generator.close()
-  // Otherwise the writeback of this run's records would slow down the next run.
-  await server.admin.deleteTopics(['load'])
-  await server.admin.topics.untilBrokersKnow(
-    await server.admin.createTopics([{ name: 'load', partitions }]),
-  )
-  return { rate: (records * 1000) / elapsedMs, cpuPerRecord }
+}
+
+async function recreateTopic({ admin }: Server, { partitions }: Case): Promise<void> {
+  await admin.deleteTopics(['load'])
+  await admin.topics.untilBrokersKnow(await admin.createTopics([{ name: 'load', partitions }]))
 }

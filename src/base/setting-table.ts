@@ -212,6 +212,12 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       metrics.sample.window.ms`,
   },
   {
+    scopes: ['broker'],
+    support: 'not applicable',
+    reason: 'Log maintenance has no initial delay to shorten.',
+    names: 'log.initial.task.delay.ms',
+  },
+  {
     scopes: ['worker'],
     support: 'not applicable',
     reason: 'Workers record every metric at both levels.',
@@ -417,10 +423,8 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   {
     scopes: ['broker'],
     support: 'unsupported',
-    reason: 'Checkpoints and log maintenance do not have this separate schedule.',
-    names: `
-      log.flush.offset.checkpoint.interval.ms log.flush.start.offset.checkpoint.interval.ms
-      log.initial.task.delay.ms`,
+    reason: 'Checkpoints do not have this separate schedule.',
+    names: 'log.flush.offset.checkpoint.interval.ms log.flush.start.offset.checkpoint.interval.ms',
   },
   {
     scopes: ['broker'],
