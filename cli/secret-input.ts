@@ -33,6 +33,11 @@ export interface SettingFlags {
   readonly setFile?: string
 }
 
+export interface ScramFlags {
+  readonly addScram?: readonly string[]
+  readonly addScramFile?: string
+}
+
 export function tokenFileOption(): Option {
   return new Option(
     '--token-file <file>',
@@ -102,6 +107,13 @@ export function readSettings(
     ...(setFile === undefined ? [] : readLines('--set-file', setFile)),
   ]
   return { ...parseEntries(lines, SETTING, 'name=value on one line'), ...set }
+}
+
+/** The credentials of `--add-scram-file`, followed by those of `--add-scram`. Throws `ConfigError`. */
+export function readScramArguments(flags: ScramFlags): readonly string[] {
+  const { addScram = [], addScramFile: path } = flags
+  const lines = path === undefined ? [] : readLines('--add-scram-file', path)
+  return [...lines.map(({ text }) => text), ...addScram]
 }
 
 function parseEntries(lines: readonly Line[], pattern: RegExp, expected: string): Entries {

@@ -43,6 +43,7 @@ export function storageCommand(): Command {
       "add a user: 'SCRAM-SHA-256=[name=alice,password=secret]', optionally with iterations=N",
       collect,
     )
+    .option('--add-scram-file <file>', 'like --add-scram, with one credential per line')
     .option(
       '-s, --standalone',
       'make this controller the only voter; controller.quorum.voters must be unset',

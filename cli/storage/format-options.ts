@@ -9,14 +9,14 @@ import {
   KNOWN_FEATURES,
 } from '../../fixture/server/format-storage.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
+import type { ScramFlags } from '../secret-input.ts'
 
-export interface FormatFlags {
+export interface FormatFlags extends ScramFlags {
   readonly config: string
   readonly clusterId: string
   readonly ignoreFormatted?: boolean
   readonly releaseVersion?: string
   readonly feature?: readonly string[]
-  readonly addScram?: readonly string[]
   readonly standalone?: boolean
   /** The voters, or false for --no-initial-controllers. */
   readonly initialControllers?: string | boolean

@@ -4,6 +4,7 @@ import { randomUuid } from '../../src/base/uuid.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import { printWarning } from '../print-problem.ts'
+import { readScramArguments } from '../secret-input.ts'
 import type { FormatFlags } from './format-options.ts'
 
 /** Kafka's storage tool exits with 1 for every error. */
@@ -52,7 +53,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
       ignoreFormatted: flags.ignoreFormatted === true,
       voters,
       features: chosenFeatures(flags, voters !== null),
-      credentials: (flags.addScram ?? []).map(scramCredential),
+      credentials: readScramArguments(flags).map(scramCredential),
       print: (line) => process.stdout.write(`${line}\n`),
     })
   })

@@ -338,7 +338,9 @@ describe('kafkette storage', () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const flags = ['--add-scram', 'SCRAM-SHA-256=[name=alice,password=secret,iterations=5000]']
-    expect((await format(file!, ...flags)).code).toBe(0)
+    const users = `${file!.path}.scram`
+    writeFileSync(users, '\uFEFF# users\r\nSCRAM-SHA-512=[name=bob,password=secret] \r\n')
+    expect((await format(file!, ...flags, '--add-scram-file', users)).code).toBe(0)
     await using server = await startServer(file!)
     await server.text(READY)
     const address = `127.0.0.1:${file!.port}`
@@ -346,9 +348,11 @@ describe('kafkette storage', () => {
       'configs',
       ...['--bootstrap-server', address, '--describe', '--entity-type', 'users'],
     ).end()
-    expect(stdout).toBe(
-      "SCRAM credential configs for user-principal 'alice' are SCRAM-SHA-256=iterations=5000\n",
-    )
+    expect(stdout.split('\n').sort()).toEqual([
+      '',
+      "SCRAM credential configs for user-principal 'alice' are SCRAM-SHA-256=iterations=5000",
+      "SCRAM credential configs for user-principal 'bob' are SCRAM-SHA-512=iterations=4096",
+    ])
     await stopped(server)
   })
 
