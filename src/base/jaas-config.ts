@@ -24,7 +24,6 @@ export function parseJaas(setting: string, text: string): JaasEntry {
   if (options !== undefined && options.slice(end).trim() === '')
     return { loginModule, options: found }
   throw new ConfigError(
-    `${setting} cannot be parsed. Expected: org.apache.kafka.common.security.plain.PlainLoginModule required ` +
-      'user_NAME="PASSWORD";',
+    `${setting} cannot be parsed. Expected: LOGIN_MODULE required NAME="VALUE" ...;`,
   )
 }

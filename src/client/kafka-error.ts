@@ -38,7 +38,7 @@ export class KafkaError extends KafketteError {
   readonly errorCode: number
 
   constructor(errorCode: number, detail?: string | null, options?: { readonly cause?: unknown }) {
-    const text = detail ?? errorMessage(errorCode)
+    const text = describe(errorCode, detail ?? errorMessage(errorCode))
     super(errorName(errorCode), text === '' ? errorName(errorCode) : text, options)
     this.errorCode = errorCode
   }
@@ -46,6 +46,12 @@ export class KafkaError extends KafketteError {
   get isRetriable(): boolean {
     return isRetriable(this.errorCode)
   }
+}
+
+/** A detail may name only the topic or group. A denial is final, so its message must say so. */
+function describe(errorCode: number, detail: string): string {
+  const isDenial = errorName(errorCode).endsWith('_AUTHORIZATION_FAILED')
+  return isDenial && !/authoriz|permission/i.test(detail) ? `Not authorized: ${detail}` : detail
 }
 
 /** The broker supports no version of the API that the client can use for this request. */
