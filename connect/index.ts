@@ -40,8 +40,8 @@ export {
   type DistributedPhase,
   type DistributedWorker,
 } from './main/start-distributed.ts'
-import { Redactor } from '../src/base/redaction.ts'
-import { collectSecrets, redactEvents } from './config/connector-secrets.ts'
+import type { Redactor } from '../src/base/redaction.ts'
+import { collectSecrets, redactEvents, startRedacted } from './config/connector-secrets.ts'
 export type { TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
 
@@ -89,12 +89,7 @@ export interface StandaloneWorker {
  * `ConnectError`.
  */
 export async function startStandalone(options: StartStandaloneOptions): Promise<StandaloneWorker> {
-  const { redactor = new Redactor() } = options
-  try {
-    return await startWorker(options, redactor)
-  } catch (error) {
-    throw redactor.redactError(error)
-  }
+  return startRedacted(options, startWorker)
 }
 
 async function startWorker(

@@ -6,7 +6,7 @@ import {
   clusterOptions,
   isBrokerSetting,
 } from '../../fixture/cluster-options.ts'
-import { checkSettings } from '../../fixture/start-cluster.ts'
+import { checkSettings } from '../../fixture/cluster-settings.ts'
 import {
   settingsFromVariables,
   type Environment,

@@ -1,4 +1,4 @@
-import type { Redactor } from '../../src/base/redaction.ts'
+import { Redactor } from '../../src/base/redaction.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { WorkerEventListener } from '../common/worker-event.ts'
 import type { Plugins } from '../plugins/plugins.ts'
@@ -56,4 +56,17 @@ export function redactValidation(
     return { definition, value: { ...value, value: shown, errors } }
   })
   return { ...infos, configs }
+}
+
+/** Starts a worker with its redactor, and hides the secrets in the error if it fails to start. */
+export async function startRedacted<Options extends { readonly redactor?: Redactor }, Started>(
+  options: Options,
+  start: (options: Options, redactor: Redactor) => Promise<Started>,
+): Promise<Started> {
+  const { redactor = new Redactor() } = options
+  try {
+    return await start(options, redactor)
+  } catch (error) {
+    throw redactor.redactError(error)
+  }
 }

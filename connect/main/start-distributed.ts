@@ -15,8 +15,8 @@ import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
 import { PluginThreads } from './plugin-threads.ts'
 import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
-import { Redactor } from '../../src/base/redaction.ts'
-import { collectSecrets, redactEvents } from '../config/connector-secrets.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
+import { collectSecrets, redactEvents, startRedacted } from '../config/connector-secrets.ts'
 
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
@@ -59,12 +59,7 @@ export interface DistributedWorker {
 export async function startDistributed(
   options: StartDistributedOptions,
 ): Promise<DistributedWorker> {
-  const { redactor = new Redactor() } = options
-  try {
-    return await startWorker(options, redactor)
-  } catch (error) {
-    throw redactor.redactError(error)
-  }
+  return startRedacted(options, startWorker)
 }
 
 async function startWorker(
