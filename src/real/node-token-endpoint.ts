@@ -1,4 +1,3 @@
-import { readFile, stat } from 'node:fs/promises'
 import { ConnectionError, isError, messageOf } from '../base/errors.ts'
 import type { TokenEndpoint, TokenRequest, TokenResponse } from '../ports/token-endpoint.ts'
 import { clearTimeout, setTimeout } from './system-timers.ts'
@@ -22,6 +21,8 @@ async function respond(...[request, done]: Parameters<TokenEndpoint['request']>)
 }
 
 async function read(url: URL): Promise<TokenResponse> {
+  // Every network has a token endpoint, and loading this module would slow down every start.
+  const { readFile, stat } = process.getBuiltinModule('node:fs/promises')
   const stats = await stat(url)
   if (!stats.isFile() || stats.size > MAX_RESPONSE_BYTES) {
     throw new Error(`${url.pathname} is not a file of at most ${MAX_RESPONSE_BYTES} bytes`)
