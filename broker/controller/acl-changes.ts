@@ -53,7 +53,7 @@ export function deleteAcls(
   filters: readonly AclFilter[],
 ): ControllerResult<DeleteAclsResponse> {
   const acls = [...image.acls.all()]
-  let ids = new Set<Uuid>()
+  const ids = new Set<Uuid>()
   const filterResults = filters.map((filter) => {
     const unknown = unknownFieldOf(filter)
     if (unknown !== null) {
@@ -61,12 +61,12 @@ export function deleteAcls(
       return apiError(ErrorCode.INVALID_REQUEST, `Unknown ${part}Filter.`)
     }
     const matchingAcls = acls.filter((acl) => matchesAclFilter(filter, acl))
-    const more = new Set([...ids, ...matchingAcls.map(({ id }) => id)])
-    if (more.size > MAX_RECORDS_PER_BATCH) {
+    const added = matchingAcls.filter(({ id }) => !ids.has(id))
+    if (ids.size + added.length > MAX_RECORDS_PER_BATCH) {
       const message = `Cannot remove more than ${MAX_RECORDS_PER_BATCH} acls in a single delete operation.`
       return apiError(ErrorCode.INVALID_REQUEST, message)
     }
-    ids = more
+    for (const { id } of added) ids.add(id)
     return {
       errorMessage: null,
       matchingAcls: matchingAcls.map((acl) => ({ ...acl, errorMessage: null })),
