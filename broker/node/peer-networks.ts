@@ -1,5 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
-import { withPrefix } from '../../src/base/with-prefix.ts'
+import { listenerPrefix, withPrefix } from '../../src/base/with-prefix.ts'
 import type { LoginPorts } from '../../src/client/security/sasl-mechanism.ts'
 import { securedNetwork } from '../../src/client/security/secured-network.ts'
 import type { Network } from '../../src/ports/network.ts'
@@ -37,18 +37,18 @@ function listenerNetwork(
   if (protocol === 'PLAINTEXT') return ports.network
   const mechanismSetting = `sasl.mechanism.${role}.protocol`
   const mechanism = originals[mechanismSetting]?.trim() ?? ''
-  const listenerPrefix = `listener.name.${name.toLowerCase()}.`
-  const mechanismPrefix = `${listenerPrefix}${mechanism.toLowerCase()}.`
+  const ownPrefix = listenerPrefix(name)
+  const mechanismPrefix = `${ownPrefix}${mechanism.toLowerCase()}.`
   const properties = {
     ...originals,
-    ...withPrefix(originals, listenerPrefix),
+    ...withPrefix(originals, ownPrefix),
     ...withPrefix(originals, mechanismPrefix),
     'security.protocol': protocol,
     'sasl.mechanism': mechanism,
   }
   const nameOf = (property: string): string => {
     if (property === 'sasl.mechanism') return mechanismSetting
-    const names = [mechanismPrefix + property, listenerPrefix + property, property]
+    const names = [mechanismPrefix + property, ownPrefix + property, property]
     return names.find((each) => each in originals) ?? mechanismPrefix + property
   }
   const reportedAtMs = new Map<string, number>()

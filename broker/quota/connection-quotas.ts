@@ -2,6 +2,7 @@ import { present } from '../../src/base/assert.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { listenerPrefix } from '../../src/base/with-prefix.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventFields, EventSink } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
@@ -242,7 +243,7 @@ export class ConnectionQuotas {
 
   #listenerLimit(listener: ListenerState, name: ListenerLimit): number {
     const { perBroker, config } = this.#options
-    const key = listenerKey(listener.name, name)
+    const key = listenerPrefix(listener.name) + name
     return parseLimit(perBroker().get(key)) ?? parseLimit(config.originals[key]) ?? UNLIMITED
   }
 
@@ -257,10 +258,6 @@ export class ConnectionQuotas {
   }
 }
 
-function listenerKey(listenerName: string, name: ListenerLimit): string {
-  return `listener.name.${listenerName.toLowerCase()}.${name}`
-}
-
 function parseLimit(text: string | undefined): number | null {
   if (text === undefined) return null
   const parsed = parseConfigValue('int', text)
@@ -270,7 +267,7 @@ function parseLimit(text: string | undefined): number | null {
 
 function validateListenerLimits(config: Config, listenerName: string): void {
   for (const name of ['max.connections', 'max.connection.creation.rate'] as const) {
-    const key = listenerKey(listenerName, name)
+    const key = listenerPrefix(listenerName) + name
     const text = config.originals[key]
     if (text === undefined || parseLimit(text) !== null) continue
     throw new ConfigError(

@@ -1,6 +1,7 @@
 import { invalidValue, parseConfigValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { present } from '../../src/base/assert.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { listenerPrefix } from '../../src/base/with-prefix.ts'
 import { brokerConfigDef } from '../config/config.ts'
 
 /** Reports a setting that is ignored or leaves a check disabled. */
@@ -18,7 +19,7 @@ export class SecuritySettings {
   readonly #prefixes: readonly string[]
 
   constructor(originals: Readonly<Record<string, string>>, listener: string, mechanism?: string) {
-    const ofListener = `listener.name.${listener.toLowerCase()}.`
+    const ofListener = listenerPrefix(listener)
     const own = mechanism === undefined ? '' : `${mechanism.toLowerCase()}.`
     this.prefix = ofListener + own
     this.#originals = originals

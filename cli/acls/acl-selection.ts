@@ -6,8 +6,10 @@ import {
   AclPermissionType,
   AclResourceType,
   CLUSTER_RESOURCE,
+  SUPPORTED_OPERATIONS,
   type AclBinding,
 } from '../../src/base/acl.ts'
+import { isPrincipal } from '../../src/base/principal.ts'
 import { javaList } from '../java-values.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { OptionError, ToolError, UsageError } from '../tool-errors.ts'
@@ -26,15 +28,7 @@ type OperationsByType = Readonly<
   Partial<Record<keyof typeof AclResourceType, readonly OperationName[]>>
 >
 
-const CONFIGS = ['DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const
-const SUPPORTED: OperationsByType = {
-  TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', ...CONFIGS],
-  GROUP: ['READ', 'DELETE', 'DESCRIBE', ...CONFIGS],
-  CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', ...CONFIGS, 'IDEMPOTENT_WRITE'],
-  TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE', 'TWO_PHASE_COMMIT'],
-  DELEGATION_TOKEN: ['DESCRIBE'],
-  USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
-}
+const SUPPORTED: OperationsByType = SUPPORTED_OPERATIONS
 /** The operations that each convenience flag stands for. */
 const ROLES: Readonly<Record<string, OperationsByType>> = {
   producer: { TOPIC: ['WRITE', 'DESCRIBE', 'CREATE'], TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE'] },
@@ -78,7 +72,7 @@ export function patternsOf(options: ParsedOptions): readonly AclPattern[] {
 
 export function principalsOf(options: ParsedOptions, name: string): readonly string[] {
   const principals = trimmed(options, name)
-  const invalid = principals.find((principal) => !principal.includes(':'))
+  const invalid = principals.find((principal) => !isPrincipal(principal))
   if (invalid === undefined) return principals
   throw new ToolError(`expected a string in format principalType:principalName but got ${invalid}`)
 }

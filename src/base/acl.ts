@@ -72,6 +72,18 @@ export function aclCodeName<Name extends string>(
 export type OperationName = Exclude<keyof typeof AclOperation, 'UNKNOWN' | 'ANY' | 'ALL'>
 export type ResourceTypeName = Exclude<keyof typeof AclResourceType, 'UNKNOWN' | 'ANY'>
 
+const CONFIGS = ['DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const
+
+/** The operations that apply to each resource type. */
+export const SUPPORTED_OPERATIONS: Readonly<Record<ResourceTypeName, readonly OperationName[]>> = {
+  TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', ...CONFIGS],
+  GROUP: ['READ', 'DELETE', 'DESCRIBE', ...CONFIGS],
+  CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', ...CONFIGS, 'IDEMPOTENT_WRITE'],
+  TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE', 'TWO_PHASE_COMMIT'],
+  DELEGATION_TOKEN: ['DESCRIBE'],
+  USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
+}
+
 /** Whether allowing the operation `granted` also allows `needed`. A DENY has no such implications. */
 export function impliesOperation(granted: number, needed: number): boolean {
   if (granted === needed || granted === AclOperation.ALL) return true

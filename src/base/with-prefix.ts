@@ -9,3 +9,8 @@ export function withPrefix(
       .map(([name, value]) => [name.slice(prefix.length), value]),
   )
 }
+
+/** The prefix of the broker configs that apply to one listener only (KIP-103). */
+export function listenerPrefix(listener: string): string {
+  return `listener.name.${listener.toLowerCase()}.`
+}

@@ -2,6 +2,7 @@
 import {
   AclOperation,
   CLUSTER_RESOURCE,
+  SUPPORTED_OPERATIONS,
   type OperationName,
   type ResourceTypeName,
 } from '../../../src/base/acl.ts'
@@ -16,13 +17,6 @@ export const DENIED = {
   GROUP: ErrorCode.GROUP_AUTHORIZATION_FAILED,
   CLUSTER: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   TRANSACTIONAL_ID: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-} as const
-
-const CONFIGS = ['DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const
-const SUPPORTED_OPERATIONS = {
-  TOPIC: ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', ...CONFIGS],
-  GROUP: ['READ', 'DELETE', 'DESCRIBE', ...CONFIGS],
-  CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', 'IDEMPOTENT_WRITE', ...CONFIGS],
 } as const
 
 /** For an operation that the request needs. See `Authorizer.authorize`. */
@@ -49,7 +43,7 @@ export function allows(
 /** The allowed operations as a bit field, in which bit n is the operation with code n (KIP-430). */
 export function authorizedOperations(
   context: RequestContext,
-  type: keyof typeof SUPPORTED_OPERATIONS,
+  type: GuardedType,
   name: string,
 ): number {
   let bits = 0

@@ -19,7 +19,7 @@ import { deleteShareGroupOffsetsApi } from '../../../src/wire/messages/92-delete
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Authorization, RequestContext } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
-import { allOf, depending, onGroup, onTransaction, perEntry } from './rules.ts'
+import { allOf, depending, filtering, onGroup, onTransaction, perEntry } from './rules.ts'
 import { denyPartitions, TOPIC_DENIED, topicNameOf } from './topic-rules.ts'
 
 /** First OffsetFetch version that lists several groups. */
@@ -153,29 +153,18 @@ function hideOffsetsOfGroups<
   Req extends { groups: GroupOffsets<unknown>[] },
   Res,
 >(denied: (topic: Topic) => Topic): Authorization<Req, Res> {
-  return {
-    needs: 'DESCRIBE on each topic',
-    guard: ({ context, request, respond, next }) => {
-      const ofAllTopics = new Set(
-        request.groups.flatMap(({ groupId, topics }) => (topics === null ? [groupId] : [])),
-      )
-      next(request, (response) => {
-        if (response === null || response === 'close') return respond(response)
-        const groups = (response as { groups?: readonly GroupOffsets<Topic>[] }).groups?.map(
-          (group) => ({
-            ...group,
-            topics: hideOffsets(
-              context,
-              group.topics ?? [],
-              ofAllTopics.has(group.groupId),
-              denied,
-            ),
-          }),
-        )
-        respond({ ...response, groups })
-      })
-    },
-  }
+  return filtering('DESCRIBE on each topic', (context, response, request) => {
+    const ofAllTopics = new Set(
+      request.groups.flatMap(({ groupId, topics }) => (topics === null ? [groupId] : [])),
+    )
+    const groups = (response as { groups?: readonly GroupOffsets<Topic>[] }).groups?.map(
+      (group) => ({
+        ...group,
+        topics: hideOffsets(context, group.topics ?? [], ofAllTopics.has(group.groupId), denied),
+      }),
+    )
+    return { ...response, groups }
+  })
 }
 
 const singleOffsetFetchRule: Authorization<OffsetFetchRequest, OffsetFetchResponse> = {

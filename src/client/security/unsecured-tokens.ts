@@ -1,4 +1,5 @@
 import { ConfigError } from '../../base/errors.ts'
+import { unsecuredJwt } from '../../base/unsecured-jwt.ts'
 import { withPrefix } from '../../base/with-prefix.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { TokenSource } from './access-token.ts'
@@ -27,7 +28,7 @@ export function unsecuredTokens(setting: string, options: Options, clock: Clock)
     const nowMs = clock.wallMs()
     const expiresAtMs = nowMs + lifetimeMs
     const payload = { ...claims, iat: nowMs / 1000, exp: expiresAtMs / 1000 }
-    done({ value: `${encode({ alg: 'none' })}.${encode(payload)}.`, expiresAtMs })
+    done({ value: unsecuredJwt(payload), expiresAtMs })
   }
 }
 
@@ -53,8 +54,4 @@ function numberOf(setting: string, option: string, text: string): number {
   const value = Number(text)
   if (text.trim() !== '' && Number.isFinite(value)) return value
   throw new ConfigError(`${setting}: the option ${option} must be a number`)
-}
-
-function encode(value: object): string {
-  return Buffer.from(JSON.stringify(value)).toString('base64url')
 }
