@@ -12,7 +12,7 @@ import type {
   StoredAt,
   TopicOffset,
 } from '../api/plugin-types.ts'
-import { jsonText, type Json } from '../converters/json-text.ts'
+import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { INT32_SCHEMA, INT64_SCHEMA, STRING_SCHEMA, structSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'

@@ -11,15 +11,13 @@ import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.t
 import { DataError } from '../api/errors.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { schemaFromJson } from './json-schema-reader.ts'
+import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
 import {
   checkLimits,
-  isJsonObject,
-  jsonText,
   mayContainIntegralFloat,
   parseData,
   tryParse,
   decodeUtf8,
-  type Json,
 } from './json-text.ts'
 import { jsonToData } from './json-value-reader.ts'
 import { JsonWriter } from './json-writer.ts'

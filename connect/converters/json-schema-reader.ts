@@ -1,6 +1,6 @@
 import { DataError } from '../api/errors.ts'
 import { Schema, type Field, type SchemaType } from '../api/data/schema.ts'
-import { isJsonArray, isJsonObject, type Json } from './json-text.ts'
+import { isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
 import { jsonToValue } from './json-value-reader.ts'
 import { JSON_TYPES } from './json-writer.ts'
 

@@ -4,7 +4,7 @@ import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { ExactNumber, isJsonArray, isJsonObject, type Json } from './json-text.ts'
+import { ExactNumber, isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
 
 const BITS: Readonly<Record<'INT8' | 'INT16' | 'INT32' | 'INT64', number>> = {
   INT8: 8,

@@ -4,13 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../../src/base/busy-files.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
-import {
-  isJsonArray,
-  isJsonObject,
-  jsonText,
-  parseJson,
-  type Json,
-} from '../converters/json-text.ts'
+import { isJsonArray, isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
+import { parseJson } from '../converters/json-text.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'

@@ -1,5 +1,6 @@
 import type { Properties } from '../api/plugin-types.ts'
-import { isJsonObject, jsonText, parseJson, type Json } from '../converters/json-text.ts'
+import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
+import { parseJson } from '../converters/json-text.ts'
 import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './config-store.ts'
 import type { TargetState } from '../common/run-state.ts'
 import { ConfigPrefix, SESSION_KEY } from './config-records.ts'

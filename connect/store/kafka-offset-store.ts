@@ -1,5 +1,5 @@
 import type { SourceMap } from '../api/plugin-types.ts'
-import { jsonText } from '../converters/json-text.ts'
+import { jsonText } from '../../src/base/exact-json.ts'
 import type { OffsetStore } from './offset-store.ts'
 import {
   offsetRecord,

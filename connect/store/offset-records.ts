@@ -1,12 +1,7 @@
 import { javaHash } from '../../src/base/java-hash.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
-import {
-  isJsonArray,
-  isJsonObject,
-  jsonText,
-  parseJson,
-  type Json,
-} from '../converters/json-text.ts'
+import { isJsonArray, isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
+import { parseJson } from '../converters/json-text.ts'
 
 /** An offset in the REST API. Sinks use `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {

@@ -1,4 +1,5 @@
-import { isJsonObject, jsonText, parseJson, type Json } from '../converters/json-text.ts'
+import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
+import { parseJson } from '../converters/json-text.ts'
 import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
 import type { RunState } from '../common/run-state.ts'
 

@@ -1,6 +1,6 @@
 import type { ProducerHeader } from '../../../src/client/index.ts'
 import type { SourceRecord } from '../../api/plugin-types.ts'
-import { jsonText } from '../../converters/json-text.ts'
+import { jsonText } from '../../../src/base/exact-json.ts'
 import { inheritFloatHints } from '../../api/data/float-hints.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
 import type { Stage } from '../stages.ts'
