@@ -12,7 +12,8 @@ const TEST_LIMIT = 800
 /** The top-level folders. Each imports only from itself and from earlier rows. */
 const LAYERS = [
   ['src'],
-  ['broker', 'connect', 'monitor', 'checker'],
+  ['broker', 'connect', 'registry', 'monitor', 'checker'],
+  ['connectors'],
   ['fixture'],
   ['chaos', 'dashboard'],
   ['scenarios', 'bench'],
@@ -121,6 +122,18 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
   'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],
+  registry: [...CORE, 'src/client', 'src/real'],
+  'registry/formats': ['src/base'],
+  'registry/client': ['src/base', 'src/real', 'registry/formats'],
+  connectors: [
+    'src/base',
+    'src/real',
+    'connect/api',
+    'connect/converters',
+    'connect/connectors',
+    'registry/client',
+    'registry/formats',
+  ],
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
   checker: ['src/base'],
@@ -135,6 +148,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     'broker/config/config.ts',
     'monitor/index.ts',
+    'registry',
+    'connectors',
     ...CONNECT_ENTRIES,
   ],
   // The browser shares only these files with the server.
@@ -152,6 +167,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/client',
     'fixture',
     'monitor',
+    'registry',
+    'connectors',
     'bench',
     'scenarios',
     ...CONNECT_ENTRIES,
@@ -173,6 +190,8 @@ const ALLOWED_CYCLE = 'connect/api/data'
 const EDGES = [
   'src/real',
   'monitor/http',
+  'registry',
+  'connectors',
   'fixture',
   'cli',
   'chaos/apache-kafka',

@@ -6,6 +6,8 @@ const SOURCES = [
   'src',
   'broker',
   'connect',
+  'connectors',
+  'registry',
   'monitor',
   'checker',
   'fixture',

@@ -1,0 +1,25 @@
+import type { Schema } from '../../connect/api/data/schema.ts'
+import type { SchemaAndValue, Value } from '../../connect/api/data/value.ts'
+import type { ParsedSchema } from '../../registry/formats/schema-format.ts'
+
+/** Returns `prefix` followed by the payload of a value that is not null. Throws `DataError`. */
+export type WriteValue = (value: Value, prefix: Buffer) => Buffer
+
+/** Reads the payload that starts at `offset`. Throws `DataError`. */
+export type ReadValue = (bytes: Buffer, offset: number) => SchemaAndValue
+
+/**
+ * Maps Connect data to one schema format. A converter calls each method once per schema and keeps
+ * the result, so the methods do the expensive work. All of them throw `DataError`.
+ */
+export interface ConnectFormat {
+  /** Returns the schema text for a Connect schema, or for schemaless data if it is null. */
+  schemaText(schema: Schema | null): string
+  /**
+   * `target` is the parsed `schemaText`, or the schema that `use.latest.version` or `use.schema.id`
+   * selects. In that case fields are matched by name, and missing ones get their defaults.
+   */
+  writer(schema: Schema | null, target: ParsedSchema): WriteValue
+  /** `version` becomes the version of the Connect schema, unless the schema declares its own. */
+  reader(source: ParsedSchema, version: number | null): ReadValue
+}

@@ -1,0 +1,70 @@
+import type { Agent, IncomingMessage } from 'node:http'
+import type { RequestOptions } from 'node:https'
+import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+
+/** The content type of the REST API. */
+export const REGISTRY_JSON = 'application/vnd.schemaregistry.v1+json'
+const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
+
+export interface HttpRequest {
+  readonly method: string
+  /** Percent-encoded, with the query. It is appended to the path of the base URL. */
+  readonly path: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body?: string | Buffer
+}
+
+export interface HttpResponse {
+  readonly status: number
+  readonly text: string
+}
+
+export interface ExchangeOptions {
+  readonly timeoutMs: number
+  readonly tls?: RequestOptions
+  readonly agent?: Agent
+  readonly signal?: AbortSignal
+}
+
+/** Sends one request, without following redirects. Throws `ConnectionError` or `TimeoutError`. */
+export async function exchange(
+  base: URL,
+  { method, path, headers, body }: HttpRequest,
+  { timeoutMs, tls, agent, signal }: ExchangeOptions,
+): Promise<HttpResponse> {
+  const { request } = await (base.protocol === 'https:'
+    ? import('node:https')
+    : import('node:http'))
+  const timeout = AbortSignal.timeout(timeoutMs)
+  const options: RequestOptions = {
+    ...tls,
+    agent,
+    method,
+    // Passed as text, because a URL would resolve a subject named "..".
+    path: base.pathname.replace(/\/$/, '') + path,
+    headers: { accept: REGISTRY_JSON, ...(body && { 'content-type': REGISTRY_JSON }), ...headers },
+    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+  }
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(base.origin, options, resolve).on('error', reject).end(body)
+    })
+    return { status: response.statusCode ?? 0, text: await readText(response) }
+  } catch (error) {
+    const registry = `The schema registry at ${base.origin}`
+    if (timeout.aborted) throw new TimeoutError(`${registry} did not respond in ${timeoutMs} ms`)
+    throw new ConnectionError(`${registry} is not reachable: ${messageOf(error)}`, { cause: error })
+  }
+}
+
+async function readText(response: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of response) {
+    bytes += chunk.length
+    if (bytes > MAX_RESPONSE_BYTES)
+      throw new Error(`the response exceeds ${MAX_RESPONSE_BYTES} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
+}

@@ -1,0 +1,5 @@
+import { InvalidSchemaError, type ParseSchema } from '../schema-format.ts'
+
+export const parseAvroSchema: ParseSchema = () => {
+  throw new InvalidSchemaError('This schema type is not supported')
+}
