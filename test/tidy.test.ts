@@ -112,6 +112,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'connect/rest': [
     ...CONNECT,
+    'src/real/basic-login.ts',
     'src/real/http-server.ts',
     'src/real/properties-file.ts',
     'src/real/same-secret.ts',

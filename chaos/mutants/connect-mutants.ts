@@ -114,7 +114,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
     says: 'a configuration update is acknowledged before it is read back, so a read returns the old one',
     invariants: ['C9'],
     profile: 'connect',
-    file: 'connect/store/topic-log.ts',
+    file: 'src/client/topic-log/topic-log.ts',
     find: 'await Promise.all(stored.map((metadata) => this.#whenRead(metadata)))',
     replace: 'void stored',
     maxSeeds: 1000,

@@ -8,11 +8,12 @@ import {
   internalConsumerSettings,
   internalProducerSettings,
 } from './internal-clients.ts'
+import { ConnectError } from '../api/errors.ts'
 import { ensureInternalTopic, type InternalTopic } from './internal-topic.ts'
 import { KafkaConfigStore } from './kafka-config-store.ts'
 import { KafkaOffsetStore } from './kafka-offset-store.ts'
 import { KafkaStatusStore } from './kafka-status-store.ts'
-import { KafkaTopicLog, type OpenTopicLog } from './topic-log.ts'
+import { KafkaTopicLog, type OpenTopicLog } from '../../src/client/topic-log/topic-log.ts'
 import type { GroupOffsets, OffsetTopic } from './offset-store.ts'
 
 const TOPIC_TIMEOUT_MS = 60_000
@@ -62,6 +63,7 @@ export function createGroupStores(
         prepare: (isWanted) =>
           ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS, isWanted, onProblem),
         skipsOpenTransactionsOnStart: storage === 'offset',
+        Failure: ConnectError,
         onRecord,
         onProblem,
       })
@@ -147,6 +149,7 @@ function connectorOffsets(
         prepare: (isWanted) =>
           ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS, isWanted, onProblem),
         skipsOpenTransactionsOnStart: true,
+        Failure: ConnectError,
         onRecord,
         onProblem,
       }),

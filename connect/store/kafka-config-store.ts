@@ -20,8 +20,8 @@ import {
 import { notifyListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'
 import { LostClaimError, type LeaderWriter } from './config-writer.ts'
-import { within } from './deadline.ts'
-import type { LogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
+import { within } from '../../src/client/topic-log/deadline.ts'
+import type { LogRecord, OpenTopicLog, TopicLog } from '../../src/client/topic-log/topic-log.ts'
 
 /** Kafka's fixed timeout for writing records and reading them back. */
 const WRITE_MS = 30_000

@@ -7,7 +7,7 @@ import {
   type OffsetRecord,
   type SourceOffset,
 } from './offset-records.ts'
-import type { LogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
+import type { LogRecord, OpenTopicLog, TopicLog } from '../../src/client/topic-log/topic-log.ts'
 
 interface StoredOffset {
   readonly offset: SourceOffset

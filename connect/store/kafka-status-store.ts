@@ -11,7 +11,12 @@ import {
   topicValue,
 } from './status-records.ts'
 import { StatusTable } from './status-table.ts'
-import type { LogRecord, NewLogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
+import type {
+  LogRecord,
+  NewLogRecord,
+  OpenTopicLog,
+  TopicLog,
+} from '../../src/client/topic-log/topic-log.ts'
 
 const RETRY_MS = 300
 

@@ -4,7 +4,7 @@ import type {
   NewLogRecord,
   OpenTopicLog,
   TopicLog,
-} from '../../../connect/store/topic-log.ts'
+} from '../../../src/client/topic-log/topic-log.ts'
 
 /** An in-memory topic with one partition and any number of readers. */
 export class MemoryTopic {

@@ -6,7 +6,10 @@ import {
   internalConsumerSettings,
   internalProducerSettings,
 } from '../../../../connect/store/internal-clients.ts'
-import { KafkaTopicLog, type KafkaTopicLogOptions } from '../../../../connect/store/topic-log.ts'
+import {
+  KafkaTopicLog,
+  type KafkaTopicLogOptions,
+} from '../../../../src/client/topic-log/topic-log.ts'
 import { Admin, Producer } from '../../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../../fixture/index.ts'
 import { NodeClock } from '../../../../src/real/node-clock.ts'
@@ -48,6 +51,7 @@ class Log {
           { ...described, partitions, replicationFactor: 1 },
           1000,
         ),
+      Failure: Error,
       onRecord: ({ key, value }) => this.records.push(`${key?.toString()}=${value?.toString()}`),
       onProblem: (message) => this.problems.push(message),
       ...more,

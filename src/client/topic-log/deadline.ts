@@ -1,5 +1,5 @@
-import { TimeoutError } from '../../src/base/errors.ts'
-import type { Clock } from '../../src/ports/clock.ts'
+import { TimeoutError } from '../../base/errors.ts'
+import type { Clock } from '../../ports/clock.ts'
 
 /** Settles like `promise`, or rejects with `TimeoutError` after `ms`. */
 export function within<T>(

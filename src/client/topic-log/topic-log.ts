@@ -1,5 +1,5 @@
-import { messageOf } from '../../src/base/errors.ts'
-import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { messageOf } from '../../base/errors.ts'
+import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import {
   Consumer,
   OffsetSpec,
@@ -7,10 +7,10 @@ import {
   type Admin,
   type ClientPorts,
   type ConsumerRecord,
+  type ProducerHeader,
   type Properties,
   type RecordMetadata,
-} from '../../src/client/index.ts'
-import { ConnectError } from '../api/errors.ts'
+} from '../index.ts'
 
 /** Kept short, because a poll that only skips control records waits for its full timeout. */
 const CATCH_UP_POLL_MS = 50
@@ -28,6 +28,7 @@ export interface NewLogRecord {
   readonly value: string | Buffer | null
   /** Default: chosen from the key. */
   readonly partition?: number
+  readonly headers?: readonly ProducerHeader[]
 }
 
 /** A topic that is read continuously into memory (Java's KafkaBasedLog). */
@@ -39,7 +40,7 @@ export interface TopicLog {
   /** Resolves when the records are acknowledged. */
   send(records: readonly NewLogRecord[]): Promise<void>
   /** Resolves when the records have been read back, which is faster than `readToEnd`. */
-  sendAndRead(records: readonly NewLogRecord[]): Promise<void>
+  sendAndRead(records: readonly NewLogRecord[]): Promise<unknown>
   /** Waits for the topic's metadata. */
   partitionCount(): Promise<number>
   stop(): Promise<void>
@@ -60,10 +61,12 @@ export interface KafkaTopicLogOptions {
   readonly prepare?: (isWanted: () => boolean) => Promise<void>
   /**
    * If set, the initial read does not wait for open transactions: their producers may be dead, and
-   * this worker may be the one that has to fence them. Later reads to the end do wait.
+   * this process may be the one that has to fence them. Later reads to the end do wait.
    */
   readonly skipsOpenTransactionsOnStart?: boolean
-  readonly onRecord: (record: LogRecord) => void
+  /** The class of the errors that the log throws. */
+  readonly Failure: new (message: string, options?: ErrorOptions) => Error
+  readonly onRecord: (record: ConsumerRecord) => void
   /** Reports a background error. Reading continues. */
   readonly onProblem: (message: string) => void
 }
@@ -102,7 +105,7 @@ export class KafkaTopicLog implements TopicLog {
   async start(): Promise<void> {
     const { prepare, ports, consumer, producer, topic } = this.#options
     await prepare?.(() => !this.#isStopped)
-    if (this.#isStopped) throw stopped()
+    if (this.#isStopped) throw this.#stopped()
     if (producer !== null) this.#producer = new Producer(producer, ports)
     const reader = new Consumer(consumer, ports)
     this.#consumer = reader
@@ -120,7 +123,7 @@ export class KafkaTopicLog implements TopicLog {
     try {
       return (await this.#reader().partitionsFor(topic)).partitions.length
     } catch (error) {
-      throw new ConnectError(
+      throw new this.#options.Failure(
         `Could not look up partition metadata for topic '${topic}' in the allotted period. This could indicate a connectivity issue, unavailable topic partitions, or if this is your first use of the topic it may have taken too long to create.`,
         { cause: error },
       )
@@ -128,7 +131,7 @@ export class KafkaTopicLog implements TopicLog {
   }
 
   readToEnd(): Promise<void> {
-    if (this.#isStopped) return Promise.reject(stopped())
+    if (this.#isStopped) return Promise.reject(this.#stopped())
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject })
       this.#consumer?.wakeup()
@@ -139,21 +142,24 @@ export class KafkaTopicLog implements TopicLog {
     await this.#send(records)
   }
 
-  async sendAndRead(records: readonly NewLogRecord[]): Promise<void> {
+  async sendAndRead(records: readonly NewLogRecord[]): Promise<readonly RecordMetadata[]> {
     const stored = await this.#send(records)
     await Promise.all(stored.map((metadata) => this.#whenRead(metadata)))
+    return stored
   }
 
   #send(records: readonly NewLogRecord[]): Promise<readonly RecordMetadata[]> {
     const producer = this.#producer
     const { topic } = this.#options
     if (producer === null)
-      throw new ConnectError(`Cannot write to ${topic}: the log is read-only or not started`)
+      throw new this.#options.Failure(
+        `Cannot write to ${topic}: the log is read-only or not started`,
+      )
     return Promise.all(records.map((record) => producer.send({ topic, ...record })))
   }
 
   #whenRead({ partition, offset }: RecordMetadata): Promise<void> {
-    if (this.#isStopped) return Promise.reject(stopped())
+    if (this.#isStopped) return Promise.reject(this.#stopped())
     if ((this.#read.get(partition) ?? -1) >= offset) return Promise.resolve()
     return new Promise((resolve, reject) => {
       this.#expected.push({ partition, offset, resolve, reject })
@@ -165,14 +171,14 @@ export class KafkaTopicLog implements TopicLog {
     this.#isStopped = true
     this.#consumer?.wakeup()
     await this.#running
-    for (const { reject } of this.#waiting.splice(0)) reject(stopped())
-    for (const { reject } of this.#expected.splice(0)) reject(stopped())
+    for (const { reject } of this.#waiting.splice(0)) reject(this.#stopped())
+    for (const { reject } of this.#expected.splice(0)) reject(this.#stopped())
     await this.#producer?.close({ timeoutMs: CLOSE_MS })
     await this.#consumer?.close({ timeoutMs: CLOSE_MS })
   }
 
   #reader(): Consumer {
-    if (this.#consumer === null || this.#isStopped) throw stopped()
+    if (this.#consumer === null || this.#isStopped) throw this.#stopped()
     return this.#consumer
   }
 
@@ -206,7 +212,7 @@ export class KafkaTopicLog implements TopicLog {
       const end = ends.get(topicPartitionKey(each.topic, each.partition))?.offset ?? 0
       if (end === 0) continue
       while ((await consumer.position(each)) < end) {
-        if (this.#isStopped) throw stopped()
+        if (this.#isStopped) throw this.#stopped()
         await this.#poll(consumer, CATCH_UP_POLL_MS)
       }
     }
@@ -232,8 +238,8 @@ export class KafkaTopicLog implements TopicLog {
       this.#options.ports.clock.after(RETRY_MS, 'connect.log.retry', resolve)
     })
   }
-}
 
-function stopped(): ConnectError {
-  return new ConnectError('The worker is stopping')
+  #stopped(): Error {
+    return new this.#options.Failure(`The reader of ${this.#options.topic} is stopping`)
+  }
 }
