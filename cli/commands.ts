@@ -12,6 +12,8 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/connect-standalone.ts')).connectStandaloneCommand(),
     'connect-distributed': async () =>
       (await import('./commands/connect-distributed.ts')).connectDistributedCommand(),
+    'schema-registry': async () =>
+      (await import('./commands/schema-registry.ts')).schemaRegistryCommand(),
   },
   'Records:': {
     'console-producer': async () =>

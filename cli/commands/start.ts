@@ -24,6 +24,7 @@ export function startCommand(): Command {
       parseUnsigned,
     )
     .option('--connect <workers>', 'number of Kafka Connect workers', parseUnsigned)
+    .option('--registry', 'start a schema registry')
     .option('-d, --data-dir <path>', 'data directory (default: a temporary directory)')
     .addOption(
       choiceOption(
@@ -66,6 +67,11 @@ function addNetworkOptions(command: Command): Command {
       parseUnsigned,
     )
     .option(
+      '--registry-port <port>',
+      'start a schema registry on this port (default: any free port)',
+      parsePort,
+    )
+    .option(
       '--control-port <port>',
       'serve the control API (kill brokers, inject faults, wait, reset); 0 picks a free port',
       parseUnsigned,
@@ -96,6 +102,7 @@ Examples:
   kafkette start --set num.partitions=6 --set log.retention.hours=1
   kafkette start --brokers 3 --port 0 --json --control-port 0
   kafkette start --container-host host.docker.internal --connect-port 8083
+  kafkette start --registry-port 8081
   kafkette start -- npm test`
 
 async function start(command: readonly string[], flags: StartFlags): Promise<void> {

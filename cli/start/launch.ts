@@ -28,6 +28,8 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, UserFlag
   readonly allowedHost?: readonly string[]
   readonly connect?: number
   readonly connectPort?: number
+  readonly registry?: boolean
+  readonly registryPort?: number
   readonly controlPort?: number
   readonly dashboard?: boolean
   readonly dashboardPort?: number
@@ -71,6 +73,10 @@ export async function launch(
   const { properties, clusterId } = readStartVariables(process.env, hasCommand, printWarning)
   if (token !== undefined && connectOptions(flags) !== undefined) {
     printWarning('The token does not protect the Connect REST API')
+  }
+  const hasUsers = Object.keys(flags.user ?? {}).length > 0
+  if (token !== undefined && !hasUsers && (flags.registry ?? flags.registryPort) !== undefined) {
+    printWarning('The token does not protect the schema registry; --user does')
   }
   const logging = loggingFromVariables(process.env, flags.logLevel, printWarning)
   const cluster = await startCluster({
@@ -132,6 +138,7 @@ function toClusterOptions(flags: StartFlags, token: string | undefined): StartCl
     containerHost: flags.containerHost,
     containerPort: flags.containerPort,
     connect: connectOptions(flags),
+    registry: serverOptions(flags, flags.registry, flags.registryPort),
     security: { tls, users: user, acls: acls === undefined ? undefined : readAclFile(acls) },
     isolation: flags.isolation,
     dashboard: dashboard && { ...dashboard, token },
@@ -155,11 +162,14 @@ function connectOptions(flags: StartFlags): StartClusterOptions['connect'] {
   return workers === undefined ? undefined : { workers, ...httpAccess(flags), host: HOST }
 }
 
-/** Like the REST API, the dashboard stays on the loopback interface unless the user chose its port. */
 function dashboardOptions(flags: StartFlags): HttpOptions | false {
-  const { dashboard, dashboardPort: port } = flags
+  return serverOptions(flags, flags.dashboard, flags.dashboardPort)
+}
+
+/** Like the REST API, a server stays on the loopback interface unless the user chose its port. */
+function serverOptions(flags: StartFlags, isEnabled = false, port?: number): HttpOptions | false {
   if (port !== undefined) return { port, ...httpAccess(flags) }
-  return dashboard === true && { ...httpAccess(flags), host: HOST }
+  return isEnabled && { ...httpAccess(flags), host: HOST }
 }
 
 /** The HTTP servers accept remote connections if the brokers do. */

@@ -19,12 +19,14 @@ export function readyLine({ cluster, control, containerServers }: Started): stri
     ...(cluster.env['KAFKA_CONNECT_URL'] !== undefined && {
       connectUrl: cluster.env['KAFKA_CONNECT_URL'],
     }),
+    schemaRegistryUrl: cluster.env['SCHEMA_REGISTRY_URL'],
   })
 }
 
 export function banner(started: Started): string {
   const { cluster, control, bindHost, httpHost, containerServers, fromVariables } = started
   const connectUrl = cluster.env['KAFKA_CONNECT_URL']
+  const { registry } = cluster.components
   const rows = cluster.brokers.map(
     ({ id, host, port, pid }) =>
       `  broker ${id}  ${host}:${port}  ${colors.dim(`pid ${pid}`)}${bindNote(bindHost)}`,
@@ -40,6 +42,9 @@ export function banner(started: Started): string {
     ...(connectUrl === undefined
       ? []
       : [`  Kafka Connect at ${connectUrl}${bindNote(cluster.connect.worker(1).host)}`]),
+    ...(registry === null
+      ? []
+      : [`  schema registry at ${registry.url}${bindNote(registry.components.host)}`]),
     ...(control === null ? [] : [`  control API at ${control.url}${bindNote(control.host)}`]),
     ...(cluster.dashboardUrl === null
       ? []

@@ -149,7 +149,7 @@ export class KafkaConfigStore implements ConfigStore {
     })
   }
 
-  async #write(problem: string, write: () => Promise<void>): Promise<void> {
+  async #write(problem: string, write: () => Promise<unknown>): Promise<void> {
     try {
       await within(this.#options.clock, WRITE_MS, 'writing to the config topic', write())
     } catch (error) {

@@ -1,0 +1,57 @@
+import type { RegistryNode } from '../registry-node.ts'
+import { isRetained } from '../service/lookups.ts'
+import { guidOf } from '../store/content-hash.ts'
+import { contentJson, type SchemaVersion } from '../store/records.ts'
+import { contextOf, splitSubject } from '../store/subject-name.ts'
+import type { RestRequest } from './route.ts'
+
+/** The schema's text in the format that the request asks for. */
+export async function textOf(
+  version: SchemaVersion,
+  request: RestRequest,
+  { registration }: RegistryNode,
+): Promise<string> {
+  const format = request.query.get('format')?.toLowerCase()
+  if (format !== 'serialized' || version.schemaType !== 'PROTOBUF') return version.schema
+  const parsed = await registration.parser.parseStored(version)
+  return parsed.serializedText?.() ?? version.schema
+}
+
+/** The response for a schema ID. */
+export async function schemaJson(
+  version: SchemaVersion,
+  request: RestRequest,
+  node: RegistryNode,
+): Promise<object> {
+  const schema = await textOf(version, request, node)
+  return { guid: guidOf(version), ...contentJson({ ...version, schema }) }
+}
+
+/** The response for a version of a subject. */
+export async function versionJson(
+  found: SchemaVersion,
+  request: RestRequest,
+  node: RegistryNode,
+): Promise<object> {
+  const { subject, version, id, deleted } = found
+  const content = await schemaJson(found, request, node)
+  return { subject, version, id, ...content, ...(deleted && { deleted }) }
+}
+
+/** Whether a listing includes a version, given the parameters `deleted` and `deletedOnly`. */
+export function isListed({ subject, deleted }: SchemaVersion, request: RestRequest): boolean {
+  if (isRetained(subject)) return false
+  return request.flag('deletedOnly') ? deleted : !deleted || request.flag('deleted')
+}
+
+/** The subjects that match `subjectPrefix`, where `:*:` stands for every context. */
+export function matchingSubjects(request: RestRequest, { state }: RegistryNode): readonly string[] {
+  const prefix = request.subjectIn('subjectPrefix') || (request.context === undefined ? ':*:' : '')
+  const isEverywhere = prefix.startsWith(':*:')
+  const { context, name } = splitSubject(isEverywhere ? prefix.slice(3) : prefix)
+  return state.subjects.filter(
+    (subject) =>
+      (isEverywhere || contextOf(subject) === context) &&
+      splitSubject(subject).name.startsWith(name),
+  )
+}
