@@ -18,6 +18,7 @@ const SCRIPTS = {
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
   security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
+  registry: 'Cost of the schema registry, its reload time, and the Avro converter against JSON',
   sim: 'Simulated schedules per minute',
   log: 'Micro-benchmark: appends to and reads from one partition log',
   wire: 'Micro-benchmark: message codecs and record batches',

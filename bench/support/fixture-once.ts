@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Kafkette from '../../fixture/index.ts'
+import { memoryMiB } from './settled-memory.ts'
 
 /** Elapsed and CPU time. */
 export interface Cost {
@@ -165,15 +166,4 @@ function stopped(k: Kafkette.Cluster): Promise<void> {
 function heapMiB(): number {
   globalThis.gc?.()
   return process.memoryUsage().heapUsed / MIB
-}
-
-/** Returns the RSS after garbage collection and an idle period in which memory is released. */
-async function memoryMiB(): Promise<number> {
-  for (let round = 0; round < 3; round += 1) {
-    globalThis.gc?.()
-    await new Promise((resolve) => {
-      setTimeout(resolve, 300)
-    })
-  }
-  return process.memoryUsage().rss / MIB
 }
