@@ -37,13 +37,18 @@ type LengthRange = readonly [min: number, max: number]
 const ACCEPT: Instruction = { kind: 'accept' }
 
 /** Compiles a syntax tree to a graph of instructions. Throws `PatternError` if it is too large. */
-export function compileJavaPattern(root: PatternNode): Instruction {
-  return new Compiler().compile(root, ACCEPT)
+export function compileJavaPattern(root: PatternNode): { start: Instruction; size: number } {
+  const compiler = new Compiler()
+  return { start: compiler.compile(root, ACCEPT), size: compiler.size }
 }
 
 class Compiler {
   #nodes = 0
   #branches = 0
+
+  get size(): number {
+    return this.#nodes
+  }
 
   /** Returns the instruction that matches `node` and then continues at `next`. */
   compile(node: PatternNode, next: Instruction): Instruction {

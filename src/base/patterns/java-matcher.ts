@@ -59,6 +59,10 @@ export class JavaMatcher {
     this.#maxSteps = BASE_STEPS + STEPS_PER_CHARACTER * text.length
   }
 
+  get steps(): number {
+    return this.#steps
+  }
+
   matches(): boolean {
     return this.#run(this.#program.start, 0, this.#text.length) !== NONE
   }

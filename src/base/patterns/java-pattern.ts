@@ -14,20 +14,27 @@ export class JavaPattern {
   /** Whether the whole name matches, as `Matcher.matches`. */
   readonly test: (name: string) => boolean
   readonly groupCount: number
+  /** The number of elements after counted repetitions are expanded. */
+  readonly size: number
   readonly #program: Program
   readonly #groupNames: ReadonlyMap<string, number>
 
   constructor(source: string) {
     const { root, groupCount, groupNames, hasBackreference } = parseJavaPattern(source)
-    this.#program = { source, start: compileJavaPattern(root), hasBackreference }
+    const { start, size } = compileJavaPattern(root)
+    this.#program = { source, start, hasBackreference }
+    this.size = size
     this.groupCount = groupCount
     this.#groupNames = groupNames
     this.test = cacheByName((name) => new JavaMatcher(this.#program, name).matches())
   }
 
-  /** Whether any part of the text matches, as `Matcher.find`. */
-  occursIn(text: string): boolean {
-    return new JavaMatcher(this.#program, text).find() !== null
+  /** Whether any part of the text matches, as `Matcher.find`. `onSteps` receives the cost. */
+  occursIn(text: string, onSteps?: (steps: number) => void): boolean {
+    const matcher = new JavaMatcher(this.#program, text)
+    const isFound = matcher.find() !== null
+    onSteps?.(matcher.steps)
+    return isFound
   }
 
   /** As `Matcher.replaceFirst`: `$1` and `${name}` insert groups, and a backslash escapes. */
