@@ -97,7 +97,8 @@ export interface LogicalType {
 }
 
 export function logicalTypeOf(schema: Schema): LogicalType | null {
-  return schema.name === null ? null : (LOGICAL_TYPES[schema.name] ?? null)
+  const { name } = schema
+  return name !== null && Object.hasOwn(LOGICAL_TYPES, name) ? (LOGICAL_TYPES[name] ?? null) : null
 }
 
 export function dateSchema(options: SchemaOptions = {}): Schema {
