@@ -181,7 +181,7 @@ export class JsonWriter {
   }
 }
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   if (PLAIN.test(text)) return `"${text}"`
   return JSON.stringify(text).replace(ESCAPED, (match) => {
     if (match === '\\\\') return match
