@@ -3,12 +3,15 @@ import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 
 /** Each match has a step limit, but a schema can ask for any number of matches. */
 const PATTERN_STEPS_PER_STEP = 10
+/** A pattern that counted repetitions expand further is cached only as long as the budget lives. */
+const MAX_CACHED_EXPANSION = 50
 
 /** Bounds one comparison or validation. It calls `fail` with the limit that was exceeded. */
 export class WorkBudget {
   readonly #maxSteps: number
   readonly #fail: (problem: string) => never
   readonly #patterns: Map<string, JavaPattern>
+  readonly #largePatterns = new Map<string, JavaPattern>()
   #steps = 0
 
   /** `patterns` caches the compiled patterns. */
@@ -31,11 +34,13 @@ export class WorkBudget {
   matches(source: string, text: string): boolean {
     const spend = (steps: number): void => this.spend(steps / PATTERN_STEPS_PER_STEP)
     try {
-      let pattern = this.#patterns.get(source)
+      let pattern = this.#patterns.get(source) ?? this.#largePatterns.get(source)
       if (pattern === undefined) {
         pattern = new JavaPattern(source)
-        spend(pattern.size)
-        this.#patterns.set(source, pattern)
+        this.spend(pattern.size)
+        const isLarge = pattern.size > MAX_CACHED_EXPANSION * source.length
+        const cache = isLarge ? this.#largePatterns : this.#patterns
+        cache.set(source, pattern)
       }
       spend(text.length)
       return pattern.occursIn(text, spend)
