@@ -96,8 +96,8 @@ export interface LogicalType {
   fromBase(schema: Schema, value: Value): Value
 }
 
-export function logicalTypeOf(schema: Schema): LogicalType | null {
-  return schema.name === null ? null : (LOGICAL_TYPES[schema.name] ?? null)
+export function logicalTypeOf({ name }: Schema): LogicalType | null {
+  return name !== null && Object.hasOwn(LOGICAL_TYPES, name) ? (LOGICAL_TYPES[name] ?? null) : null
 }
 
 export function dateSchema(options: SchemaOptions = {}): Schema {
