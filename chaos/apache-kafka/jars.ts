@@ -25,16 +25,27 @@ export async function jarsDirectory(
   env: NodeJS.ProcessEnv,
   onNotice: (text: string) => void,
 ): Promise<string> {
-  const pomHash = createHash('sha256').update(readFileSync(POM)).digest('hex').slice(0, 8)
-  const directory = join(cacheDirectory(env), `apache-kafka-${kafkaVersion()}-${pomHash}`)
+  return downloadJars(POM, `Apache Kafka ${kafkaVersion()}`, env, onNotice)
+}
+
+/** Like `jarsDirectory`, for the dependencies of any POM. `title` names the cached directory. */
+export async function downloadJars(
+  pom: string,
+  title: string,
+  env: NodeJS.ProcessEnv,
+  onNotice: (text: string) => void,
+): Promise<string> {
+  const pomHash = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 8)
+  const name = title.toLowerCase().replaceAll(' ', '-')
+  const directory = join(cacheDirectory(env), `${name}-${pomHash}`)
   if (existsSync(directory)) return directory
   const maven = findMaven(env)
-  onNotice(`Downloading Apache Kafka ${kafkaVersion()} to ${directory} (first run only)`)
+  onNotice(`Downloading ${title} to ${directory} (first run only)`)
   // The directory is renamed at the end, so that an interrupted download never looks complete.
   const partial = `${directory}.${process.pid}`
   mkdirSync(partial, { recursive: true })
   try {
-    const options = ['--batch-mode', '--quiet', '--file', POM, '-DincludeScope=runtime']
+    const options = ['--batch-mode', '--quiet', '--file', pom, '-DincludeScope=runtime']
     const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`]
     await new LaunchedProcess([maven, ...options, ...goal], { name: 'Maven', env }).succeeded()
     if (!existsSync(directory)) renameSync(partial, directory)
