@@ -1,0 +1,141 @@
+import { describe, expect, it } from 'vitest'
+import { parseAvroSchema } from '../../../../../registry/formats/avro/avro-schema.ts'
+import { InvalidSchemaError } from '../../../../../registry/formats/schema-format.ts'
+import { avro, doubling, LINKED_LIST, record } from './avro-samples.ts'
+
+const color = (symbols: string[], more = {}): object => ({
+  type: 'enum',
+  name: 'C',
+  symbols,
+  ...more,
+})
+
+describe('Avro schema text', () => {
+  it('is printed like Java, with exact defaults', () => {
+    const schema = parseAvroSchema(
+      `{ /* "a" */ "fields": [\r\n{"default": 9223372036854775807, "type": {"type": "long"}, "name": "n"}, // b\r\n
+       {"name": "d", "type": "double", "default": 1e10, "doc": "http://x"}], "z": 1, "name": "a.b.R", "type": "record" } `,
+    )
+    expect(schema.name).toBe('a.b.R')
+    expect(schema.canonicalText).toBe(
+      '{"type":"record","name":"R","namespace":"a.b","fields":[{"name":"n","type":"long","default":9223372036854775807},' +
+        '{"name":"d","type":"double","doc":"http://x","default":1.0E10}],"z":1}',
+    )
+    expect(schema.decode(schema.encode({}))).toEqual({ n: 2n ** 63n - 1n, d: 1e10 })
+  })
+
+  it('is normalized by sorting properties and aliases', () => {
+    const decimal = { type: 'bytes', a: 1, scale: 2, precision: 4, logicalType: 'decimal' }
+    const fields = record('R', ['p', decimal], ['d', 'double', { default: 1, aliases: ['y', 'x'] }])
+    const text = avro({ z: { b: 1, a: 2 }, k: 0, doc: '', ...fields }).normalizedText()
+    expect(text).toBe(
+      '{"type":"record","name":"R","fields":[{"name":"p","type":{"type":"bytes","logicalType":"decimal","precision":4,"scale":2,"a":1}},' +
+        '{"name":"d","type":"double","default":1.0,"aliases":["x","y"]}],"k":0,"z":{"a":2,"b":1}}',
+    )
+    expect(parseAvroSchema(text).normalizedText()).toBe(text)
+  })
+
+  it('refers to imported types by name, even if two imports define the same type', () => {
+    const imports = ['A', 'B'].map((name) => ({
+      name,
+      text: JSON.stringify(record(name, ['c', color(['RED'])])),
+    }))
+    const schema = avro(['A', 'B'], { imports })
+    expect(schema.canonicalText).toBe('["A","B"]')
+    expect(schema.decodeJson(schema.encode({ B: { c: 'RED' } }))).toBe('{"B":{"c":"RED"}}')
+    const inlined = avro(record('R', ['c', 'C']), { imports }).canonicalText
+    expect(parseAvroSchema(inlined, { imports }).canonicalText).toBe(inlined)
+  })
+
+  it('moves a definition to its first use', () => {
+    expect(avro(record('R', ['a', 'C'], ['b', color(['X'])])).canonicalText).toBe(
+      JSON.stringify(record('R', ['a', color(['X'])], ['b', 'C'])),
+    )
+  })
+
+  it('has its defaults validated only if it is new', () => {
+    const json = record('R', ['a', 'int', { default: 'one' }])
+    expect(() => avro(json, { isNew: true })).toThrow('Invalid default for field a of R')
+    expect(() => avro(json).encode({})).toThrow('at a: expected int, found a string')
+    expect(avro(record('R', ['a', ['null', 'int'], { default: 1 }]), { isNew: true }).name).toBe(
+      'R',
+    )
+  })
+
+  const nested = (depth: number): string =>
+    `${'{"type":"array","items":'.repeat(depth)}"int"${'}'.repeat(depth)}`
+  const chain = Array.from({ length: 5000 }, (_, n) =>
+    record(`R${n}`, ['a', ['null', `R${n + 1}`]]),
+  )
+
+  it.each([
+    ['not valid JSON', '{"type"'],
+    ['Undefined type "constructor"', '"constructor"'],
+    ['found null', 'null'],
+    ['"items" is missing', { type: 'array' }],
+    ['Invalid field name', record('R', ['a;throw 1', 'int'])],
+    ['Invalid namespace part', record('a-b.R')],
+    ['Duplicate field', record('R', ['a', 'int'], ['a', 'int'])],
+    ['Duplicate type in a union', ['int', 'int']],
+    ['another union', [['int']]],
+    ['Duplicate enum symbol', color(['A', 'A'])],
+    ['one of its symbols', color(['A'], { default: 'B' })],
+    ['non-negative int', '{"type":"fixed","name":"F","size":1.5}'],
+    ['two different definitions', record('R', ['a', color(['A'])], ['b', color(['B'])])],
+    ['always contains itself', record('A', ['x', ['null', record('B', ['a', 'A'])]], ['b', 'B'])],
+    ['defaults are cyclic', record('R', ['a', ['null', 'R'], { default: {} }])],
+    ['too complex to validate', doubling(40, 'null', { default: {} })],
+    ['nested more than 100 deep', nested(101)],
+    ['nested more than 100 deep', chain],
+    ['nesting depth', nested(30_000)],
+  ])('is rejected with "%s"', (message, json) => {
+    const parse = (): unknown =>
+      parseAvroSchema(typeof json === 'string' ? json : JSON.stringify(json), { isNew: true })
+    expect(parse).toThrow(InvalidSchemaError)
+    expect(parse).toThrow(message)
+  })
+})
+
+describe('Avro compatibility', () => {
+  const compare = (reader: unknown, writer: unknown) =>
+    avro(reader).findIncompatibilities(avro(writer), { reader: 'old' })
+
+  it.each([
+    ['double', 'long'],
+    [['null', 'long'], 'int'],
+    [color(['A'], { default: 'A' }), color(['A', 'B'])],
+    [
+      { ...record('New', ['b', 'int', { aliases: ['a'] }]), aliases: ['R'] },
+      record('R', ['a', 'int']),
+    ],
+    [LINKED_LIST, LINKED_LIST],
+    [doubling(40, 'long'), doubling(40, 'int')],
+  ])('accepts pair %#', (reader, writer) => {
+    expect(compare(reader, writer)).toEqual([])
+  })
+
+  it.each([
+    ['TYPE_MISMATCH', '/fields/0/type', record('R', ['a', 'int']), record('R', ['a', 'long'])],
+    ['NAME_MISMATCH', '/name', record('R'), record('S')],
+    ['MISSING_ENUM_SYMBOLS', '/symbols', color(['A']), color(['B'])],
+    ['MISSING_UNION_BRANCH', '/1', ['int'], ['int', 'null']],
+    ['READER_FIELD_MISSING_DEFAULT_VALUE', '/fields/0', record('R', ['a', 'int']), record('R')],
+    ['FIXED_SIZE_MISMATCH', '/size', ...[1, 2].map((size) => ({ type: 'fixed', name: 'F', size }))],
+  ])('reports %s at %s', (errorType, path, reader?: unknown, writer?: unknown) => {
+    const description: unknown = expect.stringContaining(`path '${path}'`)
+    expect(compare(reader, writer)).toMatchObject([{ errorType, description }])
+  })
+
+  it('names the reader as requested', () => {
+    expect(compare('int', 'long')[0]?.description).toMatch(/in the old schema .* the new schema$/)
+  })
+
+  it('handles a union of 1,000 records', () => {
+    const events = Array.from({ length: 1000 }, (_, n) => record(`E${n}`, ['id', 'long']))
+    expect(compare(events, events)).toEqual([])
+  })
+
+  it('rejects a pair with exponentially many differences', () => {
+    expect(() => compare(doubling(40, 'int'), doubling(40, 'long'))).toThrow(InvalidSchemaError)
+  })
+})
