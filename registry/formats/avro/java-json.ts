@@ -55,7 +55,8 @@ export function printDouble(value: number): string {
 /** Returns the number with the fewest digits that rounds to the same 32-bit float. */
 export function shortenFloat(value: number): number {
   const float = Math.fround(value)
-  for (let digits = 1; digits < 10 && float !== 0; digits += 1) {
+  if (float === 0) return float
+  for (let digits = 1; digits < 10; digits += 1) {
     const short = Number(float.toPrecision(digits))
     if (Math.fround(short) === float) return short
   }

@@ -124,7 +124,7 @@ describe('Connect to Avro', () => {
   })
 
   it('writes schemaless data as Anything', () => {
-    const json = jsonConverterPlugin.create({ 'schemas.enable': 'false' })
+    const json = jsonConverterPlugin.create({ 'schemas.enable': 'false' }, 'value')
     const text = '{"a":[1,2.0,null,"x",true,9007199254740993],"b":{"c":1.0}}'
     const { json: schema, data } = write(null, json.toConnectData('t', Buffer.from(text)).value)
     expect(schema).toMatchObject({ name: 'Anything' })

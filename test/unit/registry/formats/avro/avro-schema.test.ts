@@ -97,6 +97,7 @@ describe('Avro schema text', () => {
 })
 
 describe('Avro compatibility', () => {
+  const fixed = (size: number): object => ({ type: 'fixed', name: 'F', size })
   const compare = (reader: unknown, writer: unknown) =>
     avro(reader).findIncompatibilities(avro(writer), { reader: 'old' })
 
@@ -120,8 +121,8 @@ describe('Avro compatibility', () => {
     ['MISSING_ENUM_SYMBOLS', '/symbols', color(['A']), color(['B'])],
     ['MISSING_UNION_BRANCH', '/1', ['int'], ['int', 'null']],
     ['READER_FIELD_MISSING_DEFAULT_VALUE', '/fields/0', record('R', ['a', 'int']), record('R')],
-    ['FIXED_SIZE_MISMATCH', '/size', ...[1, 2].map((size) => ({ type: 'fixed', name: 'F', size }))],
-  ])('reports %s at %s', (errorType, path, reader?: unknown, writer?: unknown) => {
+    ['FIXED_SIZE_MISMATCH', '/size', fixed(1), fixed(2)],
+  ])('reports %s at %s', (errorType, path, reader, writer) => {
     const description: unknown = expect.stringContaining(`path '${path}'`)
     expect(compare(reader, writer)).toMatchObject([{ errorType, description }])
   })
