@@ -96,8 +96,7 @@ export interface LogicalType {
   fromBase(schema: Schema, value: Value): Value
 }
 
-export function logicalTypeOf(schema: Schema): LogicalType | null {
-  const { name } = schema
+export function logicalTypeOf({ name }: Schema): LogicalType | null {
   return name !== null && Object.hasOwn(LOGICAL_TYPES, name) ? (LOGICAL_TYPES[name] ?? null) : null
 }
 
