@@ -1,11 +1,11 @@
 import type { ClientPorts } from '../src/client/index.ts'
-import type { Plugin, Properties } from './api/plugin-types.ts'
+import type { AnyPlugin, Properties } from './api/plugin-types.ts'
 import type { RestApi } from './herder/rest-api.ts'
 import { StandaloneHerder } from './herder/standalone.ts'
 import { Loggers, type LogLevel } from './common/loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
 import { OffsetFile } from './main/offset-file.ts'
-import { loadPlugins } from './main/plugin-path.ts'
+import { loadPlugins, type LoadedPlugins } from './main/plugin-path.ts'
 import { PluginThreads } from './main/plugin-threads.ts'
 import { builtinPlugins } from './main/builtin-plugins.ts'
 import { checkConverters } from './runtime/task-plugins.ts'
@@ -57,7 +57,9 @@ export interface StartStandaloneOptions {
   readonly initialStates?: ReadonlyMap<string, TargetState>
   readonly ports: ClientPorts
   /** Connectors, converters and transforms in addition to the built-in ones. */
-  readonly plugins?: readonly Plugin[]
+  readonly plugins?: readonly AnyPlugin[]
+  /** Plugins that behave as if they came first on `plugin.path`. */
+  readonly bundled?: LoadedPlugins
   /** Stores source offsets instead of the file named by `offset.storage.file.filename`. */
   readonly offsets?: OffsetStore
   /** Serves the REST API on `listeners`; see `connect/rest`. Default: no REST API. */
@@ -100,7 +102,7 @@ async function startWorker(
   const loggers = new Loggers(ports.clock, options.logLevel)
   const emit = loggers.filter(redactEvents(redactor, options.onEvent))
   options.onPhase?.('worker')
-  const loaded = await loadPlugins(workerProperties, emit)
+  const loaded = await loadPlugins(workerProperties, emit, options.bundled)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const log = createWorkerLogger(emit, null)
   const resolved = await resolveWorkerProperties(workerProperties, plugins, log)

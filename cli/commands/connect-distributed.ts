@@ -6,6 +6,7 @@ import {
   type DistributedWorker,
 } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
+import { bundle } from '../../connectors/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
@@ -101,6 +102,7 @@ async function startOrExplain(
         events: workerClientEvents(flags),
       },
       rest: new RestServer(),
+      bundled: bundle,
       redactor,
       client: new HttpInterWorkerClient(workerProperties),
       ...workerLogging(flags),

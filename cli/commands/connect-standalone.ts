@@ -7,6 +7,7 @@ import {
   type StartPhase,
 } from '../../connect/index.ts'
 import { RestServer } from '../../connect/rest/index.ts'
+import { bundle } from '../../connectors/index.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
@@ -110,6 +111,7 @@ async function startOrExplain(
         events: workerClientEvents(flags),
       },
       rest: new RestServer(),
+      bundled: bundle,
       redactor,
       ...workerLogging(flags),
       onPhase: (reached) => {

@@ -248,6 +248,23 @@ export interface SinkConnector extends Connector {
 export interface Converter {
   fromConnectData(topic: string, schema: Schema | null, value: Value): Buffer | null
   toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue
+  /** Called when the task has stopped, if it used the converter for keys or values. */
+  close?(): void
+}
+
+/**
+ * A converter that may return a promise, for example while it fetches a schema. The task waits for
+ * it before converting the next record, and handles a rejection like a thrown error.
+ */
+export interface AsyncConverter {
+  fromConnectData(
+    topic: string,
+    schema: Schema | null,
+    value: Value,
+  ): Buffer | null | Promise<Buffer | null>
+  toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue | Promise<SchemaAndValue>
+  /** Called when the task has stopped. It should cancel the conversions that are still pending. */
+  close?(): void
 }
 
 export interface HeaderConverter {
@@ -317,6 +334,21 @@ export interface ConverterPlugin extends PluginBase {
   create(properties: Properties, use: ConverterUse): Converter & HeaderConverter
 }
 
+export interface ConverterContext {
+  /** Reports a setting that has no effect. */
+  warn(message: string): void
+}
+
+/** A converter for keys and values only. It is rejected as a `header.converter`. */
+export interface AsyncConverterPlugin extends PluginBase {
+  readonly kind: 'converter'
+  readonly convertsHeaders: false
+  /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
+  create(properties: Properties, use: 'key' | 'value', context: ConverterContext): AsyncConverter
+  /** Checks settings that are valid according to `config`, when a connector is validated. */
+  validate?(properties: Properties): readonly Pick<SettingReport, 'name' | 'errors'>[]
+}
+
 export interface HeaderConverterPlugin extends PluginBase {
   readonly kind: 'header-converter'
   create(properties: Properties): HeaderConverter
@@ -346,3 +378,5 @@ export type Plugin =
   | TransformPlugin
   | PredicatePlugin
   | ConfigProviderPlugin
+/** Every plugin that a worker accepts. The converters in `Plugin` are all synchronous. */
+export type AnyPlugin = Plugin | AsyncConverterPlugin

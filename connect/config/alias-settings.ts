@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import { validateNullableValue, type RawConfigValues } from '../../src/base/config-validation.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
-import type { Plugin } from '../api/plugin-types.ts'
+import type { AnyPlugin } from '../api/plugin-types.ts'
 import { setting } from '../api/plugin-definition.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
@@ -109,7 +109,7 @@ function lacksPredicate(prefix: string, raw: RawConfigValues): boolean {
 
 /** Prefixes a plugin's settings, like Java's ConfigDef.embed. */
 function embedded(
-  plugin: Plugin,
+  plugin: AnyPlugin,
   prefix: string,
   group: string,
   firstOrder: number,

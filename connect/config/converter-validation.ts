@@ -6,8 +6,21 @@ import {
 } from '../../src/base/config-validation.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { wrongKindMessage } from './alias-settings.ts'
+import { withConverterDefaults } from './converter-defaults.ts'
+import { addError } from './distributed-checks.ts'
+import { withoutNulls } from './null-values.ts'
+import { redactText } from '../../src/base/redaction.ts'
+import type { ValidationContext } from './validation-context.ts'
 import { buildResult, type ValidationResult } from './validation-result.ts'
-import { classesOf, classNamed, ownSettings, versionProblem } from './plugin-settings.ts'
+import {
+  classesOf,
+  classNamed,
+  convertsHeaders,
+  headerConverters,
+  noHeadersMessage,
+  ownSettings,
+  versionProblem,
+} from './plugin-settings.ts'
 import type { WorkerConfig } from './worker-config.ts'
 
 export type ConverterSettingName = 'key.converter' | 'value.converter' | 'header.converter'
@@ -27,14 +40,18 @@ export function converterKeys(
   const classExists = chosen === null || classNamed(plugins, chosen.trim()) !== null
   const wanted = raw[`${name}.plugin.version`] ?? null
   const versionError = chosen === null || used === null ? null : versionProblem(used, wanted)
-  const classes = classesOf(plugins, kinds).map(({ className }) => className)
-  const interfaceName = name === 'header.converter' ? 'HeaderConverter' : 'Converter'
+  const isHeader = name === 'header.converter'
+  const usable = isHeader ? headerConverters(plugins) : classesOf(plugins, kinds)
+  const classes = usable.map(({ className }) => className)
+  const headerError =
+    isHeader && used !== null && !convertsHeaders(used) ? noHeadersMessage(used) : null
+  const interfaceName = isHeader ? 'HeaderConverter' : 'Converter'
   return common.flatMap((key): readonly ConfigKey[] => {
     if (key.name === name) {
       const about = { ...key.about, recommender: { validValues: () => classes } }
       const check: ConfigKey['check'] = (value) =>
         value === null || plugins.lookUp(kinds, String(value)) !== null
-          ? versionError
+          ? (headerError ?? versionError)
           : wrongKindMessage(String(value), interfaceName)
       return [{ ...key, defaultValue: inherited?.className ?? null, about, check }]
     }
@@ -52,7 +69,7 @@ export function converterKeys(
 export function checkConverters(
   results: ReadonlyMap<string, ValidatedConfigValue>,
   raw: RawConfigValues,
-  plugins: Plugins,
+  { worker, plugins }: ValidationContext,
 ): readonly ValidationResult[] {
   const names = ['header.converter', 'key.converter', 'value.converter'] as const
   return names.flatMap((name) => {
@@ -66,7 +83,23 @@ export function checkConverters(
       .filter(([each]) => each.startsWith(prefix))
       .map(([each, value]) => [each.slice(prefix.length), value] as const)
     const type = name.slice(0, name.indexOf('.'))
-    const values = validateConfigs(keys, { 'converter.type': type, ...Object.fromEntries(own) })
+    const given = Object.fromEntries(own)
+    const settings =
+      type === 'header'
+        ? withoutNulls(given)
+        : withConverterDefaults(worker, plugin, withoutNulls(given))
+    // The response shows the values, and the caller must not learn a password in a default URL.
+    const shown = Object.entries(settings).map(([each, text]) => [each, redactText(text)] as const)
+    const values = validateConfigs(keys, {
+      'converter.type': type,
+      ...Object.fromEntries(shown),
+      ...given,
+    })
+    const isValid = [...values.values()].every(({ errors }) => errors.length === 0)
+    const reports = isValid && !convertsHeaders(plugin) ? (plugin.validate?.(settings) ?? []) : []
+    for (const { name: setting, errors = [] } of reports) {
+      for (const error of errors) addError(values, setting, null, error)
+    }
     return [buildResult(keys, [...values.values()], prefix)]
   })
 }

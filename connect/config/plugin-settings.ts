@@ -1,6 +1,6 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
-import type { Plugin } from '../api/plugin-types.ts'
+import type { AnyPlugin, AsyncConverterPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
 import { setting } from '../api/plugin-definition.ts'
 import type { Plugins } from '../plugins/plugins.ts'
@@ -20,9 +20,9 @@ const LISTED = [
   ['predicate', 'predicate'],
   ['converter', 'converter'],
   ['header-converter', 'header_converter'],
-] as const satisfies readonly (readonly [Plugin['kind'], PluginInfo['type']])[]
+] as const satisfies readonly (readonly [AnyPlugin['kind'], PluginInfo['type']])[]
 
-export const ALL_KINDS: readonly Plugin['kind'][] = [
+export const ALL_KINDS: readonly AnyPlugin['kind'][] = [
   'source',
   'sink',
   'converter',
@@ -37,17 +37,34 @@ const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', nul
   documentation: 'Whether keys, values or headers are converted. The worker sets this.',
 })
 
-/** Lists the plugins for the REST API. Every converter is also a header converter. */
+/** Lists the plugins for the REST API. Most converters are also header converters. */
 export function listPlugins(plugins: Plugins): readonly PluginInfo[] {
   return LISTED.flatMap(([kind, type]) =>
-    classesOf(plugins, kind === 'header-converter' ? ['converter', kind] : [kind]).map(
+    (kind === 'header-converter' ? headerConverters(plugins) : classesOf(plugins, [kind])).map(
       ({ className, version }) => ({ class: className, type, version }),
     ),
   )
 }
 
+export function headerConverters(plugins: Plugins): readonly AnyPlugin[] {
+  return classesOf(plugins, ['converter', 'header-converter']).filter(convertsHeaders)
+}
+
+export function convertsHeaders<P extends AnyPlugin>(
+  plugin: P,
+): plugin is Exclude<P, AsyncConverterPlugin> {
+  return Reflect.get(plugin, 'convertsHeaders') !== false
+}
+
+export function noHeadersMessage({ className }: AnyPlugin): string {
+  return `${className} converts only keys and values; use a header converter such as SimpleHeaderConverter`
+}
+
 /** Returns the plugins of these kinds, sorted by class name. */
-export function classesOf(plugins: Plugins, kinds: readonly Plugin['kind'][]): readonly Plugin[] {
+export function classesOf(
+  plugins: Plugins,
+  kinds: readonly AnyPlugin['kind'][],
+): readonly AnyPlugin[] {
   return [...plugins.ofKinds(kinds)].sort((a, b) => (a.className < b.className ? -1 : 1))
 }
 
@@ -86,18 +103,21 @@ export function pluginDefinitions(
 }
 
 /** Returns a plugin's own settings, plus `converter.type` for a converter. */
-export function ownSettings(plugin: Plugin): readonly ConfigKey[] {
+export function ownSettings(plugin: AnyPlugin): readonly ConfigKey[] {
   const own = [...plugin.config.keys.values()]
   const isComplete = plugin.kind !== 'converter' || plugin.config.keys.has(CONVERTER_TYPE.name)
   return isComplete ? own : [CONVERTER_TYPE, ...own]
 }
 
 /** Returns Kafka's error message if the plugin's version is out of range, otherwise null. */
-export function versionProblem(plugin: Plugin, wanted: string | null): string | null {
+export function versionProblem(plugin: AnyPlugin, wanted: string | null): string | null {
   const range = VersionRange.parse(wanted)
   if (range === null || range.includes(plugin.version)) return null
   // A class that converts values and headers is counted twice in Java.
-  const versions = plugin.kind === 'converter' ? [plugin.version, plugin.version] : [plugin.version]
+  const versions =
+    plugin.kind === 'converter' && convertsHeaders(plugin)
+      ? [plugin.version, plugin.version]
+      : [plugin.version]
   return `Plugin ${plugin.className} not found that matches the version range ${range.toString()}, available versions: [${versions.join(', ')}]`
 }
 

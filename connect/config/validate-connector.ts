@@ -48,7 +48,7 @@ export async function validateConnector(
   checkKind(results, raw, plugin, context)
   rejectNulls(results, raw)
   const own = await validatePluginSettings(plugin, raw, context)
-  const converters = checkConverters(results, raw, context.plugins)
+  const converters = checkConverters(results, raw, context)
   const infos = [
     buildResult([...keys, ...plugin.config.keys.values()], [...results.values(), ...own]),
     ...checkClientOverrides(plugin, raw, context),

@@ -33,6 +33,8 @@ const STANDALONE_FILE = 'offset.storage.file.filename'
 export interface WorkerConfig {
   readonly config: Config
   readonly properties: Properties
+  /** See `withConverterDefaults`. */
+  readonly converterDefaults?: Properties
 }
 
 /** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */

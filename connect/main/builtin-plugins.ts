@@ -1,6 +1,5 @@
 import type { Plugin } from '../api/plugin-types.ts'
 import { configProviderPlugins } from './config-providers.ts'
-import { datagenSourcePlugin } from '../connectors/datagen-source.ts'
 import { httpSinkPlugin } from '../connectors/http-sink.ts'
 import { mockSinkPlugin, mockSourcePlugin } from '../connectors/mock-connectors.ts'
 import { schemaSourcePlugin } from '../connectors/schema-source.ts'
@@ -22,7 +21,6 @@ export const builtinPlugins: readonly Plugin[] = [
   verifiableSource(printLine),
   verifiableSink(printLine),
   schemaSourcePlugin,
-  datagenSourcePlugin,
   httpSinkPlugin,
   jsonConverterPlugin,
   stringConverterPlugin,

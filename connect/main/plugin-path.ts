@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, extname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
-import type { Plugin, Properties } from '../api/plugin-types.ts'
+import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
 import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 
@@ -13,23 +13,24 @@ const PACKAGE_NAME = /^(@[\w.-]+\/)?[\w][\w.-]*$/
 const CONDITIONS = new Set(['node', 'import', 'module-sync', 'default'])
 
 export interface LoadedPlugins {
-  readonly plugins: readonly Plugin[]
+  readonly plugins: readonly AnyPlugin[]
   /** The URLs of the modules that export the plugins, for loading them in threads. */
   readonly modules: readonly string[]
 }
 
 /**
- * Loads the plugins on `plugin.path`, which may list files, package names, package directories and
- * directories of plugins. Never rejects: a load failure is logged, and connectors that need the
- * plugin fail later.
+ * Returns the bundled plugins and those on `plugin.path`, which may list files, package names,
+ * package directories and directories of plugins. Never rejects: a load failure is logged, and
+ * connectors that need the plugin fail later.
  */
 export async function loadPlugins(
   worker: Properties,
   emit: WorkerEventListener,
+  bundled: LoadedPlugins = { plugins: [], modules: [] },
 ): Promise<LoadedPlugins> {
   const log = createWorkerLogger(emit, null)
-  const plugins: Plugin[] = []
-  const modules: string[] = []
+  const plugins = [...bundled.plugins]
+  const modules = [...bundled.modules]
   const entries = (worker['plugin.path'] ?? '').split(',').map((entry) => entry.trim())
   for (const entry of entries.filter((each) => each !== '')) {
     const { files, problem } = filesOf(entry)

@@ -150,6 +150,7 @@ class TaskThread {
     return {
       id,
       workerProperties: worker.properties,
+      converterDefaults: worker.converterDefaults ?? {},
       connectorProperties,
       taskProperties,
       secrets: this.#task.redactor.secrets,

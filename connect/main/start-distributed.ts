@@ -1,6 +1,6 @@
 import type { ClientPorts } from '../../src/client/index.ts'
-import type { Plugin, Properties } from '../api/plugin-types.ts'
-import { loadPlugins } from './plugin-path.ts'
+import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
+import { loadPlugins, type LoadedPlugins } from './plugin-path.ts'
 import { parseDistributedConfig } from '../config/worker-config.ts'
 import { DistributedHerder } from '../herder/distributed/distributed-herder.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
@@ -30,7 +30,11 @@ export interface StartDistributedOptions {
   /** Sends internal requests to the leader. */
   readonly client: InterWorkerClient
   /** Connectors, converters and transforms in addition to the built-in ones. */
-  readonly plugins?: readonly Plugin[]
+  readonly plugins?: readonly AnyPlugin[]
+  /** Plugins that behave as if they came first on `plugin.path`. */
+  readonly bundled?: LoadedPlugins
+  /** Settings for key and value converters that define `schema.registry.url` and have none. */
+  readonly converterDefaults?: Properties
   /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
   readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
@@ -73,12 +77,14 @@ async function startWorker(
     redactEvents(redactor, options.onEvent),
     redactEvents(redactor, options.onSuppressedEvent),
   )
-  const loaded = await loadPlugins(workerProperties, emit)
+  const loaded = await loadPlugins(workerProperties, emit, options.bundled)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const log = createWorkerLogger(emit, null)
   const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
   collectSecrets(redactor, plugins, workerProperties, resolved)
-  const worker = parseDistributedConfig(resolved, log)
+  const { converterDefaults = {} } = options
+  redactor.addSettings(converterDefaults)
+  const worker = { ...parseDistributedConfig(resolved, log), converterDefaults }
   checkConverters(worker, plugins)
   client.configure?.(worker.properties)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit, redactor)

@@ -91,7 +91,7 @@ async function create(): Promise<CreatedTask> {
     ...(await loadThreadPlugins(data.modules, className)),
   ])
   const parse = data.isDistributed ? parseDistributedConfig : parseStandaloneConfig
-  const worker = parse(workerProperties, quiet)
+  const worker = { ...parse(workerProperties, quiet), converterDefaults: data.converterDefaults }
   const emit: WorkerEventListener = (event) => post({ kind: 'event', event })
   const warn = (message: string): void =>
     createWorkerLogger(emit, id.connector).emit('warning', 'warn', message)

@@ -9,6 +9,7 @@ import type { WorkerEvent } from '../common/worker-event.ts'
 export interface ThreadData {
   readonly id: TaskId
   readonly workerProperties: Properties
+  readonly converterDefaults: Properties
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
   /** The `secrets` of the worker's redactor, for the headers of dead letters. */

@@ -1,5 +1,5 @@
 import { ConfigError } from '../../src/base/errors.ts'
-import type { ConnectorPlugin, Plugin } from '../api/plugin-types.ts'
+import type { ConnectorPlugin, AnyPlugin } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
 import { Plugins } from '../plugins/plugins.ts'
 
@@ -7,7 +7,7 @@ import { Plugins } from '../plugins/plugins.ts'
 export async function loadThreadPlugins(
   modules: readonly string[],
   className: string,
-): Promise<readonly Plugin[]> {
+): Promise<readonly AnyPlugin[]> {
   const plugins = await load(modules)
   await findConnector(plugins, className)
   return plugins
@@ -21,7 +21,7 @@ export async function loadThreadConnector(
   return await findConnector(await load(modules), className)
 }
 
-async function load(modules: readonly string[]): Promise<readonly Plugin[]> {
+async function load(modules: readonly string[]): Promise<readonly AnyPlugin[]> {
   const loaded = await Promise.all(
     modules.map((url) => import(url) as Promise<Readonly<Record<string, unknown>>>),
   )
@@ -29,7 +29,7 @@ async function load(modules: readonly string[]): Promise<readonly Plugin[]> {
 }
 
 async function findConnector(
-  plugins: readonly Plugin[],
+  plugins: readonly AnyPlugin[],
   className: string,
 ): Promise<ConnectorPlugin> {
   const own = new Plugins(plugins).lookUp(['source', 'sink'], className)

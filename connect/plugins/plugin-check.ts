@@ -1,6 +1,6 @@
-import type { Plugin } from '../api/plugin-types.ts'
+import type { AnyPlugin } from '../api/plugin-types.ts'
 
-const REQUIRED_METHODS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
+const REQUIRED_METHODS: Readonly<Record<AnyPlugin['kind'], readonly string[]>> = {
   source: ['create', 'createTask'],
   sink: ['create', 'createTask'],
   converter: ['create'],
@@ -11,20 +11,20 @@ const REQUIRED_METHODS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
 }
 
 export interface ModulePlugins {
-  readonly plugins: readonly Plugin[]
+  readonly plugins: readonly AnyPlugin[]
   /** One message for each export that has a `kind` but is not a valid plugin. */
   readonly problems: readonly string[]
 }
 
 /** Finds the plugins that a module exports, individually or in arrays. */
 export function pluginsOfModule(exported: Readonly<Record<string, unknown>>): ModulePlugins {
-  const plugins = new Set<Plugin>()
+  const plugins = new Set<AnyPlugin>()
   const problems: string[] = []
   for (const [name, value] of Object.entries(exported)) {
     for (const item of Array.isArray(value) ? (value as readonly unknown[]) : [value]) {
       if (typeof item !== 'object' || item === null || !('kind' in item)) continue
       const problem = findProblem(item)
-      if (problem === null) plugins.add(item as Plugin)
+      if (problem === null) plugins.add(item as AnyPlugin)
       else problems.push(`its export ${name} ${problem}`)
     }
   }
@@ -35,7 +35,7 @@ function findProblem(candidate: Readonly<Record<string, unknown>>): string | nul
   const { kind, className, version, config } = candidate
   const methods =
     typeof kind === 'string' && kind in REQUIRED_METHODS
-      ? REQUIRED_METHODS[kind as Plugin['kind']]
+      ? REQUIRED_METHODS[kind as AnyPlugin['kind']]
       : null
   if (methods === null) {
     return `has kind ${JSON.stringify(kind)}, expected one of ${Object.keys(REQUIRED_METHODS).join(', ')}`

@@ -1,8 +1,8 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import type { Plugin } from '../api/plugin-types.ts'
+import type { AnyPlugin } from '../api/plugin-types.ts'
 
-type Kind = Plugin['kind']
+type Kind = AnyPlugin['kind']
 
 /** The name of each kind in error messages. */
 const KIND_NAMES: Readonly<Record<string, string>> = {
@@ -27,10 +27,10 @@ const SUFFIXES: Readonly<Record<Kind, readonly string[]>> = {
 
 /** A worker's plugins, indexed by Java class name and alias. */
 export class Plugins {
-  readonly #plugins: readonly Plugin[]
+  readonly #plugins: readonly AnyPlugin[]
 
   /** A later plugin overrides an earlier one with the same class name. */
-  constructor(plugins: readonly Plugin[]) {
+  constructor(plugins: readonly AnyPlugin[]) {
     this.#plugins = plugins.toReversed()
   }
 
@@ -42,7 +42,7 @@ export class Plugins {
     kinds: readonly K[],
     name: string,
     settingName: string,
-  ): Extract<Plugin, { kind: K }> {
+  ): Extract<AnyPlugin, { kind: K }> {
     const found = this.lookUp(kinds, name)
     if (found !== null) return found
     const ofKind = this.ofKinds(kinds)
@@ -62,13 +62,16 @@ export class Plugins {
   }
 
   /** Like `find`, but returns null if there is no match. */
-  lookUp<K extends Kind>(kinds: readonly K[], name: string): Extract<Plugin, { kind: K }> | null {
+  lookUp<K extends Kind>(
+    kinds: readonly K[],
+    name: string,
+  ): Extract<AnyPlugin, { kind: K }> | null {
     return this.ofKinds(kinds).find((plugin) => namesOf(plugin).includes(name)) ?? null
   }
 
   /** Omits overridden plugins. */
-  ofKinds<K extends Kind>(kinds: readonly K[]): readonly Extract<Plugin, { kind: K }>[] {
-    const isWanted = (plugin: Plugin): plugin is Extract<Plugin, { kind: K }> =>
+  ofKinds<K extends Kind>(kinds: readonly K[]): readonly Extract<AnyPlugin, { kind: K }>[] {
+    const isWanted = (plugin: AnyPlugin): plugin is Extract<AnyPlugin, { kind: K }> =>
       (kinds as readonly string[]).includes(plugin.kind)
     const seen = new Set<string>()
     return this.#plugins.filter(isWanted).filter(({ className }) => {
@@ -79,7 +82,7 @@ export class Plugins {
   }
 }
 
-function namesOf(plugin: Plugin): readonly string[] {
+function namesOf(plugin: AnyPlugin): readonly string[] {
   const simple = simpleName(plugin.className)
   const aliases = SUFFIXES[plugin.kind]
     .filter((suffix) => simple.endsWith(suffix) && simple !== suffix)

@@ -13,14 +13,16 @@ export type StageName =
 export interface Stage<Work> {
   readonly name: StageName
   readonly className: string
-  apply(work: Work): boolean
+  apply(work: Work): boolean | Promise<boolean>
 }
+
+export type StageOutcome = boolean | StageFailure
 
 export class StageFailure {
   readonly stage: Pick<Stage<unknown>, 'name' | 'className'>
   readonly error: Error
   /** Resumes at the failed stage, without repeating earlier ones. */
-  readonly retry: () => boolean | StageFailure
+  readonly retry: () => StageOutcome | Promise<StageOutcome>
 
   constructor(stage: StageFailure['stage'], thrown: unknown, retry: StageFailure['retry']) {
     this.stage = stage
@@ -29,20 +31,55 @@ export class StageFailure {
   }
 }
 
-/** Runs the stages in order. Returns false if one of them dropped the record. */
+/** Runs the stages in order. Returns false if one of them dropped the record. Never rejects. */
 export function runStages<Work>(
   stages: readonly Stage<Work>[],
   work: Work,
   from = 0,
-): boolean | StageFailure {
+): StageOutcome | Promise<StageOutcome> {
   for (let at = from; at < stages.length; at += 1) {
     const stage = stages[at]
     if (stage === undefined) break
     try {
-      if (!stage.apply(work)) return false
+      const result = stage.apply(work)
+      if (result === false) return false
+      if (result !== true) return resumeAfter(result, stage, stages, work, at)
     } catch (error) {
-      return new StageFailure(stage, error, () => runStages(stages, work, at))
+      return failureAt(error, stage, stages, work, at)
     }
   }
   return true
+}
+
+/** Assigns a converter's result when it arrives. As a function, it keeps closures out of stages. */
+export async function assignLater<Work, Name extends keyof Work>(
+  work: Work,
+  name: Name,
+  result: Promise<Work[Name]>,
+): Promise<boolean> {
+  work[name] = await result
+  return true
+}
+
+function resumeAfter<Work>(
+  result: Promise<boolean>,
+  stage: Stage<Work>,
+  stages: readonly Stage<Work>[],
+  work: Work,
+  at: number,
+): Promise<StageOutcome> {
+  return result.then(
+    (isKept) => isKept && runStages(stages, work, at + 1),
+    (error: unknown) => failureAt(error, stage, stages, work, at),
+  )
+}
+
+function failureAt<Work>(
+  error: unknown,
+  stage: Stage<Work>,
+  stages: readonly Stage<Work>[],
+  work: Work,
+  at: number,
+): StageFailure {
+  return new StageFailure(stage, error, () => runStages(stages, work, at))
 }

@@ -11,17 +11,19 @@ export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedT
   const { config, properties, id, lifecycle, onState, onTopicUsed } = spec
   const { plugin } = config
   const logger = `org.apache.kafka.connect.runtime.Worker${plugin.kind === 'sink' ? 'Sink' : 'Source'}Task`
+  const log = createWorkerLogger(emit, id.connector, id.task, logger)
+  const warn = (message: string): void => log.emit('setting.ignored', 'warn', message)
   const options: Omit<TaskOptions, 'deadLetters'> = {
     id,
     className: plugin.className,
     properties,
-    ...createTaskPlugins(worker, config, plugins),
+    ...createTaskPlugins(worker, config, plugins, { warn }),
     errors: config.errors,
     commitIntervalMs: worker.config.long('offset.flush.interval.ms'),
     commitTimeoutMs: worker.config.long('offset.flush.timeout.ms'),
     clock,
     random,
-    log: createWorkerLogger(emit, id.connector, id.task, logger),
+    log,
     lifecycle,
     onState,
     onTopicUsed,

@@ -1,6 +1,6 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Random } from '../../src/ports/random.ts'
-import type { Converter, HeaderConverter, Properties, Transform } from '../api/plugin-types.ts'
+import type { AsyncConverter, HeaderConverter, Properties, Transform } from '../api/plugin-types.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
@@ -25,8 +25,8 @@ export interface TaskOptions {
   readonly className: string
   /** The task config, which is passed to `start`. */
   readonly properties: Properties
-  readonly keyConverter: NamedPlugin<Converter>
-  readonly valueConverter: NamedPlugin<Converter>
+  readonly keyConverter: NamedPlugin<AsyncConverter>
+  readonly valueConverter: NamedPlugin<AsyncConverter>
   readonly headerConverter: NamedPlugin<HeaderConverter>
   readonly transforms: readonly NamedPlugin<Transform>[]
   readonly errors: ErrorSettings

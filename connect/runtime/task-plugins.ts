@@ -2,25 +2,29 @@ import { withPrefix } from '../../src/base/with-prefix.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type {
   ConnectRecord,
-  Converter,
+  AsyncConverter,
+  ConverterContext,
   HeaderConverter,
-  Plugin,
+  AnyPlugin,
   Predicate,
   Properties,
   Transform,
 } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
-import { versionProblem } from '../config/plugin-settings.ts'
+import { withConverterDefaults } from '../config/converter-defaults.ts'
+import { convertsHeaders, noHeadersMessage, versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { NamedPlugin } from './task-options.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 
 type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
+const QUIET: ConverterContext = { warn: () => undefined }
+
 /** The converters and transforms of a task. Tasks do not share instances. */
 export interface TaskPlugins {
-  readonly keyConverter: NamedPlugin<Converter>
-  readonly valueConverter: NamedPlugin<Converter>
+  readonly keyConverter: NamedPlugin<AsyncConverter>
+  readonly valueConverter: NamedPlugin<AsyncConverter>
   readonly headerConverter: NamedPlugin<HeaderConverter>
   readonly transforms: readonly NamedPlugin<Transform>[]
 }
@@ -30,11 +34,12 @@ export function createTaskPlugins(
   worker: WorkerConfig,
   connector: ConnectorConfig,
   plugins: Plugins,
+  context = QUIET,
 ): TaskPlugins {
   const { properties } = connector
   return {
-    keyConverter: converterOf(worker, properties, plugins, 'key.converter'),
-    valueConverter: converterOf(worker, properties, plugins, 'value.converter'),
+    keyConverter: converterOf(worker, properties, plugins, 'key.converter', context),
+    valueConverter: converterOf(worker, properties, plugins, 'value.converter', context),
     headerConverter: headerConverterOf(worker, properties, plugins),
     transforms: aliasesOf(connector, 'transforms').map((alias) =>
       transformOf(alias, connector, plugins),
@@ -44,9 +49,16 @@ export function createTaskPlugins(
 
 /** Instantiates the default converters, so that a bad class or version fails worker startup. */
 export function checkConverters(worker: WorkerConfig, plugins: Plugins): void {
-  converterOf(worker, {}, plugins, 'key.converter')
-  converterOf(worker, {}, plugins, 'value.converter')
+  converterOf(worker, {}, plugins, 'key.converter', QUIET).instance.close?.()
+  converterOf(worker, {}, plugins, 'value.converter', QUIET).instance.close?.()
   headerConverterOf(worker, {}, plugins)
+}
+
+export function closeConverters(
+  plugins: Pick<TaskPlugins, 'keyConverter' | 'valueConverter'>,
+): void {
+  plugins.keyConverter.instance.close?.()
+  plugins.valueConverter.instance.close?.()
 }
 
 function converterOf(
@@ -54,14 +66,17 @@ function converterOf(
   connector: Properties,
   plugins: Plugins,
   name: ConverterSetting,
-): NamedPlugin<Converter> {
+  context: ConverterContext,
+): NamedPlugin<AsyncConverter> {
   const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['converter'], className, name)
   checkVersion(plugin, settings, name)
   const use = name === 'key.converter' ? 'key' : 'value'
+  const complete = withConverterDefaults(worker, plugin, settings)
+  const warn = (message: string): void => context.warn(`${name}: ${message}`)
   return {
     className: plugin.className,
-    instance: withErrorPrefix(name, () => plugin.create(settings, use)),
+    instance: withErrorPrefix(name, () => plugin.create(complete, use, { warn })),
   }
 }
 
@@ -74,11 +89,12 @@ function headerConverterOf(
   const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
   checkVersion(plugin, settings, name)
+  if (!convertsHeaders(plugin)) throw new ConfigError(`${name}: ${noHeadersMessage(plugin)}`)
   const instance = withErrorPrefix(name, () => plugin.create(settings, 'header'))
   return { className: plugin.className, instance }
 }
 
-function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetting): void {
+function checkVersion(plugin: AnyPlugin, settings: Properties, name: ConverterSetting): void {
   const problem = versionProblem(plugin, settings['plugin.version'] ?? null)
   if (problem !== null) throw new ConfigError(`${name}.plugin.version: ${problem}`)
 }

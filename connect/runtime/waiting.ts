@@ -22,6 +22,16 @@ export function aborted(signal: AbortSignal): Promise<void> {
   })
 }
 
+/** Settles like `promise`, but resolves to null as soon as the signal is aborted. */
+export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | null> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => resolve(null)
+    if (signal.aborted) abort()
+    else signal.addEventListener('abort', abort)
+    void promise.then(resolve, reject).then(() => signal.removeEventListener('abort', abort))
+  })
+}
+
 /** Yields to the event loop. */
 export function yieldTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {

@@ -1,10 +1,6 @@
-/**
- * Runs connectors in tests, without a broker.
- *
- * @module kafkette/connect/testing
- */
 export {
   startConnector,
+  startOrKill,
   TestConnector,
   type SentRecord,
   type TestConnectorOptions,

@@ -1,6 +1,6 @@
 import type { ConsumerRecord } from '../../src/client/index.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
-import type { Plugin, Properties, SourceMap } from '../api/plugin-types.ts'
+import type { AnyPlugin, Properties, SourceMap } from '../api/plugin-types.ts'
 import { parseConnectorConfig } from '../config/connector-config.ts'
 import { parseStandaloneConfig, type WorkerConfig } from '../config/worker-config.ts'
 import type { Schema } from '../api/data/schema.ts'
@@ -26,6 +26,8 @@ import {
   type Plain,
   type TestSettings,
 } from './plain-data.ts'
+import { andThen, isPromise } from '../api/maybe-promise.ts'
+import { paceConverter } from './paced-converter.ts'
 import { VirtualTime, type VirtualClock } from './virtual-time.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 import { Redactor } from '../../src/base/redaction.ts'
@@ -44,7 +46,7 @@ const WORKER: Properties = {
 
 export interface TestConnectorOptions {
   /** The plugins under test. The built-in plugins are always available. */
-  readonly plugins?: readonly Plugin[]
+  readonly plugins?: readonly AnyPlugin[]
   /** The connector's settings. `connector.class` is required, and `name` defaults to `test`. */
   readonly config: TestSettings
   /**
@@ -109,19 +111,24 @@ export class TestConnector implements AsyncDisposable {
   readonly #random = SimRandom.ofSeed(1)
   /** Records that the test itself sent. */
   readonly #sent = new Set<ConsumerRecord>()
+  /** Settles when the records that wait for a converter are sent. Null if there are none. */
+  #sending: Promise<void> | null = null
+  /** The records for which a converter returned a promise. */
+  readonly #decoded = new Map<ConsumerRecord, WrittenRecord | Promise<void>>()
   #run: WorkerRun | null = null
 
   /** Prefer `startConnector`. Throws `ConfigError` if the settings are invalid. */
   constructor(options: TestConnectorOptions) {
     this.#properties = { name: 'test', ...toProperties(options.config) }
     this.#name = this.#properties.name ?? 'test'
-    this.#plugins = new Plugins([...builtinPlugins, ...(options.plugins ?? [])])
+    this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0))
+    const own = (options.plugins ?? []).map((plugin) => paceConverter(plugin, this.#time))
+    this.#plugins = new Plugins([...builtinPlugins, ...own])
     const log = createWorkerLogger((event) => this.events.push(event), null)
     this.#worker = parseStandaloneConfig({ ...WORKER, ...toProperties(options.worker ?? {}) }, log)
     const quiet = createWorkerLogger(() => undefined, null)
     const config = parseConnectorConfig(this.#properties, this.#plugins, quiet)
     this.#taskPlugins = createTaskPlugins(this.#worker, config, this.#plugins)
-    this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0))
     this.#kafka = new MemoryKafka(this.#time.clock())
   }
 
@@ -185,7 +192,9 @@ export class TestConnector implements AsyncDisposable {
 
   /** Advances virtual time by `ms` milliseconds, running the timers that become due. */
   async advance(ms: number): Promise<void> {
+    await this.#sending
     await this.#time.advance(ms)
+    await this.#awaitDecoding()
   }
 
   /**
@@ -201,7 +210,10 @@ export class TestConnector implements AsyncDisposable {
       throw new ConnectError(`Timed out after ${limitMs} ms waiting until ${description}`)
   }
 
-  /** Appends records to a sink's input topics. Use `processed` to wait for their delivery. */
+  /**
+   * Appends records to a sink's input topics. Use `processed` to wait for their delivery.
+   * If a converter rejects, so does `processed`, and later records are not sent.
+   */
   send(...records: readonly SentRecord[]): void {
     for (const record of records) {
       const { partition = 0, headers = {}, timestampMs } = record
@@ -213,39 +225,48 @@ export class TestConnector implements AsyncDisposable {
         converter: typeof keyConverter,
         schema: Schema | undefined,
         value: Plain | Value,
-      ): Buffer | null =>
+      ): Buffer | null | Promise<Buffer | null> =>
         Buffer.isBuffer(value)
           ? value
           : converter.instance.fromConnectData(topic, schema ?? null, toConnectValue(value))
-      const sent = this.#kafka.append(topic, null, {
-        partition,
-        key: bytesOf(keyConverter, record.keySchema, record.key ?? null),
-        value: bytesOf(valueConverter, record.valueSchema, record.value),
-        headers: Object.entries(headers).map(([key, value]) => ({
-          key,
-          value: Buffer.from(value),
-        })),
-        ...(timestampMs === undefined ? {} : { timestampMs }),
-      })
-      this.#sent.add(sent)
+      const append = (key: Buffer | null, value: Buffer | null): void => {
+        const sent = this.#kafka.append(topic, null, {
+          ...{ partition, key, value },
+          headers: Object.entries(headers).map(([name, text]) => ({
+            key: name,
+            value: Buffer.from(text),
+          })),
+          ...(timestampMs === undefined ? {} : { timestampMs }),
+        })
+        this.#sent.add(sent)
+      }
+      this.#inOrder(() =>
+        andThen(bytesOf(keyConverter, record.keySchema, record.key ?? null), (key) =>
+          andThen(bytesOf(valueConverter, record.valueSchema, record.value), (value) =>
+            append(key, value),
+          ),
+        ),
+      )
     }
   }
 
   /** Waits until the sink has committed the offsets of all records sent so far. */
   async processed(): Promise<void> {
+    await this.#sending
     const sent = [...this.#sent]
     const committed = (topic: string, partition: number): number =>
       this.#kafka.committed.get(partitionKey(topic, partition)) ?? 0
     await this.waitUntil('all records are processed and committed', () =>
       sent.every(({ topic, partition, offset }) => committed(topic, partition) > offset),
     )
+    await this.#awaitDecoding()
   }
 
   /** Returns the records that the source has written, in order. Default: all topics. */
   records(topic?: string): readonly WrittenRecord[] {
-    return this.#written()
-      .filter((record) => topic === undefined || record.topic === topic)
-      .map((record) => this.#read(record))
+    return this.#readAll(
+      this.#written().filter((record) => topic === undefined || record.topic === topic),
+    )
   }
 
   /** Waits until the source has written at least `count` records, and returns all of them. */
@@ -275,7 +296,7 @@ export class TestConnector implements AsyncDisposable {
    * `errors.deadletterqueue.context.headers.enable` is true.
    */
   deadLetters(): readonly WrittenRecord[] {
-    return this.#deadLetterRecords().map((record) => this.#read(record))
+    return this.#readAll(this.#deadLetterRecords())
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -348,24 +369,62 @@ export class TestConnector implements AsyncDisposable {
     return topic === this.#properties['errors.deadletterqueue.topic.name']
   }
 
-  #read(record: ConsumerRecord): WrittenRecord {
+  #inOrder(send: () => void | Promise<void>): void {
+    const sending = this.#sending === null ? send() : this.#sending.then(send)
+    if (!isPromise(sending)) return
+    this.#sending = sending
+    const end = (): void => {
+      if (this.#sending === sending) this.#sending = null
+    }
+    // After a failure the promise stays, so that the next wait reports it.
+    sending.then(end, () => undefined)
+  }
+
+  /** Stops before the first record that is still waiting for a converter. */
+  #readAll(records: readonly ConsumerRecord[]): readonly WrittenRecord[] {
+    const all: WrittenRecord[] = []
+    for (const record of records) {
+      const read = this.#read(record)
+      if (read instanceof Promise) break
+      all.push(read)
+    }
+    return all
+  }
+
+  async #awaitDecoding(): Promise<void> {
+    for (const record of this.#kafka.records.filter((each) => !this.#sent.has(each))) {
+      const read = this.#read(record)
+      if (read instanceof Promise) await read
+    }
+  }
+
+  #read(record: ConsumerRecord): WrittenRecord | Promise<void> {
+    const known = this.#decoded.get(record)
+    if (known !== undefined) return known
     const { topic, partition, offset, timestampMs } = record
     const { keyConverter, valueConverter } = this.#taskPlugins
-    const read = (converter: typeof keyConverter, bytes: Buffer | null): Plain => {
+    const read = (converter: typeof keyConverter, bytes: Buffer | null): Plain | Promise<Plain> => {
       try {
-        return toPlain(converter.instance.toConnectData(topic, bytes).value)
+        const plain = andThen(converter.instance.toConnectData(topic, bytes), ({ value }) =>
+          toPlain(value),
+        )
+        return isPromise(plain) ? plain.catch(() => bytes) : plain
       } catch {
         return bytes
       }
     }
-    return {
-      ...{ topic, partition, offset, timestampMs },
-      key: read(keyConverter, record.key),
-      value: read(valueConverter, record.value),
-      headers: Object.fromEntries(
-        record.headers.map(({ key, value }) => [key, value?.toString() ?? null]),
-      ),
-    }
+    const headers = Object.fromEntries(
+      record.headers.map(({ key, value }) => [key, value?.toString() ?? null]),
+    )
+    const rest = { topic, partition, offset, timestampMs, headers }
+    const both = [read(keyConverter, record.key), read(valueConverter, record.value)] as const
+    const [key, value] = both
+    if (!isPromise(key) && !isPromise(value)) return { ...rest, key, value }
+    const pending = Promise.all(both).then(
+      (done) => void this.#decoded.set(record, { ...rest, key: done[0], value: done[1] }),
+    )
+    this.#decoded.set(record, pending)
+    return pending
   }
 }
 
@@ -374,7 +433,12 @@ export class TestConnector implements AsyncDisposable {
  * `ConfigError` if the settings are invalid, or with `ConnectError` if it fails to start.
  */
 export async function startConnector(options: TestConnectorOptions): Promise<TestConnector> {
-  const connector = new TestConnector(options)
+  return await startOrKill(new TestConnector(options))
+}
+
+export async function startOrKill<Connector extends TestConnector>(
+  connector: Connector,
+): Promise<Connector> {
   try {
     await connector.start()
     return connector

@@ -14,6 +14,7 @@ const UNPACED_MS = 100
 export class VirtualTime {
   readonly #scheduler = new Scheduler()
   readonly #epochMs: number
+  #held = 0
 
   constructor(epochMs: number) {
     this.#epochMs = epochMs
@@ -25,6 +26,13 @@ export class VirtualTime {
 
   clock(): VirtualClock {
     return new VirtualClock(this.#scheduler, this.#epochMs)
+  }
+
+  /** Makes `until` run in real time while the promise is pending. */
+  hold(promise: Promise<unknown>): void {
+    const release = (): void => void (this.#held -= 1)
+    this.#held += 1
+    promise.then(release, release)
   }
 
   /** Advances time without pacing. */
@@ -41,11 +49,14 @@ export class VirtualTime {
     const startMs = this.nowMs
     let lastRealMs = monotonicMs()
     let allowedMs = UNPACED_MS
+    let wasHeld = false
     for (;;) {
       await nextTurn()
       if (isDone()) return true
       const realMs = monotonicMs()
-      allowedMs += (realMs - lastRealMs) * (isBusy() ? BUSY_PACE : PACE)
+      const pace = isBusy() ? BUSY_PACE : PACE
+      allowedMs += (realMs - lastRealMs) * (wasHeld || this.#held > 0 ? 1 : pace)
+      wasHeld = this.#held > 0
       lastRealMs = realMs
       const limitUs = (startMs + Math.min(allowedMs, limitMs)) * 1000
       if (this.#scheduler.step(limitUs)) continue

@@ -2,8 +2,15 @@ import type { ConsumerRecord } from '../../../src/client/index.ts'
 import type { ErrantRecordReporter, SinkRecord } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { ErrorOperator } from './error-operator.ts'
+import { andThen, isPromise } from '../../api/maybe-promise.ts'
+import { unlessAborted } from '../waiting.ts'
 import { describeRaw } from '../sink/sink-pipeline.ts'
 import type { TaskOptions } from '../task-options.ts'
+
+type Converters = Pick<
+  TaskOptions,
+  'keyConverter' | 'valueConverter' | 'headerConverter' | 'lifecycle'
+>
 
 const SINK_TASK = 'org.apache.kafka.connect.sink.SinkTask'
 
@@ -13,14 +20,13 @@ const SINK_TASK = 'org.apache.kafka.connect.sink.SinkTask'
  */
 export class ErrantRecords implements ErrantRecordReporter {
   readonly #operator: ErrorOperator
-  readonly #converters: Pick<TaskOptions, 'keyConverter' | 'valueConverter' | 'headerConverter'>
+  readonly #converters: Converters
   readonly #originals = new WeakMap<SinkRecord, ConsumerRecord>()
   #failure: Error | null = null
+  /** Settles when the reports that wait for a converter have started. Null if there are none. */
+  #queue: Promise<unknown> | null = null
 
-  constructor(
-    operator: ErrorOperator,
-    converters: Pick<TaskOptions, 'keyConverter' | 'valueConverter' | 'headerConverter'>,
-  ) {
+  constructor(operator: ErrorOperator, converters: Converters) {
     this.#operator = operator
     this.#converters = converters
   }
@@ -36,13 +42,8 @@ export class ErrantRecords implements ErrantRecordReporter {
 
   report(record: SinkRecord, error: Error): Promise<void> {
     const raw = this.#originals.get(record) ?? this.#serialize(record)
-    const reported = this.#operator.report({
-      stage: 'TASK_PUT',
-      className: SINK_TASK,
-      error,
-      raw,
-      describe: () => describeRaw(raw),
-    })
+    const reported =
+      this.#queue === null && !isPromise(raw) ? this.#send(raw, error) : this.#enqueue(raw, error)
     // The task may ignore the promise.
     reported?.catch((lost: unknown) => {
       const text = 'Failed to write a record to the dead letter queue'
@@ -58,27 +59,45 @@ export class ErrantRecords implements ErrantRecordReporter {
     return reported ?? Promise.resolve()
   }
 
-  #serialize(record: SinkRecord): ConsumerRecord {
+  #send(raw: ConsumerRecord, error: Error): Promise<void> | null {
+    const describe = (): string => describeRaw(raw)
+    return this.#operator.report({ stage: 'TASK_PUT', className: SINK_TASK, error, raw, describe })
+  }
+
+  /** Keeps the reports in order. */
+  #enqueue(raw: ConsumerRecord | Promise<ConsumerRecord>, error: Error): Promise<void> {
+    const { signal } = this.#converters.lifecycle
+    const started = unlessAborted(Promise.all([raw, this.#queue]), signal).then((ready) => {
+      if (ready === null) throw new ConnectError('The task stopped before the record was converted')
+      return { written: this.#send(ready[0], error) }
+    })
+    const queue = Promise.allSettled([started, this.#queue]).then(() => {
+      if (this.#queue === queue) this.#queue = null
+    })
+    this.#queue = queue
+    return this.#operator.track(started.then(async ({ written }) => void (await written)))
+  }
+
+  #serialize(record: SinkRecord): ConsumerRecord | Promise<ConsumerRecord> {
     const { keyConverter, valueConverter, headerConverter } = this.#converters
-    const { topic, keySchema, key, valueSchema, value } = record
-    return {
+    const { topic, keySchema, valueSchema } = record
+    const rest = {
       topic,
       partition: record.kafkaPartition ?? record.originalPartition,
       offset: record.offset,
       timestampMs: record.timestampMs ?? -1,
       timestampType: record.timestampType,
       leaderEpoch: -1,
-      key: keyConverter.instance.fromConnectData(topic, keySchema, key),
-      value: valueConverter.instance.fromConnectData(topic, valueSchema, value),
-      headers: record.headers.map((header) => ({
-        key: header.key,
-        value: headerConverter.instance.fromConnectHeader(
-          topic,
-          header.key,
-          header.schema,
-          header.value,
-        ),
+      headers: record.headers.map(({ key, schema, value }) => ({
+        key,
+        value: headerConverter.instance.fromConnectHeader(topic, key, schema, value),
       })),
     }
+    return andThen(keyConverter.instance.fromConnectData(topic, keySchema, record.key), (key) =>
+      andThen(
+        valueConverter.instance.fromConnectData(topic, valueSchema, record.value),
+        (value) => ({ ...rest, key, value }),
+      ),
+    )
   }
 }

@@ -4,8 +4,8 @@ import type { Random } from '../../../src/ports/random.ts'
 import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
 import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
-import { runStages, StageFailure, type Stage } from '../stages.ts'
-import { sleep } from '../waiting.ts'
+import { runStages, StageFailure, type Stage, type StageOutcome } from '../stages.ts'
+import { sleep, unlessAborted } from '../waiting.ts'
 import type { ErrorSettings } from '../../config/connector-config.ts'
 
 const FIRST_DELAY_MS = 300
@@ -43,16 +43,17 @@ export class ErrorOperator {
   }
 
   /**
-   * Returns false if the record was filtered or skipped. Returns a promise only after a failure; it
-   * rejects with `ConnectError` if the failure is not tolerated.
+   * Returns false if the record was filtered or skipped. Returns a promise only after a failure or
+   * if a converter does. It rejects with `ConnectError` if the failure is not tolerated, and resolves
+   * to null if the task stopped first, in which case the record's offset must not be committed.
    */
   run<Work>(
     stages: readonly Stage<Work>[],
     work: Work,
     describer: RecordDescriber<Work>,
-  ): boolean | Promise<boolean> {
+  ): boolean | Promise<boolean | null> {
     const outcome = runStages(stages, work)
-    return outcome instanceof StageFailure ? this.#recover(outcome, work, describer) : outcome
+    return typeof outcome === 'boolean' ? outcome : this.#finish(outcome, work, describer)
   }
 
   /** Calls all reporters. Returns null if they all finished synchronously. */
@@ -61,7 +62,11 @@ export class ErrorOperator {
     metrics.count('total-record-errors')
     const pending = reporters.flatMap((reporter) => reporter.report(failure) ?? [])
     if (pending.length === 0) return null
-    const reported = Promise.all(pending).then(() => undefined)
+    return this.track(Promise.all(pending).then(() => undefined))
+  }
+
+  /** Makes `awaitReports` wait for a report. */
+  track(reported: Promise<void>): Promise<void> {
     const end = (): void => void this.#pending.delete(reported)
     this.#pending.add(reported)
     reported.then(end, end)
@@ -73,19 +78,31 @@ export class ErrorOperator {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending)
   }
 
+  async #finish<Work>(
+    pending: StageFailure | Promise<StageOutcome>,
+    work: Work,
+    describer: RecordDescriber<Work>,
+  ): Promise<boolean | null> {
+    const { signal } = this.#options
+    const outcome = pending instanceof Promise ? await unlessAborted(pending, signal) : pending
+    return outcome instanceof StageFailure ? await this.#recover(outcome, work, describer) : outcome
+  }
+
   async #recover<Work>(
     first: StageFailure,
     work: Work,
     describer: RecordDescriber<Work>,
-  ): Promise<boolean> {
-    const { settings, clock, metrics } = this.#options
+  ): Promise<boolean | null> {
+    const { settings, clock, metrics, signal } = this.#options
     let failure = first
     let attempt = 1
     let deadlineMs = clock.monoMs() + settings.retryTimeoutMs
     metrics.count('total-record-failures')
     while (await this.#waitsForRetry(failure.error, attempt, deadlineMs)) {
+      if (signal.aborted) return null
       metrics.count('total-retries')
-      const outcome = failure.retry()
+      const retried = failure.retry()
+      const outcome = retried instanceof Promise ? await unlessAborted(retried, signal) : retried
       if (!(outcome instanceof StageFailure)) return outcome
       metrics.count('total-record-failures')
       attempt += 1
@@ -111,13 +128,13 @@ export class ErrorOperator {
     )
   }
 
-  /** Returns false if the error is not retriable, time has run out or the task is stopping. */
+  /** Returns false if the error is not retriable or time has run out. */
   async #waitsForRetry(error: Error, attempt: number, deadlineMs: number): Promise<boolean> {
     const { clock, signal } = this.#options
     const leftMs = deadlineMs - clock.monoMs()
     if (!(error instanceof RetriableConnectError) || leftMs <= 0) return false
     await sleep(clock, Math.min(leftMs, this.#delayMs(attempt)), signal)
-    return !signal.aborted
+    return true
   }
 
   #delayMs(attempt: number): number {

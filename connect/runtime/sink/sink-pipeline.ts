@@ -3,7 +3,8 @@ import type { SinkRecord } from '../../api/plugin-types.ts'
 import { copyFloatHint, inheritFloatHints } from '../../api/data/float-hints.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../../api/data/value.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
-import type { Stage } from '../stages.ts'
+import { isPromise } from '../../api/maybe-promise.ts'
+import { assignLater, type Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
 /** A consumed record as it passes through the converters and transforms. */
@@ -61,7 +62,9 @@ export function sinkStages(
       name: 'KEY_CONVERTER',
       className: keyConverter.className,
       apply: (work) => {
-        work.key = keyConverter.instance.toConnectData(work.raw.topic, work.raw.key)
+        const result = keyConverter.instance.toConnectData(work.raw.topic, work.raw.key)
+        if (isPromise(result)) return assignLater(work, 'key', result)
+        work.key = result
         return true
       },
     },
@@ -69,7 +72,9 @@ export function sinkStages(
       name: 'VALUE_CONVERTER',
       className: valueConverter.className,
       apply: (work) => {
-        work.value = valueConverter.instance.toConnectData(work.raw.topic, work.raw.value)
+        const result = valueConverter.instance.toConnectData(work.raw.topic, work.raw.value)
+        if (isPromise(result)) return assignLater(work, 'value', result)
+        work.value = result
         return true
       },
     },

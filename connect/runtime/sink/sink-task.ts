@@ -11,6 +11,7 @@ import { SinkCommitter } from './sink-committer.ts'
 import { SinkOffsets } from './sink-offsets.ts'
 import { sinkStages, sinkDescriber, sinkWork } from './sink-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
+import { closeConverters } from '../task-plugins.ts'
 import { sleep } from '../waiting.ts'
 
 /** The backoff after a retriable poll error. */
@@ -152,6 +153,8 @@ export class RunningSinkTask implements RunningTask {
       const work = sinkWork(raw)
       const outcome = operator.run(this.#stages, work, sinkDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
+      // The task is stopping. Its successor consumes the rest of the batch again.
+      if (isKept === null) break
       if (work.isConverted && raw.topic !== lastTopic) {
         lastTopic = raw.topic
         topics.add(lastTopic)
@@ -243,6 +246,7 @@ export class RunningSinkTask implements RunningTask {
       log.emit('warning', 'warn', `Failed to stop the task: ${messageOf(error)}`)
     }
     for (const { instance: it } of transforms) it.close?.()
+    closeConverters(this.#options)
     await consumer.close({ timeoutMs: closeTimeoutMs })
     await deadLetters?.close(lifecycle.isCancelled)
   }

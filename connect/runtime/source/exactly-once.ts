@@ -122,11 +122,12 @@ export class ExactlyOnce implements SourceDelivery {
     await this.#apply(this.#options.boundary.atEnd())
   }
 
-  async end(hasFailed: boolean): Promise<void> {
+  async end(hasFailed: boolean, isMidBatch: boolean): Promise<void> {
     const { boundary, clock, abortTimeoutMs, lifecycle } = this.#options
     if (lifecycle.isCancelled) return
     try {
-      if (!hasFailed) await this.#apply(boundary.atEnd())
+      // Committing part of a batch would move the transaction boundary.
+      if (!hasFailed && !isMidBatch) await this.#apply(boundary.atEnd())
     } finally {
       // An open transaction blocks read_committed consumers.
       if (this.#isOpen) await settlesWithin(clock, abortTimeoutMs, this.#abortOpen())

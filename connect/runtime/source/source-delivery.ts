@@ -19,7 +19,7 @@ export interface SourceDelivery {
   endBatch(): Promise<void> | null
   pause(): Promise<void>
   /** Commits the final offsets. Called only if the task was started. */
-  end(hasFailed: boolean): Promise<void>
+  end(hasFailed: boolean, isMidBatch: boolean): Promise<void>
   /** Prevents further writes when the task is cancelled. */
   cancel(): void
   /** Returns an offset that this task committed and the store may not have read yet. */

@@ -3,7 +3,8 @@ import type { SourceRecord } from '../../api/plugin-types.ts'
 import { jsonText } from '../../../src/base/exact-json.ts'
 import { inheritFloatHints } from '../../api/data/float-hints.ts'
 import type { RecordDescriber } from '../errors/error-operator.ts'
-import type { Stage } from '../stages.ts'
+import { isPromise } from '../../api/maybe-promise.ts'
+import { assignLater, type Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
 /** A source record as it passes through the transforms and converters. */
@@ -62,7 +63,9 @@ export function sourceStages(
       className: keyConverter.className,
       apply: (work) => {
         const { topic, keySchema, key } = work.record
-        work.key = keyConverter.instance.fromConnectData(topic, keySchema, key)
+        const result = keyConverter.instance.fromConnectData(topic, keySchema, key)
+        if (isPromise(result)) return assignLater(work, 'key', result)
+        work.key = result
         return true
       },
     },
@@ -71,7 +74,9 @@ export function sourceStages(
       className: valueConverter.className,
       apply: (work) => {
         const { topic, valueSchema, value } = work.record
-        work.value = valueConverter.instance.fromConnectData(topic, valueSchema, value)
+        const result = valueConverter.instance.fromConnectData(topic, valueSchema, value)
+        if (isPromise(result)) return assignLater(work, 'value', result)
+        work.value = result
         return true
       },
     },

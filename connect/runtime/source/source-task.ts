@@ -10,6 +10,7 @@ import type { SourceOutput } from './source-output.ts'
 import { sourceStages, sourceDescriber, sourceWork } from './source-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
 import type { TopicCreator } from './topic-creation.ts'
+import { closeConverters } from '../task-plugins.ts'
 import { sleep, yieldTurn } from '../waiting.ts'
 
 export interface SourceTaskOptions extends TaskOptions {
@@ -29,6 +30,7 @@ export class RunningSourceTask implements RunningTask {
   readonly #options: SourceTaskOptions
   readonly #stages: ReturnType<typeof sourceStages>
   #isStarted = false
+  #isMidBatch = false
 
   constructor(options: SourceTaskOptions) {
     this.#options = options
@@ -76,7 +78,8 @@ export class RunningSourceTask implements RunningTask {
       }
       const records = await this.#poll()
       if (lifecycle.isCancelled) return
-      if (records !== null && !(await this.#send(records))) return
+      this.#isMidBatch = records !== null && !(await this.#send(records))
+      if (this.#isMidBatch) return
       const ended = delivery.endBatch()
       if (ended !== null) await ended
     }
@@ -116,6 +119,7 @@ export class RunningSourceTask implements RunningTask {
       const work = sourceWork(record)
       const outcome = operator.run(this.#stages, work, sourceDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
+      if (isKept === null) return false
       const topicReady = isKept ? (topics?.ensure(work.record.topic) ?? null) : null
       if (topicReady !== null && !(await topicReady)) return false
       if (isKept && output.isFull && !(await output.waitForRoom())) return false
@@ -130,7 +134,7 @@ export class RunningSourceTask implements RunningTask {
     const { task, output, delivery, transforms, topics, offsets, lifecycle } = this.#options
     lifecycle.stop()
     try {
-      if (this.#isStarted) await delivery.end(hasFailed)
+      if (this.#isStarted) await delivery.end(hasFailed, this.#isMidBatch)
     } finally {
       try {
         if (this.#isStarted) await task.stop()
@@ -138,6 +142,7 @@ export class RunningSourceTask implements RunningTask {
         this.#warn(`Failed to stop the task: ${messageOf(error)}`)
       }
       for (const { instance: it } of transforms) it.close?.()
+      closeConverters(this.#options)
       await output.close(0)
       await topics?.close()
       await offsets.close()

@@ -136,7 +136,7 @@ describe('plugins', () => {
 
   it('report an unknown name with a suggestion and the available plugins', () => {
     expect(() => connector({ ...SOURCE, 'connector.class': 'FileStreamSourse' })).toThrow(
-      'there is no such connector (did you mean "FileStreamSource"?); available: DatagenConnector, FileStreamSinkConnector',
+      'there is no such connector (did you mean "FileStreamSource"?); available: FileStreamSinkConnector',
     )
     expect(() => connector({ ...SOURCE, 'connector.class': 'io.x.JdbcSourceConnector' })).toThrow(
       ConfigError,

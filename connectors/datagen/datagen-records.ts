@@ -5,8 +5,8 @@ import {
   STRING_SCHEMA,
   structSchema,
   type Schema,
-} from '../api/data/schema.ts'
-import { Struct } from '../api/data/struct.ts'
+} from '../../connect/api/data/schema.ts'
+import { Struct } from '../../connect/api/data/struct.ts'
 
 /** The inputs for generating one record. */
 export interface GeneratorInput {

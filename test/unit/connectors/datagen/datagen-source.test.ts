@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { QUICKSTARTS } from '../../../../connect/connectors/datagen-records.ts'
-import { startConnector } from '../../../../connect/testing/index.ts'
+import { QUICKSTARTS } from '../../../../connectors/datagen/datagen-records.ts'
+import { startConnector } from '../../../../connectors/testing.ts'
 
 const CONFIG = {
   'connector.class': 'io.confluent.kafka.connect.datagen.DatagenConnector',

@@ -6,11 +6,11 @@ import type {
   SourceRecord,
   SourceTask,
   SourceTaskContext,
-} from '../api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
-import { sourceRecord } from '../api/source-record.ts'
+} from '../../connect/api/plugin-types.ts'
+import { CONNECT_VERSION, setting } from '../../connect/api/plugin-definition.ts'
+import { sourceRecord } from '../../connect/api/source-record.ts'
 import { QUICKSTARTS, type GeneratorInput, type Quickstart } from './datagen-records.ts'
-import { NumberedTasksConnector } from './numbered-tasks.ts'
+import { NumberedTasksConnector } from '../../connect/connectors/numbered-tasks.ts'
 
 const PACKAGE = 'io.confluent.kafka.connect.datagen'
 const IDLE_MS = 1000

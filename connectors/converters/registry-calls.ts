@@ -1,0 +1,57 @@
+import { ConnectError, DataError, RetriableConnectError } from '../../connect/api/errors.ts'
+import { RegistryError } from '../../registry/client/registry-types.ts'
+import { InvalidSchemaError } from '../../registry/formats/schema-format.ts'
+import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
+import type { CommonSettings } from './converter-settings.ts'
+
+const DATA_STATUSES = new Set([404, 409, 422])
+const MAX_DOUBLINGS = 31
+
+/** Retries transient failures, and then throws a Connect error that says "Failed to ACTION". */
+export async function callRegistry<Result>(
+  action: string,
+  settings: CommonSettings,
+  signal: AbortSignal,
+  call: () => Promise<Result>,
+): Promise<Result> {
+  for (let retries = 0; ; retries += 1) {
+    try {
+      return await call()
+    } catch (error) {
+      if (!isTransient(error) || retries >= settings['max.retries'] || signal.aborted) {
+        throw connectErrorOf(action, error)
+      }
+    }
+    const delayMs = settings['retries.wait.ms'] * 2 ** Math.min(retries, MAX_DOUBLINGS)
+    await backOff(Math.min(delayMs, settings['retries.max.wait.ms']), signal)
+  }
+}
+
+function isTransient(error: unknown): boolean {
+  if (error instanceof RegistryError)
+    return [408, 429].includes(error.status) || error.status >= 500
+  return error instanceof ConnectionError || error instanceof TimeoutError
+}
+
+function connectErrorOf(action: string, error: unknown): ConnectError {
+  const isResponse = error instanceof RegistryError
+  const message = `Failed to ${action}: ${messageOf(error)}${isResponse ? ` (error code ${error.errorCode})` : ''}`
+  if (isTransient(error)) return new RetriableConnectError(message)
+  const isData = isResponse
+    ? DATA_STATUSES.has(error.status)
+    : error instanceof InvalidSchemaError || error instanceof DataError
+  return isData ? new DataError(message) : new ConnectError(message)
+}
+
+function backOff(delayMs: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(wake, delayMs)
+    signal.addEventListener('abort', wake)
+    function wake(): void {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', wake)
+      resolve()
+    }
+  })
+}
