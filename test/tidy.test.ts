@@ -135,6 +135,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'registry/client',
     'registry/formats',
   ],
+  'connectors/testing.ts': ['connectors', 'connect/testing/index.ts'],
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
   checker: ['src/base'],
@@ -179,7 +180,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fixture/index.ts',
     'connect/index.ts',
     'connect/plugin-api.ts',
-    'connect/testing/index.ts',
+    'connectors/testing.ts',
     'scenarios/index.ts',
   ],
 }
