@@ -1,4 +1,4 @@
-import type { Plugin, Properties } from '../../../connect/api/plugin-types.ts'
+import type { AnyPlugin, Properties } from '../../../connect/api/plugin-types.ts'
 import { parseStandaloneConfig } from '../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../connect/plugins/plugins.ts'
@@ -30,7 +30,7 @@ export class WorkerFixture {
   readonly worker: Worker
 
   constructor(
-    plugins: readonly Plugin[],
+    plugins: readonly AnyPlugin[],
     more: { readonly properties?: Properties; readonly group?: WorkerOptions['group'] } = {},
   ) {
     const { clock, random } = this.ports

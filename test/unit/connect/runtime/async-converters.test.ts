@@ -61,17 +61,15 @@ function source(values: readonly string[]): AnyPlugin {
       poll: async () => {
         if (next === values.length)
           return new Promise<null>((resolve) => setImmediate(resolve, null))
-        return values
-          .slice(next)
-          .map((value) =>
-            sourceRecord({
-              topic: 't',
-              sourcePartition: {},
-              sourceOffset: { next: ++next },
-              valueSchema: STRING_SCHEMA,
-              value,
-            }),
-          )
+        return values.slice(next).map((value) =>
+          sourceRecord({
+            topic: 't',
+            sourcePartition: {},
+            sourceOffset: { next: ++next },
+            valueSchema: STRING_SCHEMA,
+            value,
+          }),
+        )
       },
       stop: () => undefined,
     }),

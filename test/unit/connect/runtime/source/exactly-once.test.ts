@@ -1,7 +1,11 @@
 // An exactly-once source writes records and their offsets in the same transaction, and only its
 // newest task can write (KIP-618).
 import { describe, expect, it } from 'vitest'
-import type { SourceRecord, SourceTaskContext } from '../../../../../connect/api/plugin-types.ts'
+import type {
+  AsyncConverterPlugin,
+  SourceRecord,
+  SourceTaskContext,
+} from '../../../../../connect/api/plugin-types.ts'
 import { readOffsetRecord } from '../../../../../connect/store/offset-records.ts'
 import { KafkaError } from '../../../../../src/client/index.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -63,6 +67,30 @@ describe('an exactly-once source', () => {
     expect(fixture.kafka.values('t')).toEqual(['v1'])
     expect(offsetsIn(fixture)).toEqual([1])
     expect(fixture.traces[0]).toContain('Failed to flush offsets and/or records for task c-0')
+  })
+
+  it('aborts a batch that is still being converted when the task stops', async () => {
+    const source = scriptedSource(batches([record(1)], [record(2), record(3)]))
+    const converter: AsyncConverterPlugin = {
+      ...source,
+      kind: 'converter',
+      className: 'Hanging',
+      convertsHeaders: false,
+      create: () => ({
+        fromConnectData: (_topic, _schema, value) =>
+          value === 'v3'
+            ? new Promise(() => undefined)
+            : Promise.resolve(Buffer.from(value as string)),
+        toConnectData: () => expect.unreachable(),
+      }),
+    }
+    const fixture = new WorkerFixture([source, converter], { group: GROUP })
+    fixture.startTask({ ...SOURCE, 'errors.tolerance': 'all', 'value.converter': 'Hanging' })
+    await fixture.run(100)
+    await fixture.wait(fixture.worker.stop())
+    expect(fixture.kafka.values('t')).toEqual(['v1'])
+    expect(offsetsIn(fixture)).toEqual([1])
+    expect(fixture.states.at(-1)).toBe('c-0 UNASSIGNED')
   })
 
   it('reports an expired transaction', async () => {
