@@ -3,10 +3,10 @@ export function isPromise<T>(result: T | Promise<T>): result is Promise<T> {
   return typeof (result as Partial<Promise<T>> | null)?.then === 'function'
 }
 
-/** Calls `next` with the result, synchronously unless it is a promise. */
-export function andThen<T, Next>(
+/** Calls `map` with the result, synchronously unless it is a promise. */
+export function andThen<T, Mapped>(
   result: T | Promise<T>,
-  next: (value: T) => Next | Promise<Next>,
-): Next | Promise<Next> {
-  return isPromise(result) ? result.then(next) : next(result)
+  map: (value: T) => Mapped | Promise<Mapped>,
+): Mapped | Promise<Mapped> {
+  return isPromise(result) ? result.then(map) : map(result)
 }

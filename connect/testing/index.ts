@@ -1,3 +1,4 @@
+// `connectors/testing.ts` publishes these, with the bundled plugins added.
 export {
   startConnector,
   startOrKill,

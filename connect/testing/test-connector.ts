@@ -417,10 +417,10 @@ export class TestConnector implements AsyncDisposable {
       record.headers.map(({ key, value }) => [key, value?.toString() ?? null]),
     )
     const rest = { topic, partition, offset, timestampMs, headers }
-    const both = [read(keyConverter, record.key), read(valueConverter, record.value)] as const
-    const [key, value] = both
+    const key = read(keyConverter, record.key)
+    const value = read(valueConverter, record.value)
     if (!isPromise(key) && !isPromise(value)) return { ...rest, key, value }
-    const pending = Promise.all(both).then(
+    const pending = Promise.all([Promise.resolve(key), Promise.resolve(value)]).then(
       (done) => void this.#decoded.set(record, { ...rest, key: done[0], value: done[1] }),
     )
     this.#decoded.set(record, pending)

@@ -14,7 +14,7 @@ const BEARER_SOURCE = 'bearer.auth.credentials.source'
 const BEARER_TOKEN = 'bearer.auth.token'
 const TIMEOUTS = ['http.connect.timeout.ms', 'http.read.timeout.ms']
 const HEADER_PREFIX = 'request.header.'
-const NAMES = [
+const NAMES = new Set([
   URLS,
   BASIC_SOURCE,
   USER_INFO,
@@ -22,7 +22,7 @@ const NAMES = [
   BEARER_SOURCE,
   BEARER_TOKEN,
   ...TIMEOUTS,
-]
+])
 const TLS_SETTING =
   /^schema\.registry\.ssl\.(?:(?:key|trust)store\.(?:location|password|type)|keystore\.(?:key|certificate\.chain)|truststore\.certificates|key\.password|protocol|enabled\.protocols|cipher\.suites|provider|engine\.factory\.class|(?:endpoint\.identification|trustmanager)\.algorithm)$/
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
@@ -46,7 +46,7 @@ export function registryClientOptions(properties: Properties): RegistryClientOpt
 export function isClientSetting(name: string, properties: Properties): boolean {
   if (name.endsWith(USER_INFO) && basicSourceOf(properties) === 'URL') return false
   if (TLS_SETTING.test(name)) return /\bhttps:/i.test(textOf(properties, URLS))
-  return NAMES.includes(name) || name.startsWith(HEADER_PREFIX)
+  return NAMES.has(name) || name.startsWith(HEADER_PREFIX)
 }
 
 function textOf(properties: Properties, name: string): string {

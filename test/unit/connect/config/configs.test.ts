@@ -198,9 +198,13 @@ describe('a connector’s converters and transforms', () => {
     const json = { ...SOURCE, 'value.converter': 'JsonConverter' }
     const off = worker({ 'value.converter.schemas.enable': 'false' })
     const write = (properties: Properties): string =>
-      createTaskPlugins(off, connector(properties), plugins)
-        .valueConverter.instance.fromConnectData('t', null, 'x')!
-        .toString()
+      (
+        createTaskPlugins(
+          off,
+          connector(properties),
+          plugins,
+        ).valueConverter.instance.fromConnectData('t', null, 'x') as Buffer
+      ).toString()
     expect(write(SOURCE)).toBe('"x"')
     expect(write(json)).toBe('{"schema":null,"payload":"x"}')
   })

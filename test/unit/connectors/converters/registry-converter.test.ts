@@ -3,6 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
+import { withConverterDefaults } from '../../../../connect/config/converter-defaults.ts'
 import { listPlugins } from '../../../../connect/config/plugin-settings.ts'
 import { validateConnector } from '../../../../connect/config/validate-connector.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
@@ -163,7 +164,7 @@ describe('validation', () => {
     ],
     [{ 'header.converter': 'JsonSchemaConverter' }, 'header.converter', 'only keys and values'],
   ])('rejects %j', async (settings, name, text) => {
-    const { configs } = await validate(settings as Properties)
+    const { configs } = await validate(settings)
     expect(
       configs.map(({ value }) => value).filter(({ errors }) => errors.length > 0),
     ).toMatchObject([{ name, errors: [expect.stringContaining(text)] }])
@@ -176,6 +177,15 @@ describe('validation', () => {
     )
     expect(infos.error_count).toBe(0)
     expect(JSON.stringify(infos)).not.toContain('hunter2')
+  })
+
+  it('gives no defaults to a converter with its own URL, or without that setting', () => {
+    const converterDefaults = { 'schema.registry.url': 'http://a', 'basic.auth.user.info': 'a:b' }
+    const own = { 'schema.registry.url': 'http://b' }
+    const json = plugins.find(['converter'], 'Json', '')
+    expect(withConverterDefaults({ converterDefaults }, avro!, {})).toEqual(converterDefaults)
+    expect(withConverterDefaults({ converterDefaults }, avro!, own)).toEqual(own)
+    expect(withConverterDefaults({ converterDefaults }, json, {})).toEqual({})
   })
 
   it('does not list the converters as header converters', () => {

@@ -4,7 +4,7 @@ import { registryClientOptions } from '../../../../registry/client/client-settin
 const URL = 'schema.registry.url'
 
 describe('registryClientOptions', () => {
-  it.each([
+  it.each<Record<string, string>>([
     { [URL]: 'http://me:p%40ss@a:1/x, http://b:2' },
     { [URL]: 'http://a:1/x,http://b:2', 'basic.auth.user.info': 'me:p@ss' },
     {
@@ -13,7 +13,7 @@ describe('registryClientOptions', () => {
       'schema.registry.basic.auth.user.info': 'me:p@ss',
     },
   ])('moves the credentials to a header: %j', (properties) => {
-    expect(registryClientOptions(properties as Record<string, string>)).toEqual({
+    expect(registryClientOptions(properties)).toEqual({
       urls: ['http://a:1/x', 'http://b:2/'],
       headers: { authorization: `Basic ${btoa('me:p@ss')}` },
     })
