@@ -1,0 +1,66 @@
+// The names and schema parameters with which Confluent's converter describes Protobuf types.
+import type { Schema } from '../../../connect/api/data/schema.ts'
+import { DataError } from '../../../connect/api/errors.ts'
+import { excerpt, isIdentifier } from '../../../registry/formats/protobuf/model.ts'
+import type { ProtobufSettings } from './protobuf-settings.ts'
+
+const NAMESPACE = 'io.confluent.connect.protobuf'
+export const TAG = `${NAMESPACE}.Tag`
+export const TYPE = `${NAMESPACE}.Type`
+export const ENUM = `${NAMESPACE}.Enum`
+export const UNION_PREFIX = `${NAMESPACE}.Union.`
+export const WRAPPER = `${NAMESPACE}.Wrapper`
+export const GENERALIZED_ENUM = 'org.apache.kafka.connect.data.Enum'
+export const GENERALIZED_UNION = 'org.apache.kafka.connect.data.Union'
+export const PRECISION = 'connect.decimal.precision'
+/** A parameter of `(confluent.field_meta)`, which marks an int32 as `int8` or `int16`. */
+export const CONNECT_TYPE = 'connect.type'
+/** Marks BYTES that hold an encoded message, and gives its full name. */
+export const RECURSIVE_MESSAGE = 'kafkette.protobuf.Message'
+/**
+ * The package of the message around a value that is not a struct. Confluent registers
+ * google/protobuf/wrappers.proto instead, whose names clash with those in Python's descriptor pool.
+ */
+export const WRAPPER_PACKAGE = 'kafkette.wrappers'
+
+export interface EnumParameters {
+  readonly name: string
+  readonly numbers: ReadonlyMap<string, number>
+}
+
+export function enumOf({ type, parameters }: Schema): EnumParameters | null {
+  if (parameters === null || (type !== 'STRING' && type !== 'INT32')) return null
+  const key = GENERALIZED_ENUM in parameters ? GENERALIZED_ENUM : ENUM
+  const name = parameters[key]
+  const symbols = Object.entries(parameters).filter(([symbol]) => symbol.startsWith(`${key}.`))
+  if (name === undefined || symbols.length === 0) return null
+  const numbers = new Map(
+    symbols.map(([symbol, text]) => [symbol.slice(key.length + 1), Number(text)]),
+  )
+  return { name, numbers }
+}
+
+/** Returns null unless the schema is a struct that stands for a oneof. */
+export function unionNameOf({ type, name, parameters }: Schema): string | null {
+  if (type !== 'STRUCT') return null
+  return parameters?.[GENERALIZED_UNION] ?? (name?.startsWith(UNION_PREFIX) === true ? name : null)
+}
+
+export function simpleName(name: string): string {
+  return name.slice(name.lastIndexOf('.') + 1)
+}
+
+/** Applies `scrub.invalid.names`, which URL-encodes a name and then replaces the percent signs. */
+export function scrubName(name: string, settings: ProtobufSettings): string {
+  if (!settings['scrub.invalid.names']) return name
+  const encoded = new URLSearchParams({ n: name }).toString().slice('n='.length)
+  return encoded.replace(/^[\d_]/, 'x$&').replaceAll(/\W/g, '_')
+}
+
+/** Throws `DataError` if the name is invalid even after scrubbing. */
+export function protobufName(name: string, settings: ProtobufSettings): string {
+  const scrubbed = scrubName(name, settings)
+  if (isIdentifier(scrubbed)) return scrubbed
+  const hint = name === '' ? '' : '; rename it or set scrub.invalid.names=true'
+  throw new DataError(`${excerpt(name)} is not a valid Protobuf name${hint}`)
+}

@@ -1,0 +1,82 @@
+import type { Schema } from '../../../connect/api/data/schema.ts'
+import { DataError } from '../../../connect/api/errors.ts'
+import {
+  encodeIndexes,
+  findMessage,
+  selectMessage,
+  splitPayload,
+} from '../../../registry/formats/protobuf/message-indexes.ts'
+import type { Message } from '../../../registry/formats/protobuf/model.ts'
+import { protoFileOf } from '../../../registry/formats/protobuf/protobuf-schema.ts'
+import {
+  decodeMessage,
+  encodeMessage,
+  FieldBudget,
+} from '../../../registry/formats/protobuf/wire-codec.ts'
+import {
+  InvalidDataError,
+  InvalidSchemaError,
+  type ParsedSchema,
+} from '../../../registry/formats/schema-format.ts'
+import type { ConnectFormat, ReadValue, WriteValue } from '../connect-format.ts'
+import type { ProtobufSettings } from './protobuf-settings.ts'
+import { compileReading, type Reading } from './record-reader.ts'
+import { compileWriting } from './record-writer.ts'
+import { generateSchemaText, wrapperNameOf } from './schema-generator.ts'
+
+export function createProtobufFormat(settings: ProtobufSettings): ConnectFormat {
+  return {
+    schemaText: withDataErrors((schema) => generateSchemaText(requireSchema(schema), settings)),
+    writer: withDataErrors((schema, target) =>
+      createWriter(requireSchema(schema), target, settings),
+    ),
+    reader: withDataErrors((source, version) => createReader(source, version, settings)),
+  }
+}
+
+function createWriter(
+  schema: Schema,
+  target: ParsedSchema,
+  settings: ProtobufSettings,
+): WriteValue {
+  const file = protoFileOf(target)
+  const name = schema.type === 'STRUCT' ? schema.name : (wrapperNameOf(schema) ?? null)
+  const message = (name === null ? null : findMessage(file, name)) ?? selectMessage(file)
+  const indexes = encodeIndexes(message)
+  const write = compileWriting(schema, message, settings)
+  return withDataErrors((value, prefix) => encodeMessage(message, write(value), prefix, indexes))
+}
+
+function createReader(
+  source: ParsedSchema,
+  version: number | null,
+  settings: ProtobufSettings,
+): ReadValue {
+  const file = protoFileOf(source)
+  const readings = new Map<Message, Reading>()
+  return withDataErrors((bytes, offset) => {
+    const [message, encoded] = splitPayload(file, bytes.subarray(offset))
+    const reading = readings.get(message) ?? compileReading(message, version, settings)
+    readings.set(message, reading)
+    const value = reading.read(decodeMessage(message, encoded), new FieldBudget())
+    return { schema: reading.schema, value }
+  })
+}
+
+function requireSchema(schema: Schema | null): Schema {
+  if (schema !== null) return schema
+  throw new DataError('ProtobufConverter requires a Connect schema, but the record has none')
+}
+
+function withDataErrors<Args extends unknown[], Result>(
+  action: (...args: Args) => Result,
+): (...args: Args) => Result {
+  return (...args) => {
+    try {
+      return action(...args)
+    } catch (error) {
+      const isInvalid = error instanceof InvalidDataError || error instanceof InvalidSchemaError
+      throw isInvalid ? new DataError(error.message, { cause: error }) : error
+    }
+  }
+}

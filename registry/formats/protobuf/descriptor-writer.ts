@@ -1,0 +1,186 @@
+import {
+  fileDescriptorType,
+  LABEL_NUMBERS,
+  TYPE_NUMBERS,
+  type EnumDescriptor,
+  type FieldDescriptor,
+  type FileDescriptor,
+  type MessageDescriptor,
+  type NamedDescriptor,
+  type ReservingDescriptor,
+  type ServiceDescriptor,
+} from './descriptor-types.ts'
+import { escapeBytes } from './literals.ts'
+import {
+  findOption,
+  SCALAR_TYPES,
+  visibleFiles,
+  type Container,
+  type Enum,
+  type Field,
+  type Message,
+  type Option,
+  type ProtoFile,
+  type Reserved,
+  type Service,
+} from './model.ts'
+import { OptionCodec, type OptionKind } from './option-codec.ts'
+import { PLAIN_READER } from './plain-values.ts'
+import { defaultOf, toLiteral } from './scalars.ts'
+import { encodeMessage } from './wire-codec.ts'
+
+const MAP_ENTRY: Option = { name: 'map_entry', value: { kind: 'word', text: 'true' } }
+
+/** Encodes a FileDescriptorProto as protoc would. */
+export function writeDescriptor(file: ProtoFile): Buffer {
+  const type = fileDescriptorType()
+  const descriptor = new DescriptorWriter(file).describeFile()
+  return encodeMessage(type, PLAIN_READER.readMessage(type, descriptor, type.name, 0))
+}
+
+class DescriptorWriter {
+  readonly #file: ProtoFile
+  readonly #codec: OptionCodec
+  readonly #isProto3: boolean
+
+  constructor(file: ProtoFile) {
+    this.#file = file
+    this.#codec = new OptionCodec(visibleFiles(file))
+    this.#isProto3 = file.syntax === 'proto3'
+  }
+
+  describeFile(): FileDescriptor {
+    const file = this.#file
+    const paths = [...new Set(file.imports.map(({ path }) => path))]
+    const publicPaths = new Set(
+      file.imports.filter(({ isPublic }) => isPublic).map(({ path }) => path),
+    )
+    return {
+      // The registry does not know the name of a file. Confluent's uses this one.
+      name: 'default',
+      package: file.fullName === '' ? undefined : file.fullName,
+      dependency: paths,
+      public_dependency: paths.flatMap((path, index) => (publicPaths.has(path) ? [index] : [])),
+      message_type: file.messages.map((message) => this.#describeMessage(message)),
+      enum_type: file.enums.map((type) => this.#describeEnum(type)),
+      service: file.services.map((service) => this.#describeService(service)),
+      extension: this.#describeExtensions(file),
+      options: this.#encode('File', file.options, file),
+      syntax: this.#isProto3 ? 'proto3' : undefined,
+    }
+  }
+
+  #encode(
+    kind: OptionKind,
+    options: readonly Option[],
+    scope: { fullName: string },
+  ): Buffer | undefined {
+    const { bytes } = this.#codec.encode(kind, options, scope.fullName)
+    return bytes.length === 0 ? undefined : bytes
+  }
+
+  #describeMessage(message: Message): MessageDescriptor {
+    const oneofs: NamedDescriptor[] = message.oneofs.map(({ name, options }) => {
+      return { name, options: this.#encode('Oneof', options, message) }
+    })
+    const oneofIndexes = new Map(message.oneofs.map((oneof, index) => [oneof, index]))
+    const members = [...message.fields, ...message.oneofs, ...message.messages, ...message.enums]
+    const names = new Set(members.map(({ name }) => name))
+    const fields = message.fields.map((field): FieldDescriptor => {
+      const descriptor = this.#describeField(field)
+      if (field.oneof !== null) return { ...descriptor, oneof_index: oneofIndexes.get(field.oneof) }
+      if (descriptor.proto3_optional !== true) return descriptor
+      let name = field.name.startsWith('_') ? field.name : `_${field.name}`
+      while (names.has(name)) name = `X${name}`
+      names.add(name)
+      return { ...descriptor, oneof_index: oneofs.push({ name }) - 1 }
+    })
+    return {
+      name: message.name,
+      field: fields,
+      oneof_decl: oneofs,
+      nested_type: message.messages.map((nested) => this.#describeMessage(nested)),
+      enum_type: message.enums.map((type) => this.#describeEnum(type)),
+      extension: this.#describeExtensions(message),
+      extension_range: message.extensionRanges.flatMap(({ ranges, options }) => {
+        const encoded = this.#encode('ExtensionRange', options, message)
+        return ranges.map(([start, end]) => ({ start, end: end + 1, options: encoded }))
+      }),
+      options: this.#encode(
+        'Message',
+        message.mapEntry === 'implicit' ? [MAP_ENTRY] : message.options,
+        message,
+      ),
+      ...describeReserved(message.reserved, 1),
+    }
+  }
+
+  #describeExtensions(container: Container): FieldDescriptor[] {
+    return container.extends.flatMap(({ extendee, fields }) =>
+      fields.map((field) => ({
+        ...this.#describeField(field),
+        extendee: `.${extendee?.fullName}`,
+      })),
+    )
+  }
+
+  #describeField(field: Field): FieldDescriptor {
+    const { name, number, label, type, options } = field
+    // Confluent's converter writes defaults into proto3 files, but descriptor pools reject them.
+    const hasDefault = !this.#isProto3 && findOption(options, 'default') !== null
+    return {
+      name,
+      number,
+      label: LABEL_NUMBERS[label ?? 'optional'],
+      type: typeof type === 'string' ? SCALAR_TYPES[type] : TYPE_NUMBERS[type.kind],
+      type_name: typeof type === 'string' ? undefined : `.${type.fullName}`,
+      default_value: hasDefault ? describeDefault(field) : undefined,
+      json_name: field.jsonName,
+      proto3_optional: this.#isProto3 && label === 'optional' ? true : undefined,
+      options: this.#encode('Field', options, field),
+    }
+  }
+
+  #describeEnum(type: Enum): EnumDescriptor {
+    return {
+      name: type.name,
+      value: type.values.map(({ name, number, options }) => {
+        return { name, number, options: this.#encode('EnumValue', options, type) }
+      }),
+      options: this.#encode('Enum', type.options, type),
+      ...describeReserved(type.reserved, 0),
+    }
+  }
+
+  #describeService(service: Service): ServiceDescriptor {
+    return {
+      name: service.name,
+      options: this.#encode('Service', service.options, this.#file),
+      method: service.methods.map(({ name, request, response, options }) => ({
+        name,
+        input_type: `.${request.fullName}`,
+        output_type: `.${response.fullName}`,
+        client_streaming: request.isStream || undefined,
+        server_streaming: response.isStream || undefined,
+        options: this.#encode('Method', options, this.#file),
+      })),
+    }
+  }
+}
+
+function describeReserved(statements: readonly Reserved[], endOffset: number): ReservingDescriptor {
+  const items = statements.flat()
+  return {
+    reserved_name: items.filter((item) => typeof item === 'string'),
+    reserved_range: items
+      .filter((item) => typeof item !== 'string')
+      .map(([start, end]) => ({ start, end: end + endOffset })),
+  }
+}
+
+function describeDefault(field: Field): string {
+  const value = defaultOf(field)
+  if (typeof value === 'object') return escapeBytes(value, true)
+  const literal = toLiteral(field.type, value)
+  return literal.kind === 'word' ? literal.text : String(value)
+}
