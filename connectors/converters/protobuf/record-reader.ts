@@ -282,7 +282,7 @@ class ReadingCompiler {
       type.namesByNumber.get(number) ?? `UNKNOWN_ENUM_VALUE_${type.name}_${number}`
     return {
       schema,
-      bind: () => (number) => (isInteger ? (number as number) : toName(number as number)),
+      bind: () => (number) => (isInteger ? Number(number) : toName(Number(number))),
     }
   }
 }
@@ -334,6 +334,6 @@ function compileScalar(type: ScalarType, field: Field): Draft {
     }),
     // Connect has no unsigned types. As in Java, a uint64 keeps its 64 bits.
     bind: () => (value) =>
-      typeof value === 'bigint' ? narrowInteger(BigInt.asIntN(64, value)) : (value as Value),
+      typeof value === 'bigint' ? narrowInteger(BigInt.asIntN(64, value)) : value,
   }
 }

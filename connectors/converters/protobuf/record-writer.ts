@@ -178,7 +178,9 @@ class WritingCompiler {
     // The reader represents the upper half of the range as negative numbers.
     const signed: Field = { ...field, type: 'int64' }
     return (value) =>
-      narrowInteger(BigInt.asUintN(64, BigInt(requireScalar(signed, value, path) as bigint)))
+      narrowInteger(
+        BigInt.asUintN(64, BigInt(requireScalar(signed, value, path) as number | bigint)),
+      )
   }
 
   #toEnumValue({ numbersByName }: Enum, value: Value): Value {

@@ -174,12 +174,12 @@ const APIS = [
   message(
     'Api',
     `string name; repeated Method methods; repeated Option options; string version;
-    SourceContext source_context; repeated Mixin mixins; Syntax syntax`,
+    SourceContext source_context; repeated Mixin mixins; Syntax syntax; string edition`,
   ),
   message(
     'Method',
     `string name; string request_type_url; bool request_streaming; string response_type_url;
-    bool response_streaming; repeated Option options; Syntax syntax`,
+    bool response_streaming; repeated Option options; Syntax syntax; string edition`,
   ),
   message('Mixin', 'string name; string root'),
 ]

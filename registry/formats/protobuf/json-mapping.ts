@@ -103,7 +103,6 @@ class JsonReader extends ValueReader {
     if (form === undefined) return super.readMessage(message, input, path, depth)
     const values = typeof input === 'string' ? form.parse(input) : null
     if (values === null) throw invalidValue(path, `a string such as "${form.example}"`, input)
-    for (const number of values.keys()) fieldOf(message, number)
     return values
   }
 
@@ -198,7 +197,7 @@ class JsonWriter {
       return type.fullName === NULL_VALUE ? null : nameOrValue(type, value as number)
     if (type === 'bytes') return (value as Buffer).toString('base64')
     if (type.endsWith('64') || (typeof value === 'number' && !Number.isFinite(value)))
-      return String(value as number)
+      return (value as number | bigint).toString()
     return type === 'float' ? shortenFloat(value as number) : value
   }
 
@@ -206,7 +205,7 @@ class JsonWriter {
     const [url, bytes = Buffer.alloc(0)] = [values.get(1), values.get(2)]
     if (typeof url !== 'string' || !Buffer.isBuffer(bytes)) return {}
     const message = resolveTypeUrl(this.#types, url)
-    const content = this.decode(message, bytes, depth + 1)
-    return { '@type': url, ...(isSpecial(message) ? { value: content } : (content as object)) }
+    const content = this.decode(message, bytes, depth + 1) as object
+    return { '@type': url, ...(isSpecial(message) ? { value: content } : content) }
   }
 }

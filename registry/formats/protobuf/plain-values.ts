@@ -14,7 +14,7 @@ export function invalidValue(path: string, expected: string, value: unknown): In
 function describe(value: unknown): string {
   if (typeof value === 'string') return excerpt(value)
   if (typeof value === 'function') return 'a function'
-  if (typeof value !== 'object' || value === null) return String(value as number)
+  if (typeof value !== 'object' || value === null) return String(value)
   if (ArrayBuffer.isView(value)) return 'bytes'
   return Array.isArray(value) ? 'an array' : types.isDate(value) ? 'a Date' : 'an object'
 }

@@ -263,7 +263,13 @@ function printValue(value: OptionValue, indent: string): string {
   if (value.kind === 'word') return value.text
   if (value.kind === 'string') return quote(value.bytes)
   if (value.kind === 'list') return `[${printLines(value.items, indent, printValue)}]`
-  return `{${printLines(value.members, indent, (member, at) => `${member.name}: ${printValue(member.value, at)}`)}}`
+  // protobufjs 7 cannot parse a list of messages. Repeating the name means the same.
+  const members = value.members.flatMap((member) =>
+    member.value.kind === 'list' && member.value.items.some(({ kind }) => kind === 'message')
+      ? member.value.items.map((item) => ({ name: member.name, value: item }))
+      : [member],
+  )
+  return `{${printLines(members, indent, (member, at) => `${member.name}: ${printValue(member.value, at)}`)}}`
 }
 
 function printLines<Item>(

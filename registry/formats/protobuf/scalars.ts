@@ -89,7 +89,8 @@ export function nameOrValue(type: Field['type'], value: Scalar): Scalar {
 /** The shortest decimal that is the same float, such as 0.1 for 0.10000000149011612. */
 export function shortenFloat(value: number): number {
   const float = Math.fround(value)
-  for (let digits = 1; digits <= 9 && float !== 0; digits += 1) {
+  if (float === 0) return float
+  for (let digits = 1; digits <= 9; digits += 1) {
     const candidate = Number(float.toPrecision(digits))
     if (Math.fround(candidate) === float) return candidate
   }

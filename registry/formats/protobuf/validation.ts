@@ -1,6 +1,7 @@
 // The rules of protoc that remain after parsing and linking. Clients could not load the descriptor
 // of a file that breaks them.
 import { InvalidSchemaError } from '../schema-format.ts'
+import { builtinFile } from './builtin-files.ts'
 import {
   allMessages,
   excerpt,
@@ -19,6 +20,13 @@ import {
   type Reserved,
 } from './model.ts'
 import { parseLiteral } from './scalars.ts'
+
+/** The files whose messages the JSON mapping and the converter recognize by name. */
+const WELL_KNOWN_FILES = new Map([
+  ['google.protobuf', ['any', 'duration', 'field_mask', 'struct', 'timestamp', 'wrappers']],
+  ['google.type', ['date', 'timeofday']],
+  ['confluent.type', ['decimal']],
+])
 
 /** Throws `InvalidSchemaError`. */
 export function validateFile(file: ProtoFile): void {
@@ -60,6 +68,24 @@ function validateMessage(message: Message): void {
     if (fields.length === 0) fail(message, `has a oneof without fields: ${name}`)
   }
   if (message.mapEntry !== null) validateMapEntry(message)
+  validateWellKnown(message)
+}
+
+function validateWellKnown(message: Message): void {
+  const packageName = message.fullName.slice(0, -message.name.length - 1)
+  const known = WELL_KNOWN_FILES.get(packageName)
+    ?.flatMap((name) => builtinFile(`${packageName.replace('.', '/')}/${name}.proto`).messages)
+    .find(({ name }) => name === message.name)
+  if (known !== undefined && layoutOf(known) !== layoutOf(message)) {
+    fail(message, 'differs from the built-in type with that name; import or rename it')
+  }
+}
+
+function layoutOf({ fields }: Message): string {
+  const parts = fields.map(({ number, name, label, type }) =>
+    [number, name, label === 'repeated', typeof type === 'string' ? type : type.fullName].join(' '),
+  )
+  return parts.sort().join()
 }
 
 function validateField(field: Field, file: ProtoFile, parent: Message | null): void {

@@ -192,10 +192,10 @@ describe('writing Connect data as Protobuf', () => {
 
 describe('reading Protobuf as Connect data', () => {
   const ORDER = `${P3} package shop; import "google/protobuf/wrappers.proto";
-    message Order { uint64 id = 4; State state = 2; map<string, fixed32> by_sku = 7; Address address = 8;
+    message Order { uint64 id = 4; phase state = 2; map<string, fixed32> by_sku = 7; Address address = 8;
       oneof payment { string card = 5; google.protobuf.Int32Value points = 6; } }
     message Address { string city = 1; }
-    enum State { NEW = 0; PAID = 3; }`
+    enum phase { NEW = 0; PAID = 3; }`
   const order = {
     id: 2n ** 64n - 2n,
     state: 'PAID',
@@ -229,9 +229,9 @@ describe('reading Protobuf as Connect data', () => {
       ['id', null, { [`${NAMESPACE}.Type`]: 'uint64', [`${NAMESPACE}.Tag`]: '4' }],
       [
         'state',
-        'State',
+        'phase',
         {
-          [`${NAMESPACE}.Enum`]: 'State',
+          [`${NAMESPACE}.Enum`]: 'phase',
           [`${NAMESPACE}.Enum.NEW`]: '0',
           [`${NAMESPACE}.Enum.PAID`]: '3',
           [`${NAMESPACE}.Tag`]: '2',
@@ -270,7 +270,7 @@ describe('reading Protobuf as Connect data', () => {
 
   it('keeps an enum number that the schema lacks', () => {
     const { payload, schema, value } = read(ORDER, { state: 8 })
-    expect(plain(value)).toMatchObject({ state: 'UNKNOWN_ENUM_VALUE_State_8' })
+    expect(plain(value)).toMatchObject({ state: 'UNKNOWN_ENUM_VALUE_phase_8' })
     expect(roundTrip(schema, value).bytes.subarray(PREFIX.length)).toEqual(payload)
   })
 

@@ -15,8 +15,8 @@ describe('Protobuf compatibility', () => {
   it.each([
     ['int32 a = 1;', 'int32 renamed = 1; string added = 2;', []],
     ['int32 a = 1; bool b = 2;', 'uint64 a = 1;', []],
-    ['int32 a = 1;', 'E a = 1; enum E { X = 0; }', []],
-    ['enum E { X = 0; Y = 1; }', 'enum E { Z = 0; }', []],
+    ['int32 a = 1;', 'e a = 1; enum e { X = 0; }', []],
+    ['enum e { X = 0; Y = 1; }', 'enum e { Z = 0; }', []],
     ['string a = 1;', 'bytes a = 1;', []],
     ['optional string a = 1;', 'repeated string a = 1;', []],
     ['int32 a = 1;', 'repeated int32 a = 1;', []],

@@ -8,13 +8,13 @@ const TEXT = `syntax = "proto3"; package t;
   message All {
     int32 small_int = 1; int64 big = 2; uint64 huge = 3; sint64 zig = 4; fixed64 wide = 5;
     sfixed32 narrow = 6; float ratio = 7; bool flag = 8; string text = 9; bytes raw = 10;
-    Color color = 11; repeated int32 list = 12; map<int64, Inner> by_id = 13; optional int32 maybe = 14;
+    hue color = 11; repeated int32 list = 12; map<int64, Inner> by_id = 13; optional int32 maybe = 14;
     oneof choice { string word = 15; Inner inner = 16; }
     All next = 17;
     message Inner { double n = 1; }
   }
   message Second { string s = 1; }
-  enum Color { NONE = 0; RED = 1; }`
+  enum hue { NONE = 0; RED = 1; }`
 const schema = parse(TEXT)
 const DEFAULTS = {
   ...{ small_int: 0, big: 0, huge: 0, zig: 0, wide: 0, narrow: 0, ratio: 0, flag: false, text: '' },
@@ -94,7 +94,7 @@ describe('plain Protobuf values', () => {
     [{ next: { list: [1, 2 ** 31] } }, 'All.next.list[1]: expected int32 but found 2147483648'],
     [{ big: 2 ** 53 }, 'All.big: expected int64'],
     [{ huge: -1 }, 'All.huge: expected uint64'],
-    [{ color: 'toString' }, 'expected a value of t.Color'],
+    [{ color: 'toString' }, 'expected a value of t.hue'],
     [{ by_id: { x: {} } }, 'All.by_id["x"]: expected int64'],
     [{ word: '', inner: {} }, 'All.choice has both word and inner'],
     [[], 'expected an object but found an array'],
@@ -111,8 +111,8 @@ describe('plain Protobuf values', () => {
 
   it('keep __proto__ as data', () => {
     const odd =
-      parse(`syntax = "proto3"; message __proto__ { string constructor = 1; map<string, E> __proto__ = 2; }
-      enum E { toString = 0; }`)
+      parse(`syntax = "proto3"; message __proto__ { string constructor = 1; map<string, e> __proto__ = 2; }
+      enum e { toString = 0; }`)
     const json = '{"constructor":"c","__proto__":{"__proto__":"toString"}}'
     expect(JSON.stringify(odd.decode(odd.encode(JSON.parse(json))))).toBe(json)
     expect(odd.decodeJson(odd.encodeJson(json))).toBe(

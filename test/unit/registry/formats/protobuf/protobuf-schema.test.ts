@@ -13,17 +13,17 @@ const toBase64 = (file: object): string =>
 
 const ORDER = `${P3} /* header */ package shop; option java_package = "org." 'shop';
   import "google/protobuf/timestamp.proto";
-  enum State { NEW = 0; PAID = 2 [deprecated = true]; reserved 5 to max; }
+  enum phase { NEW = 0; PAID = 2 [deprecated = true]; reserved 5 to max; }
   message Order// the root
   { oneof payment { string card = 7; Line voucher = 6; } reserved 9, 11 to 12; reserved "old";
     map<string, Line> by_sku = 3; optional int64 id = 0x1 [json_name = "ID", deprecated = true];
-    google.protobuf.Timestamp at = 2; message Line { State state = 1; } }
+    google.protobuf.Timestamp at = 2; message Line { phase state = 1; } }
   message Empty {}
   service Shop { rpc Watch (Empty) returns (stream Order); }`
 
 const LEGACY = String.raw`package old; import "google/protobuf/descriptor.proto";
   extend google.protobuf.FieldOptions { optional Unit unit = 5000; repeated string tag = 5001; }
-  message Unit { optional string name = 1; optional Kind kind = 2; enum Kind { SI = 1; US = 2; } }
+  message Unit { optional string name = 1; optional system kind = 2; enum system { SI = 1; US = 2; } }
   message Reading {
     required int64 big = 1 [default = 9223372036854775807, (unit).name = "m", (unit).kind = US];
     optional bytes raw = 2 [default = "\0\xff\"", (old.tag) = "a", (tag) = "b"];
@@ -62,11 +62,11 @@ message Order {
   }
 
   message Line {
-    State state = 1;
+    phase state = 1;
   }
 }
 message Empty {}
-enum State {
+enum phase {
   reserved 5 to max;
   NEW = 0;
   PAID = 2 [deprecated = true];
@@ -93,6 +93,15 @@ service Shop {
     expect(text).toContain('default = 9223372036854775807')
     expect(text).toContain(String.raw`default = "\000\377\""`)
     expect(text).toMatch(/\(old\.unit\) = \{\s+kind: US,\s+name: "m"\s+\}/)
+  })
+
+  it('repeats the name for a list of messages in an option, which protobufjs 7 needs', () => {
+    const text = `${P3} option (confluent.file_meta) = { params: [{ key: "a" }, { key: "b" }] };`
+    const schema = parse(text)
+    expect(schema.canonicalText.replaceAll(/\s/g, '')).toContain(
+      '{params:{key:"a"},params:{key:"b"}}',
+    )
+    expect(parse(schema.canonicalText).serializedText!()).toBe(schema.serializedText!())
   })
 
   it('normalizes field order, type names and option order', () => {
@@ -207,8 +216,9 @@ describe('an invalid Protobuf schema', () => {
     [`${P3} message A { oneof o { repeated int32 a = 1; } }`, 'cannot be repeated'],
     [`${P3} message A { oneof o {} }`, 'oneof without fields'],
     [`${P3} message A { string a = 1 [packed = true]; }`, 'cannot be packed'],
-    [`${P3} enum E { A = 1; }`, 'must start with the value 0'],
-    [`${P3} enum E { A = 0; B = 0; }`, 'allow_alias'],
+    [`${P3} package google.type; message Date { string year = 1; }`, 'differs from the built-in'],
+    [`${P3} enum e { A = 1; }`, 'must start with the value 0'],
+    [`${P3} enum e { A = 0; B = 0; }`, 'allow_alias'],
     ['message A { int32 a = 1; }', 'must be optional, required or repeated'],
     ['message A { optional int32 a = 1 [default = "x"]; }', 'does not match its type'],
     ['message A { optional group G = 1 {} }', 'groups are not supported'],
