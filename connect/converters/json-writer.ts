@@ -79,7 +79,8 @@ export class JsonWriter {
       const texts = entries.map(([name, value]) => `${quoted(name)}:${quoted(value)}`)
       members.push(`"parameters":{${texts.join(',')}}`)
     }
-    if (schema.defaultValue !== null) {
+    // Kafka fails on a struct's default, both here and when it reads the schema, so it is omitted.
+    if (schema.defaultValue !== null && schema.type !== 'STRUCT') {
       members.push(`"default":${this.value(schema, schema.defaultValue)}`)
     }
     if (field !== undefined) members.push(`"field":${quoted(field)}`)
@@ -172,7 +173,9 @@ export class JsonWriter {
   }
 
   #struct(schema: Schema, struct: Struct): string {
-    if (!sameSchema(struct.schema, schema)) throw new DataError('Mismatching schema.')
+    // The schema of a default lacks that default, so the two schemas are never equal.
+    const isDefault = struct === schema.defaultValue
+    if (!isDefault && !sameSchema(struct.schema, schema)) throw new DataError('Mismatching schema.')
     const members = schema.fields.map(
       ({ name, schema: inner }) =>
         `${quoted(name)}:${this.value(inner, struct.getWithoutDefault(name))}`,

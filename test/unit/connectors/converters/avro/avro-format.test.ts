@@ -243,6 +243,18 @@ describe('Avro to Connect', () => {
     },
   )
 
+  it('gives JsonConverter data that it can write and read, despite struct defaults', () => {
+    const optional = ['optional', ['int', 'string', 'null'], { default: 7 }] as const
+    const { schema, value } = read(record('R', ...fields, optional), { ...plain, optional: null })
+    const converter = jsonConverterPlugin.create({ 'schemas.enable': 'true' }, 'value')
+    const bytes = converter.fromConnectData('t', schema, value)
+    expect(JSON.parse(String(bytes))).toMatchObject({
+      payload: { either: { int: 1 }, box: { n: 3 }, optional: { int: 7 } },
+    })
+    const struct = converter.toConnectData('t', bytes).value as Struct
+    expect((struct.get('box') as Struct).get('n')).toBe(3)
+  })
+
   it('maps unions to structs and enums to strings', () => {
     const { schema, value } = read(json, plain)
     const choice = (value as Struct).get('choice') as Struct
