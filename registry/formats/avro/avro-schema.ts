@@ -98,7 +98,7 @@ class AvroSchema implements ParsedSchema {
   }
 
   encodeJson(text: string): Buffer {
-    return toPayload(this.root, encodeValue(this.root, parseValue(text), 'json'))
+    return toPayload(this.root, encodeValue(this.root, parseJsonValue(text), 'json'))
   }
 
   decodeJson(payload: Buffer): string {
@@ -106,7 +106,8 @@ class AvroSchema implements ParsedSchema {
   }
 }
 
-function parseValue(text: string): unknown {
+/** Throws `InvalidDataError`. */
+export function parseJsonValue(text: string): unknown {
   const violation = findJsonLimitViolation(text)
   if (violation !== null) throw new InvalidDataError(violation)
   try {

@@ -18,6 +18,10 @@ export class BinaryReader {
     this.#valuesLeft = BASE_VALUES + VALUES_PER_BYTE * (bytes.length - offset)
   }
 
+  get position(): number {
+    return this.#position
+  }
+
   boolean(): boolean {
     const byte = this.#byte()
     if (byte > 1) throw new ValueError(`expected a boolean, found the byte ${byte}`)

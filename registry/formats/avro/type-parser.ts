@@ -1,54 +1,64 @@
+// avsc parses schemas: it resolves names and validates the structure. The hook in this file adds
+// limits, and what Java accepts but avsc does not: forward references, repeated definitions, empty
+// unions and some names. avsc compiles functions from the names of types and fields, after it has
+// checked that they are identifiers. It is given no docs, defaults, aliases or properties.
+import { messageOf } from '../../../src/base/errors.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
-import { parseDouble } from '../../../src/base/java-double.ts'
 import { InvalidSchemaError } from '../schema-format.ts'
-import {
-  branchName,
-  PRIMITIVES,
-  qualify,
-  type AvroField,
-  type AvroType,
-  type BranchType,
-  type Definition,
-  type EnumType,
-  type FixedType,
-  type NamedType,
-  type PrimitiveType,
-  type Properties,
-  type RecordType,
-  type UnionType,
-} from './avro-type.ts'
-import { avsc } from './avsc.ts'
-import { exactDouble, parseSchemaJson, printJson } from './java-json.ts'
+import { PRIMITIVES, qualify, type AvroType, type Name, type RecordType } from './avro-type.ts'
+import { escapeName, escapeNamespace, unescapeNames } from './avsc-names.ts'
+import { avscTypes, type AvscOptions, type AvscType } from './avsc.ts'
+import { parseSchemaJson } from './java-json.ts'
+import { EMPTY_UNION, invalid, textOf, TypeAdapter, type JsonObject } from './type-adapter.ts'
 import { checkSchemaDepth, printStructure } from './type-printer.ts'
-
-type JsonObject = Readonly<Record<string, Json>>
 
 interface Declaration {
   readonly json: JsonObject
   readonly enclosing: string
 }
 
-const NAMED_KINDS = new Set<Json | undefined>(['record', 'error', 'enum', 'fixed'])
-const TYPE_KEYS = new Set(
-  'type name namespace doc aliases fields symbols items values size'.split(' '),
-)
-const ENUM_KEYS = new Set([...TYPE_KEYS, 'default'])
-const FIELD_KEYS = new Set(['name', 'type', 'doc', 'default', 'order', 'aliases'])
-const ORDERS = new Set(['ascending', 'descending', 'ignore'])
-const NO_PROPERTIES: Properties = new Map()
+const NAMED_KINDS = new Set<unknown>(['record', 'error', 'enum', 'fixed'])
+const PRIMITIVE_NAMES = new Set<unknown>(PRIMITIVES)
 /** Every name in a namespace repeats it, so its length multiplies the cost of a schema. */
 const MAX_NAME_LENGTH = 1000
+// avsc compiles seven functions for each record, whose size depends on the number of fields.
+const MAX_NAMED_TYPES = 2500
+const MAX_TYPES = 40_000
+
+/** Clearer texts for avsc's messages. The others are used as they are. */
+const MESSAGES: readonly (readonly [RegExp, string])[] = [
+  [/^undefined type name: (.*)/, 'Undefined type "$1": define it, or add a reference'],
+  [/^invalid type: null.*/, 'Expected a type, found null; write the null type as "null"'],
+  [/^missing \w+ (items|values).*/, '"$1" is missing'],
+  [/^non-array record fields.*/, 'Expected the "fields" of a record to be an array'],
+  [/^invalid enum symbols.*/, 'Expected the "symbols" of an enum to be a non-empty array'],
+  [/^invalid (?:.* )?(field name|symbol): "?(.*?)"?$/s, 'Invalid $1 "$2": expected an identifier'],
+  [/^invalid name: (.*)/, 'Invalid namespace part or name in $1: expected identifiers and dots'],
+  [/^duplicate field/, 'Duplicate field'],
+  [/^duplicate .* symbol:/, 'Duplicate enum symbol:'],
+  [/^duplicate union branch name/, 'Duplicate type in a union'],
+  [/^duplicate type name: (.*)/, 'The type $1 is defined again within its own definition'],
+  [/^unions cannot be.*/, 'A union cannot directly contain another union'],
+  [/^invalid order:/, 'Expected "order" to be ascending, descending or ignore, found'],
+  [/^invalid (.*) default:/, 'Expected the default of $1 to be one of its symbols, found'],
+  [/^invalid (.*) size$/, 'Expected the size of $1 to be a non-negative int'],
+]
 
 /** Parses schemas that share their named types. Throws `InvalidSchemaError`. */
 export class TypeParser {
-  readonly #types = new Map<string, NamedType>()
-  /** The records whose fields are being parsed. */
-  readonly #open = new Set<NamedType>()
+  readonly #registry: AvscOptions['registry'] = Object.create(null) as AvscOptions['registry']
+  readonly #sources = new Map<AvscType, JsonObject>()
+  readonly #adapter = new TypeAdapter(this.#sources)
   readonly #checksNamespaces: boolean
   /** The definitions in the current text, by full name. Only a forward reference needs them. */
   #declarations: () => ReadonlyMap<string, Declaration> = () => new Map()
-  /** The definitions that a forward reference has reached. */
-  readonly #hoisted = new Map<JsonObject, string>()
+  readonly #reached = new Set<JsonObject>()
+  readonly #repeated: (readonly [first: AvscType, again: AvscType, fullName: string])[] = []
+  /** The schema that the hook has just passed back to avsc. */
+  #prepared: object | null = null
+  #depth = 0
+  #types = 0
+  #namedTypes = 0
 
   /** Older versions of Avro accepted any namespace, so stored schemas may have invalid ones. */
   constructor(checksNamespaces: boolean) {
@@ -59,139 +69,155 @@ export class TypeParser {
     const json = parseSchemaJson(text)
     let found: ReadonlyMap<string, Declaration> | undefined
     this.#declarations = () => (found ??= findDeclarations(json, '', new Map()))
-    return this.#type(json, '', 0)
+    const root = this.#adapter.adapt(this.#parseWithAvsc(json))
+    // A definition may be repeated, because two referenced schemas may both contain it.
+    for (const [first, again, fullName] of this.#repeated.splice(0)) {
+      const [a, b] = [first, again].map((type) => printStructure(this.#adapter.adapt(type)))
+      if (a !== b)
+        throw new InvalidSchemaError(`The type ${fullName} has two different definitions`)
+    }
+    return root
   }
 
   get records(): readonly RecordType[] {
-    return [...this.#types.values()].filter((type) => type.type === 'record')
+    return this.#adapter.records
   }
 
-  #type(json: Json | undefined, namespace: string, depth: number): AvroType {
-    checkSchemaDepth(depth)
-    if (typeof json === 'string') return this.#reference(json, namespace, depth)
-    if (isJsonArray(json)) return this.#union(json, namespace, depth)
+  #parseWithAvsc(json: Json): AvscType {
+    try {
+      return avscTypes().Type.forSchema(json, {
+        registry: this.#registry,
+        wrapUnions: true,
+        omitRecordMethods: true,
+        typeHook: (schema: Json | undefined, options) => this.#hook(schema, options),
+      })
+    } catch (cause) {
+      if (cause instanceof InvalidSchemaError) throw cause
+      const text = unescapeNames(messageOf(cause)).slice(0, 200)
+      const [pattern, clearer] = MESSAGES.find(([each]) => each.test(text)) ?? [/^/, '']
+      throw new InvalidSchemaError(text.replace(pattern, clearer), { cause })
+    }
+  }
+
+  #hook(json: Json | undefined, options: AvscOptions): AvscType | undefined {
+    if (json === this.#prepared) return undefined
+    checkCount(++this.#types, MAX_TYPES, 'types')
+    if (PRIMITIVE_NAMES.has(json)) return undefined
+    if (typeof json === 'string') return this.#reference(json, options)
+    if (isJsonArray(json)) {
+      return json.length > 0
+        ? this.#descend(json, options)
+        : this.#descend(['null'], options, EMPTY_UNION)
+    }
     if (!isJsonObject(json)) throw invalid('a type name, an object or a union', json)
-    const hoisted = this.#types.get(this.#hoisted.get(json) ?? '')
-    if (hoisted !== undefined) return hoisted
-    const { type } = json
-    const properties = propertiesOf(json, type === 'enum' ? ENUM_KEYS : TYPE_KEYS)
-    if (isPrimitive(type)) return { type, properties }
-    switch (type) {
-      case 'array':
-        return {
-          type,
-          items: this.#type(required(json, 'items'), namespace, depth + 1),
-          properties,
-        }
-      case 'map':
-        return {
-          type,
-          values: this.#type(required(json, 'values'), namespace, depth + 1),
-          properties,
-        }
-      case 'record':
-      case 'error':
-        return this.#record(json, this.#definition(json, namespace, properties), depth)
-      case 'enum':
-        return this.#define(parseEnum(json, this.#definition(json, namespace, properties)))
-      case 'fixed':
-        return this.#define(parseFixed(json, this.#definition(json, namespace, properties)))
-      default:
-        throw invalid('"type" to be a primitive type, record, enum, array, map or fixed', type)
+    if (NAMED_KINDS.has(json.type)) return this.#define(json, options)
+    const { type, items, values } = json
+    if (!PRIMITIVE_NAMES.has(type) && type !== 'array' && type !== 'map') {
+      throw invalid('"type" to be a primitive type, record, enum, array, map or fixed', type)
     }
+    return this.#descend({ type, items, values }, options, json)
   }
 
-  #reference(name: string, namespace: string, depth: number): AvroType {
-    if (isPrimitive(name)) return { type: name, properties: NO_PROPERTIES }
-    const { fullName } = qualify(name, namespace)
-    const type = this.#types.get(fullName) ?? this.#types.get(name)
-    if (type !== undefined) return type
+  /** Has avsc parse `schema`, and remembers its `source` for the adapter. */
+  #descend(schema: object, options: AvscOptions, source?: JsonObject): AvscType {
+    // avsc adds a level for the first use of a primitive. The adapter checks the exact limit.
+    checkSchemaDepth(this.#depth - 1)
+    this.#prepared = schema
+    this.#depth += 1
+    const type = avscTypes().Type.forSchema(schema, options)
+    this.#depth -= 1
+    if (source !== undefined) this.#sources.set(type, source)
+    return type
+  }
+
+  /** avsc resolves an ordinary reference, and reports an undefined one. */
+  #reference(text: string, options: AvscOptions): AvscType | undefined {
+    const name = qualify(text, unescapeNames(options.namespace ?? ''))
+    const key = this.#keyOf(name)
+    if (key === name.fullName && this.#registry[key] !== undefined) return undefined
+    // Java also looks in the null namespace.
+    const known = this.#registry[key] ?? this.#registry[escapeName(text)]
+    if (known !== undefined) return known
     // Since Avro 1.12, a name may be used before its definition.
-    const declaration = this.#declarations().get(fullName)
+    const declaration = this.#declarations().get(name.fullName)
     if (declaration === undefined) {
-      throw new InvalidSchemaError(
-        `Undefined type ${excerpt(fullName)}: define it, or add a reference`,
-      )
+      if (key === name.fullName && !text.startsWith('.')) return undefined
+      throw new Error(`undefined type name: ${name.fullName}`)
     }
-    this.#hoisted.set(declaration.json, fullName)
-    return this.#type(declaration.json, declaration.enclosing, depth)
+    const namespace = this.#escapeNamespace(declaration.enclosing)
+    return this.#define(declaration.json, { ...options, namespace })
   }
 
-  #union(json: readonly Json[], namespace: string, depth: number): UnionType {
-    const branches = json.map((item): BranchType => {
-      const branch = this.#type(item, namespace, depth + 1)
-      if (branch.type !== 'union') return branch
-      throw new InvalidSchemaError('A union cannot directly contain another union')
-    })
-    checkDistinct(branches.map(branchName), 'type in a union')
-    return { type: 'union', branches, properties: NO_PROPERTIES }
-  }
-
-  #definition(json: JsonObject, enclosing: string, properties: Properties): Definition {
-    const text = required(json, 'name')
-    if (typeof text !== 'string') throw invalid('"name" to be a string', text)
-    const { name, namespace, fullName } = qualify(text, textOf(json.namespace) ?? enclosing)
-    if (fullName.length > MAX_NAME_LENGTH) {
-      throw invalid(`a full name of at most ${MAX_NAME_LENGTH} characters`, fullName)
+  #define(json: JsonObject, options: AvscOptions): AvscType {
+    if (typeof json.name !== 'string') throw invalid('"name" to be a string', json.name)
+    const name = nameOf(json, json.name, unescapeNames(options.namespace ?? ''))
+    if (name.fullName.length > MAX_NAME_LENGTH) {
+      throw invalid(`a full name of at most ${MAX_NAME_LENGTH} characters`, name.fullName)
     }
-    checkName(name, 'type name')
-    if (isPrimitive(fullName)) throw invalid('a name that is not a primitive type', fullName)
-    if (this.#checksNamespaces && namespace !== '') {
-      for (const part of namespace.split('.')) checkName(part, 'namespace part')
+    if (PRIMITIVE_NAMES.has(name.fullName))
+      throw invalid('a name that is not a primitive type', name.fullName)
+    const key = this.#keyOf(name)
+    const known = this.#registry[key]
+    // A forward reference has already reached this definition.
+    if (known !== undefined && this.#reached.has(json)) return known
+    this.#reached.add(json)
+    if (Object.isFrozen(known)) this.#registry[key] = undefined
+    checkCount(++this.#namedTypes, MAX_NAMED_TYPES, 'named types')
+    const schema = {
+      ...structureOf(json),
+      name: escapeName(name.name),
+      namespace: this.#escapeNamespace(name.namespace),
     }
-    const aliases = new Set(aliasesOf(json).map((alias) => qualify(alias, namespace).fullName))
-    return { name, namespace, fullName, doc: textOf(json.doc), aliases, properties }
-  }
-
-  #record(json: JsonObject, definition: Definition, depth: number): NamedType {
-    const list = required(json, 'fields')
-    if (!isJsonArray(list)) throw invalid(`the fields of ${definition.name} to be an array`, list)
-    const fields = new Map<string, AvroField>()
-    const isError = json.type === 'error'
-    const record: RecordType = { type: 'record', isError, fields, ...definition }
-    if (!this.#types.has(record.fullName)) this.#types.set(record.fullName, record)
-    this.#open.add(record)
-    for (const item of list) {
-      const field = this.#field(item, record.namespace, depth + 1)
-      if (fields.has(field.name)) {
-        throw new InvalidSchemaError(`Duplicate field ${excerpt(field.name)} in ${record.fullName}`)
-      }
-      fields.set(field.name, field)
-    }
-    this.#open.delete(record)
-    return this.#define(record)
-  }
-
-  #field(json: Json, namespace: string, depth: number): AvroField {
-    if (!isJsonObject(json)) throw invalid('a field to be an object', json)
-    const name = checkName(required(json, 'name'), 'field name')
-    const type = this.#type(required(json, 'type'), namespace, depth)
-    const order = json.order === undefined ? 'ascending' : textOf(json.order)?.toLowerCase()
-    if (order === undefined || !ORDERS.has(order)) {
-      throw invalid('"order" to be ascending, descending or ignore', json.order)
-    }
-    // Java reads a quoted default of a float or double as a number.
-    const isFloating = type.type === 'float' || type.type === 'double'
-    const quoted = isFloating && typeof json.default === 'string' ? parseDouble(json.default) : null
-    return {
-      name,
-      type,
-      doc: textOf(json.doc),
-      defaultValue: quoted === null ? json.default : exactDouble(quoted),
-      order,
-      aliases: aliasesOf(json),
-      properties: propertiesOf(json, FIELD_KEYS),
-    }
-  }
-
-  /** A definition may be repeated, because two referenced schemas may both contain it. */
-  #define(type: NamedType): NamedType {
-    const known = this.#types.get(type.fullName) ?? type
-    if (known !== type && (this.#open.has(known) || printStructure(known) !== printStructure(type)))
-      throw new InvalidSchemaError(`The type ${type.fullName} has two different definitions`)
-    this.#types.set(type.fullName, known)
+    const type = this.#descend(schema, options, json)
+    if (known === undefined) return type
+    this.#repeated.push([known, type, name.fullName])
+    this.#registry[key] = known
     return known
   }
+
+  #keyOf({ name, namespace }: Name): string {
+    return qualify(escapeName(name), this.#escapeNamespace(namespace)).fullName
+  }
+
+  #escapeNamespace(namespace: string): string {
+    return escapeNamespace(namespace, !this.#checksNamespaces)
+  }
+}
+
+/** The attributes of a named type that avsc validates. */
+function structureOf({ type, fields, symbols, size, default: symbol }: JsonObject): object {
+  const escape = (name: Json | undefined): string => {
+    if (typeof name !== 'string') throw invalid('a field name or symbol to be a string', name)
+    return escapeName(name)
+  }
+  if (type === 'fixed') return { type, size: typeof size === 'number' ? size : null }
+  if (type === 'enum') {
+    const names = isJsonArray(symbols) ? symbols.map(escape) : null
+    return {
+      type,
+      symbols: names,
+      default: typeof symbol === 'string' ? escape(symbol) : undefined,
+    }
+  }
+  if (!isJsonArray(fields)) return { type }
+  const seen = new Set<Json | undefined>()
+  const toField = (field: Json): object => {
+    if (!isJsonObject(field)) throw invalid('a field to be an object', field)
+    const name = escape(field.name)
+    // avsc's message would list all the fields, without naming the duplicate.
+    if (seen.has(name)) throw new Error(`duplicate field "${name}"`)
+    seen.add(name)
+    return { name, type: field.type, order: textOf(field.order)?.toLowerCase() ?? field.order }
+  }
+  return { type, fields: fields.map(toField) }
+}
+
+function checkCount(count: number, limit: number, noun: string): void {
+  if (count > limit) throw new InvalidSchemaError(`The schema has more than ${limit} ${noun}`)
+}
+
+function nameOf(json: JsonObject, name: string, enclosing: string): Name {
+  return qualify(name, textOf(json.namespace) ?? enclosing)
 }
 
 /** Rejects a record that requires itself, which has no finite value. */
@@ -223,85 +249,11 @@ function findDeclarations(
   if (json.type === 'array') return findDeclarations(json.items, enclosing, found)
   if (json.type === 'map') return findDeclarations(json.values, enclosing, found)
   if (!NAMED_KINDS.has(json.type) || typeof json.name !== 'string') return found
-  const { namespace, fullName } = qualify(json.name, textOf(json.namespace) ?? enclosing)
+  const { namespace, fullName } = nameOf(json, json.name, enclosing)
   if (fullName.length > MAX_NAME_LENGTH) return found
   if (!found.has(fullName)) found.set(fullName, { json, enclosing })
   for (const field of isJsonArray(json.fields) ? json.fields : []) {
     if (isJsonObject(field)) findDeclarations(field.type, namespace, found)
   }
   return found
-}
-
-function parseEnum(json: JsonObject, definition: Definition): EnumType {
-  const list = required(json, 'symbols')
-  if (!isJsonArray(list)) throw invalid(`the symbols of ${definition.name} to be an array`, list)
-  const symbols = list.map((symbol) => checkName(symbol, 'enum symbol'))
-  checkDistinct(symbols, 'enum symbol')
-  const indexes = new Map(symbols.map((symbol, index) => [symbol, index]))
-  const defaultSymbol = textOf(json.default)
-  if (defaultSymbol !== null && !indexes.has(defaultSymbol)) {
-    throw invalid(`the default of ${definition.name} to be one of its symbols`, defaultSymbol)
-  }
-  return { type: 'enum', symbols, indexes, defaultSymbol, ...definition }
-}
-
-function parseFixed(json: JsonObject, definition: Definition): FixedType {
-  const size = required(json, 'size')
-  if (typeof size !== 'number' || size < 0 || size >= 2 ** 31) {
-    throw invalid(`the size of ${definition.name} to be a non-negative int`, size)
-  }
-  return { type: 'fixed', size, ...definition }
-}
-
-function isPrimitive(name: Json | undefined): name is PrimitiveType['type'] {
-  return (PRIMITIVES as readonly unknown[]).includes(name)
-}
-
-function propertiesOf(json: JsonObject, reserved: ReadonlySet<string>): Properties {
-  const keys = Object.keys(json).filter((key) => !reserved.has(key))
-  return keys.length === 0 ? NO_PROPERTIES : new Map(keys.map((key) => [key, json[key] ?? null]))
-}
-
-function aliasesOf({ aliases }: JsonObject): readonly string[] {
-  if (aliases === undefined) return []
-  if (!isJsonArray(aliases) || !aliases.every((alias) => typeof alias === 'string')) {
-    throw invalid('"aliases" to be an array of strings', aliases)
-  }
-  return [...new Set(aliases)]
-}
-
-function required(json: JsonObject, key: string): Json {
-  const value = json[key]
-  if (value === undefined) throw new InvalidSchemaError(`"${key}" is missing in ${excerpt(json)}`)
-  return value
-}
-
-/** Java ignores an optional attribute that is not a string. */
-function textOf(json: Json | undefined): string | null {
-  return typeof json === 'string' ? json : null
-}
-
-function checkName(name: Json, role: string): string {
-  if (typeof name === 'string' && avsc().isValidName(name)) return name
-  throw new InvalidSchemaError(
-    `Invalid ${role} ${excerpt(name)}: expected a letter or _, followed by letters, digits or _`,
-  )
-}
-
-function checkDistinct(names: readonly string[], role: string): void {
-  const seen = new Set<string>()
-  for (const name of names) {
-    if (seen.has(name)) throw new InvalidSchemaError(`Duplicate ${role}: ${excerpt(name)}`)
-    seen.add(name)
-  }
-}
-
-function invalid(expected: string, found: Json | undefined): InvalidSchemaError {
-  const text = found === undefined ? 'nothing' : excerpt(found)
-  return new InvalidSchemaError(`Expected ${expected}, found ${text}`)
-}
-
-function excerpt(json: Json): string {
-  const text = printJson(json)
-  return text.length > 100 ? `${text.slice(0, 100)}...` : text
 }

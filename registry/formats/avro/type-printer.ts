@@ -41,7 +41,7 @@ export function printNormalized(type: AvroType, imported: readonly string[]): st
 }
 
 /** What Java's `Schema.equals` compares: no docs or aliases. Nested types are printed as names. */
-export function printStructure(type: NamedType): string {
+export function printStructure(type: AvroType): string {
   return new TypePrinter('structure', []).print(type, '', 0)
 }
 

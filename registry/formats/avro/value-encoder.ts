@@ -1,3 +1,6 @@
+// avsc's encoders are not used. They cannot choose between two records or two number types in an
+// unwrapped union, reject union defaults that Java accepts, round longs in JSON, and quote values in
+// their errors. Converting a value to the form that they need would take as much code as writing it.
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'

@@ -53,6 +53,32 @@ describe('Avro schema text', () => {
     )
   })
 
+  it('may have any namespace if it is stored, and never runs it as code', () => {
+    for (const namespace of ['my-db.1st', "a'];throw 1;//", '__hex0061', 'a..b']) {
+      const inner = { ...color(['A']), namespace }
+      const schema = avro({
+        ...record('R', ['a', color(['A'])], ['b', inner], ['c', 'C']),
+        namespace,
+      })
+      expect(schema.name).toBe(`${namespace}.R`)
+      expect(schema.decode(schema.encode({ a: 'A', b: 'A', c: 'A' }))).toMatchObject({ c: 'A' })
+      expect(parseAvroSchema(schema.canonicalText).canonicalText).toBe(schema.canonicalText)
+    }
+  })
+
+  it('may use names that are special in JavaScript or in avsc', () => {
+    const symbols = color(['toString', '__proto__', 'null', '__hex0061'], { default: 'toString' })
+    const union = [record('constructor'), record('a.string'), 'string']
+    const json = record('R', ['__proto__', symbols], ['name', union], ['again', 'a.string'])
+    expect(JSON.parse(avro(json, { isNew: true }).canonicalText)).toMatchObject({
+      fields: [
+        { name: '__proto__', type: symbols },
+        { type: [{ name: 'constructor' }, { name: 'string', namespace: 'a' }, 'string'] },
+        { type: 'a.string' },
+      ],
+    })
+  })
+
   it('has its defaults validated only if it is new', () => {
     const json = record('R', ['a', 'int', { default: 'one' }])
     expect(() => avro(json, { isNew: true })).toThrow('Invalid default for field a of R')
@@ -75,6 +101,15 @@ describe('Avro schema text', () => {
     ['"items" is missing', { type: 'array' }],
     ['Invalid field name', record('R', ['a;throw 1', 'int'])],
     ['Invalid namespace part', record('a-b.R')],
+    ['Invalid namespace part or name', record('R(){};throw 1;function f')],
+    ['Invalid symbol "a-b"', color(['a-b'])],
+    ['to be a string, found null', { ...color([]), symbols: [null] }],
+    ['non-empty array', color([])],
+    ['found "constructor"', { type: 'constructor' }],
+    ['found nothing', { ...record('R'), fields: [{ name: 'a' }] }],
+    ['ascending, descending or ignore', record('R', ['a', 'int', { order: 'up' }])],
+    ['within its own definition', record('R', ['a', ['null', record('R')]])],
+    ['named types', Array.from({ length: 2501 }, (_, n) => color(['A'], { name: `E${n}` }))],
     ['Duplicate field', record('R', ['a', 'int'], ['a', 'int'])],
     ['Duplicate type in a union', ['int', 'int']],
     ['another union', [['int']]],
@@ -104,6 +139,7 @@ describe('Avro compatibility', () => {
   it.each([
     ['double', 'long'],
     [['null', 'long'], 'int'],
+    ['int', []],
     [color(['A'], { default: 'A' }), color(['A', 'B'])],
     [
       { ...record('New', ['b', 'int', { aliases: ['a'] }]), aliases: ['R'] },
