@@ -8,18 +8,33 @@ import {
 } from '../../connect/api/data/schema.ts'
 import { Struct } from '../../connect/api/data/struct.ts'
 
+/** Returns a random integer in [0, limit). */
+export type RandomInt = (limit: number) => number
+
 /** The inputs for generating one record. */
 export interface GeneratorInput {
   /** The zero-based index of the record. */
   readonly iteration: number
   readonly nowMs: number
-  /** Returns a random integer in [0, limit). */
-  readonly randomInt: (limit: number) => number
+  readonly randomInt: RandomInt
+  /** How many values each `iteration` property has generated. The generator updates them. */
+  readonly counters: number[]
   readonly pick: <T>(...choices: readonly [T, ...T[]]) => T
 }
 
+/** The generator of a quickstart or of a custom schema. */
+export interface RecordGenerator {
+  /** The default for `schema.keyfield`. */
+  readonly key: string | null
+  readonly fieldNames: readonly string[]
+  readonly warnings: readonly string[]
+  /** The length of `GeneratorInput.counters`. */
+  readonly counterCount: number
+  readonly generate: (input: GeneratorInput) => Struct
+}
+
 /** A predefined record generator. */
-export interface Quickstart {
+interface Quickstart {
   readonly schema: Schema
   /** The field that is also used as the key. */
   readonly key: string

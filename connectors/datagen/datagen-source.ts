@@ -1,7 +1,11 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
-import { ConfigError } from '../../src/base/errors.ts'
+import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { optionalSchema } from '../../connect/api/data/schema.ts'
+import type { Struct } from '../../connect/api/data/struct.ts'
 import type {
   Properties,
+  SettingReport,
   SourceConnectorPlugin,
   SourceRecord,
   SourceTask,
@@ -9,18 +13,34 @@ import type {
 } from '../../connect/api/plugin-types.ts'
 import { CONNECT_VERSION, setting } from '../../connect/api/plugin-definition.ts'
 import { sourceRecord } from '../../connect/api/source-record.ts'
-import { QUICKSTARTS, type GeneratorInput, type Quickstart } from './datagen-records.ts'
+import {
+  QUICKSTARTS,
+  type GeneratorInput,
+  type RandomInt,
+  type RecordGenerator,
+} from './datagen-records.ts'
 import { NumberedTasksConnector } from '../../connect/connectors/numbered-tasks.ts'
 
 const PACKAGE = 'io.confluent.kafka.connect.datagen'
 const IDLE_MS = 1000
-const UNSUPPORTED = ['schema.string', 'schema.filename'] as const
+const SOURCES = ['quickstart', 'schema.string', 'schema.filename'] as const
+const ONE_SOURCE = `Set exactly one of ${SOURCES.join(', ')}`
+const QUICKSTART_NAMES = Object.keys(QUICKSTARTS).join(', ')
 const CONFIG = new ConfigDef([
   setting('kafka.topic', 'string', undefined, 'high', 'non-empty string', {
     documentation: 'The topic to write to.',
   }),
-  setting('quickstart', 'string', undefined, 'high', `[${Object.keys(QUICKSTARTS).join(', ')}]`, {
-    documentation: `The kind of records to generate: ${Object.keys(QUICKSTARTS).join(', ')}.`,
+  {
+    ...setting('quickstart', 'string', '', 'high', null, {
+      documentation: `The kind of records to generate, in any letter case: ${QUICKSTART_NAMES}.`,
+    }),
+    check: checkQuickstart,
+  },
+  setting('schema.string', 'string', '', 'high', null, {
+    documentation: 'An Avro schema for the records, with optional arg.properties.',
+  }),
+  setting('schema.filename', 'string', '', 'high', null, {
+    documentation: 'The path of a file on the worker that contains such a schema.',
   }),
   setting('max.interval', 'long', 500, 'high', '[0,...]', {
     documentation: 'The maximum delay between records from one task, in milliseconds.',
@@ -39,10 +59,14 @@ const CONFIG = new ConfigDef([
   }),
 ])
 
-/**
- * Generates sample records, using the class name and settings of Confluent's DatagenConnector.
- * Custom schemas (`schema.string`, `schema.filename`) are not supported.
- */
+interface RunningTask {
+  readonly context: SourceTaskContext
+  readonly config: Config
+  readonly generator: RecordGenerator
+  readonly keyField: string | null
+}
+
+/** Generates sample records, using the class name and settings of Confluent's DatagenConnector. */
 export const datagenSourcePlugin: SourceConnectorPlugin = {
   kind: 'source',
   className: `${PACKAGE}.DatagenConnector`,
@@ -54,40 +78,54 @@ export const datagenSourcePlugin: SourceConnectorPlugin = {
 }
 
 class DatagenConnector extends NumberedTasksConnector {
-  override start(properties: Properties): void {
-    const unsupported = UNSUPPORTED.find((name) => (properties[name] ?? '') !== '')
-    if (unsupported !== undefined) {
-      throw new ConfigError(`${unsupported} is not supported; use quickstart`)
+  async validate(properties: Properties): Promise<readonly SettingReport[]> {
+    const sources = sourcesOf(properties)
+    const [source] = sources
+    if (source === undefined || sources.length > 1) {
+      return (source === undefined ? SOURCES : sources).map((name) => ({
+        name,
+        errors: [ONE_SOURCE],
+      }))
     }
-    super.start(properties)
+    // The worker reports an unknown quickstart.
+    if (CONFIG.problemWith(source, properties[source] ?? '') !== null) return []
+    let name: string = source
+    try {
+      const generator = await loadGenerator(properties)
+      // A sample finds what only a value can show, such as a time of day that is out of range.
+      generator.generate(inputFor(createRandom(0, 0), { iteration: 0, nowMs: 0, counters: [] }))
+      name = 'schema.keyfield'
+      keyFieldOf(properties, generator)
+      return []
+    } catch (error) {
+      if (!(error instanceof KafketteError)) throw error
+      return [{ name, errors: [error.message] }]
+    }
   }
 }
 
 class DatagenTask implements SourceTask {
-  #context: SourceTaskContext | null = null
-  #config: Config | null = null
-  #quickstart: Quickstart = QUICKSTARTS.users
-  #keyField = ''
+  #running: RunningTask | null = null
   #iteration = 0
+  #counters: number[] = []
 
-  start(properties: Properties, context: SourceTaskContext): void {
+  async start(properties: Properties, context: SourceTaskContext): Promise<void> {
     const config = CONFIG.parse(properties)
-    this.#quickstart = QUICKSTARTS[config.string('quickstart') as keyof typeof QUICKSTARTS]
-    this.#keyField = config.nullableString('schema.keyfield') ?? this.#quickstart.key
-    if (this.#quickstart.schema.field(this.#keyField) === null) {
-      throw new ConfigError(
-        `schema.keyfield is "${this.#keyField}", but the quickstart ${config.string('quickstart')} has no such field`,
-      )
-    }
-    this.#config = config
-    this.#context = context
+    const generator = await loadGenerator(properties)
+    const keyField = keyFieldOf(properties, generator)
+    if (config.int('id') === 0) for (const warning of generator.warnings) context.warn(warning)
     const stored = context.offset({ 'task.id': config.int('id') })
     this.#iteration = Number(stored?.['current.iteration'] ?? 0)
+    this.#counters = Array.from({ length: generator.counterCount }, (_, index) =>
+      Number(stored?.[`counter.${index}`] ?? this.#iteration),
+    )
+    this.#running = { context, config, generator, keyField }
   }
 
   async poll(): Promise<readonly SourceRecord[] | null> {
-    const [context, config] = [this.#context, this.#config]
-    if (context === null || config === null) return null
+    const running = this.#running
+    if (running === null) return null
+    const { context, config, generator } = running
     const iterations = config.long('iterations')
     if (iterations > 0 && this.#iteration >= iterations) {
       await context.sleep(IDLE_MS)
@@ -97,36 +135,84 @@ class DatagenTask implements SourceTask {
     const randomInt = createRandom(seed, this.#iteration)
     await context.sleep(randomInt(config.long('max.interval') + 1))
     if (context.signal.aborted) return null
-    const input: GeneratorInput = {
-      iteration: this.#iteration,
-      nowMs: context.nowMs(),
-      randomInt,
-      pick: (...choices) => choices[randomInt(choices.length)] ?? choices[0],
-    }
-    return [this.#record(config, input)]
+    const state = { iteration: this.#iteration, nowMs: context.nowMs(), counters: this.#counters }
+    const value = generator.generate(inputFor(randomInt, state))
+    this.#iteration += 1
+    return [this.#record(running, value)]
   }
 
   stop(): void {
-    this.#context = null
+    this.#running = null
   }
 
-  #record(config: Config, input: GeneratorInput): SourceRecord {
-    const { schema, generate } = this.#quickstart
-    const value = generate(input)
-    this.#iteration += 1
+  #record({ config, keyField }: RunningTask, value: Struct): SourceRecord {
+    const sourceOffset: Record<string, number> = { 'current.iteration': this.#iteration }
+    // An `iteration` in an array, map or union does not advance once per record.
+    for (const [index, count] of this.#counters.entries()) {
+      if (count !== this.#iteration) sourceOffset[`counter.${index}`] = count
+    }
     return sourceRecord({
       sourcePartition: { 'task.id': config.int('id') },
-      sourceOffset: { 'current.iteration': this.#iteration },
+      sourceOffset,
       topic: config.string('kafka.topic'),
-      keySchema: schema.field(this.#keyField)?.schema ?? null,
-      key: value.get(this.#keyField),
+      keySchema:
+        keyField === null ? optionalSchema('STRING') : value.schema.field(keyField)?.schema,
+      key: keyField === null ? null : value.getWithoutDefault(keyField),
       value,
     })
   }
 }
 
+function textOf(properties: Properties, name: string): string {
+  return properties[name]?.trim() ?? ''
+}
+
+function sourcesOf(properties: Properties): readonly (typeof SOURCES)[number][] {
+  return SOURCES.filter((name) => textOf(properties, name) !== '')
+}
+
+function isQuickstart(name: string): name is keyof typeof QUICKSTARTS {
+  return Object.hasOwn(QUICKSTARTS, name)
+}
+
+function checkQuickstart(value: ConfigValue): string | null {
+  if (typeof value !== 'string' || value === '' || isQuickstart(value.toLowerCase())) return null
+  return invalidValue('quickstart', value, `String must be one of: ${QUICKSTART_NAMES}`)
+}
+
+async function loadGenerator(properties: Properties): Promise<RecordGenerator> {
+  const [source, other] = sourcesOf(properties)
+  if (source === undefined || other !== undefined) throw new ConfigError(ONE_SOURCE)
+  const text = textOf(properties, source)
+  if (source === 'quickstart') {
+    const { schema, key, generate } = QUICKSTARTS[text.toLowerCase() as keyof typeof QUICKSTARTS]
+    const fieldNames = schema.fields.map(({ name }) => name)
+    return { key, fieldNames, warnings: [], counterCount: 0, generate }
+  }
+  const { generatorForFile, generatorForText } = await import('./schema-generator.ts')
+  return source === 'schema.string' ? generatorForText(text) : generatorForFile(text)
+}
+
+function keyFieldOf(properties: Properties, { key, fieldNames }: RecordGenerator): string | null {
+  const name = textOf(properties, 'schema.keyfield')
+  if (name === '') return key
+  if (fieldNames.includes(name)) return name
+  throw new ConfigError(`schema.keyfield is "${name}", but the fields are ${fieldNames.join(', ')}`)
+}
+
+function inputFor(
+  randomInt: RandomInt,
+  state: Pick<GeneratorInput, 'iteration' | 'nowMs' | 'counters'>,
+): GeneratorInput {
+  return {
+    ...state,
+    randomInt,
+    pick: (...choices) => choices[randomInt(choices.length)] ?? choices[0],
+  }
+}
+
 /** A mulberry32 generator seeded per record, so that a restart needs only the iteration. */
-function createRandom(seed: number, iteration: number): (limit: number) => number {
+export function createRandom(seed: number, iteration: number): RandomInt {
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ Math.imul(iteration + 1, 0x85ebca6b)) >>> 0
   return (limit) => {
     state = (state + 0x6d2b79f5) >>> 0
