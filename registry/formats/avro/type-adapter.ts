@@ -2,6 +2,7 @@ import { isJsonArray, type Json } from '../../../src/base/exact-json.ts'
 import { parseDouble } from '../../../src/base/java-double.ts'
 import { InvalidSchemaError } from '../schema-format.ts'
 import {
+  isNamed,
   qualify,
   type AvroField,
   type AvroType,
@@ -43,7 +44,8 @@ export class TypeAdapter {
     checkSchemaDepth(this.#depth++)
     const adapted = this.#adapted.get(type) ?? this.#convert(type, this.#sources.get(type) ?? {})
     this.#depth -= 1
-    this.#adapted.set(type, adapted)
+    // avsc shares its primitives. In Java, each use has its own identity in compatibility checks.
+    if (isNamed(adapted)) this.#adapted.set(type, adapted)
     return adapted
   }
 

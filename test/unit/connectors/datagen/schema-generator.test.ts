@@ -87,7 +87,7 @@ describe('arg.properties', () => {
   ])('match the regex %s with the length %s', (regex, length) => {
     for (const text of generate(typed('string', { regex, length }), 50) as string[]) {
       expect(text).toMatch(new RegExp(`^${regex}$`))
-      if (length !== undefined) expect(text).toHaveLength(length)
+      expect(text).toMatch(new RegExp(`^.{${length ?? '1,'}}$`))
     }
   })
 
