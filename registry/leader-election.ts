@@ -113,7 +113,9 @@ export class LeaderElection {
   #assign({ members }: AssignmentInput): ReadonlyMap<string, Buffer> {
     const all = members.flatMap(({ memberId, metadata }) => {
       const identity = decode<Identity>(metadata)
-      return identity === null ? [] : [{ memberId, identity, url: urlOf(identity) }]
+      return typeof identity?.host !== 'string'
+        ? []
+        : [{ memberId, identity, url: urlOf(identity) }]
     })
     const eligible = all
       .filter(({ identity }) => identity.master_eligibility)
@@ -142,7 +144,7 @@ export class LeaderElection {
 }
 
 export function urlOf({ scheme, host, port }: Pick<Identity, 'scheme' | 'host' | 'port'>): string {
-  return `${scheme}://${String(host).includes(':') ? `[${host}]` : host}:${port}`
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
 function encode(value: object): Buffer {

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { ConfigDef, type Config, type ConfigKey } from '../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../src/base/config-value.ts'
 import { ConfigError } from '../src/base/errors.ts'
+import { reachableHost } from '../src/base/http-url.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import { withPrefix } from '../src/base/with-prefix.ts'
 import { clientConfigDefs, type Properties } from '../src/client/index.ts'
@@ -36,7 +37,6 @@ export interface RegistryConfig {
 }
 
 const LISTENER = /^(https?):\/\/(?:\[([\da-f:.]+)\]|([\w.-]*)):(\d{1,5})\/?$/i
-const ALL_INTERFACES = ['0.0.0.0', '::']
 const POSITIVE = '[1,...]'
 const CLIENT_PREFIX = 'kafkastore.'
 const TOPIC_PREFIX = 'kafkastore.topic.config.'
@@ -46,12 +46,12 @@ const TLS_SETTING =
 /** Java plugins that enforce access control. */
 const SECURITY_PLUGIN = /(?:extension|authorizer|initializor)\.class(?:es)?$/
 /** The registry's own choices for its Kafka clients, which its guarantees depend on. */
-const FIXED_CLIENT_SETTINGS = [
+const FIXED_CLIENT_SETTINGS = new Set([
   'acks',
   'enable.idempotence',
   'auto.offset.reset',
   'transactional.id',
-]
+])
 
 function key(
   name: string,
@@ -117,7 +117,7 @@ export function parseRegistryConfig(
     properties,
     listeners,
     hostName:
-      config.nullableString('host.name') || (ALL_INTERFACES.includes(host) ? hostname() : host),
+      config.nullableString('host.name') || (reachableHost(host) === host ? host : hostname()),
     store: storeOptions(config, properties),
     election: {
       groupId,
@@ -166,7 +166,7 @@ function isClientSetting(name: string): boolean {
   return (
     name.startsWith(CLIENT_PREFIX) &&
     !base.startsWith('group.') &&
-    !FIXED_CLIENT_SETTINGS.includes(base) &&
+    !FIXED_CLIENT_SETTINGS.has(base) &&
     [admin, consumer, producer].some(({ keys }) => keys.has(base))
   )
 }

@@ -99,10 +99,11 @@ export class RegistryNode {
   /** A new leader first reads the writes of its predecessor. */
   async #onElected(leader: Leader | null): Promise<void> {
     const round = this.#round
-    while (leader?.isSelf === true && round === this.#round) {
+    let isBehind = leader?.isSelf === true
+    while (isBehind && round === this.#round) {
       try {
         await this.store.catchUp()
-        break
+        isBehind = false
       } catch (error) {
         if (round === this.#round) this.log('warn', messageOf(error))
       }

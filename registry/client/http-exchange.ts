@@ -1,4 +1,4 @@
-import type { Agent, IncomingMessage } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import type { RequestOptions } from 'node:https'
 import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 
@@ -22,7 +22,6 @@ export interface HttpResponse {
 export interface ExchangeOptions {
   readonly timeoutMs: number
   readonly tls?: RequestOptions
-  readonly agent?: Agent
   readonly signal?: AbortSignal
 }
 
@@ -30,7 +29,7 @@ export interface ExchangeOptions {
 export async function exchange(
   base: URL,
   { method, path, headers, body }: HttpRequest,
-  { timeoutMs, tls, agent, signal }: ExchangeOptions,
+  { timeoutMs, tls, signal }: ExchangeOptions,
 ): Promise<HttpResponse> {
   const { request } = await (base.protocol === 'https:'
     ? import('node:https')
@@ -38,7 +37,6 @@ export async function exchange(
   const timeout = AbortSignal.timeout(timeoutMs)
   const options: RequestOptions = {
     ...tls,
-    agent,
     method,
     // Passed as text, because a URL would resolve a subject named "..".
     path: base.pathname.replace(/\/$/, '') + path,
@@ -47,7 +45,21 @@ export async function exchange(
   }
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(base.origin, options, resolve).on('error', reject).end(body)
+      const send = (): void => {
+        let hasResponse = false
+        const sent = request(base.origin, options, (received) => {
+          hasResponse = true
+          resolve(received)
+        })
+        // A server may close an idle connection just as it is reused.
+        const isStale = (code?: string): boolean =>
+          sent.reusedSocket && !hasResponse && code === 'ECONNRESET'
+        sent.on('error', (error: NodeJS.ErrnoException) =>
+          isStale(error.code) ? send() : reject(error),
+        )
+        sent.end(body)
+      }
+      send()
     })
     return { status: response.statusCode ?? 0, text: await readText(response) }
   } catch (error) {

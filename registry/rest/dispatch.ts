@@ -1,12 +1,13 @@
 // Runs a route here, or forwards it to the leader.
 import type { RequestOptions } from 'node:https'
+import { unescape } from 'node:querystring'
 import type { FastifyRequest } from 'fastify'
 import { messageOf } from '../../src/base/errors.ts'
 import { exchange, type HttpResponse } from '../client/http-exchange.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import { InvalidSchemaError } from '../formats/schema-format.ts'
 import type { RegistryNode } from '../registry-node.ts'
-import { RawText, RestRequest, type Route } from './route.ts'
+import { CONTEXT_PREFIX, RawText, RestRequest, type Route } from './route.ts'
 
 const FORWARDED = 'x-forward'
 
@@ -50,7 +51,8 @@ async function run(
   node: RegistryNode,
 ): Promise<HttpResponse> {
   const query = new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1])
-  const params = request.params as Readonly<Record<string, string>>
+  const [, context] = CONTEXT_PREFIX.exec(request.originalUrl) ?? []
+  const params = { context: context && unescape(context), ...(request.params as object) }
   const result = await route.handle(new RestRequest(params, query, bodyOf(request)), node)
   if (result === undefined) return { status: 204, text: '' }
   return { status: 200, text: result instanceof RawText ? result.text : JSON.stringify(result) }
@@ -63,7 +65,12 @@ async function forward(
 ): Promise<HttpResponse> {
   const { authorization } = request.headers
   const headers = { [FORWARDED]: 'true', ...(authorization !== undefined && { authorization }) }
-  const forwarded = { method: request.method, path: request.url, headers, body: bodyOf(request) }
+  const forwarded = {
+    method: request.method,
+    path: request.originalUrl,
+    headers,
+    body: bodyOf(request),
+  }
   try {
     const tls = leader.protocol === 'https:' ? clientTls() : undefined
     return await exchange(leader, forwarded, {

@@ -1,19 +1,17 @@
-import type { Socket } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import { ConfigError } from '../../src/base/errors.ts'
 import { reachableHost } from '../../src/base/http-url.ts'
 import type { ClientPorts, Properties } from '../../src/client/index.ts'
 import { steadyPorts } from '../../src/client/client-ports.ts'
-import { listenHttp } from '../../src/real/http-server.ts'
 import { clientTls, serverTls } from '../../src/real/tls-settings.ts'
 import { urlOf } from '../leader-election.ts'
 import type { Listener, RegistryConfig } from '../registry-config.ts'
 import { RegistryNode, type RegistryLog } from '../registry-node.ts'
 import type { BasicAuth } from './basic-auth.ts'
+import { openListener, type OpenListener } from './listener.ts'
 import { createRestApp, type Intercept } from './rest-app.ts'
 
-const SERVICE = { name: 'schema registry', code: 'REGISTRY_PORT' }
 /** No setting has this prefix: the registry's `ssl.*` settings are only for HTTPS. */
 const NO_OVERRIDES = 'listeners.https.'
 
@@ -33,7 +31,7 @@ export interface RegistryServerOptions {
 export class RegistryServer {
   readonly node: RegistryNode
   readonly #options: RegistryServerOptions
-  readonly #apps: FastifyInstance[] = []
+  readonly #listeners: OpenListener[] = []
   readonly #closing = new AbortController()
   #bound: readonly Listener[] = []
 
@@ -49,14 +47,19 @@ export class RegistryServer {
 
   /** Loads the schemas, listens and joins the election. If it fails, call `stop`. */
   async start(): Promise<void> {
-    const { listeners, hostName, isEligible } = this.#options.config
-    // Both must have ended before a failure is reported, so that `stop` finds everything.
-    const creating = this.#createApps()
-    await Promise.all([creating, this.node.store.start()]).finally(() => creating.catch(() => null))
-    for (const [index, app] of this.#apps.entries()) {
-      const listener = listeners[index] ?? listeners[0]
-      const { port } = await listenHttp(app, listener, SERVICE)
-      this.#bound = [...this.#bound, { ...listener, port }]
+    const { listeners, hostName, isEligible, properties } = this.#options.config
+    // An invalid key store should be reported before the wait for the brokers.
+    const tls = listeners.some(({ scheme }) => scheme === 'https') ? listenerTls(properties) : null
+    await this.node.store.start()
+    for (const listener of listeners) {
+      const open = await openListener({
+        ...listener,
+        tls: listener.scheme === 'https' ? tls : null,
+        unref: this.#options.unref === true,
+        createApp: () => this.#createApp(listener),
+      })
+      this.#listeners.push(open)
+      this.#bound = [...this.#bound, { ...listener, port: open.port }]
     }
     const { scheme, port } = this.#bound[0] ?? listeners[0]
     await this.node.join({
@@ -71,7 +74,7 @@ export class RegistryServer {
   /** Closes the listeners and their connections, without leaving the group. */
   async closeListeners(): Promise<void> {
     this.#closing.abort()
-    await Promise.all(this.#apps.splice(0).map((app) => app.close()))
+    await Promise.all(this.#listeners.splice(0).map((listener) => listener.close()))
   }
 
   async stop(): Promise<void> {
@@ -79,26 +82,22 @@ export class RegistryServer {
     await this.node.stop()
   }
 
-  async #createApps(): Promise<void> {
-    const { config, auth, allowedHosts, unref, intercept } = this.#options
+  #createApp({ host }: Listener): Promise<FastifyInstance> {
+    const { config, auth, allowedHosts, intercept } = this.#options
     const { properties, allowedOrigins, hostName } = config
-    for (const { scheme, host } of config.listeners) {
-      const app = await createRestApp({
-        node: this.node,
-        clientTls: () => clientTls(properties, NO_OVERRIDES),
-        signal: this.#closing.signal,
-        guard: {
-          bindHost: host,
-          allowedHosts: allowedHosts?.concat(hostName) ?? null,
-          allowedOrigins,
-        },
-        tls: scheme === 'https' ? listenerTls(properties) : null,
-        auth,
-        intercept: intercept ?? ((_request, serve) => serve()),
-      })
-      this.#apps.push(app)
-      if (unref === true) app.server.unref().on('connection', (socket: Socket) => socket.unref())
-    }
+    let tls: ReturnType<typeof clientTls> | undefined
+    return createRestApp({
+      node: this.node,
+      clientTls: () => (tls ??= clientTls(properties, NO_OVERRIDES)),
+      signal: this.#closing.signal,
+      guard: {
+        bindHost: host,
+        allowedHosts: allowedHosts?.concat(hostName) ?? null,
+        allowedOrigins,
+      },
+      auth,
+      intercept: intercept ?? ((_request, serve) => serve()),
+    })
   }
 }
 

@@ -1,4 +1,3 @@
-import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { findRejectionReason, type RequestGuard } from '../../src/base/request-guard.ts'
 import { createHttpServer } from '../../src/real/http-server.ts'
@@ -6,7 +5,7 @@ import { REGISTRY_JSON, type HttpResponse } from '../client/http-exchange.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import type { BasicAuth } from './basic-auth.ts'
 import { dispatch, errorResponse, type DispatchOptions } from './dispatch.ts'
-import type { Route } from './route.ts'
+import { CONTEXT_PREFIX } from './route.ts'
 import { SCHEMA_ROUTES } from './routes/schemas.ts'
 import { SERVER_ROUTES } from './routes/server.ts'
 import { SETTING_ROUTES } from './routes/settings.ts'
@@ -19,7 +18,7 @@ const MAX_PARAM_LENGTH = 16_384
 /** In order of preference. */
 const MEDIA_TYPES = [REGISTRY_JSON, 'application/vnd.schemaregistry+json', 'application/json']
 const BODY_TYPES = new Set([...MEDIA_TYPES, 'application/octet-stream'])
-const IN_CONTEXT = [...SUBJECT_ROUTES, ...SCHEMA_ROUTES, ...SETTING_ROUTES]
+const ROUTES = [...SERVER_ROUTES, ...SUBJECT_ROUTES, ...SCHEMA_ROUTES, ...SETTING_ROUTES]
 
 /** Decides the response to a request; `serve` produces the normal one. Null closes the connection. */
 export type Intercept = (
@@ -29,7 +28,6 @@ export type Intercept = (
 
 export interface RestAppOptions extends DispatchOptions {
   readonly guard: RequestGuard
-  readonly tls: TlsOptions | null
   readonly auth: BasicAuth | null
   readonly intercept: Intercept
 }
@@ -39,9 +37,8 @@ export async function createRestApp(options: RestAppOptions): Promise<FastifyIns
   const onError = (error: unknown, request: FastifyRequest, reply: FastifyReply): void =>
     send(request, reply, errorResponse(error))
   const app = await createHttpServer({
-    https: options.tls,
     bodyLimit: MAX_BODY_BYTES,
-    forceCloseConnections: true,
+    rewriteUrl: ({ url = '/' }) => url.replace(CONTEXT_PREFIX, ''),
     exposeHeadRoutes: false,
     routerOptions: {
       ignoreTrailingSlash: true,
@@ -64,8 +61,8 @@ export async function createRestApp(options: RestAppOptions): Promise<FastifyIns
     auth?.check(request.headers.authorization)
     checkMediaTypes(request)
   })
-  const add = (prefix: string, route: Route): void => {
-    const [method = '', path] = route.call.split(' ')
+  for (const route of ROUTES) {
+    const [method = '', url = ''] = route.call.split(' ')
     const handler = async (request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
       const serve = (): Promise<HttpResponse> =>
         dispatch(route, request, options).catch(errorResponse)
@@ -74,10 +71,8 @@ export async function createRestApp(options: RestAppOptions): Promise<FastifyIns
       else send(request, reply, response)
       return reply
     }
-    app.route({ method: method === 'GET' ? ['GET', 'HEAD'] : method, url: prefix + path, handler })
+    app.route({ method: method === 'GET' ? ['GET', 'HEAD'] : method, url, handler })
   }
-  for (const route of [...SERVER_ROUTES, ...IN_CONTEXT]) add('', route)
-  for (const route of IN_CONTEXT) add('/contexts/:context', route)
   app.setNotFoundHandler(({ url }) => {
     const isKnown = ['GET', 'POST', 'PUT', 'DELETE'].some((method) =>
       app.findRoute({ method, url }),
@@ -86,6 +81,7 @@ export async function createRestApp(options: RestAppOptions): Promise<FastifyIns
       ? new RegistryError(405, 'HTTP 405 Method Not Allowed')
       : new RegistryError(404, 'HTTP 404 Not Found')
   })
+  await app.ready()
   return app
 }
 
@@ -100,11 +96,9 @@ function checkMediaTypes({ method, headers }: FastifyRequest): void {
 }
 
 function responseType(accept: string | undefined): string | undefined {
-  const ranges = (accept?.trim() || '*/*').split(',').map((range) => range.split(';')[0]?.trim())
-  const hasWildcard = ranges.includes('*/*') || ranges.includes('application/*')
-  return (
-    MEDIA_TYPES.find((type) => ranges.includes(type)) ?? (hasWildcard ? REGISTRY_JSON : undefined)
-  )
+  const ranges = new Set((accept?.trim() || '*/*').split(',').map((it) => it.split(';')[0]?.trim()))
+  const hasWildcard = ranges.has('*/*') || ranges.has('application/*')
+  return MEDIA_TYPES.find((type) => ranges.has(type)) ?? (hasWildcard ? REGISTRY_JSON : undefined)
 }
 
 function send(request: FastifyRequest, reply: FastifyReply, { status, text }: HttpResponse): void {

@@ -4,6 +4,8 @@ import { LATEST } from '../service/lookups.ts'
 import { GLOBAL_CONTEXT, qualify, splitSubject } from '../store/subject-name.ts'
 import { parseBody, type Body } from './request-body.ts'
 
+/** Places the rest of a path in a context. */
+export const CONTEXT_PREFIX: RegExp = /^\/contexts\/([^/?]+)(?=\/[^/?])/
 const MAX_INT = 2 ** 31 - 1
 
 /** A response body that is sent as it is, instead of as a JSON string. */

@@ -24,13 +24,8 @@ export function configOf(
   defaultLevel: string,
 ): EffectiveConfig {
   const found = scopesOf(subject).flatMap((scope) => configs.get(scope) ?? [])
-  const level = found.find((config) => config.compatibilityLevel !== undefined)?.compatibilityLevel
-  const inherited = found.reduceRight<SubjectConfig>((all, each) => ({ ...all, ...each }), {})
-  return {
-    ...inherited,
-    alias: configs.get(subject)?.alias,
-    compatibilityLevel: level ?? defaultLevel,
-  }
+  const inherited = Object.fromEntries(found.toReversed().flatMap((each) => Object.entries(each)))
+  return { compatibilityLevel: defaultLevel, ...inherited, alias: configs.get(subject)?.alias }
 }
 
 export function modeOf({ modes }: RegistryState, subject: string): string {

@@ -4,7 +4,7 @@ import type { SchemaContent, SchemaVersion } from './records.ts'
 const hashes = new WeakMap<SchemaContent, string>()
 
 /** Identifies a schema's content. It is Confluent's MD5, unless there are metadata or rules. */
-export function hashOf(content: SchemaContent): string {
+function hashOf(content: SchemaContent): string {
   const known = hashes.get(content)
   if (known !== undefined) return known
   const { schema, references, metadata, ruleSet } = content

@@ -46,12 +46,20 @@ export async function listenHttp(
     await app.listen({ port, host })
   } catch (error) {
     await app.close()
-    const text = `The ${service.name} cannot listen on port ${port} of ${host}: ${messageOf(error)}`
-    throw new KafketteError(
-      service.code,
-      `${text}\n  hint: choose another port, or 0 for any free port`,
-    )
+    throw listenError(service, { host, port }, error)
   }
   const bound = (app.server.address() as AddressInfo).port
   return { url: formatHttpUrl(reachableHost(host), bound), port: bound }
+}
+
+export function listenError(
+  service: { readonly name: string; readonly code: string },
+  { host, port }: { readonly host: string; readonly port: number },
+  cause: unknown,
+): KafketteError {
+  const text = `The ${service.name} cannot listen on port ${port} of ${host}: ${messageOf(cause)}`
+  return new KafketteError(
+    service.code,
+    `${text}\n  hint: choose another port, or 0 for any free port`,
+  )
 }

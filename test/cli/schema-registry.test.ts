@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { RegistryClient } from '../../registry/client/registry-client.ts'
 import { parseRegistryConfig } from '../../registry/registry-config.ts'
 import { TEST_CERTIFICATE, TEST_JKS_STORE } from '../support/ports/test-certificate.ts'
-import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
+import { CliProcess, kafkette, kafketteWith } from '../support/process/cli-process.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-registry-'))
 const SERVERS = { 'kafkastore.bootstrap.servers': 'localhost:9092' }
@@ -112,4 +113,16 @@ it('kafkette start prints the URL of its registry', async () => {
   await using cluster = kafkette('start', '--port', '0', '--registry', '--json')
   const [line] = await cluster.text(/^.*\n/)
   expect(await (await fetch(`${JSON.parse(line).schemaRegistryUrl}/subjects`)).json()).toEqual([])
+})
+
+it('loads no registry code without the option, and no schema format until it is used', async () => {
+  const script = fileURLToPath(new URL('../support/fixture/loaded-modules.ts', import.meta.url))
+  const loadedWith = async (options: object) => {
+    await using child = new CliProcess(script, [JSON.stringify(options)])
+    return (await child.end()).stdout
+  }
+  const [off, on] = await Promise.all([loadedWith({}), loadedWith({ registry: true })])
+  expect(off.match(/(?<=\/registry\/).*/g)).toEqual(['registry-options.ts'])
+  expect(on).toContain('registry/store/schema-store.ts')
+  expect(on).not.toMatch(/\/(?:avro|json|protobuf|avsc|ajv|protobufjs|fastify)\//)
 })

@@ -6,7 +6,6 @@ import type { Route } from '../route.ts'
 /** The Confluent release whose REST API is implemented. */
 const API_VERSION = '8.0.0'
 
-/** These routes have no variant under `/contexts/NAME`. */
 export const SERVER_ROUTES: readonly Route[] = [
   { call: 'GET /', handle: () => ({}) },
   { call: 'POST /', handle: () => ({}) },

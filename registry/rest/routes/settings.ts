@@ -9,7 +9,7 @@ import { contextOf, splitSubject } from '../../store/subject-name.ts'
 import { configChangeOf, field } from '../request-body.ts'
 import type { RestRequest, Route } from '../route.ts'
 
-const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT']
+const MODES = new Set(['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'])
 
 export const SETTING_ROUTES: readonly Route[] = [
   { call: 'GET /config/:subject?', handle: getConfig },
@@ -61,7 +61,7 @@ function getMode(request: RestRequest, { state }: RegistryNode): object {
 function putMode(request: RestRequest, node: RegistryNode): Promise<object> {
   const subject = request.validSubject('setting')
   const mode = field(request.body, 'mode', 'string')?.toUpperCase() ?? ''
-  if (!MODES.includes(mode)) {
+  if (!MODES.has(mode)) {
     throw new RegistryError(42204, 'Invalid mode. Valid values are READWRITE, READONLY and IMPORT.')
   }
   checkModeMutable(node)
