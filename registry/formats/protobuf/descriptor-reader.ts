@@ -1,3 +1,5 @@
+// Converts a FileDescriptorProto to the model. The descriptor extension of protobufjs drops custom
+// options, and would need a second adapter for its reflection objects.
 import { InvalidSchemaError } from '../schema-format.ts'
 import {
   fileDescriptorType,

@@ -1,3 +1,5 @@
+// Converts the model to a FileDescriptorProto. The descriptor extension of protobufjs writes one
+// file for each package, and drops custom options.
 import {
   fileDescriptorType,
   LABEL_NUMBERS,

@@ -1,4 +1,6 @@
-// Protobuf's JSON mapping, with the choices of Confluent's console tools.
+// Protobuf's JSON mapping, with the choices of Confluent's console tools. The mapping of protobufjs
+// needs its generated codecs. That of @bufbuild/protobuf prints other text for floats and proto2
+// defaults, and its decoder has no limit on the number of fields.
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { InvalidDataError } from '../schema-format.ts'

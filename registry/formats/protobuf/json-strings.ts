@@ -1,4 +1,4 @@
-// The well-known types that the JSON mapping writes as strings.
+// The well-known types that the JSON mapping writes as strings. See json-mapping.ts.
 import { daysFromCivil, formatDateStrings } from '../../../src/base/dates/calendar.ts'
 import { defaultJsonName } from './model.ts'
 import type { WireMessage, WireValue } from './wire-codec.ts'

@@ -1,3 +1,5 @@
+// protobufjs does not resolve the types, because its lookup ignores imports and also searches
+// unrelated nested scopes. It would accept schemas that other clients cannot load.
 import { InvalidSchemaError } from '../schema-format.ts'
 import {
   defaultJsonName,

@@ -1,4 +1,4 @@
-// String and number literals of the .proto language.
+// String and number literals of the .proto language. protobufjs rounds integers and drops \u escapes.
 import { isUtf8 } from 'node:buffer'
 
 const ESCAPED = '\u0007\b\f\n\r\t\v\\\'"'

@@ -1,4 +1,5 @@
 // Converts between options as written and the messages, such as FieldOptions, that descriptors hold.
+// The descriptor extension of protobufjs drops custom options, such as Confluent's.
 import { builtinFile, DESCRIPTOR_PATH, META_PATH } from './builtin-files.ts'
 import {
   allMessages,
@@ -82,8 +83,10 @@ export class OptionCodec {
       .flatMap((container) => container.extends)
       .flatMap(({ extendee, fields }) => (extendee?.fullName === base.fullName ? fields : []))
       .map((field) => ({ ...field, name: `(${field.fullName})` }))
+    // The standard options that are messages, such as `features`, belong to editions or to protoc.
+    const standard = base.fields.filter((field) => messageOf(field) === null)
     const fieldsByNumber = new Map(
-      [...base.fields, ...extensions].map((field) => [field.number, field]),
+      [...standard, ...extensions].map((field) => [field.number, field]),
     )
     const fieldsByName = new Map([...fieldsByNumber.values()].map((field) => [field.name, field]))
     const type = { ...base, fieldsByNumber, fieldsByName }

@@ -1,4 +1,5 @@
-// Converts between messages and plain JavaScript values.
+// Converts between messages and plain JavaScript values. The converters of protobufjs are
+// generated code, and coerce invalid values instead of rejecting them.
 import { types } from 'node:util'
 import { InvalidDataError } from '../schema-format.ts'
 import { excerpt, mapFieldsOf, messageOf, type Field, type Message, type Oneof } from './model.ts'

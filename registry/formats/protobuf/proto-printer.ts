@@ -1,5 +1,5 @@
 // Prints .proto text in the layout of Confluent's registry. Messages keep their order, because
-// message indexes refer to it.
+// message indexes refer to it. protobufjs has no printer.
 import { quote } from './literals.ts'
 import {
   defaultJsonName,

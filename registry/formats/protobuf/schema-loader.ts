@@ -12,6 +12,7 @@ import { excerpt, visibleFiles, type ProtoFile } from './model.ts'
 import { OptionCodec } from './option-codec.ts'
 import { parseProto } from './proto-parser.ts'
 import { printProto } from './proto-printer.ts'
+import { ParseBudget } from './proto-source.ts'
 import { validateFile } from './validation.ts'
 
 /** A declaration in .proto text always has a character outside this alphabet. */
@@ -55,6 +56,7 @@ class Loader {
   readonly #texts: ReadonlyMap<string, string>
   readonly #files = new Map<string, ProtoFile>()
   readonly #options = new OptionCodec()
+  readonly #budget = new ParseBudget()
 
   constructor(imports: readonly ImportedSchema[]) {
     this.#texts = new Map(imports.map(({ name, text }) => [name, text]))
@@ -63,7 +65,7 @@ class Loader {
   /** `chain` lists the imports that lead to this file. */
   load(text: string, chain: readonly string[]): ProtoFile {
     const file = inFile(chain, () =>
-      isDescriptor(text) ? decodeDescriptor(text, this.#options) : parseProto(text),
+      isDescriptor(text) ? decodeDescriptor(text, this.#options) : parseProto(text, this.#budget),
     )
     for (const { path } of file.imports) file.dependencies.push(this.#import(path, chain))
     inFile(chain, () => {

@@ -1,5 +1,6 @@
 // The rules of protoc that remain after parsing and linking. Clients could not load the descriptor
-// of a file that breaks them.
+// of a file that breaks them. protobufjs checks few of these rules, never sees a descriptor, and
+// misses a reserved number that is declared after its field.
 import { InvalidSchemaError } from '../schema-format.ts'
 import { builtinFile } from './builtin-files.ts'
 import {

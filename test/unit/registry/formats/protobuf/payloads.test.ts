@@ -111,12 +111,12 @@ describe('plain Protobuf values', () => {
 
   it('keep __proto__ as data', () => {
     const odd =
-      parse(`syntax = "proto3"; message __proto__ { string constructor = 1; map<string, e> __proto__ = 2; }
+      parse(`syntax = "proto3"; message A { string constructor = 1; map<string, e> valueOf = 2; }
       enum e { toString = 0; }`)
-    const json = '{"constructor":"c","__proto__":{"__proto__":"toString"}}'
+    const json = '{"constructor":"c","valueOf":{"__proto__":"toString"}}'
     expect(JSON.stringify(odd.decode(odd.encode(JSON.parse(json))))).toBe(json)
     expect(odd.decodeJson(odd.encodeJson(json))).toBe(
-      '{"constructor":"c","Proto":{"__proto__":"toString"}}',
+      '{"constructor":"c","valueOf":{"__proto__":"toString"}}',
     )
   })
 })

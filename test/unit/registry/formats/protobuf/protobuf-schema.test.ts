@@ -95,6 +95,18 @@ service Shop {
     expect(text).toMatch(/\(old\.unit\) = \{\s+kind: US,\s+name: "m"\s+\}/)
   })
 
+  it.each([
+    'option (a) = { n: 0, n: 18446744073709551615, e: RED, s: "RED", t: "true", f: 1.0 };',
+    'enum e { constructor = 0 [(tag) = "a", (tag) = "b"]; toString = 1; }',
+    'message A { reserved 1, 2; reserved "é"; extensions 5, 7 to 8 [(a) = 1]; extensions 9; }',
+    'message A { extensions 1 to 2; } extend A { optional A a = 1; } extend A { optional A b = 2; }',
+    'package constructor; import public "google/protobuf/any.proto";',
+    'message A { optional string s = 1 [default = "// # /* __proto__"]; }',
+    'message A {'.repeat(100) + '}'.repeat(100),
+  ])('keeps what protobufjs alone would change or reject (%#)', (text) => {
+    expect(parse(text).canonicalText.replaceAll(/\s/g, '')).toBe(text.replaceAll(/\s/g, ''))
+  })
+
   it('repeats the name for a list of messages in an option, which protobufjs 7 needs', () => {
     const text = `${P3} option (confluent.file_meta) = { params: [{ key: "a" }, { key: "b" }] };`
     const schema = parse(text)
@@ -189,6 +201,26 @@ describe('Protobuf imports', () => {
   })
 })
 
+describe('the size of a Protobuf schema', () => {
+  const wide = (name: string, count: number): string =>
+    `${P3} message ${name} { ${Array.from({ length: count }, (_, i) => `bool f${i} = ${i + 1};`).join('')} }`
+
+  it('is limited to 2000 fields in one message', () => {
+    expect(parse(wide('A', 2000)).name).toBe('A')
+    expect(() => parse(wide('A', 2001))).toThrow('too many fields')
+    expect(() => parse(wide('A', 20_000).slice(0, -1))).toThrow('the end of the file')
+  })
+
+  it('includes its imports', () => {
+    const imports = [{ name: 'b', text: wide('B', 1990) }]
+    expect(() => parse(`${wide('A', 200)} import "b";`, { imports })).toThrow('too many fields')
+  })
+
+  it('is limited to 25000 statements', () => {
+    expect(() => parse('option a = 1;'.repeat(25_001))).toThrow('more than 25000 statements')
+  })
+})
+
 describe('an invalid Protobuf schema', () => {
   it.each([
     [' ', 'is empty'],
@@ -224,6 +256,16 @@ describe('an invalid Protobuf schema', () => {
     ['message A { optional group G = 1 {} }', 'groups are not supported'],
     ['message A {} extend A { optional int32 a = 1; }', 'unused extension number'],
     [toBase64({ messageType: [{ name: 'A {} message B' }] }), 'is not a valid name'],
+    [`${P3} message __proto__ {}`, 'The name __proto__ is not supported'],
+    [`${P3} message A { optional int32 _proto__ = 1; }`, 'The name _proto__ is not supported'],
+    [toBase64({ messageType: [{ name: '__proto__' }] }), 'The name __proto__ is not supported'],
+    [`${P3} message A { int32 a = 3; reserved 3; }`, 'reserved number 3'],
+    [`${P3} message A {} package p;`, 'before its first declaration'],
+    [`${P3} message A;`, 'expected "{"'],
+    [`${P3} service S { message A {} }`, 'unexpected block "message {"'],
+    [`${P3} export message A {}`, 'editions are not supported'],
+    [`${P3} import option "a";`, 'option imports are not supported'],
+    ['message A {} extend A {}', 'needs a field'],
     ['message A {'.repeat(50_000), 'nested more than 100'],
     [`option a = ${'{a:'.repeat(50_000)}`, 'nested more than 100'],
     [`package ${'a.'.repeat(50_000)}a;`, 'longer than 512'],
