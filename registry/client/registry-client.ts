@@ -83,6 +83,8 @@ export class RegistryClient {
 }
 
 export function subjectPath(subject: string): string {
+  // The server would read `/subjects//versions` as a subject named "versions".
+  if (subject === '') throw new RegistryError(42208, 'A subject name must not be empty')
   return `/subjects/${encodeURIComponent(subject)}`
 }
 
