@@ -1,4 +1,5 @@
 import { flag, option, type OptionSpec } from '../options/option-parser.ts'
+import { schemaClassesHelp } from './schema-options.ts'
 
 export const DEFAULT_FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter'
 
@@ -8,7 +9,8 @@ const FORMATTER_PROPERTIES =
   ' print.partition=true|false\n print.headers=true|false\n print.value=true|false\n' +
   ' key.separator=<key.separator>\n line.separator=<line.separator>\n headers.separator=<headers.separator>\n' +
   ' null.literal=<null.literal>\n key.deserializer=<key.deserializer>\n' +
-  ' value.deserializer=<value.deserializer>\n headers.deserializer=<headers.deserializer>'
+  ' value.deserializer=<value.deserializer>\n headers.deserializer=<headers.deserializer>\n' +
+  'To decode registered schemas:\n schema.registry.url=<url>\n print.schema.ids=true|false'
 
 export const CONSUMER_OPTIONS: readonly OptionSpec[] = [
   option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),
@@ -33,9 +35,14 @@ export const CONSUMER_OPTIONS: readonly OptionSpec[] = [
   }),
   flag('skip-message-on-error', 'Skip records that cannot be formatted.'),
   flag('enable-systest-events', 'Print shutdown_complete on exit.'),
-  option('formatter', "Class name of one of Kafka's formatters.", 'class', {
-    defaultValue: DEFAULT_FORMATTER,
-  }),
+  option(
+    'formatter',
+    `Class name of one of Kafka's formatters, or:${schemaClassesHelp('Formatter')}`,
+    'class',
+    {
+      defaultValue: DEFAULT_FORMATTER,
+    },
+  ),
   option('formatter-property', FORMATTER_PROPERTIES, 'prop'),
   option('property', 'DEPRECATED: use --formatter-property.', 'prop'),
   option('formatter-config', 'A properties file for the formatter.', 'config file'),

@@ -14,6 +14,7 @@ import {
 import { DEFAULT_FORMATTER } from './consumer-flags.ts'
 import { formatterOf, type MessageFormatter } from './message-formatter.ts'
 import { compilePatternOption } from './pattern-option.ts'
+import { schemaOptionsOf, type SchemaOptions } from './schema-options.ts'
 
 const GROUPS = 100_000
 
@@ -36,7 +37,7 @@ export interface ConsumerPlan {
   readonly timeoutMs: number
   readonly skipsErrors: boolean
   readonly printsShutdown: boolean
-  readonly formatter: MessageFormatter
+  readonly formatter: MessageFormatter | SchemaOptions
 }
 
 /** Throws `UsageError`, `OptionError` or `ToolError` with Kafka's messages. */
@@ -147,7 +148,7 @@ function formatter(
   options: ParsedOptions,
   entries: readonly string[],
   io: ToolIo,
-): MessageFormatter {
+): ConsumerPlan['formatter'] {
   const className = options.value('formatter') ?? DEFAULT_FORMATTER
   const key = options.value('key-deserializer') ?? ''
   const value = options.value('value-deserializer') ?? ''
@@ -157,7 +158,9 @@ function formatter(
     ...(value === '' ? {} : { 'value.deserializer': value }),
     ...parseEntries(entries),
   }
-  const found = formatterOf(className, properties, io.err)
+  const found =
+    schemaOptionsOf('Formatter', { className, defaultClass: DEFAULT_FORMATTER }, properties) ??
+    formatterOf(className, properties, io.err)
   if (found === null) throw new UsageError(className)
   return found
 }

@@ -5,6 +5,20 @@ import { compilePatternOption } from './pattern-option.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
+export const READER_PROPERTY_NAMES = [
+  'parse.key',
+  'key.separator',
+  'parse.headers',
+  'headers.delimiter',
+  'headers.separator',
+  'headers.key.separator',
+  'ignore.error',
+  'null.marker',
+]
+
+/** `lineNumber` starts at 1. Returns null to skip the line, and throws `ToolError` to reject it. */
+export type ReadLine = (line: string, lineNumber: number) => ProducerRecord | null
+
 /** The properties of Kafka's LineMessageReader. */
 export interface LineFormat {
   readonly parseKey: boolean

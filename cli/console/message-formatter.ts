@@ -1,3 +1,4 @@
+import { KafketteError } from '../../src/base/errors.ts'
 import type { ConsumerRecord, Properties } from '../../src/client/index.ts'
 import { coordinatorFormatter } from '../dump-log/coordinator-formatter.ts'
 import { DEFAULT_FORMATTER } from './consumer-flags.ts'
@@ -5,6 +6,16 @@ import { deserializerOf, type Deserializer } from './java-text.ts'
 
 /** Returns an empty buffer to print nothing. Throws if the record cannot be deserialized. */
 export type MessageFormatter = (record: ConsumerRecord) => Buffer
+
+/** A formatter that may have to fetch a schema. */
+export type AsyncFormatter = (record: ConsumerRecord) => Buffer | Promise<Buffer>
+
+/** The formatter failed for a reason other than the record, so the record must not be skipped. */
+export class FormatterUnavailableError extends KafketteError {
+  constructor(message: string) {
+    super('TOOL', message)
+  }
+}
 
 const TOOLS = 'org.apache.kafka.tools.consumer.'
 
@@ -44,7 +55,10 @@ function loggingFormatter(shown: MessageFormatter, log: (line: string) => void):
   }
 }
 
-function defaultFormatter(properties: Properties, log: (line: string) => void): MessageFormatter {
+export function defaultFormatter(
+  properties: Properties,
+  log: (line: string) => void,
+): MessageFormatter {
   const isOn = (name: string, otherwise = false): boolean => {
     const text = properties[name]
     return text === undefined ? otherwise : text.trim().toLowerCase() === 'true'
@@ -108,6 +122,13 @@ const COLUMNS: readonly Column[] = [
   { name: 'print.headers', show: headerBytes },
   { name: 'print.key', show: ({ key }, settings) => [shown(key, settings.key, settings)] },
   { name: 'print.value', show: ({ value }, settings) => [shown(value, settings.value, settings)] },
+]
+
+export const FORMATTER_PROPERTY_NAMES = [
+  ...COLUMNS.map(({ name }) => name),
+  ...['key', 'line', 'headers'].map((name) => `${name}.separator`),
+  ...['key', 'value', 'headers'].map((name) => `${name}.deserializer`),
+  'null.literal',
 ]
 
 function headerBytes({ headers }: ConsumerRecord, settings: Settings): readonly Buffer[] {

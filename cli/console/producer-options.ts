@@ -11,6 +11,7 @@ import {
   withDeprecatedName,
 } from './client-settings.ts'
 import { lineFormat, type LineFormat } from './line-reader.ts'
+import { schemaClassesHelp, schemaOptionsOf, type SchemaOptions } from './schema-options.ts'
 
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader'
 const CLIENT_ID = 'console-producer'
@@ -35,7 +36,9 @@ const READER_PROPERTIES =
   ' parse.key=false\n parse.headers=false\n ignore.error=false\n key.separator=\\t\n headers.delimiter=\\t\n' +
   ' headers.separator=,\n headers.key.separator=:\n' +
   ' null.marker=   fields (key, value, header value) equal to it are null\n' +
-  'With headers and keys, a line is "h1:v1,h2:v2...\\tkey\\tvalue".'
+  'With headers and keys, a line is "h1:v1,h2:v2...\\tkey\\tvalue".\n' +
+  'To encode JSON lines with a registered schema, by default the latest of the subject:\n' +
+  ' schema.registry.url=<url>\n value.schema=<schema>\n value.schema.file=<file>\n value.schema.id=<id>'
 
 export const PRODUCER_OPTIONS: readonly OptionSpec[] = [
   option('topic', 'REQUIRED: the topic to produce to.', 'topic'),
@@ -47,9 +50,14 @@ export const PRODUCER_OPTIONS: readonly OptionSpec[] = [
     'compression-codec',
     { kind: 'optional' },
   ),
-  option('line-reader', 'Reader class; only the default is supported.', 'reader_class', {
-    defaultValue: LINE_READER,
-  }),
+  option(
+    'line-reader',
+    `Reader class: the default, or:${schemaClassesHelp('Reader')}`,
+    'reader_class',
+    {
+      defaultValue: LINE_READER,
+    },
+  ),
   option('reader-property', READER_PROPERTIES, 'prop'),
   option('property', 'DEPRECATED: use --reader-property.', 'prop'),
   option('reader-config', 'A properties file for the line reader.', 'config file'),
@@ -66,6 +74,8 @@ export interface ProducerPlan {
   readonly topic: string
   readonly isSync: boolean
   readonly format: LineFormat
+  /** Null unless keys and values are encoded with registered schemas. */
+  readonly schemas: SchemaOptions | null
   readonly bootstrapServers: string
   readonly properties: Properties
 }
@@ -84,15 +94,24 @@ export function producerPlan(options: ParsedOptions, io: ToolIo): ProducerPlan {
         'Use --batch-size instead.',
     )
   }
-  const reader = options.value('line-reader') ?? LINE_READER
-  if (reader !== LINE_READER) throw new ToolError(reader, 'java.lang.ClassNotFoundException')
+  const className = options.value('line-reader') ?? LINE_READER
+  const readerProperties = {
+    ...settingsOfFile(options.values('reader-config')),
+    ...parseEntries(readerEntries),
+  }
+  const schemas = schemaOptionsOf(
+    'Reader',
+    { className, defaultClass: LINE_READER },
+    readerProperties,
+  )
+  if (schemas === null && className !== LINE_READER) {
+    throw new ToolError(className, 'java.lang.ClassNotFoundException')
+  }
   return {
     topic: options.value('topic') ?? '',
     isSync: options.has('sync'),
-    format: lineFormat({
-      ...settingsOfFile(options.values('reader-config')),
-      ...parseEntries(readerEntries),
-    }),
+    format: lineFormat(readerProperties),
+    schemas,
     bootstrapServers,
     properties: producerProperties(options, {
       ...settingsOfFile(producerFile),

@@ -10,6 +10,7 @@ import type { ToolIo } from '../kafka-tool.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import type { ConsumerPlan } from './consumer-options.ts'
+import { FormatterUnavailableError, type AsyncFormatter } from './message-formatter.ts'
 
 const POLL_MS = 1000
 const INTERRUPTED = 130
@@ -17,6 +18,8 @@ const FAILED = 1
 
 /** Prints records until `--max-messages`, `--timeout-ms` or a signal. Returns the exit code. */
 export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<number> {
+  const requests = new AbortController()
+  const formatter = await openFormatter(plan, io, requests.signal)
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
     ports: toolPorts(io.err),
@@ -25,11 +28,14 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
   warnUnknownSettings(consumer.unknownProperties, io)
   const reader = new RecordReader(consumer, plan, io)
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
-  void stop.requested.then(() => reader.stop())
+  void stop.requested.then(() => {
+    reader.stop()
+    requests.abort()
+  })
   let code = 0
   try {
     reader.begin()
-    await reader.printAll()
+    await reader.printAll(formatter)
   } catch (error) {
     io.err(`Unknown error when running consumer: ${messageOf(error)}`)
     code = FAILED
@@ -40,6 +46,16 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
   if (plan.printsShutdown) io.out('shutdown_complete')
   stop.release()
   return stop.signal.aborted ? INTERRUPTED : code
+}
+
+async function openFormatter(
+  { formatter }: ConsumerPlan,
+  io: ToolIo,
+  signal: AbortSignal,
+): Promise<AsyncFormatter> {
+  if (typeof formatter === 'function') return formatter
+  const { schemaFormatter } = await import('./schema-formatter.ts')
+  return schemaFormatter(formatter, { warn: (message) => io.err(`warning: ${message}`), signal })
 }
 
 class RecordReader {
@@ -104,16 +120,23 @@ class RecordReader {
   }
 
   /** Rethrows formatter errors unless `--skip-message-on-error` is set. */
-  async printAll(): Promise<void> {
-    const { maxMessages, formatter, skipsErrors } = this.#plan
+  async printAll(formatter: AsyncFormatter): Promise<void> {
+    const { maxMessages, skipsErrors } = this.#plan
     while (this.count < maxMessages) {
       const record = await this.#next()
       if (record === null) return
       this.count += 1
       let bytes: Buffer
       try {
-        bytes = formatter(record)
+        bytes = await formatter(record)
       } catch (error) {
+        if (error instanceof FormatterUnavailableError) {
+          // The record's offset is not committed, so the next run reads the record again.
+          this.#waiting.unshift(record)
+          this.count -= 1
+          if (this.#isStopped) return
+          throw error
+        }
         if (!skipsErrors) throw error
         this.#io.err(`Error processing message, skipping this message: ${messageOf(error)}`)
         continue

@@ -4,7 +4,7 @@ import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
-import { linesOf, recordOfLine } from './line-reader.ts'
+import { linesOf, recordOfLine, type ReadLine } from './line-reader.ts'
 import type { ProducerPlan } from './producer-options.ts'
 
 /** Limits on unacknowledged records. Reading pauses at either one, which bounds memory use. */
@@ -24,7 +24,9 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
     warnUnknownSettings(producer.unknownProperties, io)
     const isInterrupted = await Promise.race([
       stop.requested.then(() => true),
-      sendLines(producer, plan, io).then(() => false),
+      openReader(plan, io, stop.signal)
+        .then((read) => sendLines(producer, read, plan, io))
+        .then(() => false),
     ])
     return isInterrupted ? INTERRUPTED : 0
   } finally {
@@ -34,16 +36,28 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
   }
 }
 
-async function sendLines(producer: Producer, plan: ProducerPlan, io: ToolIo): Promise<void> {
+async function openReader(plan: ProducerPlan, io: ToolIo, signal: AbortSignal): Promise<ReadLine> {
+  const { schemas, format, topic } = plan
+  if (schemas === null) return (line, lineNumber) => recordOfLine(format, topic, line, lineNumber)
+  const { schemaReader } = await import('./schema-reader.ts')
+  return schemaReader(schemas, plan, { warn: (message) => io.err(`warning: ${message}`), signal })
+}
+
+async function sendLines(
+  producer: Producer,
+  read: ReadLine,
+  plan: ProducerPlan,
+  io: ToolIo,
+): Promise<void> {
   const prompt = process.stdin.isTTY && process.stdout.isTTY ? '>' : ''
   const inFlight = { sends: new Set<Promise<void>>(), characters: 0 }
   let lineNumber = 0
   process.stdout.write(prompt)
   for await (const line of linesOf(process.stdin as AsyncIterable<Buffer>)) {
     lineNumber += 1
-    const record = recordOfLine(plan.format, plan.topic, line, lineNumber)
-    if (plan.isSync) await producer.send(record)
-    else {
+    const record = read(line, lineNumber)
+    if (record !== null && plan.isSync) await producer.send(record)
+    else if (record !== null) {
       inFlight.characters += line.length
       const sent = sendOrReport(producer, record, io).finally(() => {
         inFlight.characters -= line.length

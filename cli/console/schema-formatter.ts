@@ -1,0 +1,117 @@
+// Confluent's SchemaMessageFormatter: decodes the key and value for the default formatter.
+import { setBounded } from '../../connectors/converters/bounded-map.ts'
+import type { RegistryClient } from '../../registry/client/registry-client.ts'
+import { RegistryError } from '../../registry/client/registry-types.ts'
+import { hasSchemaPrefix, PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
+import { InvalidSchemaError, type ParsedSchema } from '../../registry/formats/schema-format.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import type { ConsumerRecord, Properties } from '../../src/client/index.ts'
+import { ToolError } from '../tool-errors.ts'
+import { deserializerOf, type Deserializer } from './java-text.ts'
+import {
+  defaultFormatter,
+  FORMATTER_PROPERTY_NAMES,
+  FormatterUnavailableError,
+  type AsyncFormatter,
+} from './message-formatter.ts'
+import { openRegistry, type RegistryContext } from './registry-connection.ts'
+import type { SchemaOptions } from './schema-options.ts'
+
+const MAX_CACHED_SCHEMAS = 1000
+const SCHEMA_NOT_FOUND = 40403
+const KNOWN = [...FORMATTER_PROPERTY_NAMES, 'print.schema.ids', 'schema.id.separator']
+const SCHEMA_DESERIALIZER =
+  /^io\.confluent\.kafka\.serializers\.(?:KafkaAvro|json\.KafkaJsonSchema|protobuf\.KafkaProtobuf)Deserializer$/
+
+type Part = 'key' | 'value'
+
+/** Throws `ConfigError` for an invalid property. */
+export function schemaFormatter(options: SchemaOptions, context: RegistryContext): AsyncFormatter {
+  const { properties } = options
+  const decoder = new PartDecoder(openRegistry(properties, KNOWN, context), options)
+  const layout = { ...properties, 'key.deserializer': '', 'value.deserializer': '' }
+  const print = defaultFormatter(layout, context.warn)
+  const printsKey = isOn(properties['print.key'] ?? 'false')
+  const printsValue = isOn(properties['print.value'] ?? 'true')
+  return async (record) =>
+    print({
+      ...record,
+      key: printsKey ? await decoder.decode(record, 'key') : null,
+      value: printsValue ? await decoder.decode(record, 'value') : null,
+    })
+}
+
+class PartDecoder {
+  readonly #client: RegistryClient
+  /** Confluent's formatters reject data without a schema ID, and the default formatter prints it. */
+  readonly #requiresPrefix: boolean
+  readonly #plain: Readonly<Record<Part, Deserializer | null>>
+  readonly #nullLiteral: string
+  /** Null unless IDs are printed. */
+  readonly #idSeparator: string | null
+  readonly #schemas = new Map<number, ParsedSchema>()
+
+  constructor(client: RegistryClient, { type, properties }: SchemaOptions) {
+    this.#client = client
+    this.#requiresPrefix = type !== null
+    this.#plain = {
+      key: plainDeserializer(properties, 'key'),
+      value: plainDeserializer(properties, 'value'),
+    }
+    this.#nullLiteral = properties['null.literal'] ?? 'null'
+    const printsIds = isOn(properties['print.schema.ids'] ?? 'false')
+    this.#idSeparator = printsIds ? (properties['schema.id.separator'] ?? '\t') : null
+  }
+
+  async decode(record: ConsumerRecord, part: Part): Promise<Buffer | null> {
+    const { topic, partition, offset, [part]: bytes } = record
+    const plain = this.#plain[part]
+    try {
+      if (plain !== null) return bytes === null ? null : Buffer.from(plain(bytes))
+      if (bytes === null) return this.#withId(Buffer.from(this.#nullLiteral), null)
+      if (!this.#requiresPrefix && !hasSchemaPrefix(bytes)) return this.#withId(bytes, null)
+      const id = readSchemaId(bytes)
+      const schema = await this.#schema(id)
+      return this.#withId(Buffer.from(schema.decodeJson(bytes.subarray(PREFIX_BYTES))), id)
+    } catch (error) {
+      if (error instanceof FormatterUnavailableError) throw error
+      const where = `the ${part} at offset ${offset} of ${topic}-${partition}`
+      const hint =
+        part === 'key' && plain === null ? '. A key without a schema needs key.deserializer' : ''
+      throw new ToolError(`Cannot decode ${where}: ${messageOf(error)}${hint}`)
+    }
+  }
+
+  #withId(text: Buffer, id: number | null): Buffer {
+    if (this.#idSeparator === null) return text
+    return Buffer.concat([text, Buffer.from(`${this.#idSeparator}${id ?? this.#nullLiteral}`)])
+  }
+
+  async #schema(id: number): Promise<ParsedSchema> {
+    const cached = this.#schemas.get(id)
+    if (cached !== undefined) return cached
+    try {
+      const parsed = await this.#client.parse(await this.#client.schema(id))
+      return setBounded(this.#schemas, id, parsed, MAX_CACHED_SCHEMAS)
+    } catch (error) {
+      const isUnknown = error instanceof RegistryError && error.errorCode === SCHEMA_NOT_FOUND
+      if (isUnknown || error instanceof InvalidSchemaError) throw error
+      throw new FormatterUnavailableError(`Cannot fetch schema ${id}: ${messageOf(error)}`)
+    }
+  }
+}
+
+/** Returns null if the part is decoded with its schema. */
+function plainDeserializer(properties: Properties, part: Part): Deserializer | null {
+  const className = properties[`${part}.deserializer`]?.trim() ?? ''
+  if (className === '' || SCHEMA_DESERIALIZER.test(className)) return null
+  const found = deserializerOf(className)
+  if (found !== null) return found
+  throw new ConfigError(
+    `${part}.deserializer must be a class such as org.apache.kafka.common.serialization.StringDeserializer, but is ${className}`,
+  )
+}
+
+function isOn(text: string): boolean {
+  return text.trim().toLowerCase() === 'true'
+}
