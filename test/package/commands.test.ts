@@ -1,7 +1,7 @@
 // Runs every command of the installed CLI against an installed `kafkette server`. The steps run in
 // order and build on each other. Options and output formats are tested in test/cli.
 import { Admin } from '@platformatic/kafka'
-import { beforeAll, expect, it, vi } from 'vitest'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { COMMANDS } from '../../cli/commands.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
@@ -112,9 +112,41 @@ it('the server finds its configuration descriptions', async ({ onTestFinished })
   expect(topic?.configs[0]?.documentation).toMatch(/\w+ \w+/)
 })
 
+describe('kafkette schema-registry', () => {
+  let url: string
+
+  beforeAll(async () => {
+    url = `http://127.0.0.1:${await findFreePort()}`
+    project.write(
+      'registry.properties',
+      `kafkastore.bootstrap.servers=${address}\nlisteners=${url}`,
+    )
+    const registry = project.start('kafkette schema-registry registry.properties')
+    await vi.waitFor(() => expect(registry.output).toContain(`registry at ${url}`), PATIENCE_MS)
+    return () => registry[Symbol.asyncDispose]()
+  })
+
+  it.each([
+    ['Avro', '{"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}'],
+    ['json.JsonSchema', '{"properties":{"id":{"type":"integer"}}}'],
+    ['protobuf.Protobuf', 'syntax = "proto3"; message Order { int32 id = 1; }'],
+  ])('serves the console tools with %sMessageReader', async (format, schema) => {
+    const target = `--bootstrap-server ${address} --topic ${format}`
+    const prefix = `io.confluent.kafka.formatter.${format}Message`
+    const output = await project.run(`
+      export SCHEMA_REGISTRY_URL=${url}
+      echo '{ "id": 7 }' | kafkette console-producer ${target} --line-reader ${prefix}Reader \\
+        --reader-property 'value.schema=${schema}'
+      kafkette console-consumer ${target} --formatter ${prefix}Formatter \\
+        --partition 0 --from-beginning --max-messages 1`)
+    expect(output).toMatch(/^\{"id":7\}$/m)
+  })
+})
+
 it('every command has a test', () => {
-  // Other files in this folder run these commands.
   const tested = [
+    'schema-registry',
+    // Other files in this folder run these commands.
     'demo',
     'lag-monitor',
     'chaos',
