@@ -10,6 +10,8 @@ const LIST_MODULES = `--import=data:text/javascript,${encodeURIComponent(`
   "'",
   '%27',
 )}`
+/** Matches source files and the chunks of the build. */
+const REGISTRY_MODULE = /\/(registry-client|schema-format|converter-settings)[.-]/
 let k: Cluster
 
 beforeAll(async () => {
@@ -83,7 +85,9 @@ it('the tools load no registry code without a schema option', async () => {
   ])
   expect(results[1].stdout).toBe('a\n')
   for (const { stderr } of results) {
-    expect(stderr).toMatch(/console\/run-/)
-    expect(stderr).not.toMatch(/\/registry\/(client|formats)\/|\/connectors\/converters\//)
+    expect(stderr).toMatch(/\/run-(producer|consumer)/)
+    expect(stderr).not.toMatch(REGISTRY_MODULE)
   }
+  const enabled = await consume('plain', 1, ['--formatter', `${AVRO}Formatter`], env)
+  expect(enabled.stderr).toMatch(REGISTRY_MODULE)
 })
