@@ -92,7 +92,7 @@ class DatagenConnector extends NumberedTasksConnector {
     let name: string = source
     try {
       const generator = await loadGenerator(properties)
-      // A sample finds what only a value can show, such as a time of day that is out of range.
+      // A sample finds what only a value can show, such as a length that a regex cannot have.
       generator.generate(inputFor(createRandom(0, 0), { iteration: 0, nowMs: 0, counters: [] }))
       name = 'schema.keyfield'
       keyFieldOf(properties, generator)

@@ -119,7 +119,9 @@ function readIteration<Numeric extends number | bigint>(
 }
 
 /** A string iterates like an int. */
-function integerLimits({ type, properties }: AvroType): readonly [bigint, bigint] {
+function integerLimits(avroType: AvroType): readonly [bigint, bigint] {
+  const { type, properties } = avroType
+  if (type === 'int' && logicalNameOf(avroType) === 'time-millis') return [0n, DAY_MS]
   const bits = type === 'long' ? 64n : (CONNECT_BITS.get(properties.get('connect.type')) ?? 32n)
   const limit = 2n ** (bits - 1n)
   return [-limit, limit - 1n]

@@ -127,6 +127,7 @@ describe('arg.properties', () => {
     ],
     ['must be below its max', typed('double', { range: { min: 1, max: 1 } })],
     ['must be an integer', typed('int', { range: { max: 2 ** 31 } })],
+    ['from 0 to 86400000', typed({ ...DATE, logicalType: 'time-millis' }, { range: { min: -1 } })],
     ['odds must be a number from 0 to 1', typed('boolean', { odds: 2 })],
     ['does not lead', typed('int', { iteration: { start: 0, restart: 5, step: -1 } })],
     ['start must be a number', typed('int', { iteration: {} })],
