@@ -33,3 +33,5 @@ export function formatList(items: readonly string[], limit: number): string {
   const rest = items.length > limit ? ` and ${formatNumber(items.length - limit)} more` : ''
   return items.slice(0, limit).join(', ') + rest
 }
+
+export const FORMAT_NAMES = { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' } as const

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact'
 import type { Payload, RecordRow } from '../../fixture/dashboard/model/responses.ts'
+import { Badge } from '../components/badge.tsx'
 import { Table } from '../components/table.tsx'
-import { formatBytes, formatCount, formatNumber, formatTimestamp } from '../format.ts'
+import { FORMAT_NAMES, formatBytes, formatCount, formatNumber, formatTimestamp } from '../format.ts'
 
 interface RecordTableProps {
   readonly records: readonly RecordRow[]
@@ -53,12 +54,19 @@ interface BytesProps {
 
 export function Bytes({ payload, absent }: BytesProps): JSX.Element {
   if (payload === null) return <i class="muted">{absent}</i>
-  const { text, isBinary, isTruncated, sizeBytes } = payload
+  const { text, isBinary, isTruncated, sizeBytes, schema, decodeError } = payload
   if (sizeBytes === 0) return <i class="muted">empty</i>
   return (
     <>
       <code>{isBinary ? `0x${text}` : text}</code>
       {isTruncated && <i class="muted"> … {formatBytes(sizeBytes)} in total</i>}
+      {schema !== undefined && (
+        <>
+          {' '}
+          <Badge>{`${FORMAT_NAMES[schema.type]} · ID ${schema.id}`}</Badge>
+        </>
+      )}
+      {decodeError !== undefined && <p class="muted">Not decoded: {decodeError}</p>}
     </>
   )
 }

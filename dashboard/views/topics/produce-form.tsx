@@ -1,27 +1,22 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Checkbox, Form, TextField, type FormValues } from '../../components/fields.tsx'
-import { request } from '../../state/requests.ts'
+import { request, type Call } from '../../state/requests.ts'
+import { inputOf, SchemaPicker } from './schema-picker.tsx'
 
 interface ProduceFormProps {
   readonly topic: string
+  /** The registry's subjects. */
+  readonly subjects: readonly string[]
   readonly onProduced: () => void
 }
 
-export function ProduceForm({ topic, onProduced }: ProduceFormProps): JSX.Element {
+export function ProduceForm({ topic, subjects, onProduced }: ProduceFormProps): JSX.Element {
   const [result, setResult] = useState('')
   const produce = async (values: FormValues): Promise<void> => {
     setResult('')
-    const record = {
-      key: values('key') || undefined,
-      value: values('tombstone') === '' ? values('value') : null,
-      partition: values('partition') || undefined,
-    }
-    const [written] = await request<readonly { partition: number; offset: number }[]>({
-      method: 'POST',
-      path: `control/topics/${encodeURIComponent(topic)}/records`,
-      body: { records: [record] },
-    })
+    const call = produceCall(topic, values)
+    const [written] = await request<readonly { partition: number; offset: number }[]>(call)
     setResult(`Written to partition ${written?.partition} at offset ${written?.offset}.`)
     onProduced()
   }
@@ -37,7 +32,27 @@ export function ProduceForm({ topic, onProduced }: ProduceFormProps): JSX.Elemen
         <TextField label="Partition" name="partition" type="number" placeholder="by key" />
         <Checkbox label="Tombstone" name="tombstone" />
         <button>Produce</button>
+        {subjects.length > 0 && (
+          <>
+            <SchemaPicker topic={topic} part="key" subjects={subjects} />
+            <SchemaPicker topic={topic} part="value" subjects={subjects} />
+          </>
+        )}
       </Form>
     </section>
   )
+}
+
+function produceCall(topic: string, values: FormValues): Call {
+  const partition = values('partition') || undefined
+  const [hasKey, hasValue] = [values('key') !== '', values('tombstone') === '']
+  if (values('key.subject') === '' && values('value.subject') === '') {
+    const key = hasKey ? values('key') : undefined
+    const records = [{ key, value: hasValue ? values('value') : null, partition }]
+    const path = `control/topics/${encodeURIComponent(topic)}/records`
+    return { method: 'POST', path, body: { records } }
+  }
+  const key = hasKey ? inputOf(values, 'key') : undefined
+  const value = hasValue ? inputOf(values, 'value') : undefined
+  return { method: 'POST', path: 'api/records', body: { topic, partition, key, value } }
 }

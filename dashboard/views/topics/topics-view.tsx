@@ -10,6 +10,7 @@ import { HealthBadges, TopicTable } from '../topic-table.tsx'
 import { ProduceForm } from './produce-form.tsx'
 import { RecordBrowser } from './record-browser.tsx'
 import { TopicConfigs } from './topic-configs.tsx'
+import { RegistryUrl, TopicSchemas, useSubjects } from './topic-schemas.tsx'
 
 export function TopicsView(): JSX.Element {
   const { id } = useLocation()
@@ -29,6 +30,7 @@ function TopicList(): JSX.Element {
       <section aria-labelledby="topics-title">
         <div class="heading">
           <h2 id="topics-title">Topics</h2>
+          <RegistryUrl />
           <div class="fields filters">
             <TextField label="Filter" type="search" onChange={setSearch} />
             <Checkbox label="Internal topics" onChange={setShowsInternal} />
@@ -64,6 +66,7 @@ async function createTopic(values: FormValues): Promise<void> {
 function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
   const { frame } = useDashboard()
   const [produced, setProduced] = useState(0)
+  const subjects = useSubjects()
   const partitions = frame.partitions.filter((each) => each.topic === topic)
   const state = frame.topics.find(({ id }) => id === topic)
   const totals = totalsOf(partitions)
@@ -87,9 +90,14 @@ function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
       ) : (
         <>
           {!state.isInternal && (
-            <ProduceForm topic={topic} onProduced={() => setProduced((count) => count + 1)} />
+            <ProduceForm
+              topic={topic}
+              subjects={subjects.value ?? []}
+              onProduced={() => setProduced((count) => count + 1)}
+            />
           )}
           <RecordBrowser topic={topic} revision={produced} />
+          {!state.isInternal && <TopicSchemas topic={topic} subjects={subjects} />}
           <TopicConfigs topic={topic} />
         </>
       )}

@@ -58,6 +58,66 @@ it('creates a topic, produces to it and browses it by offset, time and key', asy
   await checkPage(page, 'topics')
 })
 
+it('encodes and decodes records with registered schemas', async () => {
+  const { url, control } = await startDashboard('--brokers 1 --registry')
+  const { url: registryUrl } = (await control('GET', 'registry')) as { url: string }
+  const register = async (subject: string, schema: string, schemaType = 'AVRO') => {
+    const response = await fetch(
+      `${registryUrl}/subjects/${encodeURIComponent(subject)}/versions`,
+      {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ schema, schemaType }),
+      },
+    )
+    expect(response.status).toBe(200)
+  }
+  const id = { name: 'id', type: 'long', doc: MARKUP }
+  const order = (...fields: object[]) => JSON.stringify({ type: 'record', name: 'Order', fields })
+  await register('orders-key', '"string"')
+  await register('orders-value', order(id))
+  await register(MARKUP, 'syntax = "proto3"; message A {} message B { int32 n = 1; }', 'PROTOBUF')
+  await control('PUT', 'topics/orders', { partitions: 1, records: [{ base64: 'AAAAAGMB' }] })
+  const page = await openPage(`${url}/#topics?id=orders`)
+  await page.getByText(`Schema registry: ${registryUrl}`).waitFor()
+  await page.getByLabel('Value version').waitFor()
+  await register('orders-value', order(id, { name: 'note', type: 'string', default: '' }))
+  const form = page.getByRole('form', { name: 'New record' })
+  await form.getByText('"name":"note"').waitFor()
+
+  const produce = async (value: string) => {
+    await page.getByLabel('Value', { exact: true }).fill(value)
+    await click(page, 'Produce')
+  }
+  const newest = async () => (await column(page, 'records', 5))[0]
+  await page.getByLabel('Key', { exact: true }).fill('"alice"')
+  await produce('{"id":"x","note":""}')
+  await page
+    .getByRole('alert')
+    .getByText(/version 2: .*\bid\b/)
+    .waitFor()
+  const value = `{"id":9223372036854775807,"note":${JSON.stringify(MARKUP)}}`
+  await produce(value)
+  await expect.poll(newest).toBe(`${value} Avro · ID 4`)
+  await page.getByLabel('Value version').selectOption('1')
+  await produce('{"id":1}')
+  await expect.poll(newest).toBe('{"id":1} Avro · ID 2')
+  await page.getByLabel('Value subject').selectOption(MARKUP)
+  await page.getByLabel('Value message').fill('B')
+  await produce('{"n":7}')
+  await expect.poll(newest).toBe('{"n":7} Protobuf · ID 3')
+  await page.getByLabel('Value subject').selectOption('')
+  await produce('plain')
+  await expect.poll(newest).toBe('plain')
+  expect((await column(page, 'records', 4))[0]).toBe('"alice" Avro · ID 1')
+  expect((await column(page, 'records', 5)).at(-1)).toMatch(
+    /^0x000000006301\s+Not decoded: Schema 99 not found$/,
+  )
+  await expect.poll(() => column(page, 'versions of orders-value', 1)).toEqual(['2', '1'])
+  expect(await page.getByText('Compatibility: BACKWARD').count()).toBe(2)
+  await checkPage(page, 'topic-schemas')
+})
+
 it('shows a group, its lag, an open transaction and their requests', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 3')
   await control('PUT', 'topics/orders', { partitions: 2, records: ['a'] })
