@@ -22,15 +22,16 @@ export async function runDemo(options: DemoOptions, json: boolean): Promise<void
   process.exit()
 }
 
-function readyLine({ dashboardUrl, bootstrapServers }: Demo): string {
-  return JSON.stringify({ dashboardUrl, bootstrapServers, pid: process.pid })
+function readyLine({ dashboardUrl, bootstrapServers, schemaRegistryUrl }: Demo): string {
+  return JSON.stringify({ dashboardUrl, bootstrapServers, schemaRegistryUrl, pid: process.pid })
 }
 
-function readyText({ dashboardUrl, bootstrapServers }: Demo): string {
+function readyText({ dashboardUrl, bootstrapServers, schemaRegistryUrl }: Demo): string {
   return [
     'The demo is ready. Open the dashboard in a browser, and press Ctrl-C to stop.',
     `  dashboard          ${dashboardUrl}`,
     `  bootstrap servers  ${bootstrapServers}`,
+    `  schema registry    ${schemaRegistryUrl}`,
   ].join('\n')
 }
 

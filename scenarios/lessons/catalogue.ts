@@ -72,6 +72,12 @@ export const LESSONS: readonly Lesson[] = [
     load: () => import('./compaction.ts'),
   },
   {
+    name: 'schemas',
+    title: 'Schema evolution',
+    summary: 'Which schema changes the registry accepts, and who upgrades first',
+    load: () => import('./schemas.ts'),
+  },
+  {
     name: 'connect',
     title: 'Losing a Connect worker',
     summary: 'How the tasks of a connector move between workers',

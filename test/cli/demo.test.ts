@@ -30,6 +30,7 @@ describe('kafkette demo', () => {
     expect(JSON.parse((await demo.text(/^.*\n/))[0])).toMatchObject({
       dashboardUrl: url,
       bootstrapServers: expect.stringMatching(/^(127\.0\.0\.1:\d+,?){3}$/),
+      schemaRegistryUrl: expect.stringMatching(/^http:\/\/127\.0\.0\.1:\d+$/),
     })
     await eventually(async () => {
       const { current } = (await (await fetch(`${url}/api/lessons`)).json()) as LessonState

@@ -10,7 +10,7 @@ let k: Cluster
 let source: ClusterSource
 
 beforeAll(async () => {
-  k = await startCluster({ brokers: 3, connect: { workers: 1 }, leaks: 'ignore' })
+  k = await startCluster({ brokers: 3, connect: { workers: 1 }, registry: true, leaks: 'ignore' })
   source = new ClusterSource(k.components)
 })
 
@@ -90,6 +90,32 @@ it('computes the answer from the cluster that the viewer has changed', async () 
   await k.produce('orders', ['from the viewer'])
   await act(runner)
   expect((await settled(runner)).result?.answer).toBe('21 records')
+})
+
+it('repeats the schema lesson after the viewer has changed and stopped the registry', async () => {
+  const runner = createRunner()
+  const answer = async () => {
+    await act(runner)
+    const { step, result } = await settled(runner)
+    runner.advance(step)
+    return result?.answer
+  }
+  runner.start('schemas')
+  expect(await answer()).toBe('Only a schema ID')
+  await k.registry.request('PUT', 'config', { compatibility: 'NONE' })
+  expect(await answer()).toBe('The registry accepts it')
+  await k.registry.instance(1).kill()
+  await act(runner)
+  expect((await settled(runner)).error).toContain('Active faults: Registry 1 is stopped.')
+
+  runner.start('schemas')
+  expect(await answer()).toBe('Only a schema ID')
+  expect(await answer()).toBe('The registry rejects it')
+  expect(await answer()).toBe('The registry accepts it')
+  await k.produce('orders', ['from the viewer'])
+  expect(await answer()).toBe('2 schemas')
+  await k.registry.request('PUT', 'config', { compatibility: 'FULL' })
+  expect(await answer()).toBe('The registry rejects it')
 })
 
 it('times out on a broken cluster, and repairs it on a restart', async () => {

@@ -16,6 +16,7 @@ export interface DemoOptions {
 export interface Demo {
   readonly dashboardUrl: string
   readonly bootstrapServers: string
+  readonly schemaRegistryUrl: string
   stop(): Promise<void>
 }
 
@@ -27,11 +28,12 @@ const PROPERTIES = {
   'replica.lag.time.max.ms': 6000,
 }
 
-/** Starts three brokers, two Connect workers and a dashboard with the lessons. */
+/** Starts three brokers, two Connect workers, a schema registry and a dashboard with the lessons. */
 export async function startDemo({ port, token, lesson }: DemoOptions): Promise<Demo> {
   const k = await startCluster({
     brokers: 3,
     connect: { workers: 2 },
+    registry: true,
     properties: PROPERTIES,
     leaks: 'ignore',
   })
@@ -52,7 +54,8 @@ export async function startDemo({ port, token, lesson }: DemoOptions): Promise<D
       },
     })
     if (lesson !== undefined) runner?.start(lesson)
-    return { dashboardUrl: url, bootstrapServers: k.bootstrapServers, stop }
+    const { bootstrapServers, registry } = k
+    return { dashboardUrl: url, bootstrapServers, schemaRegistryUrl: registry.url, stop }
   } catch (error) {
     await stop()
     throw error

@@ -9,13 +9,14 @@ import { UserProject } from '../support/user-project.ts'
 type Outcome = [answer: string, view: string, ...facts: (string | RegExp)[]]
 
 const ORDERS = '#cluster?id=orders'
+const ORDER_RECORDS = '#topics?id=orders'
 const BILLING = '#groups?id=billing'
 const OUTCOMES: Record<string, Outcome[]> = {
   'Keys and partitions': [
-    ['1 partition', '#topics?id=orders', 'alice: partition 0', 'dave: partition 1'],
+    ['1 partition', ORDER_RECORDS, 'alice: partition 0', 'dave: partition 1'],
     [
       'Some keys switch partition; their old records stay',
-      '#topics?id=orders',
+      ORDER_RECORDS,
       'alice: old orders in partition 0, new in 1',
       'carol: old orders in partition 2, new in 2',
     ],
@@ -65,6 +66,19 @@ const OUTCOMES: Record<string, Outcome[]> = {
     ['1, 4, 5', '#topics?id=addresses', 'Offset 5: alice = Tokyo'],
     ['Only the tombstone', '#topics?id=addresses', 'Offset 6: bob = null'],
   ],
+  'Schema evolution': [
+    ['Only a schema ID', ORDER_RECORDS, 'ID 1: 00 00 00 00 01', 'values: 06 74 65 61 08'],
+    [
+      'The registry rejects it',
+      ORDER_RECORDS,
+      '409: READER_FIELD_MISSING_DEFAULT_VALUE',
+      /'currency'.* no default/,
+    ],
+    ['The registry accepts it', ORDER_RECORDS, 'Latest version: 2'],
+    ['2 schemas', ORDER_RECORDS, 'ID 1: {"item":"tea","price":4}', /ID 2: .*"currency":"USD"/],
+    ['Consumers first', ORDER_RECORDS, '2 cannot read records of version 3: TYPE_MISMATCH'],
+    ['Producers first', ORDER_RECORDS, 'version 3 can read records of version 4'],
+  ],
   'Losing a Connect worker': [
     ['4 tasks', '#connect', 'Tasks on worker 1: 0, 1, 2, 3'],
     ['2 tasks', '#connect', /worker 1: \d, \d\n/, /worker 2: \d, \d$/],
@@ -75,6 +89,7 @@ const AUDITED = new Set([
   'Log compaction',
   'Leader failover',
   'Consumer groups',
+  'Schema evolution',
   'Losing a Connect worker',
 ])
 const SMALL = { viewport: { width: 1280, height: 720 } }
@@ -178,7 +193,9 @@ it('has marked every lesson as completed, and printed nothing else', async () =>
   const rows = await panel(page).locator('li .heading').allTextContents()
   expect(rows).toEqual(Object.keys(OUTCOMES).map((title) => `${title} ✓ Done`))
   await checkPage(page, 'demo-completed')
-  expect(demo.output).toMatch(/^The demo is ready.*\n +dashboard .*\n +bootstrap servers .*\n$/)
+  expect(demo.output).toMatch(
+    /^The demo is ready.*\n +dashboard .*\n +bootstrap servers .*\n +schema registry .*\n$/,
+  )
 })
 
 it('shows the new records when an action changes the open topic', async () => {
