@@ -72,7 +72,7 @@ const OUTCOMES: Record<string, Outcome[]> = {
       'The registry rejects it',
       ORDER_RECORDS,
       '409: READER_FIELD_MISSING_DEFAULT_VALUE',
-      /'currency'.* no default/,
+      /'currency'.* needs a default/,
     ],
     ['The registry accepts it', ORDER_RECORDS, 'Latest version: 2'],
     ['2 schemas', ORDER_RECORDS, 'ID 1: {"item":"tea","price":4}', /ID 2: .*"currency":"USD"/],

@@ -106,6 +106,10 @@ it('encodes and decodes records with registered schemas', async () => {
   await page.getByLabel('Value message').fill('B')
   await produce('{"n":7}')
   await expect.poll(newest).toBe('{"n":7} Protobuf · ID 3')
+  await expect.poll(() => column(page, 'versions of orders-value', 1)).toEqual(['2', '1'])
+  expect(await page.getByText('Compatibility: BACKWARD').count()).toBe(2)
+  await checkPage(page, 'topic-schemas')
+
   await page.getByLabel('Value subject').selectOption('')
   await produce('plain')
   await expect.poll(newest).toBe('plain')
@@ -113,9 +117,6 @@ it('encodes and decodes records with registered schemas', async () => {
   expect((await column(page, 'records', 5)).at(-1)).toMatch(
     /^0x000000006301\s+Not decoded: Schema 99 not found$/,
   )
-  await expect.poll(() => column(page, 'versions of orders-value', 1)).toEqual(['2', '1'])
-  expect(await page.getByText('Compatibility: BACKWARD').count()).toBe(2)
-  await checkPage(page, 'topic-schemas')
 })
 
 it('shows a group, its lag, an open transaction and their requests', async () => {
