@@ -161,6 +161,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'chaos/state': [...CORE, 'broker', 'checker'],
   'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
   scenarios: ['src', 'checker', 'fixture', 'chaos'],
+  'scenarios/lessons': ['src', 'fixture', 'scenarios', 'registry/client', 'registry/formats'],
   // Only dump-log decodes bytes itself; the other tools use the client.
   cli: [
     'src/base',
