@@ -1,6 +1,6 @@
 import type { Schema } from '../../connect/api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../../connect/api/data/value.ts'
-import type { ParsedSchema } from '../../registry/formats/schema-format.ts'
+import type { ImportedSchema, ParsedSchema } from '../../registry/formats/schema-format.ts'
 
 /** Returns `prefix` followed by the payload of a value that is not null. Throws `DataError`. */
 export type WriteValue = (value: Value, prefix: Buffer) => Buffer
@@ -15,6 +15,8 @@ export type ReadValue = (bytes: Buffer, offset: number) => SchemaAndValue
 export interface ConnectFormat {
   /** Returns the schema text for a Connect schema, or for schemaless data if it is null. */
   schemaText(schema: Schema | null): string
+  /** Returns the direct imports that must be registered as references of a generated or imported text. */
+  importsOf?(text: string): readonly ImportedSchema[]
   /**
    * `target` is the parsed `schemaText`, or the schema that `use.latest.version` or `use.schema.id`
    * selects. In that case fields are matched by name, and missing ones get their defaults.

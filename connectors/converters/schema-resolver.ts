@@ -12,7 +12,11 @@ import {
   type SchemaDefinition,
 } from '../../registry/client/registry-types.ts'
 import { schemaPrefix } from '../../registry/client/wire-format.ts'
-import type { ParsedSchema, SchemaType } from '../../registry/formats/schema-format.ts'
+import type {
+  ParsedSchema,
+  SchemaReference,
+  SchemaType,
+} from '../../registry/formats/schema-format.ts'
 import { present } from '../../src/base/assert.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import { setBounded } from './bounded-map.ts'
@@ -66,8 +70,8 @@ export class SchemaResolver {
   async writer(topic: string, schema: Schema | null): Promise<Writer> {
     const { type, use, settings, format } = this.#options
     const text = format.schemaText(schema)
-    const definition = { schema: text, ...(type !== 'AVRO' && { schemaType: type }) }
-    const parse = (): Promise<ParsedSchema> => this.#client.parse(definition)
+    const parse = (): Promise<ParsedSchema> =>
+      this.#client.parse({ schema: text, schemaType: type })
     const { result: own } = await this.#call(`convert the schema to ${type}`, text, parse)
     const subject = this.#subjectOf(topic, use, own.name)
     if (subject === null) {
@@ -78,11 +82,8 @@ export class SchemaResolver {
     const selected = await this.#select(subject)
     if (selected === null) {
       const write = format.writer(schema, own)
-      return {
-        write,
-        prefix: schemaPrefix(await this.#idOf(subject, definition)),
-        expiryMs: Infinity,
-      }
+      const id = await this.#idOf(subject, await this.#define(text))
+      return { write, prefix: schemaPrefix(id), expiryMs: Infinity }
     }
     const { id, parsed } = selected.result
     const strict =
@@ -136,6 +137,32 @@ export class SchemaResolver {
       fetch,
       ttlSec < 0 ? Infinity : ttlSec * 1000,
     )
+  }
+
+  /** Registers or finds each import, in the subject that has its name, as Confluent does. */
+  async #define(text: string): Promise<SchemaDefinition> {
+    const { type, format } = this.#options
+    const references: SchemaReference[] = []
+    for (const imported of format.importsOf?.(text) ?? []) {
+      const version = await this.#importedVersion(imported.name, await this.#define(imported.text))
+      references.push({ name: imported.name, subject: imported.name, version })
+    }
+    return {
+      schema: text,
+      ...(type !== 'AVRO' && { schemaType: type }),
+      ...(references.length > 0 && { references }),
+    }
+  }
+
+  /** The result is not cached, because the subject may be deleted before the next schema. */
+  #importedVersion(subject: string, definition: SchemaDefinition): Promise<number> {
+    const { settings, client } = this.#options
+    const { 'auto.register.schemas': registers, 'normalize.schemas': normalize } = settings
+    const action = `${registers ? 'register' : 'find'} the imported schema in subject ${subject}`
+    return callRegistry(action, settings, client.signal, async () => {
+      if (registers) await this.#client.register(subject, definition, normalize)
+      return (await this.#client.lookUp(subject, definition, normalize)).version
+    })
   }
 
   async #idOf(subject: string, definition: SchemaDefinition): Promise<number> {

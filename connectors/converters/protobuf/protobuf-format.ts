@@ -1,5 +1,6 @@
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import { DataError } from '../../../connect/api/errors.ts'
+import { BUILTIN_SOURCES } from '../../../registry/formats/protobuf/builtin-sources.ts'
 import {
   encodeIndexes,
   findMessage,
@@ -7,6 +8,7 @@ import {
   splitPayload,
 } from '../../../registry/formats/protobuf/message-indexes.ts'
 import type { Message } from '../../../registry/formats/protobuf/model.ts'
+import { parseProto } from '../../../registry/formats/protobuf/proto-parser.ts'
 import { protoFileOf } from '../../../registry/formats/protobuf/protobuf-schema.ts'
 import {
   decodeMessage,
@@ -16,8 +18,10 @@ import {
 import {
   InvalidDataError,
   InvalidSchemaError,
+  type ImportedSchema,
   type ParsedSchema,
 } from '../../../registry/formats/schema-format.ts'
+import { present } from '../../../src/base/assert.ts'
 import type { ConnectFormat, ReadValue, WriteValue } from '../connect-format.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
 import { compileReading, type Reading } from './record-reader.ts'
@@ -27,11 +31,20 @@ import { generateSchemaText, wrapperNameOf } from './schema-generator.ts'
 export function createProtobufFormat(settings: ProtobufSettings): ConnectFormat {
   return {
     schemaText: withDataErrors((schema) => generateSchemaText(requireSchema(schema), settings)),
+    importsOf: (text) => (settings['skip.known.types'] ? [] : builtinImportsOf(text)),
     writer: withDataErrors((schema, target) =>
       createWriter(requireSchema(schema), target, settings),
     ),
     reader: withDataErrors((source, version) => createReader(source, version, settings)),
   }
+}
+
+/** A generated schema imports only built-in files. */
+function builtinImportsOf(text: string): readonly ImportedSchema[] {
+  return parseProto(text).imports.map(({ path }) => ({
+    name: path,
+    text: present(BUILTIN_SOURCES.get(path), `the built-in file ${path}`),
+  }))
 }
 
 function createWriter(

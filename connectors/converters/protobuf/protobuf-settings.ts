@@ -1,6 +1,6 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
 
-/** The settings of Confluent's ProtobufData. */
+/** The settings of Confluent's ProtobufData and Protobuf serializer. */
 export const PROTOBUF_SETTINGS = {
   'enhanced.protobuf.schema.support': {
     type: 'boolean',
@@ -61,6 +61,11 @@ export const PROTOBUF_SETTINGS = {
     type: 'boolean',
     default: false,
     documentation: 'Whether a null field is left unset instead of written with its default value.',
+  },
+  'skip.known.types': {
+    type: 'boolean',
+    default: true,
+    documentation: 'Whether built-in files are imported without registering them as references.',
   },
 } as const satisfies Record<string, SettingOptions>
 
