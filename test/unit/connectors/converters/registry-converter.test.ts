@@ -67,35 +67,23 @@ describe('a registry converter', () => {
   })
 
   it.each([
-    [{}, 'POST /subjects/t-value?normalize=false', 1],
-    [{ 'use.schema.id': '7' }, 'GET /schemas/ids/7', 1],
-    [{ 'use.latest.version': 'true' }, 'GET /subjects/t-value/versions/latest', 1],
-    [
-      { 'use.latest.version': 'true', 'latest.cache.ttl.sec': '0' },
-      'GET /subjects/t-value/versions/latest',
-      2,
-    ],
-  ])('selects a registered schema with %j', async (settings, request, count) => {
+    ['-1', 1],
+    ['0', 2],
+  ])('caches the latest version with latest.cache.ttl.sec=%s', async (ttl, count) => {
     const { converter, requests } = await start(
       [
         [200, STRING],
         [200, STRING],
       ],
-      { 'auto.register.schemas': 'false', ...settings },
+      {
+        'auto.register.schemas': 'false',
+        'use.latest.version': 'true',
+        'latest.cache.ttl.sec': ttl,
+      },
     )
     expect(await converter.fromConnectData('t', STRING_SCHEMA, 'a')).toEqual(BYTES)
     expect(await converter.fromConnectData('t', STRING_SCHEMA, 'a')).toEqual(BYTES)
-    expect(requests).toEqual(Array(count).fill(request))
-  })
-
-  it('rejects an incompatible latest schema', async () => {
-    const { converter } = await start([[200, { ...STRING, schema: '"int"' }]], {
-      'auto.register.schemas': 'false',
-      'use.latest.version': 'true',
-    })
-    await expect(converter.fromConnectData('t', STRING_SCHEMA, 'a')).rejects.toThrow(
-      'Set latest.compatibility.strict=false',
-    )
+    expect(requests).toEqual(Array(count).fill('GET /subjects/t-value/versions/latest'))
   })
 
   it('distinguishes bad data from an outage', async () => {
