@@ -154,14 +154,22 @@ export class SchemaResolver {
     }
   }
 
-  /** The result is not cached, because the subject may be deleted before the next schema. */
+  /**
+   * A subject with another copy of the file is left unchanged, because the built-in text is abridged
+   * and would be incompatible. The result is not cached, because the subject may be deleted later.
+   */
   #importedVersion(subject: string, definition: SchemaDefinition): Promise<number> {
     const { settings, client } = this.#options
     const { 'auto.register.schemas': registers, 'normalize.schemas': normalize } = settings
     const action = `${registers ? 'register' : 'find'} the imported schema in subject ${subject}`
+    const lookUp = (): Promise<RegisteredSchema> =>
+      this.#client.lookUp(subject, definition, normalize)
     return callRegistry(action, settings, client.signal, async () => {
-      if (registers) await this.#client.register(subject, definition, normalize)
-      return (await this.#client.lookUp(subject, definition, normalize)).version
+      const found =
+        (await nullIfNotFound(lookUp())) ??
+        (await nullIfNotFound(this.#client.version(subject, 'latest')))
+      if (found === null && registers) await this.#client.register(subject, definition, normalize)
+      return (found ?? (await lookUp())).version
     })
   }
 
@@ -190,15 +198,10 @@ export class SchemaResolver {
   ): Promise<number | null> {
     // A soft-deleted version keeps its number.
     const path = `${subjectPath(subject)}?deleted=true`
-    const { result } = await this.#call(`find schema ${id} in subject ${subject}`, '', async () => {
-      try {
-        return (await this.#client.request<RegisteredSchema>('POST', path, definition)).version
-      } catch (error) {
-        if (error instanceof RegistryError && error.status === 404) return null
-        throw error
-      }
-    })
-    return result
+    const { result } = await this.#call(`find schema ${id} in subject ${subject}`, '', () =>
+      nullIfNotFound(this.#client.request<RegisteredSchema>('POST', path, definition)),
+    )
+    return result?.version ?? null
   }
 
   async #parse(id: number, found: SchemaDefinition, subject?: string): Promise<FetchedSchema> {
@@ -238,5 +241,16 @@ export class SchemaResolver {
   #warn(message: string): void {
     if (!this.#warnings.has(message)) this.#options.context.warn(message)
     this.#warnings.add(message)
+  }
+}
+
+async function nullIfNotFound(
+  request: Promise<RegisteredSchema>,
+): Promise<RegisteredSchema | null> {
+  try {
+    return await request
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404) return null
+    throw error
   }
 }
