@@ -29,9 +29,9 @@ interface Confluent extends Record<
 }
 
 interface Protobuf {
-  fromJson(descriptor: object, json: object): object
-  toJson(descriptor: object, message: object): object
-  createFileRegistry(files: object): FileRegistry
+  readonly fromJson: (descriptor: object, json: object) => object
+  readonly toJson: (descriptor: object, message: object) => object
+  readonly createFileRegistry: (files: object) => FileRegistry
 }
 
 interface WellKnownTypes {
