@@ -1,4 +1,5 @@
 // One order as Connect data, and the schemas with which the clients write it.
+import { readFileSync } from 'node:fs'
 import {
   BOOLEAN_SCHEMA,
   Decimal,
@@ -178,28 +179,7 @@ export const SCHEMAS: Readonly<Record<Format, OrderSchemas>> = {
     schemaType: 'PROTOBUF',
     reference: 'address.proto',
     address: 'syntax = "proto3"; package shop; message Address { string city = 1; }',
-    order: `syntax = "proto3";
-      package shop;
-      import "address.proto";
-      import "confluent/type/decimal.proto";
-      import "google/protobuf/timestamp.proto";
-      message Order {
-        int64 id = 1;
-        Customer customer = 2;
-        repeated Item items = 3;
-        map<string, int32> stock = 4;
-        optional string note = 5;
-        optional string coupon = 6;
-        bool paid = 7;
-        double weight = 8;
-        oneof payment { string voucher = 9; int32 points = 10; }
-        Status status = 11;
-        google.protobuf.Timestamp created = 12;
-        confluent.type.Decimal total = 13;
-      }
-      message Customer { string name = 1; Address address = 2; }
-      message Item { string sku = 1; sint32 quantity = 2; }
-      enum Status { OPEN = 0; SHIPPED = 1; }`,
+    order: readFileSync(new URL('order.proto', import.meta.url), 'utf8'),
   },
 }
 
