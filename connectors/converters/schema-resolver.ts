@@ -12,7 +12,11 @@ import {
   type SchemaDefinition,
 } from '../../registry/client/registry-types.ts'
 import { schemaPrefix } from '../../registry/client/wire-format.ts'
-import type { ParsedSchema, SchemaType } from '../../registry/formats/schema-format.ts'
+import type {
+  ParsedSchema,
+  SchemaReference,
+  SchemaType,
+} from '../../registry/formats/schema-format.ts'
 import { present } from '../../src/base/assert.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import { setBounded } from './bounded-map.ts'
@@ -66,8 +70,8 @@ export class SchemaResolver {
   async writer(topic: string, schema: Schema | null): Promise<Writer> {
     const { type, use, settings, format } = this.#options
     const text = format.schemaText(schema)
-    const definition = { schema: text, ...(type !== 'AVRO' && { schemaType: type }) }
-    const parse = (): Promise<ParsedSchema> => this.#client.parse(definition)
+    const parse = (): Promise<ParsedSchema> =>
+      this.#client.parse({ schema: text, schemaType: type })
     const { result: own } = await this.#call(`convert the schema to ${type}`, text, parse)
     const subject = this.#subjectOf(topic, use, own.name)
     if (subject === null) {
@@ -78,11 +82,8 @@ export class SchemaResolver {
     const selected = await this.#select(subject)
     if (selected === null) {
       const write = format.writer(schema, own)
-      return {
-        write,
-        prefix: schemaPrefix(await this.#idOf(subject, definition)),
-        expiryMs: Infinity,
-      }
+      const id = await this.#idOf(subject, await this.#define(text))
+      return { write, prefix: schemaPrefix(id), expiryMs: Infinity }
     }
     const { id, parsed } = selected.result
     const strict =
@@ -138,6 +139,40 @@ export class SchemaResolver {
     )
   }
 
+  /** Registers or finds each import, in the subject that has its name, as Confluent does. */
+  async #define(text: string): Promise<SchemaDefinition> {
+    const { type, format } = this.#options
+    const references: SchemaReference[] = []
+    for (const imported of format.importsOf?.(text) ?? []) {
+      const version = await this.#importedVersion(imported.name, await this.#define(imported.text))
+      references.push({ name: imported.name, subject: imported.name, version })
+    }
+    return {
+      schema: text,
+      ...(type !== 'AVRO' && { schemaType: type }),
+      ...(references.length > 0 && { references }),
+    }
+  }
+
+  /**
+   * A subject with another copy of the file is left unchanged, because the built-in text is abridged
+   * and would be incompatible. The result is not cached, because the subject may be deleted later.
+   */
+  #importedVersion(subject: string, definition: SchemaDefinition): Promise<number> {
+    const { settings, client } = this.#options
+    const { 'auto.register.schemas': registers, 'normalize.schemas': normalize } = settings
+    const action = `${registers ? 'register' : 'find'} the imported schema in subject ${subject}`
+    const lookUp = (): Promise<RegisteredSchema> =>
+      this.#client.lookUp(subject, definition, normalize)
+    return callRegistry(action, settings, client.signal, async () => {
+      const found =
+        (await nullIfNotFound(lookUp())) ??
+        (await nullIfNotFound(this.#client.version(subject, 'latest')))
+      if (found === null && registers) await this.#client.register(subject, definition, normalize)
+      return (found ?? (await lookUp())).version
+    })
+  }
+
   async #idOf(subject: string, definition: SchemaDefinition): Promise<number> {
     const { 'auto.register.schemas': registers, 'normalize.schemas': normalize } =
       this.#options.settings
@@ -163,15 +198,10 @@ export class SchemaResolver {
   ): Promise<number | null> {
     // A soft-deleted version keeps its number.
     const path = `${subjectPath(subject)}?deleted=true`
-    const { result } = await this.#call(`find schema ${id} in subject ${subject}`, '', async () => {
-      try {
-        return (await this.#client.request<RegisteredSchema>('POST', path, definition)).version
-      } catch (error) {
-        if (error instanceof RegistryError && error.status === 404) return null
-        throw error
-      }
-    })
-    return result
+    const { result } = await this.#call(`find schema ${id} in subject ${subject}`, '', () =>
+      nullIfNotFound(this.#client.request<RegisteredSchema>('POST', path, definition)),
+    )
+    return result?.version ?? null
   }
 
   async #parse(id: number, found: SchemaDefinition, subject?: string): Promise<FetchedSchema> {
@@ -211,5 +241,16 @@ export class SchemaResolver {
   #warn(message: string): void {
     if (!this.#warnings.has(message)) this.#options.context.warn(message)
     this.#warnings.add(message)
+  }
+}
+
+async function nullIfNotFound(
+  request: Promise<RegisteredSchema>,
+): Promise<RegisteredSchema | null> {
+  try {
+    return await request
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404) return null
+    throw error
   }
 }
