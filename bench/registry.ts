@@ -28,7 +28,8 @@ const pairs = positiveInteger(pairsText)
 buildPackage()
 console.table({
   'registry started': addedCost(ROOT, 'on'),
-  'and one Avro schema registered': addedCost(ROOT, 'used'),
+  'and its first request served': addedCost(ROOT, 'served'),
+  'and its first Avro schema registered': addedCost(ROOT, 'used'),
   ...(baseline !== undefined && {
     'no registry, against the baseline': addedCost(resolve(baseline), 'off'),
   }),

@@ -9,6 +9,7 @@ const [entry = '', task] = process.argv.slice(2)
 const begunMs = performance.now()
 const { startCluster } = (await import(entry)) as typeof Kafkette
 const k = await startCluster({ topics: { orders: {} }, ...(task !== 'off' && { registry: true }) })
+if (task === 'served') await k.registry.request('GET', '/subjects')
 if (task === 'used') await k.registry.register('orders-value', { schema: SCHEMA })
 const ms = performance.now() - begunMs
 const figures = { ms, ...(globalThis.gc !== undefined && { memoryMiB: await memoryMiB() }) }

@@ -31,9 +31,11 @@ export async function exchange(
   { method, path, headers, body }: HttpRequest,
   { timeoutMs, tls, signal }: ExchangeOptions,
 ): Promise<HttpResponse> {
-  const { request } = await (base.protocol === 'https:'
-    ? import('node:https')
-    : import('node:http'))
+  // Importing node:http would evaluate its lazy getters, which load undici.
+  const { request } =
+    base.protocol === 'https:'
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http')
   const timeout = AbortSignal.timeout(timeoutMs)
   const options: RequestOptions = {
     ...tls,
