@@ -1,6 +1,6 @@
 import { InvalidSchemaError, type ImportedSchema, type SchemaReference } from './schema-format.ts'
 
-const MAX_REFERENCES = 1000
+export const MAX_REFERENCES = 1000
 const MAX_REFERENCE_DEPTH = 100
 const MAX_IMPORTED_CHARACTERS = 4_000_000
 

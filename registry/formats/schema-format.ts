@@ -57,6 +57,8 @@ export interface ParsedSchema {
   readonly canonicalText: string
   /** The text for `normalize=true`. Equivalent schemas have the same one. */
   normalizedText(): string
+  /** The text with the referenced types inlined, which only Avro has. Throws `InvalidSchemaError`. */
+  resolvedText?(isNormalized: boolean): string
   /** The text for `format=serialized`, which only Protobuf has: a base64 FileDescriptorProto. */
   serializedText?(): string
   /**

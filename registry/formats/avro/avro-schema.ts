@@ -82,6 +82,10 @@ class AvroSchema implements ParsedSchema {
     return printNormalized(this.root, this.#imported)
   }
 
+  resolvedText(isNormalized: boolean): string {
+    return (isNormalized ? printNormalized : printCanonical)(this.root, [])
+  }
+
   findIncompatibilities(
     writer: ParsedSchema,
     options: CompatibilityOptions,
