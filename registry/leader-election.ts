@@ -87,6 +87,10 @@ export class LeaderElection {
     })
   }
 
+  get memberId(): string {
+    return this.#member.memberId
+  }
+
   join(): void {
     if (this.#isStopped || this.#member.state === 'joining') return
     this.#listener.onRebalance()

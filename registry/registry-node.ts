@@ -42,6 +42,15 @@ export class RegistryNode {
     return this.#leader?.isSelf === true
   }
 
+  /** Empty unless this instance is a member of the election group. */
+  get memberId(): string {
+    return this.#election?.memberId ?? ''
+  }
+
+  get hasLeader(): boolean {
+    return this.#leader !== null
+  }
+
   /** Joins the election, or becomes the leader at once if the election is disabled. */
   async join(identity: Identity): Promise<void> {
     const { election, store } = this.config

@@ -37,12 +37,17 @@ export async function exchange(
       ? process.getBuiltinModule('node:https')
       : process.getBuiltinModule('node:http')
   const timeout = AbortSignal.timeout(timeoutMs)
+  // Without an explicit length, Node sends the body of a DELETE request unframed.
+  const ofBody = body && {
+    'content-type': REGISTRY_JSON,
+    'content-length': Buffer.byteLength(body),
+  }
   const options: RequestOptions = {
     ...tls,
     method,
     // Passed as text, because a URL would resolve a subject named "..".
     path: base.pathname.replace(/\/$/, '') + path,
-    headers: { accept: REGISTRY_JSON, ...(body && { 'content-type': REGISTRY_JSON }), ...headers },
+    headers: { accept: REGISTRY_JSON, ...ofBody, ...headers },
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   }
   try {

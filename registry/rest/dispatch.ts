@@ -25,16 +25,7 @@ export async function dispatch(
   options: DispatchOptions,
 ): Promise<HttpResponse> {
   const { node } = options
-  if (route.writes === true) {
-    const leader = await node.leader()
-    if (leader.isSelf) return run(route, request, node)
-    // Two instances that disagree about the leader must not pass a request back and forth.
-    if (FORWARDED in request.headers) throw new RegistryError(50004, 'Leader not known.')
-    const response = await forward(new URL(leader.url), request, options)
-    // The client's next request to this instance should see the write.
-    if (response.status < 300) await node.store.catchUp().catch(() => undefined)
-    return response
-  }
+  if (route.writes === true) return write(route, request, options)
   try {
     return await run(route, request, node)
   } catch (error) {
@@ -45,15 +36,52 @@ export async function dispatch(
   }
 }
 
+async function write(
+  route: Route,
+  request: FastifyRequest,
+  options: DispatchOptions,
+): Promise<HttpResponse> {
+  const { node } = options
+  const withoutLeader = async (): Promise<HttpResponse | null> => {
+    // Only the leader may reject a write, because this instance's state may be out of date.
+    const result = await route.withoutLeader?.(restRequestOf(request), node).catch(() => null)
+    return result ? responseOf(result) : null
+  }
+  const known = node.hasLeader ? null : await withoutLeader()
+  if (known !== null) return known
+  const leader = await node.leader()
+  if (leader.isSelf) return run(route, request, node)
+  // Two instances that disagree about the leader must not pass a request back and forth.
+  if (FORWARDED in request.headers) throw new RegistryError(50004, 'Leader not known.')
+  let response: HttpResponse
+  try {
+    response = await forward(new URL(leader.url), request, options)
+  } catch (error) {
+    return (await withoutLeader()) ?? errorResponse(error)
+  }
+  if (response.status >= 300) return response
+  // The client's next request to this instance should see the write.
+  const local = await withoutLeader()
+  if (local?.text !== response.text) await node.store.catchUp().catch(() => undefined)
+  return response
+}
+
 async function run(
   route: Route,
   request: FastifyRequest,
   node: RegistryNode,
 ): Promise<HttpResponse> {
+  return responseOf(await route.handle(restRequestOf(request), node))
+}
+
+function restRequestOf(request: FastifyRequest): RestRequest {
   const query = new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1])
   const [, context] = CONTEXT_PREFIX.exec(request.originalUrl) ?? []
   const params = { context: context && unescape(context), ...(request.params as object) }
-  const result = await route.handle(new RestRequest(params, query, bodyOf(request)), node)
+  return new RestRequest(params, query, bodyOf(request))
+}
+
+function responseOf(result: unknown): HttpResponse {
   if (result === undefined) return { status: 204, text: '' }
   return { status: 200, text: result instanceof RawText ? result.text : JSON.stringify(result) }
 }

@@ -59,6 +59,7 @@ export class RegistryServer {
         createApp: () => this.#createApp(listener),
       })
       this.#listeners.push(open)
+      if (this.#closing.signal.aborted) return this.closeListeners()
       this.#bound = [...this.#bound, { ...listener, port: open.port }]
     }
     const { scheme, port } = this.#bound[0] ?? listeners[0]

@@ -2,6 +2,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import { RegistryError } from '../client/registry-types.ts'
+import { MAX_REFERENCES } from '../formats/references.ts'
 import {
   MAX_SCHEMA_BYTES,
   SCHEMA_TYPES,
@@ -62,18 +63,25 @@ export function field<Type extends keyof FieldTypes>(
 
 export function schemaRequestOf(body: Body, normalize: boolean): SchemaRequest {
   const schema = field(body, 'schema', 'string') ?? ''
-  const bytes = Buffer.byteLength(schema)
+  const extras = [body['metadata'], body['ruleSet']].map((each) =>
+    each ? JSON.stringify(each) : '',
+  )
+  const bytes = Buffer.byteLength(schema + extras.join(''))
   if (bytes > MAX_SCHEMA_BYTES) {
     throw new RegistryError(
       42209,
       `The schema has ${bytes} bytes; the limit is ${MAX_SCHEMA_BYTES}`,
     )
   }
+  const references = field(body, 'references', 'array') ?? []
+  if (references.length > MAX_REFERENCES) {
+    throw new RegistryError(42201, `The schema has more than ${MAX_REFERENCES} references`)
+  }
   const [id = -1, version = 0] = [field(body, 'id', 'integer'), field(body, 'version', 'integer')]
   return {
     schema,
     schemaType: schemaTypeOf(field(body, 'schemaType', 'string') || 'AVRO'),
-    references: (field(body, 'references', 'array') ?? []).map(referenceOf),
+    references: references.map(referenceOf),
     metadata: metadataOf(field(body, 'metadata', 'object')),
     ruleSet: ruleSetOf(field(body, 'ruleSet', 'object')),
     // Clients send these values for "not set".
@@ -98,8 +106,9 @@ function referenceOf(item: unknown): SchemaReference {
   throw new RegistryError(42201, 'Invalid reference: it requires "name", "subject" and "version"')
 }
 
-/** Omits empty fields. */
+/** Omits empty fields. Empty metadata is kept, because absent metadata is inherited. */
 function metadataOf(body: Body | undefined): Metadata | undefined {
+  if (body === undefined) return undefined
   const tags = field(body, 'tags', 'object') ?? {}
   const properties = Object.entries(field(body, 'properties', 'object') ?? {})
   const sensitive = field(body, 'sensitive', 'array') ?? []
@@ -116,18 +125,20 @@ function metadataOf(body: Body | undefined): Metadata | undefined {
 }
 
 function ruleSetOf(body: Body | undefined): RuleSet | undefined {
+  if (body === undefined) return undefined
   for (const phase of ['migrationRules', 'domainRules', 'encodingRules']) {
     const names = field(body, phase, 'array')?.map((rule) => field(rule, 'name', 'string')) ?? []
     if (!names.every(Boolean) || new Set(names).size < names.length) {
       throw new RegistryError(42210, `Invalid rule set: each rule in ${phase} needs its own name`)
     }
   }
-  return withoutEmpty(body ?? {})
+  return withoutEmpty(body)
 }
 
-function withoutEmpty(fields: Body): Body | undefined {
-  const kept = Object.entries(fields).filter(([, value]) => Object.keys(value ?? {}).length > 0)
-  return kept.length === 0 ? undefined : Object.fromEntries(kept)
+function withoutEmpty(fields: Body): Body {
+  const isEmpty = (value: unknown): boolean =>
+    typeof value === 'object' && Object.keys(value ?? {}).length === 0
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)))
 }
 
 /** Returns the fields to change. One that is present but undefined is to be cleared. */

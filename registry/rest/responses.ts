@@ -44,9 +44,8 @@ export function isListed({ subject, deleted }: SchemaVersion, request: RestReque
   return request.flag('deletedOnly') ? deleted : !deleted || request.flag('deleted')
 }
 
-/** The subjects that match `subjectPrefix`, where `:*:` stands for every context. */
-export function matchingSubjects(request: RestRequest, { state }: RegistryNode): readonly string[] {
-  const prefix = request.subjectIn('subjectPrefix') || (request.context === undefined ? ':*:' : '')
+/** The subjects that start with `prefix`, where `:*:` stands for every context. */
+export function matchingSubjects(prefix: string, { state }: RegistryNode): readonly string[] {
   const isEverywhere = prefix.startsWith(':*:')
   const { context, name } = splitSubject(isEverywhere ? prefix.slice(3) : prefix)
   return state.subjects.filter(

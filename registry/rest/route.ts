@@ -22,6 +22,8 @@ export interface Route {
   readonly call: string
   /** Whether the request may change the state, and therefore runs on the leader. */
   readonly writes?: true
+  /** Serves a write that changes nothing while the leader is unavailable. Returns null for others. */
+  readonly withoutLeader?: (request: RestRequest, node: RegistryNode) => Promise<object | null>
   /** Returns the response body, or undefined for status 204. */
   readonly handle: (request: RestRequest, node: RegistryNode) => unknown
 }
@@ -53,16 +55,6 @@ export class RestRequest {
   /** The subject in the path, in its stored form. It is empty for the global config and mode. */
   get subject(): string {
     return qualify(this.#params['subject'] ?? '', this.#context)
-  }
-
-  /** Like `subject`, but checks that it is a valid name for something new. */
-  validSubject(use: 'schema' | 'setting'): string {
-    const { subject } = this
-    const { context, name } = splitSubject(subject)
-    const isReserved = ['__GLOBAL', '__EMPTY'].includes(name) || name.startsWith('_kafkette_')
-    const isScope = name === '' || context === GLOBAL_CONTEXT
-    if (!/\p{Cc}/u.test(subject) && !isReserved && (use === 'setting' || !isScope)) return subject
-    throw new RegistryError(42208, `The specified subject '${subject}' is not valid.`)
   }
 
   get version(): number {
@@ -110,6 +102,15 @@ export class RestRequest {
     const start = Math.max(0, offset)
     return items.slice(start, limit < 0 ? undefined : start + limit)
   }
+}
+
+/** Returns the subject if it is a valid name for something new. Throws 42208. */
+export function validSubject(subject: string, use: 'schema' | 'setting'): string {
+  const { context, name } = splitSubject(subject)
+  const isReserved = ['__GLOBAL', '__EMPTY'].includes(name) || name.startsWith('_kafkette_')
+  const isScope = name === '' || context === GLOBAL_CONTEXT
+  if (!/\p{Cc}/u.test(subject) && !isReserved && (use === 'setting' || !isScope)) return subject
+  throw new RegistryError(42208, `The specified subject '${subject}' is not valid.`)
 }
 
 function integerOf(text: string): number {

@@ -73,7 +73,8 @@ function checkOrder(
       )
 }
 
-function checkUnreferenced(
+/** Throws 42206 if a version other than the targets refers to one of them. */
+export function checkUnreferenced(
   state: RegistryState,
   targets: readonly SchemaVersion[],
   isPermanent: boolean,

@@ -28,7 +28,7 @@ import {
   type EffectiveConfig,
 } from './subject-settings.ts'
 
-const MAX_ID = 2 ** 31 - 1
+const MAX_INT = 2 ** 31 - 1
 
 /** The body of a request to register, look up or test a schema, and its `normalize` parameter. */
 export interface SchemaRequest extends SchemaContent {
@@ -75,7 +75,16 @@ export class Registration {
   async findRegistered(subject: string, request: SchemaRequest): Promise<SchemaVersion | null> {
     const versions = versionsOf(this.#state, subject)
     if (versions.length === 0 || request.schema === '') return null
-    const found = await this.#find(versions, await this.#prepare(subject, request, false), request)
+    const candidate = await this.#prepare(subject, request, false)
+    // Configured metadata and rules apply to a known schema too, and may make it a new version.
+    const config = this.configOf(subject)
+    const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = config
+    const isAmended = defaultMetadata ?? overrideMetadata ?? defaultRuleSet ?? overrideRuleSet
+    const wanted =
+      isAmended && modeOf(this.#state, subject) !== 'IMPORT'
+        ? { ...candidate, ...this.#withInherited(subject, candidate) }
+        : candidate
+    const found = await this.#find(versions, wanted, request)
     const { id = found?.id, version = found?.version } = request
     return found?.id === id && found?.version === version ? found : null
   }
@@ -124,7 +133,7 @@ export class Registration {
     }
     const context = contextOf(subject)
     const id = state.withContent(context, content)[0]?.id ?? state.maxId(context) + 1
-    if (id > MAX_ID) throw new RegistryError(42205, `Context ${context} has no schema IDs left`)
+    if (id > MAX_INT) throw new RegistryError(42205, `Context ${context} has no schema IDs left`)
     const superseded = state
       .versionsOf(subject)
       .filter((each) => each.deleted && each.id === id && referrersOf(state, [each]).length === 0)
@@ -163,7 +172,9 @@ export class Registration {
   }
 
   #nextVersion(subject: string): number {
-    return (this.#state.versionsOf(subject).at(-1)?.version ?? 0) + 1
+    const last = this.#state.versionsOf(subject).at(-1)?.version ?? 0
+    if (last >= MAX_INT) throw new RegistryError(42205, `Subject ${subject} has no versions left`)
+    return last + 1
   }
 
   async #prepare(subject: string, request: SchemaRequest, isNew: boolean): Promise<Candidate> {
@@ -191,7 +202,7 @@ export class Registration {
     }
   }
 
-  /** A request without metadata or rules matches a version that has them. */
+  /** A request without metadata or rules also matches a version that has them, as a last resort. */
   async #find(
     versions: readonly SchemaVersion[],
     candidate: Candidate,
@@ -201,27 +212,40 @@ export class Registration {
     const referencesOf = ({ references }: SchemaContent): string =>
       sortedJson(isNormalized ? sortReferences(references) : references)
     const references = referencesOf(candidate)
+    const [metadataJson, ruleSetJson] = [sortedJson(metadata), sortedJson(ruleSet)]
     const similar = versions.filter(
       (each) =>
         each.schemaType === candidate.schemaType &&
-        referencesOf(each) === references &&
-        (metadata === undefined || sortedJson(metadata) === sortedJson(each.metadata)) &&
-        (ruleSet === undefined || sortedJson(ruleSet) === sortedJson(each.ruleSet)),
+        (metadata === undefined || metadataJson === sortedJson(each.metadata)) &&
+        (ruleSet === undefined || ruleSetJson === sortedJson(each.ruleSet)),
     )
-    const exact = similar.findLast(({ schema }) =>
-      [candidate.schema, request.schema].includes(schema),
+    const exact = similar.filter(
+      (each) =>
+        [candidate.schema, request.schema].includes(each.schema) &&
+        referencesOf(each) === references,
     )
-    if (exact !== undefined) return exact
+    const best =
+      exact.findLast((each) => identityOf(each) === identityOf(candidate)) ?? exact.at(-1)
+    if (best !== undefined) return best
     // An imported version, or one from another registry, may be stored in a different layout.
     for (const each of similar.toReversed()) {
-      if ((await this.#textOf(each, isNormalized)) === candidate.schema) return each
+      // Java's generated Avro classes have their references inlined.
+      const isResolved = candidate.references.length === 0 && each.references.length > 0
+      if (!isResolved && referencesOf(each) !== references) continue
+      if ((await this.#textOf(each, isNormalized, isResolved)) === candidate.schema) return each
     }
     return null
   }
 
-  async #textOf(version: SchemaVersion, isNormalized: boolean): Promise<string | null> {
+  async #textOf(
+    version: SchemaVersion,
+    isNormalized: boolean,
+    isResolved: boolean,
+  ): Promise<string | null> {
+    if (isResolved && version.schemaType !== 'AVRO') return null
     try {
       const parsed = await this.parser.parseStored(version)
+      if (isResolved) return parsed.resolvedText?.(isNormalized) ?? null
       return isNormalized ? parsed.normalizedText() : parsed.canonicalText
     } catch (error) {
       if (error instanceof InvalidSchemaError) return null

@@ -40,3 +40,13 @@ export function deleteAllButIds(state: RegistryState): Change<void> {
   ]
   return { records, result: undefined }
 }
+
+/** Writes the schemas and highest IDs of a deleted topic to its successor. */
+export function copyIds(old: RegistryState): Change<void> {
+  const versions = [...old.allVersions()]
+  const contexts = new Set([...old.contexts, ...versions.map(({ subject }) => contextOf(subject))])
+  const maxIds = [...contexts].map(
+    (context) => ({ type: 'MAX_ID', context, value: old.maxId(context) }) as const,
+  )
+  return { records: [...maxIds, ...versions.map(schemaRecord)], result: undefined }
+}

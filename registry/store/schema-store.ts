@@ -19,6 +19,7 @@ import { RegistryState } from './registry-state.ts'
 /** Holds `TOPIC_ID:OFFSET`, the position at which the writer expected the record. */
 const POSITION_HEADER = 'kafkette.position'
 const RETRY_MS = 20
+const ATTEMPTS_BEFORE_WARNING = 50
 
 export interface StoreOptions {
   readonly topic: string
@@ -84,6 +85,11 @@ export class SchemaStore {
       onRecord: (record) => this.#apply(record),
       onProblem: warn,
     })
+  }
+
+  /** Differs from the topic's current ID if the topic has been deleted and created again. */
+  get topicId(): string {
+    return this.#topicId
   }
 
   /** Creates the topic if necessary, and reads it to the end. */
@@ -215,12 +221,17 @@ export class SchemaStore {
   async #describe(
     isWanted: () => boolean,
   ): Promise<{ readonly id: string; readonly partitions: readonly unknown[] }> {
-    for (;;) {
+    for (let attempt = 1; ; attempt += 1) {
       try {
         const [found] = await this.#admin.topics.describeByMetadata([this.#options.topic])
         if (found !== undefined) return found
       } catch (error) {
         if (!isWanted() || !hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error
+      }
+      if (attempt === ATTEMPTS_BEFORE_WARNING) {
+        this.#warn(
+          `Topic ${this.#options.topic} does not exist yet; check that this user may create it`,
+        )
       }
       await new Promise<void>((resolve) => {
         this.#ports.clock.after(RETRY_MS, 'registry.topic.retry', resolve)

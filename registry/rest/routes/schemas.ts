@@ -4,7 +4,7 @@ import type { RegistryNode } from '../../registry-node.ts'
 import { findId } from '../../service/lookups.ts'
 import { guidOf } from '../../store/content-hash.ts'
 import type { SchemaVersion } from '../../store/records.ts'
-import { contextOf } from '../../store/subject-name.ts'
+import { contextOf, qualify } from '../../store/subject-name.ts'
 import { isListed, matchingSubjects, schemaJson, textOf, versionJson } from '../responses.ts'
 import { RawText, type RestRequest, type Route } from '../route.ts'
 import { resolveAlias } from './subjects.ts'
@@ -16,7 +16,7 @@ export const SCHEMA_ROUTES: readonly Route[] = [
   {
     call: 'GET /schemas',
     handle: (request, node) => {
-      const all = matchingSubjects(request, node).flatMap((subject) => {
+      const all = matchingSubjects(request.subjectIn('subjectPrefix'), node).flatMap((subject) => {
         const listed = node.state.versionsOf(subject).filter((each) => isListed(each, request))
         return request.flag('latestOnly') ? listed.slice(-1) : listed
       })
@@ -27,9 +27,14 @@ export const SCHEMA_ROUTES: readonly Route[] = [
   {
     call: 'GET /schemas/ids/:id',
     handle: async (request, node) => {
-      const [found] = withId(request, node)
-      const maxId = node.state.maxId(contextOf(found.subject))
+      const versions = withId(request, node)
+      const [found] = versions
+      const context = contextOf(found.subject)
+      const maxId = node.state.maxId(context)
+      const subject = qualify(resolveAlias(request.subjectIn('subject'), node), context)
+      const named = versions.findLast((each) => each.subject === subject)
       return {
+        ...(named !== undefined && { subject, version: named.version }),
         ...(await schemaJson(found, request, node)),
         ...(request.flag('fetchMaxId') && { maxId }),
       }

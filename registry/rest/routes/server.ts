@@ -9,7 +9,13 @@ const API_VERSION = '8.0.0'
 export const SERVER_ROUTES: readonly Route[] = [
   { call: 'GET /', handle: () => ({}) },
   { call: 'POST /', handle: () => ({}) },
-  { call: 'GET /contexts', handle: (request, { state }) => request.page(state.contexts) },
+  {
+    call: 'GET /contexts',
+    handle: (request, { state }) => {
+      const prefix = request.query.get('contextPrefix') ?? ''
+      return request.page(state.contexts.filter((context) => context.startsWith(prefix)))
+    },
+  },
   {
     call: 'DELETE /contexts/:context',
     writes: true,

@@ -7,7 +7,7 @@ import { checkWritable, modeOf } from '../../service/subject-settings.ts'
 import type { StoreRecord } from '../../store/records.ts'
 import { contextOf, splitSubject } from '../../store/subject-name.ts'
 import { configChangeOf, field } from '../request-body.ts'
-import type { RestRequest, Route } from '../route.ts'
+import { validSubject, type RestRequest, type Route } from '../route.ts'
 
 const MODES = new Set(['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'])
 
@@ -25,13 +25,13 @@ function getConfig(request: RestRequest, { state, registration }: RegistryNode):
   const effective = registration.configOf(subject)
   if (subject === '' || request.flag('defaultToGlobal')) return effective
   const own = state.configs.get(subject)
-  if (own !== undefined) return own
+  if (own !== undefined) return { compatibilityLevel: effective.compatibilityLevel, ...own }
   const text = `Subject '${subject}' does not have subject-level compatibility configured`
   throw new RegistryError(40408, text)
 }
 
 function putConfig(request: RestRequest, { store }: RegistryNode): Promise<object> {
-  const subject = request.validSubject('setting')
+  const subject = validSubject(request.subject, 'setting')
   const change = configChangeOf(request.body)
   const { compatibilityLevel: compatibility, ...others } = change
   return store.write((state) => {
@@ -43,10 +43,12 @@ function putConfig(request: RestRequest, { store }: RegistryNode): Promise<objec
 
 function deleteConfig({ subject }: RestRequest, node: RegistryNode): Promise<object> {
   return node.store.write((state) => {
-    const old = subject === '' ? node.registration.configOf('') : state.configs.get(subject)
+    const effective = node.registration.configOf(subject)
+    const old = subject === '' ? effective : state.configs.get(subject)
     if (old === undefined) throw subjectNotFound(subject)
     checkWritable(state, subject)
-    return { records: [{ type: 'CONFIG', subject, value: null }], result: old }
+    const result = { compatibilityLevel: effective.compatibilityLevel, ...old }
+    return { records: [{ type: 'CONFIG', subject, value: null }], result }
   })
 }
 
@@ -59,15 +61,17 @@ function getMode(request: RestRequest, { state }: RegistryNode): object {
 }
 
 function putMode(request: RestRequest, node: RegistryNode): Promise<object> {
-  const subject = request.validSubject('setting')
-  const mode = field(request.body, 'mode', 'string')?.toUpperCase() ?? ''
-  if (!MODES.has(mode)) {
+  const subject = validSubject(request.subject, 'setting')
+  const { body } = request
+  const mode = field(body, 'mode', 'string')?.toUpperCase() ?? null
+  // A null or absent mode clears the setting, but a misspelled field must not.
+  if (mode === null ? Object.keys(body).some((name) => name !== 'mode') : !MODES.has(mode)) {
     throw new RegistryError(42204, 'Invalid mode. Valid values are READWRITE, READONLY and IMPORT.')
   }
   checkModeMutable(node)
   return node.store.write((state) => ({
     records: changeMode(state, subject, mode, request.flag('force')),
-    result: { mode },
+    result: { mode: mode ?? undefined },
   }))
 }
 

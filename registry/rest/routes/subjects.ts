@@ -15,7 +15,7 @@ import type { SchemaVersion } from '../../store/records.ts'
 import { contextOf, qualify } from '../../store/subject-name.ts'
 import { schemaRequestOf } from '../request-body.ts'
 import { isListed, matchingSubjects, textOf, versionJson } from '../responses.ts'
-import { RawText, type RestRequest, type Route } from '../route.ts'
+import { RawText, validSubject, type RestRequest, type Route } from '../route.ts'
 
 export const SUBJECT_ROUTES: readonly Route[] = [
   {
@@ -26,7 +26,8 @@ export const SUBJECT_ROUTES: readonly Route[] = [
         const listed = versions.filter((each) => isListed(each, request))
         return listed.length >= (request.flag('deletedOnly') ? versions.length : 1)
       }
-      return request.page(matchingSubjects(request, node).filter(isShown))
+      const prefix = request.subjectIn('subjectPrefix', ':*:')
+      return request.page(matchingSubjects(prefix, node).filter(isShown))
     },
   },
   {
@@ -90,9 +91,14 @@ export const SUBJECT_ROUTES: readonly Route[] = [
   {
     call: 'POST /subjects/:subject/versions',
     writes: true,
+    withoutLeader: async (request, node) => {
+      const subject = validSubject(resolveAlias(request.subject, node), 'schema')
+      const registered = await node.registration.findRegistered(subject, schemaOf(request))
+      return registered && versionJson(registered, request, node)
+    },
     handle: async (request, node) => {
       const { registration, store } = node
-      const subject = resolveAlias(request.validSubject('schema'), node)
+      const subject = validSubject(resolveAlias(request.subject, node), 'schema')
       const schema = schemaOf(request)
       // A known schema needs no write, so it does not wait for one or depend on the brokers.
       const registered =
@@ -151,7 +157,8 @@ function schemaOf(request: RestRequest): SchemaRequest {
 
 function requestedVersion(request: RestRequest, node: RegistryNode): SchemaVersion {
   const subject = searchContexts(node.state, resolveAlias(request.subject, node))
-  return findVersion(node.state, subject, request.version, request.flag('deleted'))
+  const { version } = request
+  return findVersion(node.state, subject, version, version !== LATEST && request.flag('deleted'))
 }
 
 async function testCompatibility(
