@@ -1,7 +1,7 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
+import { plainInteger } from '../../src/base/numbers.ts'
 import type { Converter, ConverterPlugin, HeaderConverter } from '../api/plugin-types.ts'
 import { javaClassOf } from '../api/data/java-class.ts'
-import { plainInteger } from '../api/data/java-number.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'

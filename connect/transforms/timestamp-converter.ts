@@ -1,11 +1,11 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
+import { plainInteger } from '../../src/base/numbers.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { splitDays } from '../../src/base/dates/calendar.ts'
 import { DatePattern } from '../../src/base/dates/date-pattern.ts'
 import { isIntegral, javaClassText, schemaText } from '../api/data/java-class.ts'
-import { plainInteger } from '../api/data/java-number.ts'
 import {
   DATE_NAME,
   dateSchema,

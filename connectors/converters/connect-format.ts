@@ -1,6 +1,12 @@
 import type { Schema } from '../../connect/api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../../connect/api/data/value.ts'
-import type { ImportedSchema, ParsedSchema } from '../../registry/formats/schema-format.ts'
+import { DataError } from '../../connect/api/errors.ts'
+import {
+  InvalidDataError,
+  InvalidSchemaError,
+  type ImportedSchema,
+  type ParsedSchema,
+} from '../../registry/formats/schema-format.ts'
 
 /** Returns `prefix` followed by the payload of a value that is not null. Throws `DataError`. */
 export type WriteValue = (value: Value, prefix: Buffer) => Buffer
@@ -24,4 +30,28 @@ export interface ConnectFormat {
   writer(schema: Schema | null, target: ParsedSchema): WriteValue
   /** `version` becomes the version of the Connect schema, unless the schema declares its own. */
   reader(source: ParsedSchema, version: number | null): ReadValue
+}
+
+/** Converts the errors of registry/formats to `DataError`, also in writers and readers. */
+export function withDataErrors(format: ConnectFormat): ConnectFormat {
+  return {
+    ...format,
+    schemaText: guard((schema) => format.schemaText(schema)),
+    writer: guard((schema, target) => guard(format.writer(schema, target))),
+    reader: guard((source, version) => guard(format.reader(source, version))),
+  }
+}
+
+/** Has fixed parameters, because it runs for every record. */
+function guard<First, Second, Result>(
+  action: (first: First, second: Second) => Result,
+): (first: First, second?: Second) => Result {
+  return (first, second) => {
+    try {
+      return action(first, second as Second)
+    } catch (cause) {
+      const isKnown = cause instanceof InvalidDataError || cause instanceof InvalidSchemaError
+      throw isKnown ? new DataError(cause.message, { cause }) : cause
+    }
+  }
 }

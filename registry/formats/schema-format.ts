@@ -100,3 +100,9 @@ export class InvalidDataError extends KafketteError {
     super('INVALID_DATA', message, options)
   }
 }
+
+export function checkSchemaDepth(depth: number): void {
+  if (depth > MAX_SCHEMA_DEPTH) {
+    throw new InvalidSchemaError(`The schema is nested more than ${MAX_SCHEMA_DEPTH} levels deep`)
+  }
+}

@@ -1,4 +1,5 @@
 import { toBigInt64 } from '../../../src/base/int64.ts'
+import { plainInteger } from '../../../src/base/numbers.ts'
 import { Decimal } from './logical.ts'
 
 const INT32_LIMIT = 2 ** 31
@@ -38,12 +39,6 @@ export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | big
 export function parseFloating(text: string): number | null {
   const trimmed = text.trim()
   return FLOAT_TEXT.test(trimmed) ? Number(trimmed.replace(/[fFdD]$/, '')) : null
-}
-
-/** Represents an INT64 as `Value` requires: a `number` if it is safe, otherwise a `bigint`. */
-export function plainInteger(value: bigint): number | bigint {
-  const number = Number(value)
-  return Number.isSafeInteger(number) ? number : value
 }
 
 /** An int64 from the wire as Connect data: a bigint beyond 2^53, where a number means a float. */

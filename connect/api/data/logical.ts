@@ -1,5 +1,6 @@
 import { hasBrand } from '../../../src/base/brand.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
+import { bytesOfInteger, integerOfBytes } from '../../../src/base/numbers.ts'
 import { DataError } from '../errors.ts'
 import { splitDays } from '../../../src/base/dates/calendar.ts'
 import { Schema, type SchemaOptions } from './schema.ts'
@@ -184,19 +185,6 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
       return new Decimal(integerOfBytes(value), scaleOf(schema))
     },
   },
-}
-
-/** Two's complement, big-endian, as few bytes as possible. */
-function bytesOfInteger(value: bigint): Buffer {
-  let count = Math.ceil((value < 0n ? ~value : value).toString(16).length / 2)
-  if (BigInt.asIntN(count * 8, value) !== value) count += 1
-  const hex = BigInt.asUintN(count * 8, value).toString(16)
-  return Buffer.from(hex.padStart(count * 2, '0'), 'hex')
-}
-
-function integerOfBytes(bytes: Buffer): bigint {
-  if (bytes.length === 0) return 0n
-  return BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`))
 }
 
 function instant(value: Value, name: string): Instant {

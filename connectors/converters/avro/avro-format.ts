@@ -9,13 +9,14 @@ import {
 } from '../../../registry/formats/avro/avro-schema.ts'
 import type { AvroType } from '../../../registry/formats/avro/avro-type.ts'
 import { BinaryWriter } from '../../../registry/formats/avro/binary-writer.ts'
-import {
-  InvalidDataError,
-  InvalidSchemaError,
-  type ParsedSchema,
-} from '../../../registry/formats/schema-format.ts'
+import type { ParsedSchema } from '../../../registry/formats/schema-format.ts'
 import { jsonText } from '../../../src/base/exact-json.ts'
-import type { ConnectFormat, ReadValue, WriteValue } from '../connect-format.ts'
+import {
+  withDataErrors,
+  type ConnectFormat,
+  type ReadValue,
+  type WriteValue,
+} from '../connect-format.ts'
 import { AvroSchemaBuilder } from './avro-schema-builder.ts'
 import type { AvroSettings } from './avro-settings.ts'
 import { DeeperValueError, ReaderCompiler, type CompiledReader } from './reader-compiler.ts'
@@ -25,18 +26,14 @@ import { WriterCompiler, type Write } from './writer-compiler.ts'
 /** Maps Connect data to Avro like Confluent's AvroData. */
 export function createAvroFormat(settings: AvroSettings): ConnectFormat {
   const output = new BinaryWriter()
-  return {
-    schemaText: withDataErrors((schema) => {
+  return withDataErrors({
+    schemaText(schema) {
       if (schema === null) return ANYTHING_TEXT
       return parseAvroSchema(jsonText(new AvroSchemaBuilder(settings).build(schema))).canonicalText
-    }),
-    writer: withDataErrors((schema, target) =>
-      withDataErrors(createWriter(schema, target, settings, output)),
-    ),
-    reader: withDataErrors((source, version) =>
-      withDataErrors(createReader(source, version, settings)),
-    ),
-  }
+    },
+    writer: (schema, target) => createWriter(schema, target, settings, output),
+    reader: (source, version) => createReader(source, version, settings),
+  })
 }
 
 function createWriter(
@@ -102,17 +99,4 @@ function createReader(
 function avroTypeOf(schema: ParsedSchema): AvroType {
   if (schema.type === 'AVRO') return rootTypeOf(schema)
   throw new DataError(`Expected an Avro schema, found a ${schema.type} schema`)
-}
-
-function withDataErrors<First, Second, Result>(
-  action: (first: First, second: Second) => Result,
-): (first: First, second?: Second) => Result {
-  return (first, second) => {
-    try {
-      return action(first, second as Second)
-    } catch (cause) {
-      const isKnown = cause instanceof InvalidDataError || cause instanceof InvalidSchemaError
-      throw isKnown ? new DataError(cause.message, { cause }) : cause
-    }
-  }
 }

@@ -6,9 +6,11 @@ import { DataError } from '../../../connect/api/errors.ts'
 import { qualify } from '../../../registry/formats/avro/avro-type.ts'
 import { avsc } from '../../../registry/formats/avro/avsc.ts'
 import { signExtend } from '../../../registry/formats/avro/decimals.ts'
-import { exactDouble, shortenFloat } from '../../../registry/formats/avro/java-json.ts'
-import { checkSchemaDepth } from '../../../registry/formats/avro/type-printer.ts'
+import { exactDouble } from '../../../registry/formats/avro/java-json.ts'
 import type { Json } from '../../../src/base/exact-json.ts'
+import { shortenFloat } from '../../../src/base/numbers.ts'
+import { checkSchemaDepth } from '../../../registry/formats/schema-format.ts'
+import { findEnum, type ConnectEnum } from '../shared-conventions.ts'
 import type { AvroSettings } from './avro-settings.ts'
 import {
   AVRO_TYPES,
@@ -73,8 +75,8 @@ export class AvroSchemaBuilder {
         ? { type: 'map', values: this.build(schema.valueSchema, depth) }
         : { type: 'array', items: this.#mapEntry(schema, depth) }
     }
-    const enumKey = this.#enumKey(schema)
-    if (enumKey !== null) return this.#enum(schema, enumKey)
+    const enumeration = this.#enumOf(schema)
+    if (enumeration !== null) return this.#enum(schema, enumeration)
     const size = fixedSizeOf(schema)
     if (size === null) return { type: AVRO_TYPES[schema.type] }
     // All decimals have the same name, whatever their size and scale.
@@ -120,27 +122,22 @@ export class AvroSchemaBuilder {
     return hasParameters ? { ...field, ...this.#parameters(schema) } : field
   }
 
-  /** The parameter that names the enum, or null if the schema is written as a string. */
-  #enumKey({ type, parameters }: Schema): string | null {
+  /** Returns null unless the schema is written as an enum. */
+  #enumOf(schema: Schema): ConnectEnum | null {
     const isEnabled =
       this.#settings['enhanced.avro.schema.support'] ||
       this.#settings['generalized.sum.type.support']
-    if (type !== 'STRING' || !isEnabled) return null
-    const keys = [PARAMETERS.generalizedEnum, PARAMETERS.enum]
-    return keys.find((key) => parameters?.[key] !== undefined) ?? null
+    return schema.type === 'STRING' && isEnabled ? findEnum(schema, PARAMETERS.enum) : null
   }
 
-  #enum(schema: Schema, key: string): Attributes | string {
+  #enum(schema: Schema, { name: fullName, symbols }: ConnectEnum): Attributes | string {
     const parameters = schema.parameters ?? {}
-    const fullName = parameters[key] ?? ''
     const { name } = qualify(schema.name ?? fullName)
     const discards = this.#settings['discard.type.doc.default']
     return this.#define(fullName, schema, () => ({
       type: 'enum',
       doc: parameters[discards ? PARAMETERS.legacyEnumDoc : PARAMETERS.enumDoc + name] ?? null,
-      symbols: Object.keys(parameters)
-        .filter((each) => each.startsWith(`${key}.`))
-        .map((each) => each.slice(key.length + 1)),
+      symbols: symbols.map(([symbol]) => symbol),
       default: discards ? null : (parameters[PARAMETERS.enumDefault + name] ?? null),
     }))
   }

@@ -7,6 +7,7 @@ import {
 } from '../../../connect/api/data/logical.ts'
 import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
 import type { AvroType, PrimitiveType } from '../../../registry/formats/avro/avro-type.ts'
+import { GENERALIZED_ENUM, GENERALIZED_UNION, PRECISION, scrub } from '../shared-conventions.ts'
 import type { AvroSettings } from './avro-settings.ts'
 
 export const NAMESPACE = 'io.confluent.connect.avro'
@@ -17,8 +18,8 @@ export const UNION_NAME = `${NAMESPACE}.Union`
 /** Keys in the parameters of a Connect schema. Those that end in a dot are prefixes. */
 export const PARAMETERS = {
   enum: `${NAMESPACE}.Enum`,
-  generalizedEnum: 'org.apache.kafka.connect.data.Enum',
-  generalizedUnion: 'org.apache.kafka.connect.data.Union',
+  generalizedEnum: GENERALIZED_ENUM,
+  generalizedUnion: GENERALIZED_UNION,
   recordDoc: `${NAMESPACE}.record.doc`,
   fieldDoc: `${NAMESPACE}.field.doc.`,
   enumDoc: `${NAMESPACE}.enum.doc.`,
@@ -28,7 +29,7 @@ export const PARAMETERS = {
   legacyRecordDoc: 'connect.record.doc',
   legacyEnumDoc: 'connect.enum.doc',
   fixedSize: 'connect.fixed.size',
-  precision: 'connect.decimal.precision',
+  precision: PRECISION,
 } as const
 
 export const DEFAULT_PRECISION = 64
@@ -73,11 +74,8 @@ export function isAvroMap({ keySchema }: Schema, settings: AvroSettings): boolea
   return keySchema.type === 'STRING' && (!keySchema.isOptional || allowsOptional)
 }
 
-/** URL-encodes a name like Java, and replaces what Avro does not allow: `a/b` is `a_2Fb`. */
 export function scrubName(name: string, settings: AvroSettings): string {
-  if (!settings['scrub.invalid.names']) return name
-  const encoded = new URLSearchParams({ name }).toString().slice('name='.length)
-  return encoded.replace(/^\d/, 'x$&').replace(/\W/g, '_')
+  return settings['scrub.invalid.names'] ? scrub(name, /^\d/) : name
 }
 
 export function scrubFullName(name: string, settings: AvroSettings): string {

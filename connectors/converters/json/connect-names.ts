@@ -1,10 +1,9 @@
 import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
+import { findEnum, GENERALIZED_UNION } from '../shared-conventions.ts'
 
 export const NAMESPACE = 'io.confluent.connect.json'
 export const ONE_OF = `${NAMESPACE}.OneOf`
 export const ENUM = `${NAMESPACE}.Enum`
-export const GENERALIZED_UNION = 'org.apache.kafka.connect.data.Union'
-export const GENERALIZED_ENUM = 'org.apache.kafka.connect.data.Enum'
 /** The enum symbol that stands for JSON null. */
 export const NULL_SYMBOL = '<NULL>'
 /** The name of a STRING that holds JSON text, for values that no Connect schema can describe. */
@@ -40,9 +39,7 @@ export function isObjectMap({ keySchema }: Schema): boolean {
 }
 
 /** Returns null unless the schema is an enum. */
-export function findEnumSymbols({ type, parameters }: Schema): readonly string[] | null {
-  const marker = [GENERALIZED_ENUM, ENUM].find((name) => parameters?.[name] !== undefined)
-  if (type !== 'STRING' || marker === undefined) return null
-  const names = Object.keys(parameters ?? {}).filter((name) => name.startsWith(`${marker}.`))
-  return names.length === 0 ? null : names.map((name) => name.slice(marker.length + 1))
+export function findEnumSymbols(schema: Schema): readonly string[] | null {
+  const found = schema.type === 'STRING' ? findEnum(schema, ENUM) : null
+  return found?.symbols.map(([symbol]) => symbol) ?? null
 }

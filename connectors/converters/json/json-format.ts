@@ -1,10 +1,8 @@
-import { DataError } from '../../../connect/api/errors.ts'
 import { jsonToData } from '../../../connect/converters/json-value-reader.ts'
 import { parseDocument, printDocument } from '../../../registry/formats/json/json-document.ts'
 import { rootOf } from '../../../registry/formats/json/json-schema.ts'
-import { InvalidDataError } from '../../../registry/formats/schema-format.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
-import type { ConnectFormat } from '../connect-format.ts'
+import { withDataErrors, type ConnectFormat } from '../connect-format.ts'
 import { isJsonText } from './connect-names.ts'
 import { fromConnectSchema } from './from-connect-schema.ts'
 import type { JsonSettings } from './json-settings.ts'
@@ -16,40 +14,26 @@ import { compileWriter } from './value-writer.ts'
 /** The mapping of Confluent's JsonSchemaConverter. See docs/reference/json-schema.md. */
 export function createJsonFormat(settings: JsonSettings): ConnectFormat {
   const validates = settings['json.fail.invalid.schema']
-  return {
-    schemaText: withDataErrors((schema) =>
+  return withDataErrors({
+    schemaText: (schema) =>
       schema === null ? '{}' : printDocument(fromConnectSchema(schema, settings)),
-    ),
     writer(schema, target) {
       const write = compileWriter(schema, settings, SchemaView.of([rootOf(target)]))
-      return withDataErrors((value, prefix) => {
+      return (value, prefix) => {
         const text = write(value)
         return Buffer.concat([prefix, validates ? target.encodeJson(text) : Buffer.from(text)])
-      })
+      }
     },
     reader(source, version) {
       const values = new ValueReader(settings)
       const schema = new ConnectSchemaBuilder(settings, values).build(rootOf(source), version)
-      return withDataErrors((bytes, offset) => {
+      return (bytes, offset) => {
         const text = bytes.toString('utf8', offset)
         if (validates) source.encodeJson(text)
         const json = parseDocument(text)
         if (!isJsonText(schema)) return { schema, value: values.read(schema, json, '') }
         return jsonToData(null, parseExactJson(printDocument(json), true), false)
-      })
+      }
     },
-  }
-}
-
-function withDataErrors<Args extends unknown[], Result>(
-  action: (...args: Args) => Result,
-): (...args: Args) => Result {
-  return (...args) => {
-    try {
-      return action(...args)
-    } catch (error) {
-      if (error instanceof InvalidDataError) throw new DataError(error.message, { cause: error })
-      throw error
-    }
-  }
+  })
 }

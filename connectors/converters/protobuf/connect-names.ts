@@ -2,6 +2,7 @@
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { excerpt, isIdentifier } from '../../../registry/formats/protobuf/model.ts'
+import { findEnum, GENERALIZED_UNION, scrub } from '../shared-conventions.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
 
 const NAMESPACE = 'io.confluent.connect.protobuf'
@@ -10,9 +11,6 @@ export const TYPE = `${NAMESPACE}.Type`
 export const ENUM = `${NAMESPACE}.Enum`
 export const UNION_PREFIX = `${NAMESPACE}.Union.`
 export const WRAPPER = `${NAMESPACE}.Wrapper`
-export const GENERALIZED_ENUM = 'org.apache.kafka.connect.data.Enum'
-export const GENERALIZED_UNION = 'org.apache.kafka.connect.data.Union'
-export const PRECISION = 'connect.decimal.precision'
 /** A parameter of `(confluent.field_meta)`, which marks an int32 as `int8` or `int16`. */
 export const CONNECT_TYPE = 'connect.type'
 /** Marks BYTES that hold an encoded message, and gives its full name. */
@@ -28,16 +26,11 @@ export interface EnumParameters {
   readonly numbers: ReadonlyMap<string, number>
 }
 
-export function enumOf({ type, parameters }: Schema): EnumParameters | null {
-  if (parameters === null || (type !== 'STRING' && type !== 'INT32')) return null
-  const key = GENERALIZED_ENUM in parameters ? GENERALIZED_ENUM : ENUM
-  const name = parameters[key]
-  const symbols = Object.entries(parameters).filter(([symbol]) => symbol.startsWith(`${key}.`))
-  if (name === undefined || symbols.length === 0) return null
-  const numbers = new Map(
-    symbols.map(([symbol, text]) => [symbol.slice(key.length + 1), Number(text)]),
-  )
-  return { name, numbers }
+export function enumOf(schema: Schema): EnumParameters | null {
+  const found = schema.type === 'STRING' || schema.type === 'INT32' ? findEnum(schema, ENUM) : null
+  if (found === null) return null
+  const numbers = new Map(found.symbols.map(([symbol, text]) => [symbol, Number(text)]))
+  return { name: found.name, numbers }
 }
 
 /** Returns null unless the schema is a struct that stands for a oneof. */
@@ -50,11 +43,8 @@ export function simpleName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1)
 }
 
-/** Applies `scrub.invalid.names`, which URL-encodes a name and then replaces the percent signs. */
 export function scrubName(name: string, settings: ProtobufSettings): string {
-  if (!settings['scrub.invalid.names']) return name
-  const encoded = new URLSearchParams({ n: name }).toString().slice('n='.length)
-  return encoded.replace(/^[\d_]/, 'x$&').replaceAll(/\W/g, '_')
+  return settings['scrub.invalid.names'] ? scrub(name, /^[\d_]/) : name
 }
 
 /** Throws `DataError` if the name is invalid even after scrubbing. */

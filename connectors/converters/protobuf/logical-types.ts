@@ -18,10 +18,10 @@ import {
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import { narrowInteger } from '../../../registry/formats/protobuf/scalars.ts'
 import type { WireMessage, WireValue } from '../../../registry/formats/protobuf/wire-codec.ts'
 import { civilFromDays, daysFromCivil, splitDays } from '../../../src/base/dates/calendar.ts'
-import { PRECISION } from './connect-names.ts'
+import { bytesOfInteger, integerOfBytes, plainInteger } from '../../../src/base/numbers.ts'
+import { PRECISION } from '../shared-conventions.ts'
 
 const DAY_MS = 86_400_000
 const NANOS_PER_MS = 1_000_000
@@ -60,8 +60,6 @@ function integerAt(
   throw new DataError(`Expected ${name} between ${min} and ${max} but found ${value}`)
 }
 
-const INTEGER_SCHEMA = decimalSchema(0)
-
 const DECIMAL: LogicalMessage = {
   connectName: DECIMAL_NAME,
   fullName: 'confluent.type.Decimal',
@@ -73,11 +71,7 @@ const DECIMAL: LogicalMessage = {
     })
   },
   read(values, schema) {
-    const bytes = (values.get(1) ?? Buffer.alloc(0)) as Buffer
-    const { unscaled } = (logicalTypeOf(schema) as LogicalType).fromBase(
-      INTEGER_SCHEMA,
-      bytes,
-    ) as Decimal
+    const unscaled = integerOfBytes((values.get(1) ?? Buffer.alloc(0)) as Buffer)
     const scale = integerAt(values, 3, 'a decimal scale', -MAX_SCALE, MAX_SCALE)
     // Other converters need the schema's scale. A value with more digits keeps them.
     const padding = Math.max(0, Math.min(Number(schema.parameters?.scale), MAX_SCALE) - scale)
@@ -85,7 +79,7 @@ const DECIMAL: LogicalMessage = {
   },
   write(value) {
     const { unscaled, scale } = value as Decimal
-    const bytes = toBase(INTEGER_SCHEMA, new Decimal(unscaled, 0)) as Buffer
+    const bytes = bytesOfInteger(unscaled)
     return numbered(bytes, String(unscaled < 0n ? -unscaled : unscaled).length, scale)
   },
 }
@@ -147,7 +141,7 @@ const TIMESTAMP: LogicalMessage = {
   write(value) {
     const [days, msOfDay] = splitDays(exactMsOf(value as Instant))
     const seconds = BigInt(days) * 86_400n + BigInt(Math.floor(msOfDay / 1000))
-    return numbered(narrowInteger(seconds), (msOfDay % 1000) * NANOS_PER_MS)
+    return numbered(plainInteger(seconds), (msOfDay % 1000) * NANOS_PER_MS)
   },
 }
 

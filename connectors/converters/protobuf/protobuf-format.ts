@@ -15,28 +15,26 @@ import {
   encodeMessage,
   FieldBudget,
 } from '../../../registry/formats/protobuf/wire-codec.ts'
-import {
-  InvalidDataError,
-  InvalidSchemaError,
-  type ImportedSchema,
-  type ParsedSchema,
-} from '../../../registry/formats/schema-format.ts'
+import type { ImportedSchema, ParsedSchema } from '../../../registry/formats/schema-format.ts'
 import { present } from '../../../src/base/assert.ts'
-import type { ConnectFormat, ReadValue, WriteValue } from '../connect-format.ts'
+import {
+  withDataErrors,
+  type ConnectFormat,
+  type ReadValue,
+  type WriteValue,
+} from '../connect-format.ts'
 import type { ProtobufSettings } from './protobuf-settings.ts'
 import { compileReading, type Reading } from './record-reader.ts'
 import { compileWriting } from './record-writer.ts'
 import { generateSchemaText, wrapperNameOf } from './schema-generator.ts'
 
 export function createProtobufFormat(settings: ProtobufSettings): ConnectFormat {
-  return {
-    schemaText: withDataErrors((schema) => generateSchemaText(requireSchema(schema), settings)),
+  return withDataErrors({
+    schemaText: (schema) => generateSchemaText(requireSchema(schema), settings),
     importsOf: (text) => (settings['skip.known.types'] ? [] : builtinImportsOf(text)),
-    writer: withDataErrors((schema, target) =>
-      createWriter(requireSchema(schema), target, settings),
-    ),
-    reader: withDataErrors((source, version) => createReader(source, version, settings)),
-  }
+    writer: (schema, target) => createWriter(requireSchema(schema), target, settings),
+    reader: (source, version) => createReader(source, version, settings),
+  })
 }
 
 /** A generated schema imports only built-in files. */
@@ -57,7 +55,7 @@ function createWriter(
   const message = (name === null ? null : findMessage(file, name)) ?? selectMessage(file)
   const indexes = encodeIndexes(message)
   const write = compileWriting(schema, message, settings)
-  return withDataErrors((value, prefix) => encodeMessage(message, write(value), prefix, indexes))
+  return (value, prefix) => encodeMessage(message, write(value), prefix, indexes)
 }
 
 function createReader(
@@ -67,29 +65,16 @@ function createReader(
 ): ReadValue {
   const file = protoFileOf(source)
   const readings = new Map<Message, Reading>()
-  return withDataErrors((bytes, offset) => {
+  return (bytes, offset) => {
     const [message, encoded] = splitPayload(file, bytes.subarray(offset))
     const reading = readings.get(message) ?? compileReading(message, version, settings)
     readings.set(message, reading)
     const value = reading.read(decodeMessage(message, encoded), new FieldBudget())
     return { schema: reading.schema, value }
-  })
+  }
 }
 
 function requireSchema(schema: Schema | null): Schema {
   if (schema !== null) return schema
   throw new DataError('ProtobufConverter requires a Connect schema, but the record has none')
-}
-
-function withDataErrors<Args extends unknown[], Result>(
-  action: (...args: Args) => Result,
-): (...args: Args) => Result {
-  return (...args) => {
-    try {
-      return action(...args)
-    } catch (error) {
-      const isInvalid = error instanceof InvalidDataError || error instanceof InvalidSchemaError
-      throw isInvalid ? new DataError(error.message, { cause: error }) : error
-    }
-  }
 }

@@ -9,7 +9,6 @@ import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { isWrapperName } from '../../../registry/formats/protobuf/builtin-sources.ts'
 import {
-  checkSchemaDepth,
   messageOf,
   type Enum,
   type Field,
@@ -18,7 +17,6 @@ import {
   type ScalarType,
 } from '../../../registry/formats/protobuf/model.ts'
 import { fieldParameters } from '../../../registry/formats/protobuf/option-codec.ts'
-import { narrowInteger } from '../../../registry/formats/protobuf/scalars.ts'
 import {
   encodeMessage,
   valueOrDefault,
@@ -26,11 +24,12 @@ import {
   type WireMessage,
   type WireValue,
 } from '../../../registry/formats/protobuf/wire-codec.ts'
+import { plainInteger } from '../../../src/base/numbers.ts'
+import { checkSchemaDepth } from '../../../registry/formats/schema-format.ts'
+import { GENERALIZED_ENUM, GENERALIZED_UNION } from '../shared-conventions.ts'
 import {
   CONNECT_TYPE,
   ENUM,
-  GENERALIZED_ENUM,
-  GENERALIZED_UNION,
   RECURSIVE_MESSAGE,
   TAG,
   TYPE,
@@ -334,6 +333,6 @@ function compileScalar(type: ScalarType, field: Field): Draft {
     }),
     // Connect has no unsigned types. As in Java, a uint64 keeps its 64 bits.
     bind: () => (value) =>
-      typeof value === 'bigint' ? narrowInteger(BigInt.asIntN(64, value)) : value,
+      typeof value === 'bigint' ? plainInteger(BigInt.asIntN(64, value)) : value,
   }
 }

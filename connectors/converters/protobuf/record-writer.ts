@@ -15,12 +15,12 @@ import {
   invalidValue,
   requireScalar,
 } from '../../../registry/formats/protobuf/plain-values.ts'
-import { narrowInteger } from '../../../registry/formats/protobuf/scalars.ts'
 import {
   decodeMessage,
   type WireMessage,
   type WireValue,
 } from '../../../registry/formats/protobuf/wire-codec.ts'
+import { plainInteger } from '../../../src/base/numbers.ts'
 import { RECURSIVE_MESSAGE, scrubName, TYPE, unionNameOf } from './connect-names.ts'
 import { logicalMessageOf } from './logical-types.ts'
 import { entryFieldsOf, wrappedFieldOf } from './message-shapes.ts'
@@ -178,7 +178,7 @@ class WritingCompiler {
     // The reader represents the upper half of the range as negative numbers.
     const signed: Field = { ...field, type: 'int64' }
     return (value) =>
-      narrowInteger(
+      plainInteger(
         BigInt.asUintN(64, BigInt(requireScalar(signed, value, path) as number | bigint)),
       )
   }

@@ -5,17 +5,17 @@ import { DataError } from '../../../connect/api/errors.ts'
 import { WRAPPERS } from '../../../registry/formats/protobuf/builtin-sources.ts'
 import { quote } from '../../../registry/formats/protobuf/literals.ts'
 import {
-  checkSchemaDepth,
   defaultJsonName,
   isScalarType,
   MAX_FIELD_NUMBER,
 } from '../../../registry/formats/protobuf/model.ts'
 import { parseProto } from '../../../registry/formats/protobuf/proto-parser.ts'
 import { printProto } from '../../../registry/formats/protobuf/proto-printer.ts'
+import { checkSchemaDepth } from '../../../registry/formats/schema-format.ts'
+import { PRECISION } from '../shared-conventions.ts'
 import {
   CONNECT_TYPE,
   enumOf,
-  PRECISION,
   protobufName,
   simpleName,
   TAG,

@@ -1,3 +1,4 @@
+import { bytesOfInteger, integerOfBytes } from '../../../src/base/numbers.ts'
 import type { DecimalType } from './avro-type.ts'
 import { checkPayloadSize } from './binary-writer.ts'
 import { mismatch, ValueError } from './value-error.ts'
@@ -23,17 +24,14 @@ export function encodeDecimal(value: unknown, { precision, scale }: DecimalType)
   const { length } = String(magnitude)
   if (length > precision) throw new ValueError(`the decimal exceeds the precision ${precision}`)
   checkDigits(length)
-  const unscaled = sign === '-' ? -magnitude : magnitude
-  const size = ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1
-  const hex = BigInt.asUintN(8 * size, unscaled).toString(16)
-  return Buffer.from(hex.padStart(2 * size, '0'), 'hex')
+  return bytesOfInteger(sign === '-' ? -magnitude : magnitude)
 }
 
 /** Returns a string with exactly `scale` digits after the point. */
 export function decodeDecimal(bytes: Buffer, { scale }: DecimalType): string {
   // A byte holds more than two digits.
   checkDigits(Math.max(2 * bytes.length, scale))
-  const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`))
+  const unscaled = integerOfBytes(bytes)
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
   const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`
   return unscaled < 0n ? `-${text}` : text

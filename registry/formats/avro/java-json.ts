@@ -52,17 +52,6 @@ export function printDouble(value: number): string {
   return Number.isFinite(value) ? javaDouble(value) : `"${value}"`
 }
 
-/** Returns the number with the fewest digits that rounds to the same 32-bit float. */
-export function shortenFloat(value: number): number {
-  const float = Math.fround(value)
-  if (float === 0) return float
-  for (let digits = 1; digits < 10; digits += 1) {
-    const short = Number(float.toPrecision(digits))
-    if (Math.fround(short) === float) return short
-  }
-  return float
-}
-
 /** A number with a fraction or exponent, which is printed as written by `jsonText`. */
 export function exactDouble(value: number): Json {
   if (!Number.isFinite(value)) return String(value)

@@ -1,6 +1,6 @@
 import { isJsonArray, type Json } from '../../../src/base/exact-json.ts'
 import { parseDouble } from '../../../src/base/java-double.ts'
-import { InvalidSchemaError } from '../schema-format.ts'
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
 import {
   isNamed,
   qualify,
@@ -14,7 +14,6 @@ import {
 import { unescapeNames } from './avsc-names.ts'
 import type { AvscField, AvscType } from './avsc.ts'
 import { exactDouble, printJson } from './java-json.ts'
-import { checkSchemaDepth } from './type-printer.ts'
 
 export type JsonObject = Readonly<Record<string, Json>>
 

@@ -4,13 +4,13 @@
 // checked that they are identifiers. It is given no docs, defaults, aliases or properties.
 import { messageOf } from '../../../src/base/errors.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
-import { InvalidSchemaError } from '../schema-format.ts'
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
 import { PRIMITIVES, qualify, type AvroType, type Name, type RecordType } from './avro-type.ts'
 import { escapeName, escapeNamespace, unescapeNames } from './avsc-names.ts'
 import { avscTypes, type AvscOptions, type AvscType } from './avsc.ts'
 import { parseSchemaJson } from './java-json.ts'
 import { EMPTY_UNION, invalid, textOf, TypeAdapter, type JsonObject } from './type-adapter.ts'
-import { checkSchemaDepth, printStructure } from './type-printer.ts'
+import { printStructure } from './type-printer.ts'
 
 interface Declaration {
   readonly json: JsonObject

@@ -1,5 +1,6 @@
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
-import { InvalidSchemaError, MAX_SCHEMA_DEPTH } from '../schema-format.ts'
+import { shortenFloat } from '../../../src/base/numbers.ts'
+import { checkSchemaDepth } from '../schema-format.ts'
 import {
   decimalOf,
   isNamed,
@@ -12,7 +13,7 @@ import {
   type Properties,
 } from './avro-type.ts'
 import { DefaultChecker } from './default-checker.ts'
-import { exactDouble, floatingValue, printJson, quote, shortenFloat } from './java-json.ts'
+import { exactDouble, floatingValue, printJson, quote } from './java-json.ts'
 
 const TYPE_NAMES = new Set([...PRIMITIVES, 'record', 'enum', 'array', 'map', 'union', 'fixed'])
 /** The logical types that Java knows, other than decimal, by their underlying type. */
@@ -22,12 +23,6 @@ const LOGICAL_TYPES: Readonly<Partial<Record<AvroType['type'], RegExp>>> = {
   string: /^uuid$/,
   bytes: /^big-decimal$/,
   fixed: /^(uuid|duration)$/,
-}
-
-export function checkSchemaDepth(depth: number): void {
-  if (depth > MAX_SCHEMA_DEPTH) {
-    throw new InvalidSchemaError(`The types are nested more than ${MAX_SCHEMA_DEPTH} deep`)
-  }
 }
 
 /** Java's `Schema.toString`. The `imported` types are printed as names. */

@@ -1,10 +1,11 @@
 // avsc's decoders are not used. They trust the counts in a payload, so that a few bytes can describe
 // billions of nulls; they do not limit recursion; and they lose a map key named `__proto__`. avsc has
 // no hook for those checks, and exact longs and decimals would need custom types.
+import { shortenFloat } from '../../../src/base/numbers.ts'
 import { branchName, decimalOf, type AvroType } from './avro-type.ts'
 import type { BinaryReader } from './binary-reader.ts'
 import { decodeDecimal } from './decimals.ts'
-import { printDouble, quote, shortenFloat } from './java-json.ts'
+import { printDouble, quote } from './java-json.ts'
 import { within } from './value-error.ts'
 
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */

@@ -1,6 +1,6 @@
 // Converts a FileDescriptorProto to the model. The descriptor extension of protobufjs drops custom
 // options, and would need a second adapter for its reflection objects.
-import { InvalidSchemaError } from '../schema-format.ts'
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
 import {
   fileDescriptorType,
   LABEL_NUMBERS,
@@ -14,7 +14,6 @@ import {
 } from './descriptor-types.ts'
 import { unescapeBytes } from './literals.ts'
 import {
-  checkSchemaDepth,
   createEnum,
   createField,
   createFile,

@@ -3,13 +3,14 @@
 // defaults, and its decoder has no limit on the number of fields.
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
+import { shortenFloat } from '../../../src/base/numbers.ts'
 import { InvalidDataError } from '../schema-format.ts'
 import { isWrapperName } from './builtin-sources.ts'
 import { STRING_FORMS } from './json-strings.ts'
 import type { Linker } from './linker.ts'
 import { excerpt, fieldOf, messageOf, type Field, type Message } from './model.ts'
 import { convertField, entriesOf, invalidValue, ValueReader } from './plain-values.ts'
-import { nameOrValue, shortenFloat, type Scalar } from './scalars.ts'
+import { nameOrValue, type Scalar } from './scalars.ts'
 import {
   checkValueDepth,
   decodeMessage,

@@ -1,6 +1,6 @@
 // The declarations of a .proto file. The parser and the descriptor reader create them, and the
 // linker fills in full names and types. Names are only ever keys of a Map.
-import { InvalidSchemaError, MAX_SCHEMA_DEPTH } from '../schema-format.ts'
+import { InvalidSchemaError } from '../schema-format.ts'
 
 /** The numbers of `FieldDescriptorProto.Type`. */
 export const SCALAR_TYPES = {
@@ -261,12 +261,6 @@ export function visibleFiles(file: ProtoFile): ReadonlySet<ProtoFile> {
     }
   }
   return visible.add(file)
-}
-
-export function checkSchemaDepth(depth: number): void {
-  if (depth > MAX_SCHEMA_DEPTH) {
-    throw new InvalidSchemaError(`The schema is nested more than ${MAX_SCHEMA_DEPTH} levels deep`)
-  }
 }
 
 /** Quotes untrusted text for an error message. */

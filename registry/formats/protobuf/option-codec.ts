@@ -1,9 +1,9 @@
 // Converts between options as written and the messages, such as FieldOptions, that descriptors hold.
 // The descriptor extension of protobufjs drops custom options, such as Confluent's.
+import { checkSchemaDepth } from '../schema-format.ts'
 import { builtinFile, DESCRIPTOR_PATH, META_PATH } from './builtin-files.ts'
 import {
   allMessages,
-  checkSchemaDepth,
   mapFieldsOf,
   messageOf,
   type Field,

@@ -1,9 +1,9 @@
 // Reads options exactly as written, from the tokenizer of protobufjs. See proto-source.ts for why.
 import type * as Protobuf from 'protobufjs'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
-import { InvalidSchemaError } from '../schema-format.ts'
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
 import { parseFloating, unescapeBytes } from './literals.ts'
-import { checkSchemaDepth, excerpt, isIdentifier, type Option, type OptionValue } from './model.ts'
+import { excerpt, isIdentifier, type Option, type OptionValue } from './model.ts'
 
 export const protobuf = lazyPackage<typeof Protobuf>('protobufjs')
 

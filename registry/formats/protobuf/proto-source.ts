@@ -2,8 +2,8 @@
 // it rounds 64-bit values, drops \u escapes, repeated options and `public`, and does not tell an
 // enum constant from a string. So strings reach it in hexadecimal, and options as placeholders.
 // This pass also enforces the limits, and rejects input that the library would silently ignore.
-import { InvalidSchemaError } from '../schema-format.ts'
-import { checkSchemaDepth, excerpt, type Option, type ProtoFile } from './model.ts'
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
+import { excerpt, type Option, type ProtoFile } from './model.ts'
 import { OptionReader, STRING_PREFIX } from './option-reader.ts'
 
 /** Precedes the path of a public import. */

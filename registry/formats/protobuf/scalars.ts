@@ -1,4 +1,5 @@
 // The ranges, defaults and literals of scalar and enum fields.
+import { plainInteger, shortenFloat } from '../../../src/base/numbers.ts'
 import { parseFloating, parseInteger } from './literals.ts'
 import { findOption, type Field, type OptionValue, type ScalarType } from './model.ts'
 
@@ -22,11 +23,6 @@ const RANGES: Partial<Record<ScalarType, readonly [number | bigint, number | big
   fixed64: UINT64,
 }
 
-export function narrowInteger(value: bigint): number | bigint {
-  const number = Number(value)
-  return Number.isSafeInteger(number) ? number : value
-}
-
 /** Returns null if the value does not fit the type. */
 export function toScalar(type: Field['type'], value: unknown): Scalar | null {
   if (typeof type === 'object') {
@@ -41,7 +37,7 @@ export function toScalar(type: Field['type'], value: unknown): Scalar | null {
     if (typeof value !== 'bigint' && !Number.isSafeInteger(value)) return null
     const integer = value as number | bigint
     if (integer < range[0] || integer > range[1]) return null
-    return typeof integer === 'bigint' ? narrowInteger(integer) : integer + 0
+    return typeof integer === 'bigint' ? plainInteger(integer) : integer + 0
   }
   if (type === 'string') return typeof value === 'string' ? value : null
   if (type === 'bool') return typeof value === 'boolean' ? value : null
@@ -84,17 +80,6 @@ export function toLiteral(type: Field['type'], value: Scalar): OptionValue {
 export function nameOrValue(type: Field['type'], value: Scalar): Scalar {
   if (typeof type === 'string' || type.kind === 'message') return value
   return type.namesByNumber.get(value as number) ?? value
-}
-
-/** The shortest decimal that is the same float, such as 0.1 for 0.10000000149011612. */
-export function shortenFloat(value: number): number {
-  const float = Math.fround(value)
-  if (float === 0) return float
-  for (let digits = 1; digits <= 9; digits += 1) {
-    const candidate = Number(float.toPrecision(digits))
-    if (Math.fround(candidate) === float) return candidate
-  }
-  return float
 }
 
 /** The value of a scalar or enum field that is not set. */

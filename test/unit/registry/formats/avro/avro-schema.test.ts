@@ -120,8 +120,8 @@ describe('Avro schema text', () => {
     ['always contains itself', record('A', ['x', ['null', record('B', ['a', 'A'])]], ['b', 'B'])],
     ['defaults are cyclic', record('R', ['a', ['null', 'R'], { default: {} }])],
     ['too complex to validate', doubling(40, 'null', { default: {} })],
-    ['nested more than 100 deep', nested(101)],
-    ['nested more than 100 deep', chain],
+    ['nested more than 100 levels deep', nested(101)],
+    ['nested more than 100 levels deep', chain],
     ['nesting depth', nested(30_000)],
   ])('is rejected with "%s"', (message, json) => {
     const parse = (): unknown =>

@@ -1,0 +1,29 @@
+/** Returns a `number` if the value is a safe integer, and otherwise the `bigint`. */
+export function plainInteger(value: bigint): number | bigint {
+  const number = Number(value)
+  return Number.isSafeInteger(number) ? number : value
+}
+
+/** Two's complement, big-endian, as few bytes as possible. */
+export function bytesOfInteger(value: bigint): Buffer {
+  let count = Math.ceil((value < 0n ? ~value : value).toString(16).length / 2)
+  if (BigInt.asIntN(count * 8, value) !== value) count += 1
+  const hex = BigInt.asUintN(count * 8, value).toString(16)
+  return Buffer.from(hex.padStart(count * 2, '0'), 'hex')
+}
+
+export function integerOfBytes(bytes: Buffer): bigint {
+  if (bytes.length === 0) return 0n
+  return BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`))
+}
+
+/** The shortest decimal that is the same 32-bit float, such as 0.1 for 0.10000000149011612. */
+export function shortenFloat(value: number): number {
+  const float = Math.fround(value)
+  if (float === 0) return float
+  for (let digits = 1; digits <= 9; digits += 1) {
+    const candidate = Number(float.toPrecision(digits))
+    if (Math.fround(candidate) === float) return candidate
+  }
+  return float
+}
