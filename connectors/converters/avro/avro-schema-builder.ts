@@ -27,6 +27,9 @@ import {
 
 type Attributes = Record<string, Json>
 
+/** The other converters give these names to different structs. */
+const FOREIGN_UNION = /^io\.confluent\.connect\.(?:json\.OneOf$|protobuf\.Union\.)/
+
 /** Translates one Connect schema into the JSON of an Avro schema, like Confluent's AvroData. */
 export class AvroSchemaBuilder {
   readonly #settings: AvroSettings
@@ -87,7 +90,9 @@ export class AvroSchemaBuilder {
   #record(schema: Schema, depth: number): Attributes | string {
     const discards = this.#settings['discard.type.doc.default']
     const parameters = schema.parameters ?? {}
-    return this.#define(schema.name ?? this.#number(DEFAULT_NAME, schema), schema, () => ({
+    const given = schema.name ?? DEFAULT_NAME
+    const isUnique = schema.name !== null && !FOREIGN_UNION.test(given)
+    return this.#define(isUnique ? given : this.#number(given, schema), schema, () => ({
       type: 'record',
       doc: parameters[discards ? PARAMETERS.legacyRecordDoc : PARAMETERS.recordDoc] ?? null,
       fields: schema.fields.map(({ name, schema }) =>
@@ -97,7 +102,7 @@ export class AvroSchemaBuilder {
   }
 
   #mapEntry(schema: Schema, depth: number): Json {
-    const name = schema.name ?? this.#number(MAP_ENTRY_NAME, schema)
+    const name = this.#number(schema.name ?? MAP_ENTRY_NAME, schema)
     return this.#define(name, schema, () => ({
       type: 'record',
       fields: [
@@ -127,7 +132,8 @@ export class AvroSchemaBuilder {
     const isEnabled =
       this.#settings['enhanced.avro.schema.support'] ||
       this.#settings['generalized.sum.type.support']
-    return schema.type === 'STRING' && isEnabled ? findEnum(schema, PARAMETERS.enum) : null
+    const found = schema.type === 'STRING' && isEnabled ? findEnum(schema, PARAMETERS.enum) : null
+    return found?.name === '' ? null : found
   }
 
   #enum(schema: Schema, { name: fullName, symbols }: ConnectEnum): Attributes | string {
@@ -149,8 +155,32 @@ export class AvroSchemaBuilder {
       this.#defined.set(fullName, schema)
       return { name: checkName(name), namespace, ...describe() }
     }
-    if (isSameType(known, schema)) return namespace === '' ? `.${name}` : fullName
+    if (this.#isSameType(known, schema)) return namespace === '' ? `.${name}` : fullName
     throw new DataError(`Two different schemas are named ${fullName}, but Avro names are unique`)
+  }
+
+  /** Whether the values of `schema` keep their meaning in the Avro type of `known`. */
+  #isSameType(known: Schema, schema: Schema): boolean {
+    if (known.type !== schema.type) return false
+    if (schema.type === 'ARRAY' || schema.type === 'MAP') {
+      const hasKeys = schema.type === 'ARRAY' || this.#isSameType(known.keySchema, schema.keySchema)
+      return hasKeys && this.#isSameType(known.valueSchema, schema.valueSchema)
+    }
+    if (schema.type !== 'STRUCT') {
+      const isSameUnit = logicalTypeOf(known) === logicalTypeOf(schema)
+      return isSameUnit && fixedSizeOf(known) === fixedSizeOf(schema)
+    }
+    // A struct without fields stands for the enclosing record of that name.
+    if (schema.fields.length === 0) return true
+    const enclosing = this.#defined.get(scrubFullName(known.name ?? '', this.#settings))
+    const { fields } = known.fields.length === 0 ? (enclosing ?? known) : known
+    return (
+      fields.length === schema.fields.length &&
+      fields.every((field) => {
+        const other = schema.field(field.name)
+        return other !== null && this.#isSameType(field.schema, other.schema)
+      })
+    )
   }
 
   /** Returns `base`, `base2` and so on for different schemas. */
@@ -158,7 +188,7 @@ export class AvroSchemaBuilder {
     const required = schema.with({ optional: false })
     for (let count = 1; ; count += 1) {
       const name = count === 1 ? base : `${base}${count}`
-      const known = this.#defined.get(name)
+      const known = this.#defined.get(scrubFullName(name, this.#settings))
       if (known === undefined) return name
       const isCandidate = known.fields[0]?.name === schema.fields[0]?.name
       if (isCandidate && sameSchema(known.with({ optional: false }), required)) return name
@@ -217,16 +247,6 @@ export class AvroSchemaBuilder {
     if (!isUnionStruct(schema)) return Object.fromEntries(members)
     return members.find(([, member]) => member !== null)?.[1] ?? null
   }
-}
-
-/** A struct without fields stands for the enclosing record of that name. */
-function isSameType(known: Schema, schema: Schema): boolean {
-  if (known.type !== schema.type || fixedSizeOf(known) !== fixedSizeOf(schema)) return false
-  if (schema.fields.length === 0) return true
-  return (
-    known.fields.length === schema.fields.length &&
-    known.fields.every(({ name, schema: { type } }) => schema.field(name)?.schema.type === type)
-  )
 }
 
 function fixedSizeOf(schema: Schema): number | null {

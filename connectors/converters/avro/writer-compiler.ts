@@ -261,6 +261,7 @@ function compileScalar(schema: Schema, type: BranchType): Write {
   const write = compileBase(schema, type)
   const logical = logicalTypeOf(schema)
   if (logical === null) return write
+  if (type.type === 'string') throw new ValueError('a decimal cannot be written as string')
   // Another unit or scale would silently change the value.
   const target = logicalNameOf(type)
   if (target !== null && target !== LOGICAL_NAMES.get(schema.name)) {

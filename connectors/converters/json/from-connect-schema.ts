@@ -1,5 +1,6 @@
 import { DECIMAL_NAME } from '../../../connect/api/data/logical.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
+import { DataError } from '../../../connect/api/errors.ts'
 import { parseDocument, toDocument } from '../../../registry/formats/json/json-document.ts'
 import type { JsonValue } from '../../../registry/formats/json/json-document.ts'
 import { findEnumSymbols, isJsonText, isObjectMap, isUnion } from './connect-names.ts'
@@ -29,6 +30,10 @@ function convertUnion(schema: Schema, settings: JsonSettings): Keywords {
   const branches = schema.fields.map((field, index) =>
     convert(field.schema.with({ optional: false }), settings, index),
   )
+  const texts = branches.filter(({ type }) => type === 'string')
+  if (new Set(texts.map((branch) => branch['connect.type'])).size > 1) {
+    throw new DataError('JSON cannot distinguish the STRING and BYTES branches of a union')
+  }
   // `oneOf` rejects a value that matches two branches, such as 1 in a union of INT32 and FLOAT64.
   const types = branches.map(({ type, enum: symbols }) =>
     symbols === undefined ? (type === 'integer' ? 'number' : type) : 'string',

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer'
+import { DataError } from '../../../connect/api/errors.ts'
 import { jsonToData } from '../../../connect/converters/json-value-reader.ts'
 import { parseDocument, printDocument } from '../../../registry/formats/json/json-document.ts'
 import { rootOf } from '../../../registry/formats/json/json-schema.ts'
@@ -29,6 +31,9 @@ export function createJsonFormat(settings: JsonSettings): ConnectFormat {
       const schema = new ConnectSchemaBuilder(settings, values).build(rootOf(source), version)
       return (bytes, offset) => {
         const text = bytes.toString('utf8', offset)
+        if (text.includes('\ufffd') && !isUtf8(bytes.subarray(offset))) {
+          throw new DataError('The JSON payload is not valid UTF-8')
+        }
         if (validates) source.encodeJson(text)
         const json = parseDocument(text)
         if (!isJsonText(schema)) return { schema, value: values.read(schema, json, '') }

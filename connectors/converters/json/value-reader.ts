@@ -160,7 +160,12 @@ function scoreMatch(schema: Schema, json: JsonValue | undefined): number {
   }
   if (findEnumSymbols(schema)?.includes(json as string) === false) return NO_MATCH
   try {
-    return readPrimitive(schema, json) === undefined ? NO_MATCH : 1
+    const value = readPrimitive(schema, json)
+    if (value === undefined) return NO_MATCH
+    const isInteger = json instanceof ExactNumber && /^-?\d+$/.test(json.text)
+    const isRounded =
+      isInteger && Number.isInteger(value) && BigInt(Number(value)) !== BigInt(json.text)
+    return isRounded ? 0.75 : 1
   } catch (error) {
     if (error instanceof DataError) return NO_MATCH
     throw error

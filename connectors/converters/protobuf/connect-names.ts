@@ -28,7 +28,7 @@ export interface EnumParameters {
 
 export function enumOf(schema: Schema): EnumParameters | null {
   const found = schema.type === 'STRING' || schema.type === 'INT32' ? findEnum(schema, ENUM) : null
-  if (found === null) return null
+  if (found === null || found.name === '') return null
   const numbers = new Map(found.symbols.map(([symbol, text]) => [symbol, Number(text)]))
   return { name: found.name, numbers }
 }

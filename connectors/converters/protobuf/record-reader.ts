@@ -227,13 +227,15 @@ class ReadingCompiler {
     )
     return {
       schema: new Schema('MAP', { name, keySchema: key.schema, valueSchema: value.schema }),
-      bind: () => (entries, budget) =>
-        new Map(
-          (entries as WireValue[]).map((item) => [
-            key.read(item, budget),
-            value.read(item, budget),
-          ]),
-        ),
+      bind: () => (entries, budget) => {
+        const items = entries as WireValue[]
+        const map = new Map(items.map((item) => [key.read(item, budget), value.read(item, budget)]))
+        // In a real map, the last entry for a key wins.
+        if (entry.mapEntry !== null || map.size === items.length) return map
+        throw new DataError(
+          `Two ${entry.fullName} messages have the same key, but a list of them is read as a map`,
+        )
+      },
     }
   }
 

@@ -220,8 +220,12 @@ class SchemaGenerator {
     if (enumeration !== null) return this.#declareEnum(scope, enumeration)
     if (schema.type === 'STRUCT' || schema.type === 'MAP') {
       const name = protobufName(simpleName(this.#nameOf(schema)), this.#settings)
-      if (schema.type === 'STRUCT')
-        return scope.declareMessage(name, this.#messageBody(schema.fields, scope.depth + 1))
+      if (schema.type === 'STRUCT') {
+        const body = this.#messageBody(schema.fields, scope.depth + 1)
+        // A repeated field of this message would be read as a map.
+        const isEntry = name.endsWith('Entry') && hasEntryFields(schema)
+        return scope.declareMessage(isEntry ? `${name}Message` : name, body)
+      }
       const fields = [
         { name: 'key', schema: schema.keySchema },
         { name: 'value', schema: schema.valueSchema },
@@ -274,6 +278,12 @@ class SchemaGenerator {
 
 function isRepeated({ type }: Schema): boolean {
   return type === 'ARRAY' || type === 'MAP'
+}
+
+function hasEntryFields(struct: Schema): boolean {
+  return (
+    struct.fields.length === 2 && struct.field('key') !== null && struct.field('value') !== null
+  )
 }
 
 function scalarOf({ type, parameters }: Schema): string {

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import { InvalidDataError } from '../schema-format.ts'
 
 const MAX_PATH_LENGTH = 200
@@ -46,7 +47,7 @@ function describe(value: unknown): string {
   if (value === null) return 'null'
   if (value === undefined) return 'nothing'
   if (typeof value === 'number' || typeof value === 'bigint') return String(value).slice(0, 40)
-  if (value instanceof Uint8Array) return `${value.length} bytes`
+  if (types.isUint8Array(value)) return `${value.length} bytes`
   if (Array.isArray(value)) return 'an array'
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`
 }

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
@@ -127,7 +128,7 @@ export function printDocument(value: JsonValue, mode?: 'sorted' | 'comparable'):
 export function toDocument(input: unknown, path = '', depth = 0): JsonValue {
   checkDepth(depth)
   if (input instanceof ExactNumber) return input
-  if (input instanceof Uint8Array) return Buffer.from(input).toString('base64')
+  if (types.isUint8Array(input)) return Buffer.from(input).toString('base64')
   const value = hasToJson(input) ? input.toJSON() : input
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value
   if (typeof value === 'bigint' || (typeof value === 'number' && Number.isFinite(value))) {

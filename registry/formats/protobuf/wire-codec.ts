@@ -122,6 +122,9 @@ function writeValue(writer: Protobuf.Writer, { type }: Field, value: WireValue):
   } else if (typeof value === 'bigint') {
     const [low, high] = [value, value >> 32n].map((half) => Number(BigInt.asIntN(32, half)))
     writer[type]({ low, high } as never)
+  } else if (typeof value === 'string') {
+    // protobufjs would encode a lone surrogate as invalid UTF-8, which readers reject.
+    writer.string(value.toWellFormed())
   } else writer[type](value as never)
 }
 
