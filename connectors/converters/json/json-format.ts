@@ -1,7 +1,9 @@
-import { isUtf8 } from 'node:buffer'
-import { DataError } from '../../../connect/api/errors.ts'
 import { jsonToData } from '../../../connect/converters/json-value-reader.ts'
-import { parseDocument, printDocument } from '../../../registry/formats/json/json-document.ts'
+import {
+  parseDocument,
+  payloadText,
+  printDocument,
+} from '../../../registry/formats/json/json-document.ts'
 import { rootOf } from '../../../registry/formats/json/json-schema.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { withDataErrors, type ConnectFormat } from '../connect-format.ts'
@@ -30,10 +32,7 @@ export function createJsonFormat(settings: JsonSettings): ConnectFormat {
       const values = new ValueReader(settings)
       const schema = new ConnectSchemaBuilder(settings, values).build(rootOf(source), version)
       return (bytes, offset) => {
-        const text = bytes.toString('utf8', offset)
-        if (text.includes('\ufffd') && !isUtf8(bytes.subarray(offset))) {
-          throw new DataError('The JSON payload is not valid UTF-8')
-        }
+        const text = payloadText(bytes.subarray(offset))
         if (validates) source.encodeJson(text)
         const json = parseDocument(text)
         if (!isJsonText(schema)) return { schema, value: values.read(schema, json, '') }

@@ -176,8 +176,8 @@ class ValueEncoder {
     if (notation === 'default') return matching.map((branch) => [branch, value])
     const members = isObject(value) ? this.#members(value) : null
     const candidates = matching
-      .map((branch) => ({ branch, isLast: isLastResort(branch, value, members) }))
-      .sort((a, b) => Number(a.isLast) - Number(b.isLast))
+      .map((branch) => ({ branch, loss: lossOf(branch, value, members) }))
+      .sort((a, b) => a.loss - b.loss)
       .map(({ branch }) => [branch, value] as const)
     const named = members?.size === 1 && branches.find((each) => members.has(branchName(each)))
     if (named === false || named === undefined) return candidates
@@ -230,12 +230,16 @@ function hasShape(type: BranchType, value: unknown, notation: Notation): boolean
   }
 }
 
-/** A float that would round the number, or a record that lacks one of the object's keys. */
-function isLastResort(branch: BranchType, value: unknown, members: Members | null): boolean {
-  if (branch.type === 'float') return Math.fround(Number(value)) !== Number(value)
-  if (branch.type !== 'record' || members === null) return false
-  for (const key of members.keys()) if (!branch.fields.has(key as string)) return true
-  return false
+/** Above 0 if the branch would round the number, or is a record that lacks one of the object's keys. */
+function lossOf(branch: BranchType, value: unknown, members: Members | null): number {
+  if (branch.type === 'float' || branch.type === 'double') {
+    const number = Number(value)
+    if (branch.type === 'float' && Math.fround(number) !== number) return 2
+    return typeof value === 'bigint' && !Number.isSafeInteger(number) ? 1 : 0
+  }
+  if (branch.type !== 'record' || members === null) return 0
+  for (const key of members.keys()) if (!branch.fields.has(key as string)) return 1
+  return 0
 }
 
 function toInteger(type: BranchType, value: unknown): number | bigint {

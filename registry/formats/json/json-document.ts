@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { types } from 'node:util'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
@@ -25,6 +26,12 @@ export function isObject(value: JsonValue | undefined): value is JsonObject {
 
 export function isArray(value: JsonValue | undefined): value is JsonArray {
   return Array.isArray(value)
+}
+
+/** Throws `InvalidDataError` instead of replacing invalid bytes. */
+export function payloadText(payload: Buffer): string {
+  if (isUtf8(payload)) return payload.toString()
+  throw new InvalidDataError('The JSON payload is not valid UTF-8')
 }
 
 /** Throws `InvalidDataError`. If an object repeats a key, the last value wins. */

@@ -7,7 +7,13 @@ import type {
   ParseSchema,
 } from '../schema-format.ts'
 import { describeDifference } from './differences.ts'
-import { parseDocument, printDocument, toDocument, type JsonValue } from './json-document.ts'
+import {
+  parseDocument,
+  payloadText,
+  printDocument,
+  toDocument,
+  type JsonValue,
+} from './json-document.ts'
 import { findDifferences } from './schema-diff.ts'
 import { loadSchema } from './schema-loader.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -61,7 +67,7 @@ class JsonSchema implements ParsedSchema {
   }
 
   decodeJson(payload: Buffer): string {
-    return printDocument(parseDocument(payload.toString()))
+    return printDocument(parseDocument(payloadText(payload)))
   }
 
   #serialize(value: JsonValue): Buffer {

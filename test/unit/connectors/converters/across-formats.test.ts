@@ -222,7 +222,9 @@ describe('JSON Schema', () => {
   it('rejects a payload that is not UTF-8', async () => {
     const parsed = await parseSchema('JSON', '{"type":"string"}')
     const reader = formatOf('JSON').reader(parsed, 1)
-    expect(() => reader(Buffer.from('"é"', 'latin1'), 0)).toThrow('not valid UTF-8')
+    const payload = Buffer.from('"é"', 'latin1')
+    expect(() => reader(payload, 0)).toThrow('not valid UTF-8')
+    expect(() => parsed.decode(payload)).toThrow('not valid UTF-8')
   })
 })
 

@@ -69,6 +69,11 @@ describe('plain Avro values', () => {
     )
   })
 
+  it('select the branch that keeps a bigint exact', () => {
+    const schema = avro(['float', 'double', 'long'])
+    expect(schema.decode(schema.encode(2n ** 62n + 1n))).toBe(2n ** 62n + 1n)
+  })
+
   it('select a union branch by value or by wrapper', () => {
     const schema = avro([
       'int',
