@@ -9,7 +9,6 @@ import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { isWrapperName } from '../../../registry/formats/protobuf/builtin-sources.ts'
 import {
-  checkSchemaDepth,
   messageOf,
   type Enum,
   type Field,
@@ -18,7 +17,6 @@ import {
   type ScalarType,
 } from '../../../registry/formats/protobuf/model.ts'
 import { fieldParameters } from '../../../registry/formats/protobuf/option-codec.ts'
-import { narrowInteger } from '../../../registry/formats/protobuf/scalars.ts'
 import {
   encodeMessage,
   valueOrDefault,
@@ -26,11 +24,12 @@ import {
   type WireMessage,
   type WireValue,
 } from '../../../registry/formats/protobuf/wire-codec.ts'
+import { plainInteger } from '../../../src/base/numbers.ts'
+import { checkSchemaDepth } from '../../../registry/formats/schema-format.ts'
+import { GENERALIZED_ENUM, GENERALIZED_UNION } from '../shared-conventions.ts'
 import {
   CONNECT_TYPE,
   ENUM,
-  GENERALIZED_ENUM,
-  GENERALIZED_UNION,
   RECURSIVE_MESSAGE,
   TAG,
   TYPE,
@@ -228,13 +227,15 @@ class ReadingCompiler {
     )
     return {
       schema: new Schema('MAP', { name, keySchema: key.schema, valueSchema: value.schema }),
-      bind: () => (entries, budget) =>
-        new Map(
-          (entries as WireValue[]).map((item) => [
-            key.read(item, budget),
-            value.read(item, budget),
-          ]),
-        ),
+      bind: () => (entries, budget) => {
+        const items = entries as WireValue[]
+        const map = new Map(items.map((item) => [key.read(item, budget), value.read(item, budget)]))
+        // In a real map, the last entry for a key wins.
+        if (entry.mapEntry !== null || map.size === items.length) return map
+        throw new DataError(
+          `Two ${entry.fullName} messages have the same key, but a list of them is read as a map`,
+        )
+      },
     }
   }
 
@@ -334,6 +335,6 @@ function compileScalar(type: ScalarType, field: Field): Draft {
     }),
     // Connect has no unsigned types. As in Java, a uint64 keeps its 64 bits.
     bind: () => (value) =>
-      typeof value === 'bigint' ? narrowInteger(BigInt.asIntN(64, value)) : value,
+      typeof value === 'bigint' ? plainInteger(BigInt.asIntN(64, value)) : value,
   }
 }

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer'
+import { types } from 'node:util'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
@@ -24,6 +26,12 @@ export function isObject(value: JsonValue | undefined): value is JsonObject {
 
 export function isArray(value: JsonValue | undefined): value is JsonArray {
   return Array.isArray(value)
+}
+
+/** Throws `InvalidDataError` instead of replacing invalid bytes. */
+export function payloadText(payload: Buffer): string {
+  if (isUtf8(payload)) return payload.toString()
+  throw new InvalidDataError('The JSON payload is not valid UTF-8')
 }
 
 /** Throws `InvalidDataError`. If an object repeats a key, the last value wins. */
@@ -127,7 +135,7 @@ export function printDocument(value: JsonValue, mode?: 'sorted' | 'comparable'):
 export function toDocument(input: unknown, path = '', depth = 0): JsonValue {
   checkDepth(depth)
   if (input instanceof ExactNumber) return input
-  if (input instanceof Uint8Array) return Buffer.from(input).toString('base64')
+  if (types.isUint8Array(input)) return Buffer.from(input).toString('base64')
   const value = hasToJson(input) ? input.toJSON() : input
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value
   if (typeof value === 'bigint' || (typeof value === 'number' && Number.isFinite(value))) {
