@@ -91,14 +91,14 @@ export type ParseSchema = (text: string, options?: ParseOptions) => ParsedSchema
 
 /** A schema is malformed, has an unresolved reference or exceeds a limit. */
 export class InvalidSchemaError extends KafketteError {
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
     super('INVALID_SCHEMA', message, options)
   }
 }
 
 /** A value or a payload does not match its schema. */
 export class InvalidDataError extends KafketteError {
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
     super('INVALID_DATA', message, options)
   }
 }

@@ -43,7 +43,7 @@ export interface Change<Result> {
 export type Plan<Result> = (state: RegistryState) => Change<Result> | Promise<Change<Result>>
 
 class StoreError extends KafketteError {
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
     super('REGISTRY_STORE', message, options)
   }
 }

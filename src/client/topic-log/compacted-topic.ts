@@ -30,7 +30,7 @@ export interface CreationOptions {
   readonly isWanted: () => boolean
   readonly onRetry: (message: string) => void
   /** The class of the error for a topic that cannot be created. */
-  readonly Failure: new (message: string, options?: ErrorOptions) => Error
+  readonly Failure: new (message: string, options?: { readonly cause?: unknown }) => Error
 }
 
 /** Creates a compacted topic. Returns true if the topic already existed. */

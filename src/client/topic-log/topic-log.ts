@@ -65,7 +65,7 @@ export interface KafkaTopicLogOptions {
    */
   readonly skipsOpenTransactionsOnStart?: boolean
   /** The class of the errors that the log throws. */
-  readonly Failure: new (message: string, options?: ErrorOptions) => Error
+  readonly Failure: new (message: string, options?: { readonly cause?: unknown }) => Error
   readonly onRecord: (record: ConsumerRecord) => void
   /** Reports a background error. Reading continues. */
   readonly onProblem: (message: string) => void
