@@ -55,14 +55,15 @@ function loggingFormatter(shown: MessageFormatter, log: (line: string) => void):
   }
 }
 
+export function isOn(properties: Properties, name: string, otherwise = false): boolean {
+  const text = properties[name]
+  return text === undefined ? otherwise : text.trim().toLowerCase() === 'true'
+}
+
 export function defaultFormatter(
   properties: Properties,
   log: (line: string) => void,
 ): MessageFormatter {
-  const isOn = (name: string, otherwise = false): boolean => {
-    const text = properties[name]
-    return text === undefined ? otherwise : text.trim().toLowerCase() === 'true'
-  }
   const separator = (name: string, otherwise: string): Buffer =>
     Buffer.from(properties[name] ?? otherwise)
   const deserializer = (name: string): Deserializer | null => {
@@ -74,7 +75,7 @@ export function defaultFormatter(
     return found
   }
   const settings = {
-    columns: COLUMNS.filter(({ name }) => isOn(name, name === 'print.value')),
+    columns: COLUMNS.filter(({ name }) => isOn(properties, name, name === 'print.value')),
     keySeparator: separator('key.separator', '\t'),
     lineSeparator: separator('line.separator', '\n'),
     headersSeparator: separator('headers.separator', ','),

@@ -12,6 +12,7 @@ import {
   defaultFormatter,
   FORMATTER_PROPERTY_NAMES,
   FormatterUnavailableError,
+  isOn,
   type AsyncFormatter,
 } from './message-formatter.ts'
 import { openRegistry, type RegistryContext } from './registry-connection.ts'
@@ -31,8 +32,8 @@ export function schemaFormatter(options: SchemaOptions, context: RegistryContext
   const decoder = new PartDecoder(openRegistry(properties, KNOWN, context), options)
   const layout = { ...properties, 'key.deserializer': '', 'value.deserializer': '' }
   const print = defaultFormatter(layout, context.warn)
-  const printsKey = isOn(properties['print.key'] ?? 'false')
-  const printsValue = isOn(properties['print.value'] ?? 'true')
+  const printsKey = isOn(properties, 'print.key')
+  const printsValue = isOn(properties, 'print.value', true)
   return async (record) =>
     print({
       ...record,
@@ -59,7 +60,7 @@ class PartDecoder {
       value: plainDeserializer(properties, 'value'),
     }
     this.#nullLiteral = properties['null.literal'] ?? 'null'
-    const printsIds = isOn(properties['print.schema.ids'] ?? 'false')
+    const printsIds = isOn(properties, 'print.schema.ids')
     this.#idSeparator = printsIds ? (properties['schema.id.separator'] ?? '\t') : null
   }
 
@@ -110,8 +111,4 @@ function plainDeserializer(properties: Properties, part: Part): Deserializer | n
   throw new ConfigError(
     `${part}.deserializer must be a class such as org.apache.kafka.common.serialization.StringDeserializer, but is ${className}`,
   )
-}
-
-function isOn(text: string): boolean {
-  return text.trim().toLowerCase() === 'true'
 }

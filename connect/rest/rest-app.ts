@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { SecureContextOptions, TlsOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
+import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { findRejectionReason, type RequestGuard } from '../../src/base/request-guard.ts'
 import { createHttpServer } from '../../src/real/http-server.ts'
 import { clearTimeout, setTimeout, wallClockMs } from '../../src/real/system-timers.ts'
@@ -163,7 +164,7 @@ async function handleRequest(
     reply.header('location', `${request.protocol}://${request.host}${location}`)
   }
   if (json !== undefined) return sendJson(reply, json)
-  return body === undefined ? reply.send() : sendJson(reply, jsonOf(body))
+  return body === undefined ? reply.send() : sendJson(reply, jsonText(body as Json))
 }
 
 /** On timeout, rejects with a 500 `RequestError` that describes the herder's current stage. */
@@ -211,15 +212,6 @@ function sendBare(reply: FastifyReply, status: number): FastifyReply {
   const message = `HTTP ${status} ${REASONS[status] ?? ''}`
   const bytes = Buffer.from(JSON.stringify({ error_code: status, message }))
   return reply.code(status).type(NO_TYPE).send(bytes)
-}
-
-/** Offsets may be larger than a safe integer. */
-function jsonOf(body: unknown): string {
-  return JSON.stringify(body, (_, value: unknown) =>
-    typeof value === 'bigint'
-      ? (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(String(value))
-      : value,
-  )
 }
 
 function isJson(type: string): boolean {

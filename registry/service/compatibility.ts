@@ -50,10 +50,14 @@ function compare(
   const backward = level.startsWith('FORWARD')
     ? []
     : next.findIncompatibilities(old, { reader: 'new', isLenient })
-  return [...forward, ...backward].map(messageOf)
+  return [...forward, ...backward].map(formatIncompatibility)
 }
 
-function messageOf({ errorType, description, additionalInfo }: Incompatibility): string {
+function formatIncompatibility({
+  errorType,
+  description,
+  additionalInfo,
+}: Incompatibility): string {
   const more = additionalInfo === undefined ? '' : `, additionalInfo:'${additionalInfo}'`
   return `{errorType:'${errorType}', description:'${description}'${more}}`
 }

@@ -131,10 +131,7 @@ export class SchemaStore {
       const repairs = [...this.#displaced.values()].flatMap((each) => this.state.restate(each))
       const { records, result } = await plan(this.state)
       if (await this.#append(offset, [...repairs, ...records])) return result
-      const { clock, random } = this.#ports
-      await new Promise<void>((resolve) => {
-        clock.after(attempt * random.below(RETRY_MS), 'registry.write.retry', resolve)
-      })
+      await this.#pause(attempt * this.#ports.random.below(RETRY_MS))
     }
     throw new RegistryError(50001, `Another writer keeps changing topic ${topic}`)
   }
@@ -233,10 +230,14 @@ export class SchemaStore {
           `Topic ${this.#options.topic} does not exist yet; check that this user may create it`,
         )
       }
-      await new Promise<void>((resolve) => {
-        this.#ports.clock.after(RETRY_MS, 'registry.topic.retry', resolve)
-      })
+      await this.#pause(RETRY_MS)
     }
+  }
+
+  #pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#ports.clock.after(delayMs, 'registry.retry', resolve)
+    })
   }
 
   async #inTime<Result>(action: string, work: Promise<Result>): Promise<Result> {

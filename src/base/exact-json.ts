@@ -25,8 +25,10 @@ type Reviver = (key: string, value: unknown, context: { readonly source?: string
 
 /** A number that a `number` may not hold exactly. */
 const LONG_NUMBER = /\d{16}/
-/** Available since Node 21, but missing from TypeScript's library. */
-const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
+/** `JSON.stringify` writes the result as this text. TypeScript's library lacks the function. */
+export const rawJson: (text: string) => unknown = (
+  JSON as unknown as { rawJSON: (text: string) => unknown }
+).rawJSON
 
 /** Like `JSON.parse`, but large integers become `bigint`, and fractions `ExactNumber` on request. */
 export function parseExactJson(text: string, keepsFractions = false): Json {
