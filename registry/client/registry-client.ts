@@ -1,13 +1,20 @@
 import { parseSchema } from '../formats/load-format.ts'
 import { resolveReferences } from '../formats/references.ts'
 import type { ParsedSchema } from '../formats/schema-format.ts'
-import { exchange, type ExchangeOptions, type HttpResponse } from './http-exchange.ts'
-import { RegistryError, type RegisteredSchema, type SchemaDefinition } from './registry-types.ts'
+import { exchange, type ExchangeOptions, type HttpResponse } from '../../src/real/http-exchange.ts'
+import {
+  REGISTRY_PEER,
+  RegistryError,
+  type RegisteredSchema,
+  type SchemaDefinition,
+} from './registry-types.ts'
 
 const DEFAULT_TIMEOUT_MS = 60_000
 const SHOWN_CHARACTERS = 200
 
-export interface RegistryClientOptions extends Partial<ExchangeOptions> {
+export interface RegistryClientOptions extends Partial<
+  Pick<ExchangeOptions, 'timeoutMs' | 'tls' | 'signal'>
+> {
   /** The base URLs of the instances. A request goes to the next one if an instance is down. */
   readonly urls: readonly string[]
   /** Sent with every request, for example `authorization`. */
@@ -69,7 +76,11 @@ export class RegistryClient {
     let failure: unknown = new Error('No schema registry URL is configured')
     for (const [tried, url] of rotate(this.#urls, first).entries()) {
       try {
-        const response = await exchange(url, request, { ...this.#options, timeoutMs })
+        const response = await exchange(url, request, {
+          ...this.#options,
+          ...REGISTRY_PEER,
+          timeoutMs,
+        })
         const result = resultOf(response)
         this.#current = (first + tried) % this.#urls.length
         return result as Result

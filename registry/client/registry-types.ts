@@ -1,6 +1,11 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import type { SchemaReference, SchemaType } from '../formats/schema-format.ts'
 
+/** The content type of the REST API. */
+export const REGISTRY_JSON = 'application/vnd.schemaregistry.v1+json'
+/** The HTTP options that all requests to a registry share. */
+export const REGISTRY_PEER = { server: 'The schema registry', mediaType: REGISTRY_JSON }
+
 /** A schema as the REST API represents it. */
 export interface SchemaDefinition {
   readonly schema: string

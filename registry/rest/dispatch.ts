@@ -3,7 +3,8 @@ import type { RequestOptions } from 'node:https'
 import { unescape } from 'node:querystring'
 import type { FastifyRequest } from 'fastify'
 import { messageOf } from '../../src/base/errors.ts'
-import { exchange, type HttpResponse } from '../client/http-exchange.ts'
+import { exchange, type HttpResponse } from '../../src/real/http-exchange.ts'
+import { REGISTRY_PEER } from '../client/registry-types.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import { InvalidSchemaError } from '../formats/schema-format.ts'
 import type { RegistryNode } from '../registry-node.ts'
@@ -102,6 +103,7 @@ async function forward(
   try {
     const tls = leader.protocol === 'https:' ? clientTls() : undefined
     return await exchange(leader, forwarded, {
+      ...REGISTRY_PEER,
       timeoutMs: node.config.forwardTimeoutMs,
       tls,
       signal,

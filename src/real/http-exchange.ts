@@ -1,10 +1,10 @@
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { RequestOptions } from 'node:https'
-import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+import { ConnectionError, messageOf, TimeoutError } from '../base/errors.ts'
+import { clearTimeout, setTimeout } from './system-timers.ts'
 
-/** The content type of the REST API. */
-export const REGISTRY_JSON = 'application/vnd.schemaregistry.v1+json'
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
+const MAX_TIMER_MS = 2 ** 31 - 1
 
 export interface HttpRequest {
   readonly method: string
@@ -20,6 +20,10 @@ export interface HttpResponse {
 }
 
 export interface ExchangeOptions {
+  /** Starts an error message, as in "The schema registry". */
+  readonly server: string
+  /** The default for `accept`, and for `content-type` if there is a body. */
+  readonly mediaType: string
   readonly timeoutMs: number
   readonly tls?: RequestOptions
   readonly signal?: AbortSignal
@@ -29,25 +33,27 @@ export interface ExchangeOptions {
 export async function exchange(
   base: URL,
   { method, path, headers, body }: HttpRequest,
-  { timeoutMs, tls, signal }: ExchangeOptions,
-): Promise<HttpResponse> {
+  { server, mediaType, timeoutMs, tls, signal }: ExchangeOptions,
+): Promise<HttpResponse & { readonly headers: IncomingHttpHeaders }> {
   // Importing node:http would evaluate its lazy getters, which load undici.
   const { request } =
     base.protocol === 'https:'
       ? process.getBuiltinModule('node:https')
       : process.getBuiltinModule('node:http')
-  const timeout = AbortSignal.timeout(timeoutMs)
+  const expiry = new AbortController()
+  const timeout = expiry.signal
+  const timer = setTimeout(() => expiry.abort(), Math.min(timeoutMs, MAX_TIMER_MS)).unref()
   // Without an explicit length, Node sends the body of a DELETE request unframed.
   const ofBody = body && {
-    'content-type': REGISTRY_JSON,
+    'content-type': mediaType,
     'content-length': Buffer.byteLength(body),
   }
   const options: RequestOptions = {
     ...tls,
     method,
-    // Passed as text, because a URL would resolve a subject named "..".
+    // Passed as text, because a URL would resolve a segment named "..".
     path: base.pathname.replace(/\/$/, '') + path,
-    headers: { accept: REGISTRY_JSON, ...ofBody, ...headers },
+    headers: { accept: mediaType, ...ofBody, ...headers },
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   }
   try {
@@ -68,11 +74,17 @@ export async function exchange(
       }
       send()
     })
-    return { status: response.statusCode ?? 0, text: await readText(response) }
+    return {
+      status: response.statusCode ?? 0,
+      headers: response.headers,
+      text: await readText(response),
+    }
   } catch (error) {
-    const registry = `The schema registry at ${base.origin}`
-    if (timeout.aborted) throw new TimeoutError(`${registry} did not respond in ${timeoutMs} ms`)
-    throw new ConnectionError(`${registry} is not reachable: ${messageOf(error)}`, { cause: error })
+    const peer = `${server} at ${base.origin}`
+    if (timeout.aborted) throw new TimeoutError(`${peer} did not respond in ${timeoutMs} ms`)
+    throw new ConnectionError(`${peer} is not reachable: ${messageOf(error)}`, { cause: error })
+  } finally {
+    clearTimeout(timer)
   }
 }
 
