@@ -121,8 +121,17 @@ export interface ErrantRecordReporter {
   report(record: SinkRecord, error: Error): Promise<void>
 }
 
+/** What connectors and tasks have in common. */
+interface Instance {
+  /**
+   * Called when a test kills the worker but its process lives on. Close sockets and files without
+   * flushing anything, as the operating system would. The instance may already have stopped.
+   */
+  onWorkerKill?(): void
+}
+
 /** Copies data from an external system to Kafka (Java's SourceTask). */
-export interface SourceTask {
+export interface SourceTask extends Instance {
   /** Called once, with one of the results of `taskConfigs`. An error fails the task. */
   start(properties: Properties, context: SourceTaskContext): void | Promise<void>
   /**
@@ -144,7 +153,7 @@ export interface SourceTask {
 }
 
 /** Copies records from Kafka to an external system. Its methods are never called concurrently. */
-export interface SinkTask {
+export interface SinkTask extends Instance {
   /** Called once, with one of the results of `taskConfigs`. An error fails the task. */
   start(properties: Properties, context: SinkTaskContext): void | Promise<void>
   /** Called when partitions are assigned, before any of their records are delivered. */
@@ -191,7 +200,7 @@ export interface SettingReport {
 }
 
 /** Splits the work into tasks, which may run on other workers than the connector. */
-interface Connector {
+interface Connector extends Instance {
   /** Called when the connector starts, and again when it resumes after a pause. */
   start?(properties: Properties, context: ConnectorContext): void | Promise<void>
   /**
@@ -308,7 +317,15 @@ interface PluginBase {
   readonly config: ConfigDef
 }
 
-export interface SourceConnectorPlugin extends PluginBase {
+interface ConnectorPluginBase extends PluginBase {
+  /**
+   * Whether a setting that is not in `config` belongs to the connector, such as one with a variable
+   * name. The worker warns about all other unknown settings.
+   */
+  knowsSetting?(name: string): boolean
+}
+
+export interface SourceConnectorPlugin extends ConnectorPluginBase {
   readonly kind: 'source'
   /**
    * The task class name written to the config topic. Default: `className` with the suffix
@@ -319,7 +336,7 @@ export interface SourceConnectorPlugin extends PluginBase {
   createTask(): SourceTask
 }
 
-export interface SinkConnectorPlugin extends PluginBase {
+export interface SinkConnectorPlugin extends ConnectorPluginBase {
   readonly kind: 'sink'
   readonly taskClassName?: string
   create(): SinkConnector

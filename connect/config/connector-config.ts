@@ -72,7 +72,7 @@ function parse(properties: Properties, plugins: Plugins, log: WorkerLogger): Con
   const config = def.parse(properties)
   const name = config.string('name')
   plugin.config.parse(properties)
-  warnAboutUnknownSettings(properties, [def, plugin.config], log)
+  warnAboutUnknownSettings(properties, def, plugin, log)
   const sink = plugin.kind === 'sink' ? topicsOf(config) : { topics: [], topicsPattern: null }
   return {
     name,
@@ -112,12 +112,14 @@ function errorSettings(config: Config): ErrorSettings {
 
 function warnAboutUnknownSettings(
   properties: Properties,
-  defs: readonly ConfigDef[],
+  common: ConfigDef,
+  plugin: ConnectorPlugin,
   log: WorkerLogger,
 ): void {
-  const known = new Set(defs.flatMap((def) => [...def.keys.keys()]))
+  const known = new Set([...common.keys.keys(), ...plugin.config.keys.keys()])
   for (const name of Object.keys(properties)) {
     if (known.has(name) || PASS_THROUGH_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
+    if (plugin.knowsSetting?.(name) === true) continue
     log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
   }
 }

@@ -53,6 +53,8 @@ export interface DistributedWorker {
   readonly url: string
   /** Idempotent. Other workers take over after `scheduled.rebalance.max.delay.ms`. */
   stop(): Promise<void>
+  /** Call this after ending the worker's ports, to close the connections of its plugins too. */
+  killPlugins(): void
 }
 
 /**
@@ -125,5 +127,10 @@ async function startWorker(
     throw error
   }
   let stopping: Promise<void> | null = null
-  return { herder, url: advertisedUrl, stop: () => (stopping ??= stop()) }
+  return {
+    herder,
+    url: advertisedUrl,
+    stop: () => (stopping ??= stop()),
+    killPlugins: () => plugins.instances.kill(),
+  }
 }

@@ -1,6 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { AnyPlugin } from '../api/plugin-types.ts'
+import { PluginInstances } from './plugin-instances.ts'
 
 type Kind = AnyPlugin['kind']
 
@@ -27,6 +28,7 @@ const SUFFIXES: Readonly<Record<Kind, readonly string[]>> = {
 
 /** A worker's plugins, indexed by Java class name and alias. */
 export class Plugins {
+  readonly instances = new PluginInstances()
   readonly #plugins: readonly AnyPlugin[]
 
   /** A later plugin overrides an earlier one with the same class name. */

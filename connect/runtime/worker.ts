@@ -122,7 +122,7 @@ export class Worker {
       configure: () => this.#configOf(name, requireNonNull(submitted), emit),
       create: (config) =>
         isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
-        config.plugin.create(),
+        this.#options.plugins.instances.track(config.plugin.create()),
       clock,
       log,
       traceOf,

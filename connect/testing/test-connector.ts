@@ -169,6 +169,7 @@ export class TestConnector implements AsyncDisposable {
     run.hasEnded = true
     run.clock.stop()
     this.#kafka.killClients()
+    this.#plugins.instances.kill()
     void run.herder.stop().catch(() => undefined)
   }
 

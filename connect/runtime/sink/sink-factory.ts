@@ -33,7 +33,7 @@ export function createSinkTask(
   const running = new RunningSinkTask({
     ...options,
     deadLetters,
-    task: plugin.createTask(),
+    task: shared.plugins.instances.track(plugin.createTask()),
     consumer,
     subscription: config.topicsPattern ?? config.topics,
     closeTimeoutMs: worker.config.long('task.shutdown.graceful.timeout.ms'),

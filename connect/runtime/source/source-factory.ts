@@ -70,7 +70,7 @@ export function createSourceTask(
     onTopicUsed: options.onTopicUsed,
   })
   const operator = createErrorOperator(options, metrics, [])
-  const task = plugin.createTask()
+  const task = shared.plugins.instances.track(plugin.createTask())
   const { log } = options
   const storage = selectOffsetStorage(
     { worker, group, shared: offsets },
