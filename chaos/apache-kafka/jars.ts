@@ -35,9 +35,7 @@ export async function downloadJars(
   env: NodeJS.ProcessEnv,
   onNotice: (text: string) => void,
 ): Promise<string> {
-  const pomHash = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 8)
-  const name = title.toLowerCase().replaceAll(' ', '-')
-  const directory = join(cacheDirectory(env), `${name}-${pomHash}`)
+  const directory = cachedDirectory(title, readFileSync(pom, 'utf8'), env)
   if (existsSync(directory)) return directory
   const maven = findMaven(env)
   onNotice(`Downloading ${title} to ${directory} (first run only)`)
@@ -53,6 +51,16 @@ export async function downloadJars(
     rmSync(partial, { recursive: true, force: true })
   }
   return directory
+}
+
+/** The path of a download in the user's cache. It changes with the `specification`. */
+export function cachedDirectory(
+  title: string,
+  specification: string,
+  env: NodeJS.ProcessEnv,
+): string {
+  const hash = createHash('sha256').update(specification).digest('hex').slice(0, 8)
+  return join(cacheDirectory(env), `${title.toLowerCase().replaceAll(' ', '-')}-${hash}`)
 }
 
 function cacheDirectory(env: NodeJS.ProcessEnv): string {

@@ -1,0 +1,91 @@
+// Finds or downloads the programs that the connectors are tested and benchmarked against.
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { cachedDirectory, downloadJars } from '../apache-kafka/jars.ts'
+import { MissingRequirementError } from '../apache-kafka/requirements.ts'
+import { LaunchedProcess, type Command } from '../process/launched-process.ts'
+
+const CONDA_PACKAGES = ['minio-server=2025.01.20', 'mysql-server=9.6.0']
+const JAR_TITLES = { opensearch: 'OpenSearch', hdfs: 'HDFS', debezium: 'Debezium' } as const
+
+export function serverFile(name: string): string {
+  return fileURLToPath(new URL(name, import.meta.url))
+}
+
+/** Returns the directory that contains the jars. */
+export async function serverJars(name: keyof typeof JAR_TITLES): Promise<string> {
+  return await downloadJars(serverFile(`${name}-pom.xml`), JAR_TITLES[name], process.env, notify)
+}
+
+/** Returns the path of a program from conda-forge. */
+export async function condaProgram(name: 'minio' | 'mysqld'): Promise<string> {
+  const prefix = await installOnce('MySQL and MinIO', CONDA_PACKAGES.join(), (directory) => {
+    requireProgram('micromamba', 'Install micromamba, which downloads MySQL and MinIO.')
+    const options = ['--yes', '--quiet', '--prefix', directory, '--channel', 'conda-forge']
+    return [['micromamba', 'create', ...options, ...CONDA_PACKAGES]]
+  })
+  return join(prefix, 'bin', name)
+}
+
+/** Returns the path of a program in the virtual environment that has `requirements.txt`. */
+export async function pythonProgram(name: 'python' | 'fakesnow'): Promise<string> {
+  const file = serverFile('requirements.txt')
+  const prefix = await installOnce('Python tools', readFileSync(file, 'utf8'), (directory) => {
+    requireProgram('python3', 'Install the "python3-venv" package.')
+    return [
+      ['python3', '-m', 'venv', directory],
+      [join(directory, 'bin/pip'), 'install', '--quiet', '--no-compile', '--requirement', file],
+    ]
+  })
+  return join(prefix, 'bin', name)
+}
+
+export function postgresProgram(name: 'initdb' | 'postgres'): string {
+  const { stdout } = spawnSync('pg_config', ['--bindir'], { encoding: 'utf8' })
+  const path = join((stdout as string | null)?.trim() ?? '', name)
+  return requireProgram(path, 'Install the "postgresql" package.')
+}
+
+export function mariadbProgram(name: 'mariadbd' | 'mariadb-install-db'): string {
+  requireProgram('mariadbd', 'Install the "mariadb-server" package.')
+  return name
+}
+
+/** Downloads everything that is missing, so that parallel test files need not. */
+export async function installServers(): Promise<void> {
+  postgresProgram('postgres')
+  mariadbProgram('mariadbd')
+  const downloadAllJars = async (): Promise<void> => {
+    // Maven's local repository is not safe for concurrent use.
+    for (const name of ['opensearch', 'hdfs', 'debezium'] as const) await serverJars(name)
+  }
+  await Promise.all([condaProgram('minio'), pythonProgram('python'), downloadAllJars()])
+}
+
+/** These installations contain their own path, so a marker file shows that one is complete. */
+async function installOnce(
+  title: string,
+  specification: string,
+  commandsFor: (directory: string) => readonly Command[],
+): Promise<string> {
+  const directory = cachedDirectory(title, specification, process.env)
+  const marker = join(directory, '.complete')
+  if (existsSync(marker)) return directory
+  const commands = commandsFor(directory)
+  notify(`Downloading ${title} to ${directory} (first run only)`)
+  rmSync(directory, { recursive: true, force: true })
+  for (const command of commands) await new LaunchedProcess(command).succeeded()
+  writeFileSync(marker, '')
+  return directory
+}
+
+function requireProgram(program: string, advice: string): string {
+  if (spawnSync(program, ['--version']).status === 0) return program
+  throw new MissingRequirementError(`"${program}" could not be run. ${advice}`)
+}
+
+function notify(text: string): void {
+  process.stderr.write(`${text}\n`)
+}

@@ -1,0 +1,8 @@
+import { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
+import { installServers } from '../../../chaos/servers/server-software.ts'
+
+/** Fails with the name of a missing program, instead of skipping its tests. */
+export default async function setup() {
+  await ApacheKafka.find()
+  await installServers()
+}

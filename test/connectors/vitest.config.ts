@@ -1,0 +1,21 @@
+// These suites run the connectors against real servers, so `npm test` does not include them.
+import { join } from 'node:path'
+import { env } from 'node:process'
+import { defineConfig } from 'vitest/config'
+
+env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '../../node_modules/.cache/node-compile')
+
+export default defineConfig({
+  test: {
+    reporters: ['default', './tools/count-reporter.ts'],
+    include: ['test/connectors/**/*.test.ts'],
+    globalSetup: ['test/connectors/support/global-setup.ts'],
+    setupFiles: ['test/support/connect/no-cloud.ts'],
+    // Each file spends much of its time waiting for a server or a session timeout.
+    maxWorkers: 3,
+    testTimeout: 120_000,
+    hookTimeout: 240_000,
+    expect: { poll: { timeout: 60_000 } },
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+  },
+})
