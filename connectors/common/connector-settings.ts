@@ -1,0 +1,160 @@
+import {
+  defineConfig,
+  type DefinedConfig,
+  type SettingOptions,
+  type ValuesOf,
+} from '../../connect/api/defined-config.ts'
+import type { Properties } from '../../connect/api/plugin-types.ts'
+import type { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+
+export type SettingTable = Readonly<Record<string, SettingOptions>>
+
+export interface SettingProblem {
+  readonly name: string
+  /** A complete sentence that names the setting. */
+  readonly message: string
+}
+
+/** A group of the original connector's settings that Kafkette does not implement. */
+export interface MissingSettings {
+  /** Separated by white space. `*` stands for any text. */
+  readonly names: string
+  /** One sentence. */
+  readonly reason: string
+  /** Values that request nothing, usually the original's default. The empty value is implied. */
+  readonly accepted?: readonly string[]
+}
+
+export interface SettingsDefinition<Table extends SettingTable> {
+  readonly settings: Table
+  /** Implemented settings whose names have a variable part, written with `*`. */
+  readonly families?: readonly string[]
+  /** The current name of each older spelling. If both are set, the current one wins. */
+  readonly renamed?: Readonly<Record<string, keyof Table & string>>
+  /** These affect neither the data nor security, and cause a warning. */
+  readonly ineffective?: readonly MissingSettings[]
+  /** Ignoring these would change the data or weaken security, so they fail validation. */
+  readonly unsupported?: readonly MissingSettings[]
+  /** Checks combinations of settings that are each valid. `properties` has the current names. */
+  check?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
+}
+
+/** A connector's settings, including those of the original that are renamed or not implemented. */
+export class ConnectorSettings<const Table extends SettingTable> {
+  readonly definition: SettingsDefinition<Table>
+  #strict: DefinedConfig<Table> | null = null
+  #config: ConfigDef | null = null
+
+  constructor(definition: SettingsDefinition<Table>) {
+    this.definition = definition
+  }
+
+  /** For the worker. A required setting that has an older spelling is enforced by `problems`. */
+  get config(): ConfigDef {
+    if (this.#config !== null) return this.#config
+    const table: Record<string, SettingOptions> = { ...this.definition.settings }
+    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
+      const options = table[name]
+      if (options === undefined) continue
+      table[name] = { default: null, ...options }
+      const documentation = `An older name of ${name}.`
+      table[old] = { type: options.type, default: null, importance: 'low', documentation }
+    }
+    return (this.#config = defineConfig(table))
+  }
+
+  /** Whether a setting that is not in `config` belongs to the connector. */
+  knows(name: string): boolean {
+    const { families = [], ineffective = [], unsupported = [] } = this.definition
+    const lists = [...families, ...[...ineffective, ...unsupported].map(({ names }) => names)]
+    return lists.some((names) => isListed(name, names))
+  }
+
+  /** Replaces older spellings by the current names. */
+  withCurrentNames(properties: Properties): Properties {
+    const current = { ...properties }
+    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
+      const value = properties[old]
+      if (value !== undefined) current[name] ??= value
+    }
+    return current
+  }
+
+  /** Throws `ConfigError` for the first problem. */
+  read(properties: Properties): ValuesOf<Table> {
+    const values = this.#parse(properties)
+    const [problem] = this.problems(properties)
+    if (problem !== undefined) throw new ConfigError(problem.message)
+    return values
+  }
+
+  /** The problems that the worker cannot find with `config`. */
+  problems(properties: Properties): readonly SettingProblem[] {
+    const { unsupported, renamed = {} } = this.definition
+    const current = this.withCurrentNames(properties)
+    const problems = this.#find(properties, unsupported, 'is not supported')
+    for (const name of new Set(Object.values(renamed))) {
+      const message = name in properties ? null : this.#problemWith(name, current[name])
+      if (message !== null) problems.push({ name, message })
+    }
+    try {
+      return [...problems, ...(this.definition.check?.(this.#parse(properties), current) ?? [])]
+    } catch (error) {
+      // An invalid value has been reported above, or by the worker.
+      if (error instanceof ConfigError && this.#hasInvalidValue(properties)) return problems
+      throw error
+    }
+  }
+
+  /** Names the settings that have no effect. */
+  warnings(properties: Properties): readonly string[] {
+    const { ineffective, renamed = {} } = this.definition
+    const current = this.withCurrentNames(properties)
+    const overridden = Object.entries(renamed)
+      .filter(([old, name]) => old in properties && properties[old] !== current[name])
+      .map(([old, name]) => `${old} has no effect, because ${name} replaces it`)
+    const missing = this.#find(properties, ineffective, 'has no effect')
+    return [...overridden, ...missing.map(({ message }) => message)]
+  }
+
+  get #strictConfig(): DefinedConfig<Table> {
+    return (this.#strict ??= defineConfig(this.definition.settings))
+  }
+
+  #parse(properties: Properties): ValuesOf<Table> {
+    return this.#strictConfig.read(this.withCurrentNames(properties))
+  }
+
+  #hasInvalidValue(properties: Properties): boolean {
+    const current = this.withCurrentNames(properties)
+    return Object.keys(this.definition.settings).some(
+      (name) => this.#problemWith(name, current[name]) !== null,
+    )
+  }
+
+  #problemWith(name: string, text: string | undefined): string | null {
+    if (text !== undefined) return this.#strictConfig.problemWith(name, text)
+    if (this.definition.settings[name]?.default !== undefined) return null
+    return `Missing required configuration "${name}" which has no default value.`
+  }
+
+  #find(
+    properties: Properties,
+    groups: readonly MissingSettings[] | undefined,
+    verdict: string,
+  ): SettingProblem[] {
+    return Object.entries(properties).flatMap(([name, text]) => {
+      const group = groups?.find(({ names }) => isListed(name, names))
+      const value = text.trim().toLowerCase()
+      if (group === undefined || value === '' || this.config.keys.has(name)) return []
+      if (group.accepted?.some((each) => each.toLowerCase() === value) === true) return []
+      return [{ name, message: `${name} ${verdict}. ${group.reason}` }]
+    })
+  }
+}
+
+function isListed(name: string, names: string): boolean {
+  const escaped = names.trim().replaceAll(/[.$]/g, '\\$&').replaceAll('*', '.*')
+  return new RegExp(`^(?:${escaped.replaceAll(/\s+/g, '|')})$`).test(name)
+}

@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs'
+import type { ConnectionOptions } from 'node:tls'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+
+/** The names of PostgreSQL's `sslmode`. MySQL's modes have the same meanings. */
+export type SslMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
+
+/** Where and how to log in to a database server. */
+export interface DatabaseAddress {
+  readonly host: string
+  readonly port: number
+  readonly user: string
+  readonly password: string
+  readonly database: string | null
+  readonly sslMode: SslMode
+  /** The trusted certificates, and the client's certificate and key. */
+  readonly tls: ConnectionOptions
+  readonly connectTimeoutMs: number
+}
+
+/** Returns Node's TLS options for the mode, or null if TLS is disabled. */
+export function tlsOptionsOf({ sslMode, tls }: DatabaseAddress): ConnectionOptions | null {
+  if (sslMode === 'disable') return null
+  if (sslMode === 'verify-full') return { ...tls, rejectUnauthorized: true }
+  return {
+    ...tls,
+    rejectUnauthorized: sslMode === 'verify-ca',
+    checkServerIdentity: () => undefined,
+  }
+}
+
+/** Reads a certificate or key. Throws a `ConfigError` that names the setting. */
+export function readTlsFile(setting: string, path: string): Buffer {
+  try {
+    return readFileSync(path)
+  } catch (error) {
+    throw new ConfigError(`Cannot read the file in ${setting}: ${messageOf(error)}`)
+  }
+}
+
+/** Identifies the server and user in messages. */
+export function describeAddress({ host, port, user, database }: DatabaseAddress): string {
+  return `${host}:${port}${database === null ? '' : `/${database}`} as user "${user}"`
+}

@@ -1,0 +1,68 @@
+import type * as Driver from 'mysql2/promise'
+import { ConnectError } from '../../connect/api/errors.ts'
+import { isError, messageOf } from '../../src/base/errors.ts'
+import { loadDriver } from '../common/drivers.ts'
+import { hasDriverCode, isSocketFailure } from '../common/driver-errors.ts'
+import { describeAddress, tlsOptionsOf, type DatabaseAddress } from './database-address.ts'
+
+const UNAVAILABLE_CODES = [
+  'PROTOCOL_CONNECTION_LOST',
+  'ER_SERVER_SHUTDOWN',
+  'ER_CON_COUNT_ERROR',
+  'ER_CONNECTION_KILLED',
+]
+/** The driver gives these errors no code. */
+const LOST_MESSAGES = /connection is in closed state|^This socket has been ended/
+
+/**
+ * Opens a connection to MySQL or MariaDB that returns BIGINT, DECIMAL, JSON and temporal values as
+ * text, because the driver would round them. Rejects with a `ConnectError` whose `cause` is the
+ * driver's error.
+ */
+export async function connectMysql(
+  address: DatabaseAddress,
+  more: Driver.ConnectionOptions = {},
+): Promise<Driver.Connection> {
+  const mysql = await loadDriver<typeof Driver>('MySQL', 'mysql2', '/promise')
+  const { host, port, user, password, database, sslMode } = address
+  const tls = tlsOptionsOf(address) as Driver.SslOptions | null
+  try {
+    const connection = await mysql.createConnection({
+      host,
+      port,
+      user,
+      password,
+      database: database ?? undefined,
+      ssl: tls === null ? undefined : { ...tls, verifyIdentity: sslMode === 'verify-full' },
+      connectTimeout: address.connectTimeoutMs,
+      charset: 'utf8mb4',
+      supportBigNumbers: true,
+      bigNumberStrings: true,
+      dateStrings: true,
+      jsonStrings: true,
+      ...more,
+    })
+    // An idle connection's failure also rejects the next query.
+    connection.on('error', () => undefined)
+    return connection
+  } catch (error) {
+    if (sslMode === 'prefer' && hasDriverCode(error, 'HANDSHAKE_NO_SSL_SUPPORT')) {
+      return await connectMysql({ ...address, sslMode: 'disable' }, more)
+    }
+    throw new ConnectError(
+      `Cannot connect to MySQL at ${describeAddress(address)}: ${messageOf(error)}`,
+      { cause: error },
+    )
+  }
+}
+
+/** Whether reconnecting may help. Looks through `cause`. */
+export function isMysqlUnavailable(error: unknown): boolean {
+  if (!isError(error)) return false
+  if (isSocketFailure(error) || hasDriverCode(error, ...UNAVAILABLE_CODES)) return true
+  return LOST_MESSAGES.test(error.message) || isMysqlUnavailable(error.cause)
+}
+
+export function quoteMysqlName(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``
+}

@@ -1,0 +1,67 @@
+import type * as Driver from 'pg'
+import { ConnectError } from '../../connect/api/errors.ts'
+import { isError, messageOf } from '../../src/base/errors.ts'
+import { loadDriver } from '../common/drivers.ts'
+import { isSocketFailure } from '../common/driver-errors.ts'
+import { describeAddress, tlsOptionsOf, type DatabaseAddress } from './database-address.ts'
+
+/** SQLSTATE values for a broken connection, a shutdown, a startup and too many connections. */
+const UNAVAILABLE_STATES = /^(?:08|57P0[123]|53300)/
+/** The driver gives these errors no code. */
+const LOST_MESSAGES = /^Connection terminated|is not queryable$|^timeout expired$/
+/** The driver's parsers round BIGINT in JSON and drop microseconds, so values stay as text. */
+const AS_TEXT = { getTypeParser: () => (text: string) => text }
+
+/**
+ * Opens a connection whose results are PostgreSQL's text output in UTC, with ISO dates and exact
+ * floats. Rejects with a `ConnectError` whose `cause` is the driver's error.
+ */
+export async function connectPostgres(
+  address: DatabaseAddress,
+  more: Driver.ClientConfig & { readonly replication?: 'database' } = {},
+): Promise<Driver.Client> {
+  const { default: pg } = await loadDriver<{ default: typeof Driver }>('PostgreSQL', 'pg')
+  const { host, port, user, password, database, sslMode } = address
+  const client = new pg.Client({
+    host,
+    port,
+    user,
+    // A function stops the driver from falling back on PGPASSWORD and ~/.pgpass.
+    password: () => password,
+    database: database ?? user,
+    ssl: tlsOptionsOf(address) ?? false,
+    connectionTimeoutMillis: address.connectTimeoutMs,
+    keepAlive: true,
+    application_name: 'Kafkette Connect',
+    options: '-c TimeZone=UTC -c DateStyle=ISO -c extra_float_digits=3 -c bytea_output=hex',
+    types: AS_TEXT,
+    ...more,
+  })
+  // An idle connection's failure also rejects the next query.
+  client.on('error', () => undefined)
+  try {
+    await client.connect()
+    return client
+  } catch (error) {
+    await client.end()
+    if (sslMode === 'prefer' && messageOf(error).includes('does not support SSL')) {
+      return await connectPostgres({ ...address, sslMode: 'disable' }, more)
+    }
+    throw new ConnectError(
+      `Cannot connect to PostgreSQL at ${describeAddress(address)}: ${messageOf(error)}`,
+      { cause: error },
+    )
+  }
+}
+
+/** Whether reconnecting may help. Looks through `cause`. */
+export function isPostgresUnavailable(error: unknown): boolean {
+  if (!isError(error)) return false
+  if (isSocketFailure(error) || LOST_MESSAGES.test(error.message)) return true
+  const state = 'code' in error ? String(error.code) : ''
+  return UNAVAILABLE_STATES.test(state) || isPostgresUnavailable(error.cause)
+}
+
+export function quotePostgresName(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`
+}
