@@ -23,7 +23,7 @@ export function createServer(distribution: Distribution): Promise<LocalCluster> 
 }
 
 /** Creates an admin client with short backoffs, and timeouts long enough for a large node. */
-export function adminOf(server: LocalCluster): Admin & AsyncDisposable {
+export function adminOf(server: Pick<LocalCluster, 'bootstrapServers'>): Admin & AsyncDisposable {
   const ports = realPorts()
   const admin = new Admin(
     {

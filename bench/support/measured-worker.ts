@@ -13,6 +13,7 @@ export async function startWorker(
   directory: string,
   bootstrapServers: string,
   group: string,
+  more: Properties = {},
 ): Promise<{ readonly worker: ConnectWorker; readonly readyMs: number }> {
   const properties = {
     'bootstrap.servers': bootstrapServers,
@@ -25,6 +26,7 @@ export async function startWorker(
     'config.storage.replication.factor': '1',
     'offset.storage.replication.factor': '1',
     'status.storage.replication.factor': '1',
+    ...more,
   }
   const options = { directory, properties, port: await findFreePort(HOST), pollMs: POLL_MS }
   const startMs = performance.now()
@@ -33,14 +35,24 @@ export async function startWorker(
 }
 
 export async function putConnector(
-  { url }: ConnectWorker,
+  worker: ConnectWorker,
   name: string,
   config: Properties,
 ): Promise<void> {
-  const response = await fetch(`${url}/connectors/${name}/config`, {
-    method: 'PUT',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ name, ...config }),
+  await callWorker(worker, 'PUT', `connectors/${name}/config`, { name, ...config })
+}
+
+/** Returns the body of the response. Rejects if its status is an error. */
+export async function callWorker(
+  { url }: ConnectWorker,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<string> {
+  const response = await fetch(`${url}/${path}`, {
+    method,
+    ...(body && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
   })
   if (!response.ok) throw new KafketteError('CONNECT_REST', await response.text())
+  return await response.text()
 }

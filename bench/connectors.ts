@@ -1,0 +1,71 @@
+// Measures the connectors against real servers: change data capture against Java Debezium, and the
+// sinks against a loop that passes ready rows to the same driver in batches of the same size.
+// Each worker is a process, and the broker runs in this one.
+//
+//   npm run bench connectors -- [--only NAMES] [--rows N] [--pairs N] [--memory]
+import { Command } from 'commander'
+import { installServers } from '../chaos/servers/server-software.ts'
+import { startCluster } from '../fixture/index.ts'
+import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
+import { CAPTURED_DATABASES } from './connectors/captured-databases.ts'
+import { captureMemory, compareCapture } from './connectors/change-capture.ts'
+import { ConnectorBench } from './connectors/connector-bench.ts'
+import { compareSink, sinkMemory } from './connectors/sink-speed.ts'
+import { SINK_TARGETS } from './connectors/sink-targets.ts'
+import { contenders } from './support/contenders.ts'
+import type { Figures } from './support/figures.ts'
+import { positiveInteger } from './support/options.ts'
+import { showProgress } from './support/progress.ts'
+
+const NAMES = [...Object.keys(CAPTURED_DATABASES), ...Object.keys(SINK_TARGETS)]
+const program = new Command('connectors')
+  .option('--only <names>', `a comma-separated subset of ${NAMES.join(', ')}`, NAMES.join())
+  .option(
+    '--rows <n>',
+    'rows per run, rounded up to a multiple of 30,000',
+    positiveInteger,
+    300_000,
+  )
+  .option('--pairs <n>', 'measured pairs of runs, after one pair to warm up', positiveInteger, 3)
+  .option('--memory', 'measure peak memory for 100,000 and 1,000,000 rows instead of speed')
+  .parse(process.argv.slice(3), { from: 'user' })
+const options = program.opts<{ only: string; rows: number; pairs: number; memory?: true }>()
+const names = options.only.split(',')
+const unknown = names.find((name) => !NAMES.includes(name))
+if (unknown !== undefined) program.error(`Unknown name "${unknown}": use ${NAMES.join(', ')}`)
+
+await installServers()
+const distributions = await contenders(true)
+const directory = temporaryDirectory()
+try {
+  await using cluster = await startCluster({ registry: {} })
+  const rows = Math.ceil(options.rows / 30_000) * 30_000
+  const bench = new ConnectorBench({
+    cluster,
+    directory,
+    distributions,
+    rows,
+    pairs: options.pairs,
+  })
+  const measureCapture = options.memory ? captureMemory : compareCapture
+  const measureSink = options.memory ? sinkMemory : compareSink
+  for (const [name, start] of Object.entries(CAPTURED_DATABASES)) {
+    if (!names.includes(name)) continue
+    await using database = await start()
+    report(name, await measureCapture(bench, database))
+  }
+  for (const [name, start] of Object.entries(SINK_TARGETS)) {
+    if (!names.includes(name)) continue
+    await using target = await start()
+    report(name, await measureSink(bench, target))
+  }
+} finally {
+  removeDirectory(directory)
+}
+
+function report(name: string, figures: Figures): void {
+  showProgress('')
+  console.table(
+    Object.fromEntries(Object.entries(figures).map(([what, value]) => [what, { [name]: value }])),
+  )
+}

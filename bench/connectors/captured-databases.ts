@@ -1,0 +1,97 @@
+import type { Properties } from '../../chaos/process/properties.ts'
+import { startMysql, startPostgres } from '../../chaos/servers/database-servers.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../chaos/servers/external-server.ts'
+import type { DatabaseAddress } from '../../connectors/databases/database-address.ts'
+import { connectMysql } from '../../connectors/databases/mysql.ts'
+import { connectPostgres } from '../../connectors/databases/postgres.ts'
+import { NOTE } from './orders.ts'
+
+export const TRANSACTION_ROWS = 1000
+
+/** A database with tables of orders in the schema `shop`. */
+export interface CapturedDatabase extends AsyncDisposable {
+  createTable(name: string): Promise<unknown>
+  /** Inserts TRANSACTION_ROWS rows, whose IDs follow `afterId`. */
+  insert(table: string, afterId: number): Promise<unknown>
+  connector(name: string, bootstrapServers: string): Properties
+  /** Frees what a deleted connector has left in the database. */
+  cleanUp(name: string): Promise<unknown>
+}
+
+export const CAPTURED_DATABASES: Readonly<Record<string, () => Promise<CapturedDatabase>>> = {
+  'cdc-postgres': capturedPostgres,
+  'cdc-mysql': capturedMysql,
+}
+
+export function addressOf({ port }: ExternalServer, database: string | null): DatabaseAddress {
+  const login = { host: '127.0.0.1', port, user: USER, password: PASSWORD, database }
+  return { ...login, sslMode: 'disable', tls: {}, connectTimeoutMs: 10_000 }
+}
+
+async function capturedPostgres(): Promise<CapturedDatabase> {
+  const server = await startPostgres()
+  const client = await connectPostgres(addressOf(server, 'postgres'))
+  await client.query('CREATE SCHEMA shop')
+  return {
+    createTable: (name) => client.query(createTableSql(name, 'TIMESTAMP')),
+    insert: (table, afterId) =>
+      client.query(insertSql(table, afterId, `generate_series(1, ${TRANSACTION_ROWS}) AS n`)),
+    connector: (name) => ({
+      ...commonSettings(server, name),
+      'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+      'database.dbname': 'postgres',
+      'plugin.name': 'pgoutput',
+      'slot.name': name,
+    }),
+    cleanUp: (name) =>
+      client.query(
+        'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND slot_name <> $1',
+        [name],
+      ),
+    [Symbol.asyncDispose]: () => client.end().then(() => server.stop()),
+  }
+}
+
+async function capturedMysql(): Promise<CapturedDatabase> {
+  const server = await startMysql()
+  const client = await connectMysql(addressOf(server, null))
+  const numbers = Array.from({ length: TRANSACTION_ROWS }, (_, index) => `(${index + 1})`)
+  await client.query('CREATE DATABASE shop')
+  await client.query('CREATE TABLE shop.numbers (n INT PRIMARY KEY)')
+  await client.query(`INSERT INTO shop.numbers VALUES ${numbers.join()}`)
+  return {
+    createTable: (name) => client.query(createTableSql(name, 'DATETIME(6)')),
+    insert: (table, afterId) => client.query(insertSql(table, afterId, 'shop.numbers')),
+    connector: (name, bootstrapServers) => ({
+      ...commonSettings(server, name),
+      'connector.class': 'io.debezium.connector.mysql.MySqlConnector',
+      'database.server.id': String(100 + Number(name.replaceAll(/\D/g, ''))),
+      'database.ssl.mode': 'disabled',
+      'database.allowPublicKeyRetrieval': 'true',
+      'schema.history.internal.kafka.bootstrap.servers': bootstrapServers,
+      'schema.history.internal.kafka.topic': `${name}-history`,
+    }),
+    cleanUp: () => Promise.resolve(),
+    [Symbol.asyncDispose]: () => client.end().then(() => server.stop()),
+  }
+}
+
+function commonSettings({ port }: ExternalServer, name: string): Properties {
+  return {
+    'database.hostname': '127.0.0.1',
+    'database.port': String(port),
+    'database.user': USER,
+    'database.password': PASSWORD,
+    'topic.prefix': name,
+  }
+}
+
+function createTableSql(name: string, timestampType: string): string {
+  return `CREATE TABLE shop.${name} (id BIGINT PRIMARY KEY, customer VARCHAR(40) NOT NULL,
+    quantity INT NOT NULL, amount DECIMAL(12, 2), created ${timestampType}, note VARCHAR(200))`
+}
+
+function insertSql(table: string, afterId: number, numbers: string): string {
+  return `INSERT INTO shop.${table} SELECT ${afterId} + n, CONCAT('customer-', n), n % 10, n * 1.25,
+    LOCALTIMESTAMP(6), '${NOTE}' FROM ${numbers}`
+}

@@ -1,0 +1,111 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { ConnectWorker } from '../../chaos/process/connect-worker.ts'
+import { median, rounded, type Figures } from '../support/figures.ts'
+import { adminOf, endOffsets } from '../support/measured-server.ts'
+import { callWorker, putConnector } from '../support/measured-worker.ts'
+import { showProgress } from '../support/progress.ts'
+import { TRANSACTION_ROWS, type CapturedDatabase } from './captured-databases.ts'
+import { MEMORY_ROWS, watchRun, type ConnectorBench, type RunFigures } from './connector-bench.ts'
+
+const PHASES = ['snapshot', 'streaming'] as const
+type CaptureRun = Readonly<Record<(typeof PHASES)[number], RunFigures>>
+
+/** Runs Kafkette's connector and Java's in turn, each on a worker that stays up. */
+export async function compareCapture(
+  bench: ConnectorBench,
+  database: CapturedDatabase,
+): Promise<Figures> {
+  const { rows, pairs } = bench.options
+  const table = await filledTable(bench, database, rows)
+  await using ours = await bench.startWorker('kafkette')
+  await using java = await bench.startWorker('java')
+  const runs = { Kafkette: [] as CaptureRun[], Java: [] as CaptureRun[] }
+  for (let pair = 0; pair <= pairs; pair += 1) {
+    showProgress(`Change data capture: pair ${pair} of ${pairs}`)
+    runs.Kafkette.push(await capture(bench, database, ours, table, rows))
+    runs.Java.push(await capture(bench, database, java, table, rows))
+  }
+  const figures: Record<string, number> = {}
+  for (const [name, [, ...measured]] of Object.entries(runs)) {
+    for (const phase of PHASES) {
+      const rates = measured.map((run) => run[phase].rowsPerSecond)
+      figures[`${name} ${phase}, rows/s`] = Math.round(median(rates))
+      const cpuMicros = median(measured.map((run) => run[phase].cpuMicros))
+      figures[`${name} ${phase}, CPU µs per row`] = rounded(cpuMicros)
+    }
+    figures[`${name} peak memory, MiB`] = Math.max(...measured.map(peakMibOf))
+  }
+  return figures
+}
+
+export async function captureMemory(
+  bench: ConnectorBench,
+  database: CapturedDatabase,
+): Promise<Figures> {
+  const figures: Record<string, number> = {}
+  for (const rows of MEMORY_ROWS) {
+    const table = await filledTable(bench, database, rows)
+    await using worker = await bench.startWorker('kafkette')
+    const run = await capture(bench, database, worker, table, rows)
+    figures[`peak memory for ${rows} rows, MiB`] = peakMibOf(run)
+  }
+  return figures
+}
+
+/** Snapshots `table`, and then streams a backlog of inserts that built up while it was stopped. */
+async function capture(
+  bench: ConnectorBench,
+  database: CapturedDatabase,
+  worker: ConnectWorker,
+  table: string,
+  rows: number,
+): Promise<CaptureRun> {
+  const { cluster } = bench.options
+  const name = bench.newName()
+  const topics = [table, name].map((each) => `${name}.shop.${each}`)
+  await using admin = adminOf(cluster)
+  await admin.createTopics(topics.map((name) => ({ name, partitions: 1, replicationFactor: 1 })))
+  const watch = (index: number, count: number): Promise<RunFigures> =>
+    watchRun(worker, name, count, async () => {
+      const [end = 0] = await endOffsets(admin, [{ name: topics[index] ?? '', partitions: 1 }])
+      return end - index * TRANSACTION_ROWS
+    })
+  await database.createTable(name)
+  await putConnector(worker, name, {
+    ...database.connector(name, cluster.bootstrapServers),
+    'table.include.list': `shop.${table},shop.${name}`,
+  })
+  const snapshot = await watch(0, rows)
+  // A streamed record makes sure that the stored offset is past the snapshot.
+  await database.insert(name, 0)
+  while (
+    (await endOffsets(admin, [{ name: topics[1] ?? '', partitions: 1 }]))[0] !== TRANSACTION_ROWS
+  )
+    await pause(50)
+  await callWorker(worker, 'PUT', `connectors/${name}/stop`)
+  while (!(await callWorker(worker, 'GET', `connectors/${name}/status`)).includes('"tasks":[]'))
+    await pause(50)
+  for (let id = TRANSACTION_ROWS; id <= rows; id += TRANSACTION_ROWS)
+    await database.insert(name, id)
+  await callWorker(worker, 'PUT', `connectors/${name}/resume`)
+  const streaming = await watch(1, rows)
+  await callWorker(worker, 'DELETE', `connectors/${name}`)
+  await database.cleanUp(name)
+  await admin.deleteTopics(topics)
+  return { snapshot, streaming }
+}
+
+async function filledTable(
+  bench: ConnectorBench,
+  database: CapturedDatabase,
+  rows: number,
+): Promise<string> {
+  const table = bench.newName()
+  await database.createTable(table)
+  for (let id = 0; id < rows; id += TRANSACTION_ROWS) await database.insert(table, id)
+  return table
+}
+
+function peakMibOf({ snapshot, streaming }: CaptureRun): number {
+  return Math.round(Math.max(snapshot.peakMib, streaming.peakMib))
+}

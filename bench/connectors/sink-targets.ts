@@ -1,0 +1,12 @@
+import { mysqlTarget, postgresTarget, sqliteTarget } from './database-targets.ts'
+import type { SinkTarget } from './orders.ts'
+import { hdfsTarget, openSearchTarget, s3Target } from './storage-targets.ts'
+
+export const SINK_TARGETS: Readonly<Record<string, () => Promise<SinkTarget>>> = {
+  postgres: postgresTarget,
+  mysql: mysqlTarget,
+  sqlite: sqliteTarget,
+  opensearch: openSearchTarget,
+  s3: s3Target,
+  hdfs: hdfsTarget,
+}
