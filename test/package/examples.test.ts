@@ -15,6 +15,7 @@ const SUITES = [
     /^Tests: +2 passed/m,
   ],
   ['connect-pipeline', `npx vitest run ${TIMEOUT}`, /Tests +1 passed/],
+  ['sqlite-avro', 'node copy.mjs', /warehouse:[^]*'crème brûlée' +│ 650[^]*'a lamp' +│ null/],
   ['connector-package', `npx vitest run ${TIMEOUT}`, /Tests +3 passed/],
 ] as const
 
@@ -87,7 +88,7 @@ it('examples/connector-package runs as a plugin of a worker', async () => {
 
 it('every example has a test', () => {
   const here = [...SUITES.map(([name]) => name), 'mocha-kafkajs', 'nestjs', 'connect']
-  const elsewhere = ['vitest-kafkajs', 'jest-kafkajs', 'java', 'python', 'chaos']
+  const elsewhere = ['vitest-kafkajs', 'jest-kafkajs', 'java', 'python', 'chaos', 'postgres-cdc']
   expect(readdirSync(join(ROOT, 'examples')).sort()).toEqual(
     ['README.md', ...here, ...elsewhere].sort(),
   )

@@ -8,14 +8,20 @@ import { NODE_RELEASES, pinned, TOOLS, workspace, WORKSPACE_VARIABLE } from './w
 
 /** Packs the build and installs it once, for the tests that need no installation of their own. */
 export default async function setup() {
-  process.env[WORKSPACE_VARIABLE] = mkdtempSync(join(tmpdir(), 'kafkette-package-'))
+  const removeWorkspace = packIntoWorkspace()
   installTools()
-  cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
-  npm(ROOT, 'pack', '--ignore-scripts', '--pack-destination', workspace('kafkette'))
   const shared = await UserProject.install(
     pinned('kafkajs', '@platformatic/kafka', 'vitest', 'jest', 'typescript', '@types/node'),
   )
   renameSync(shared.path, workspace('shared'))
+  return removeWorkspace
+}
+
+/** Creates the workspace with the tarball and the examples. Returns a function that removes it. */
+export function packIntoWorkspace() {
+  process.env[WORKSPACE_VARIABLE] = mkdtempSync(join(tmpdir(), 'kafkette-package-'))
+  cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
+  npm(ROOT, 'pack', '--ignore-scripts', '--pack-destination', workspace('kafkette'))
   return () => rmSync(workspace(), { recursive: true, force: true })
 }
 
