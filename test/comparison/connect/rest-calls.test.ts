@@ -48,12 +48,15 @@ describe.skipIf(kafka === null).each([
 
   beforeAll(
     async () => {
-      ours = await playCases(startOurWorker, kind, workers, testCases)
+      // Both runs mostly wait for rebalances and offset commits, so they can overlap.
+      const ownRun = playCases(startOurWorker, kind, workers, testCases)
       let open = testCases
       for (let run = 1; run <= JAVA_RUNS && open.length > 0; run += 1) {
         // A case can depend on the topics and offsets that earlier cases created.
         const prefix = testCases.slice(0, testCases.indexOf(open.at(-1)!) + 1)
-        const transcript = await playCases(javaWorkerStarter(kafka!), kind, workers, prefix)
+        const javaRun = playCases(javaWorkerStarter(kafka!), kind, workers, prefix)
+        const [own, transcript] = await Promise.all([ownRun, javaRun])
+        ours = own
         for (const testCase of open) java[testCase] = transcript[testCase]!
         open = open.filter((testCase) => differingCalls(testCase).length > 0)
         for (const testCase of open) {
