@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest'
+import { ConnectorSettings } from '../../../../connectors/common/connector-settings.ts'
+import { DRIVER_VERSIONS } from '../../../../connectors/common/drivers.ts'
+import { manifest } from '../../../../tools/build/manifest.ts'
+
+const settings = new ConnectorSettings({
+  settings: { prefix: { type: 'string' }, size: { type: 'int', default: 1 } },
+  families: ['mask.*.chars'],
+  renamed: { 'server.name': 'prefix', 'old.size': 'size' },
+  ineffective: [{ names: 'pool.* threads', reason: 'There is one connection.' }],
+  unsupported: [{ names: 'hive', accepted: ['false'], reason: 'There is no metastore.' }],
+  check: ({ size }) => (size > 9 ? [{ name: 'size', message: 'size is too large' }] : []),
+})
+
+describe('connector settings', () => {
+  it('read an older name, unless the current one is set', () => {
+    expect(settings.read({ 'server.name': 'a', 'old.size': '2' })).toEqual({ prefix: 'a', size: 2 })
+    const both = { 'server.name': 'a', prefix: 'b' }
+    expect(settings.read(both).prefix).toBe('b')
+    expect(settings.warnings(both)).toEqual([
+      'server.name has no effect, because prefix replaces it',
+    ])
+  })
+
+  it('require a setting under one of its names', () => {
+    expect(settings.config.problemWith('server.name', 'a')).toBeNull()
+    expect(settings.problems({})).toMatchObject([{ name: 'prefix' }])
+    expect(() => settings.read({})).toThrow('"prefix"')
+  })
+
+  it('reject an unsupported setting unless it requests nothing', () => {
+    expect(settings.problems({ prefix: 'a', hive: ' FALSE ' })).toEqual([])
+    expect(() => settings.read({ prefix: 'a', hive: 'true' })).toThrow(
+      'hive is not supported. There is no metastore.',
+    )
+  })
+
+  it('warn about an ineffective setting', () => {
+    expect(settings.warnings({ 'pool.size': '5', poolsize: '5' })).toEqual([
+      'pool.size has no effect. There is one connection.',
+    ])
+  })
+
+  it('check combinations only if every value is valid', () => {
+    expect(settings.problems({ prefix: 'a', size: '10' })).toMatchObject([{ name: 'size' }])
+    expect(settings.problems({ prefix: 'a', size: 'ten' })).toEqual([])
+  })
+
+  it('know the names that are not in the definition', () => {
+    const names = ['mask.4.chars', 'threads', 'hive', 'mask', 'other']
+    expect(names.filter((name) => settings.knows(name))).toEqual(names.slice(0, 3))
+  })
+})
+
+it('the drivers are optional peers, and their install commands name the tested versions', () => {
+  const { vitest: _, ...peers } = manifest.peerDependencies
+  expect(Object.keys(DRIVER_VERSIONS)).toEqual(Object.keys(peers))
+  expect(manifest.devDependencies).toMatchObject(DRIVER_VERSIONS)
+})
