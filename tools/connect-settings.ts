@@ -56,7 +56,7 @@ function without(def: ConfigDef, other: ConfigDef): readonly ConfigKey[] {
   return [...def.keys.values()].filter(({ name }) => !other.keys.has(name))
 }
 
-function table(keys: readonly ConfigKey[]): readonly string[] {
+export function table(keys: readonly ConfigKey[]): readonly string[] {
   return [
     '| setting | type | default | importance | description |',
     '| --- | --- | --- | --- | --- |',

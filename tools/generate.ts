@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
 import { connectSettings } from './connect-settings.ts'
+import { connectorSettingsPage } from './connector-settings.ts'
 import { controlApi } from './control-api.ts'
 import { eventKinds, eventReference } from './event-reference.ts'
 import { faultReference } from './fault-reference.ts'
@@ -22,6 +23,7 @@ files.set('broker/config/config-keys.ts', generateConfigKeys())
 files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())
 files.set('docs/reference/connect-settings.md', connectSettings())
+files.set('docs/reference/connectors/settings.md', connectorSettingsPage())
 files.set('docs/reference/settings.md', settingReference())
 files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
