@@ -208,6 +208,7 @@ const EDGES = [
   'chaos/mutants',
   'chaos/process',
   'chaos/real',
+  'chaos/servers',
   'scenarios',
   'bench',
   'tools',

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ConnectorSettings } from '../../../../connectors/common/connector-settings.ts'
 import { DRIVER_VERSIONS } from '../../../../connectors/common/drivers.ts'
+import { bundledPlugins } from '../../../../connectors/index.ts'
 import { manifest } from '../../../../tools/build/manifest.ts'
 
 const settings = new ConnectorSettings({
@@ -56,4 +57,13 @@ it('the drivers are optional peers, and their install commands name the tested v
   const { vitest: _, ...peers } = manifest.peerDependencies
   expect(Object.keys(DRIVER_VERSIONS)).toEqual(Object.keys(peers))
   expect(manifest.devDependencies).toMatchObject(DRIVER_VERSIONS)
+})
+
+it('the bundled plugins enforce every list of valid values that they declare', () => {
+  const unchecked = bundledPlugins.flatMap(({ className, config }) =>
+    [...config.keys.values()]
+      .filter(({ name, valid }) => valid?.includes('[') && config.problemWith(name, '?') === null)
+      .map(({ name }) => `${className}: ${name}`),
+  )
+  expect(unchecked).toEqual([])
 })
