@@ -371,9 +371,17 @@ export interface HeaderConverterPlugin extends PluginBase {
   create(properties: Properties): HeaderConverter
 }
 
+export interface TransformContext {
+  /** Logs a warning for the task. During `create`, it reports a setting that has no effect. */
+  warn(message: string): void
+}
+
 export interface TransformPlugin extends PluginBase {
   readonly kind: 'transform'
-  create(properties: Properties): Transform
+  /** A worker always passes `context`. */
+  create(properties: Properties, context?: TransformContext): Transform
+  /** Whether a setting that is not in `config` is valid. The worker warns about the others. */
+  knowsSetting?(name: string): boolean
 }
 
 export interface PredicatePlugin extends PluginBase {

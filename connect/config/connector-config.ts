@@ -73,6 +73,7 @@ function parse(properties: Properties, plugins: Plugins, log: WorkerLogger): Con
   const name = config.string('name')
   plugin.config.parse(properties)
   warnAboutUnknownSettings(properties, def, plugin, log)
+  warnAboutUnknownAliasSettings(properties, config, plugins, log)
   const sink = plugin.kind === 'sink' ? topicsOf(config) : { topics: [], topicsPattern: null }
   return {
     name,
@@ -121,5 +122,34 @@ function warnAboutUnknownSettings(
     if (known.has(name) || PASS_THROUGH_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
     if (plugin.knowsSetting?.(name) === true) continue
     log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
+  }
+}
+
+function warnAboutUnknownAliasSettings(
+  properties: Properties,
+  config: Config,
+  plugins: Plugins,
+  log: WorkerLogger,
+): void {
+  for (const kind of ['transform', 'predicate'] as const) {
+    const common = [
+      'type',
+      'plugin.version',
+      ...(kind === 'transform' ? ['predicate', 'negate'] : []),
+    ]
+    // An alias may contain dots, so a setting belongs to the longest prefix that it has.
+    const prefixes = config.list(`${kind}s`).map((alias) => `${kind}s.${alias}.`)
+    prefixes.sort((a, b) => b.length - a.length)
+    for (const name of Object.keys(properties)) {
+      const prefix = prefixes.find((each) => name.startsWith(each))
+      if (prefix === undefined) continue
+      const plugin = plugins.lookUp([kind], (properties[`${prefix}type`] ?? '').trim())
+      if (plugin === null) continue
+      const setting = name.slice(prefix.length)
+      const known = [...common, ...plugin.config.keys.keys()]
+      if (known.includes(setting)) continue
+      if (plugin.kind === 'transform' && plugin.knowsSetting?.(setting) === true) continue
+      log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(setting, known)}`)
+    }
   }
 }

@@ -9,6 +9,7 @@ import type {
   Predicate,
   Properties,
   Transform,
+  TransformContext,
 } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { withConverterDefaults } from '../config/converter-defaults.ts'
@@ -35,6 +36,7 @@ export function createTaskPlugins(
   connector: ConnectorConfig,
   plugins: Plugins,
   context = QUIET,
+  transformContext: TransformContext = QUIET,
 ): TaskPlugins {
   const { properties } = connector
   return {
@@ -42,7 +44,7 @@ export function createTaskPlugins(
     valueConverter: converterOf(worker, properties, plugins, 'value.converter', context),
     headerConverter: headerConverterOf(worker, properties, plugins),
     transforms: aliasesOf(connector, 'transforms').map((alias) =>
-      transformOf(alias, connector, plugins),
+      transformOf(alias, connector, plugins, context, transformContext),
     ),
   }
 }
@@ -125,6 +127,8 @@ function transformOf(
   alias: string,
   connector: ConnectorConfig,
   plugins: Plugins,
+  whileCreated: ConverterContext,
+  whileRunning: TransformContext,
 ): NamedPlugin<Transform> {
   const prefix = `transforms.${alias}.`
   const { type, predicate, negate, ...settings } = withPrefix(connector.properties, prefix)
@@ -132,7 +136,10 @@ function transformOf(
     throw new ConfigError(`transforms lists "${alias}", but ${prefix}type is missing`)
   }
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
-  const transform = withErrorPrefix(alias, () => plugin.create(settings))
+  let context = whileCreated
+  const warn = (message: string): void => context.warn(`transform "${alias}": ${message}`)
+  const transform = withErrorPrefix(alias, () => plugin.create(settings, { warn }))
+  context = whileRunning
   if (predicate === undefined) {
     if (negate === undefined) return { className: plugin.className, instance: transform }
     throw new ConfigError(`${prefix}negate is set, but ${prefix}predicate is not`)

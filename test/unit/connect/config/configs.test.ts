@@ -180,6 +180,25 @@ describe('the settings of a connector', () => {
     ])
   })
 
+  it('warn of unknown names for transforms and predicates', () => {
+    const properties = {
+      ...SOURCE,
+      transforms: 'a,a.b',
+      'transforms.a.type': 'org.apache.kafka.connect.transforms.HoistField$Value',
+      'transforms.a.field': 'line',
+      'transforms.a.predicate': 'p',
+      'transforms.a.b.type': 'org.apache.kafka.connect.transforms.Flatten$Value',
+      'transforms.a.b.delimeter': '_',
+      predicates: 'p',
+      'predicates.p.type': 'org.apache.kafka.connect.transforms.predicates.RecordIsTombstone',
+      'predicates.p.negate': 'true',
+    }
+    expect(told((voice) => parseConnectorConfig(properties, plugins, voice))).toEqual([
+      'unknown setting "transforms.a.b.delimeter" (did you mean "delimiter"?)',
+      'unknown setting "predicates.p.negate"',
+    ])
+  })
+
   it('treat errors.retry.timeout=-1 as unlimited', () => {
     const { errors } = connector({ ...SOURCE, 'errors.retry.timeout': '-1' })
     expect(errors.retryTimeoutMs).toBe(Infinity)
