@@ -108,8 +108,8 @@ export class ConnectorPair implements AsyncDisposable {
   async expectSameRecords(topic: string, options: ComparisonOptions): Promise<ChangeRecord[]> {
     const { java, ours } = await this.read(topic, options.count)
     const differences = differencesBetween(java, ours, options.masks)
-    const message = `${differences.length} differences in ${topic}`
-    expect(differences.slice(0, MAX_SHOWN_DIFFERENCES), message).toEqual([])
+    const shown = differences.slice(0, MAX_SHOWN_DIFFERENCES)
+    expect(shown, `${differences.length} differences in ${topic}`).toEqual([])
     return ours
   }
 
@@ -146,7 +146,7 @@ export class WorkerPair {
     const ours = resources.adopt(await startCluster({ ...options, connect: {} }), (k) => k.stop())
     const java = resources.adopt(await startCluster(options), (k) => k.stop())
     const worker = await startJavaWorker(java, directory)
-    resources.defer(async () => void (await worker.stop('SIGKILL')))
+    resources.defer(() => worker.stop('SIGKILL'))
     return new WorkerPair(
       new Side('java', java, worker.url),
       new Side('ours', ours, ours.connect.url),
