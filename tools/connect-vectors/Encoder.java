@@ -11,9 +11,12 @@ import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Header;
 
 /** Encodes Connect data as JSON with each value's Java class. Schemas are indexes into a table. */
 final class Encoder {
@@ -91,6 +94,31 @@ final class Encoder {
             for (Field field : struct.schema().fields()) values.add(value(struct.getWithoutDefault(field.name())));
         } else {
             throw new IllegalArgumentException("no form for " + value.getClass());
+        }
+        return node;
+    }
+
+    /** Returns the fields that differ from `before`, or all fields if it is null. */
+    ObjectNode record(ConnectRecord<?> record, ConnectRecord<?> before) {
+        ObjectNode node = JSON.objectNode();
+        if (before == null || !Objects.equals(record.topic(), before.topic())) node.put("topic", record.topic());
+        if (before != null && !Objects.equals(record.kafkaPartition(), before.kafkaPartition())) {
+            node.put("partition", record.kafkaPartition());
+        }
+        if (before == null || !Objects.equals(record.timestamp(), before.timestamp())) {
+            node.put("timestamp", record.timestamp());
+        }
+        if (before == null || record.keySchema() != before.keySchema()) node.set("keySchema", schema(record.keySchema()));
+        if (before == null || record.key() != before.key()) node.set("key", value(record.key()));
+        if (before == null || record.valueSchema() != before.valueSchema()) {
+            node.set("valueSchema", schema(record.valueSchema()));
+        }
+        if (before == null || record.value() != before.value()) node.set("value", value(record.value()));
+        if (before == null || !record.headers().equals(before.headers())) {
+            ArrayNode headers = node.putArray("headers");
+            for (Header header : record.headers()) {
+                headers.addArray().add(header.key()).add(schema(header.schema())).add(value(header.value()));
+            }
         }
         return node;
     }

@@ -5,8 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
-import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
@@ -32,7 +30,7 @@ final class TransformVectors {
             ObjectNode all = Encoder.JSON.objectNode();
             ObjectNode inputs = Encoder.JSON.objectNode();
             TransformVectors vectors = files.get(file);
-            vectors.records.forEach((name, record) -> inputs.set(name, vectors.record(record, null)));
+            vectors.records.forEach((name, record) -> inputs.set(name, vectors.encoder.record(record, null)));
             all.set("records", inputs);
             all.set("cases", results.get(file));
             all.set("schemas", vectors.encoder.schemas());
@@ -65,31 +63,9 @@ final class TransformVectors {
                 return Encoder.JSON.booleanNode(((Predicate<SinkRecord>) predicate).test(input));
             }
             SinkRecord output = ((Transformation<SinkRecord>) plugin).apply(input);
-            return output == null ? Encoder.JSON.nullNode() : record(output, input);
+            return output == null ? Encoder.JSON.nullNode() : encoder.record(output, input);
         } catch (RuntimeException error) {
             return encoder.error(error);
         }
-    }
-
-    /** Returns the fields that differ from `before`, or all fields if it is null. */
-    private ObjectNode record(SinkRecord record, SinkRecord before) {
-        ObjectNode node = Encoder.JSON.objectNode();
-        if (before == null || !Objects.equals(record.topic(), before.topic())) node.put("topic", record.topic());
-        if (before == null || !Objects.equals(record.timestamp(), before.timestamp())) {
-            node.put("timestamp", record.timestamp());
-        }
-        if (before == null || record.keySchema() != before.keySchema()) node.set("keySchema", encoder.schema(record.keySchema()));
-        if (before == null || record.key() != before.key()) node.set("key", encoder.value(record.key()));
-        if (before == null || record.valueSchema() != before.valueSchema()) {
-            node.set("valueSchema", encoder.schema(record.valueSchema()));
-        }
-        if (before == null || record.value() != before.value()) node.set("value", encoder.value(record.value()));
-        if (before == null || !record.headers().equals(before.headers())) {
-            ArrayNode headers = node.putArray("headers");
-            for (Header header : record.headers()) {
-                headers.addArray().add(header.key()).add(encoder.schema(header.schema())).add(encoder.value(header.value()));
-            }
-        }
-        return node;
     }
 }

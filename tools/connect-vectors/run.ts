@@ -1,13 +1,18 @@
-// Records the results of Kafka's transforms, predicates and converters in test/vectors/connect.
+// Records the results of Kafka's transforms, predicates and converters, and of Debezium's
+// transforms, in test/vectors/connect.
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
+import { downloadJars } from '../../chaos/apache-kafka/jars.ts'
+import { serverJars } from '../../chaos/servers/server-software.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const OUT = fileURLToPath(new URL('../../test/vectors/connect', import.meta.url))
+/** The last releases that had the settings which later ones removed. */
+const OLDER_DEBEZIUM = ['3.1.3', '1.9.7', '1.1.2']
 
 const { java, jars } = await ApacheKafka.find()
 const classes = mkdtempSync(join(tmpdir(), 'connect-vectors-'))
@@ -22,8 +27,28 @@ try {
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
   ]
   run(java, [...settings, '-cp', `${classes}:${join(jars, '*')}`, 'Main', '.', OUT])
+  for (const version of ['3.7.1', ...OLDER_DEBEZIUM]) {
+    const isOlder = OLDER_DEBEZIUM.includes(version)
+    const debezium = await (isOlder ? downloadOlderDebezium(version) : serverJars('debezium'))
+    const path = [classes, join(jars, '*'), join(debezium, '*')].join(':')
+    const quiet = '-Dorg.slf4j.simpleLogger.log.io.debezium=off'
+    run(java, [...settings, quiet, '-cp', path, 'DebeziumVectors', version, OUT])
+  }
 } finally {
   rmSync(classes, { recursive: true, force: true })
+}
+
+async function downloadOlderDebezium(version: string): Promise<string> {
+  const pom = join(classes, 'pom.xml')
+  const artifact = (group: string, name: string, release: string): string =>
+    `<groupId>${group}</groupId><artifactId>${name}</artifactId><version>${release}</version>`
+  const dependency = artifact('io.debezium', 'debezium-core', `${version}.Final`)
+  writeFileSync(
+    pom,
+    `<project><modelVersion>4.0.0</modelVersion>${artifact('kafkette', 'vectors', '1')}
+    <dependencies><dependency>${dependency}</dependency></dependencies></project>`,
+  )
+  return await downloadJars(pom, `Debezium ${version}`, process.env, console.error)
 }
 
 function run(program: string, parameters: readonly string[]): void {

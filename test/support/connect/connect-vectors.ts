@@ -28,6 +28,7 @@ interface EncodedSchema {
 
 export interface EncodedRecord {
   readonly topic?: string
+  readonly partition?: number | null
   readonly timestamp?: number | null
   readonly keySchema?: number | null
   readonly key?: Encoded
@@ -106,7 +107,7 @@ export class VectorReader {
       before !== null && encoded[name] === undefined ? old! : read()
     return {
       topic: pick('topic', () => encoded.topic!, before?.topic),
-      kafkaPartition: 3,
+      kafkaPartition: encoded.partition === undefined ? 3 : encoded.partition,
       timestampMs: pick('timestamp', () => encoded.timestamp ?? null, before?.timestampMs),
       keySchema: pick('keySchema', () => this.schema(encoded.keySchema), before?.keySchema),
       key: pick('key', () => this.value(encoded.key), before?.key),
@@ -194,6 +195,7 @@ export function schemaLine(schema: Schema | null): string {
 export function recordTexts(record: SinkRecord): unknown {
   return {
     topic: record.topic,
+    partition: record.kafkaPartition,
     timestamp: record.timestampMs,
     key: `${dataText(record.key)} with ${schemaLine(record.keySchema)}`,
     value: `${dataText(record.value)} with ${schemaLine(record.valueSchema)}`,

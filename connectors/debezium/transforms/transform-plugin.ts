@@ -1,0 +1,39 @@
+import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
+import { CONNECT_VERSION } from '../../../connect/api/plugin-definition.ts'
+import type {
+  Properties,
+  Transform,
+  TransformContext,
+  TransformPlugin,
+} from '../../../connect/api/plugin-types.ts'
+import { regexProblem } from '../../../connect/api/regex-problem.ts'
+import type { ConnectorSettings, SettingTable } from '../../common/connector-settings.ts'
+
+const QUIET: TransformContext = { warn: () => undefined }
+
+/** `name` is relative to the package `io.debezium.transforms`. */
+export function debeziumTransformPlugin<Table extends SettingTable>(
+  name: string,
+  settings: ConnectorSettings<Table>,
+  create: (values: ValuesOf<Table>, context: TransformContext, properties: Properties) => Transform,
+): TransformPlugin {
+  return {
+    kind: 'transform',
+    className: `io.debezium.transforms.${name}`,
+    version: CONNECT_VERSION,
+    get config() {
+      return settings.config
+    },
+    knowsSetting: (setting) => settings.knows(setting),
+    create: (properties, context = QUIET) => {
+      const values = settings.read(properties)
+      for (const warning of settings.warnings(properties)) context.warn(warning)
+      return create(values, context, properties)
+    },
+  }
+}
+
+/** Validates an optional setting that is a Java regular expression. */
+export function checkRegex(name: string): SettingOptions['check'] {
+  return (value) => (value === null ? null : regexProblem(name, value))
+}
