@@ -24,9 +24,9 @@ const JSON_PLACE = /\n at \[Source: [^\]]*\]/g
 const SECOND_TIME = /org\.apache\.kafka\.connect\.errors\.ConnectException: (?=Failed to find)/
 
 /** Plugins that an Apache Kafka installation lacks: ours, and Kafka's test plugins. */
-const MORE_PLUGINS = /^(kafkette|io\.confluent|org\.apache\.kafka\.connect\.tools)\./
+const MORE_PLUGINS = /^(kafkette|io\.confluent|io\.debezium|org\.apache\.kafka\.connect\.tools)\./
 const MORE_DESCRIBED =
-  /PluginDesc\{klass=class (kafkette|io\.confluent|org\.apache\.kafka\.connect\.tools)\.[^}]*\}(, )?/g
+  /PluginDesc\{klass=class (kafkette|io\.confluent|io\.debezium|org\.apache\.kafka\.connect\.tools)\.[^}]*\}(, )?/g
 
 export function tidy(answer: Answer, place: Place): NormalizedResponse {
   const hosts = [place.url, ...(place.others ?? [])].map((url) => new URL(url).host)
