@@ -24,9 +24,8 @@ export interface FormatOptions {
   readonly bytesSeparator: string
 }
 
-const S3_AVRO = 'io.confluent.connect.s3.format.avro.AvroFormat'
 const S3_FORMATS: ReadonlyMap<string, FormatName> = new Map([
-  [S3_AVRO, 'avro'],
+  ['io.confluent.connect.s3.format.avro.AvroFormat', 'avro'],
   ['io.confluent.connect.s3.format.json.JsonFormat', 'json'],
   ['io.confluent.connect.s3.format.parquet.ParquetFormat', 'parquet'],
   ['io.confluent.connect.s3.format.bytearray.ByteArrayFormat', 'bytes'],
@@ -60,6 +59,7 @@ const AVRO_FILE_SETTINGS = {
   },
   'connect.meta.data': AVRO_SETTINGS['connect.meta.data'],
   'allow.optional.map.keys': AVRO_SETTINGS['allow.optional.map.keys'],
+  'scrub.invalid.names': AVRO_SETTINGS['scrub.invalid.names'],
   'schemas.cache.config': {
     type: 'int',
     default: 1000,
@@ -172,7 +172,7 @@ function sharedOptions(
       'allow.optional.map.keys': values['allow.optional.map.keys'],
       'generalized.sum.type.support': false,
       'ignore.default.for.nullables': false,
-      'scrub.invalid.names': false,
+      'scrub.invalid.names': values['scrub.invalid.names'],
       'discard.type.doc.default': false,
       'flatten.singleton.unions': true,
     },

@@ -1,7 +1,6 @@
 import { setBounded } from '../../converters/bounded-map.ts'
 
 const HOUR_MS = 3_600_000
-const DAY_MS = 24 * HOUR_MS
 const CACHED_HOURS = 10_000
 const FIXED_OFFSET = /^([+-])([01]\d|2[0-3])(?::?([0-5]\d))?$/
 const INTL_OFFSET = /GMT(?:([+-])(\d\d):(\d\d)(?::(\d\d))?)?$/
@@ -30,14 +29,15 @@ export function findTimeZone(id: string): TimeZone | null {
 }
 
 /**
- * Converts local time to UTC like Joda-Time's lenient `convertLocalToUTC`: a repeated time is its
- * first occurrence, and a skipped time moves forward by the length of the gap.
+ * Converts local time to UTC like Joda-Time's lenient `convertLocalToUTC`. A skipped time moves
+ * forward by the length of the gap. A repeated time is its first occurrence west of Greenwich, and
+ * otherwise its second.
  */
 export function localToUtc(zone: TimeZone, localMs: number): number {
-  const before = zone.offsetAt(localMs - DAY_MS)
-  if (zone.offsetAt(localMs - before) === before) return localMs - before
-  const after = zone.offsetAt(localMs + DAY_MS)
-  return localMs - (zone.offsetAt(localMs - after) === after ? after : before)
+  const estimate = zone.offsetAt(localMs)
+  const offset = zone.offsetAt(localMs - estimate)
+  const isSkipped = zone.offsetAt(localMs - offset) !== offset
+  return localMs - (isSkipped && estimate < 0 ? estimate : offset)
 }
 
 function toOffsetMs(match: RegExpExecArray | null): number {

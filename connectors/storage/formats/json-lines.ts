@@ -1,0 +1,49 @@
+import { getFloatHint } from '../../../connect/api/data/float-hints.ts'
+import { decimalText, javaText } from '../../../connect/api/data/java-text.ts'
+import { Decimal, exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
+import type { Schema } from '../../../connect/api/data/schema.ts'
+import { Struct } from '../../../connect/api/data/struct.ts'
+import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
+import { DataError } from '../../../connect/api/errors.ts'
+import { JsonWriter, quoted } from '../../../connect/converters/json-writer.ts'
+import { createDelimitedFormat, type DelimitedFormat } from './delimited-file.ts'
+import type { FormatOptions } from './format-settings.ts'
+
+/** One JSON value per line. */
+export function createJsonFormat({ decimalFormat, gzipLevel }: FormatOptions): DelimitedFormat {
+  const hasNumericDecimals = decimalFormat === 'NUMERIC'
+  const writer = new JsonWriter({ hasNumericDecimals, replacesNull: true })
+  return createDelimitedFormat('.json', '\n', gzipLevel, (schema, value) =>
+    toJson(writer, schema, value),
+  )
+}
+
+/**
+ * The original passes only structs to JsonConverter. Jackson writes all other values, so a map is
+ * always an object, a decimal a number, and a date the milliseconds since the epoch.
+ */
+function toJson(writer: JsonWriter, schema: Schema | null, value: Value): string {
+  if (value === null) return 'null'
+  if (typeof value !== 'object') return writer.value(schema, value)
+  if (isMap(value)) {
+    const itemSchema = schema?.type === 'MAP' ? schema.valueSchema : null
+    let members = ''
+    for (const [key, item] of value) {
+      if (key === null) throw new DataError('A map with a null key cannot be written as JSON')
+      const name = Buffer.isBuffer(key) ? key.toString('base64') : javaText(key)
+      const text = toJson(writer, itemSchema ?? getFloatHint(value, key), item)
+      members += `${members === '' ? '' : ','}${quoted(name)}:${text}`
+    }
+    return `{${members}}`
+  }
+  if (isList(value)) {
+    const itemSchema = schema?.type === 'ARRAY' ? schema.valueSchema : null
+    const items = value.map((item, at) =>
+      toJson(writer, itemSchema ?? getFloatHint(value, at), item),
+    )
+    return `[${items.join(',')}]`
+  }
+  if (value instanceof Struct) return writer.value(schema ?? value.schema, value)
+  if (value instanceof Instant) return String(exactMsOf(value))
+  return value instanceof Decimal ? decimalText(value) : writer.value(null, value)
+}
