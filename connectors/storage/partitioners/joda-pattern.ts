@@ -92,7 +92,7 @@ function fieldValue(letter: string, { days, msOfDay, year, month, day, hour }: L
   const weekYear = civilFromDays(days + 4 - isoWeekday(days)).year
   const values: Readonly<Record<string, number>> = {
     C: Math.floor(Math.abs(year) / 100),
-    Y: Math.abs(year),
+    Y: year > 0 ? year : 1 - year,
     y: year,
     x: weekYear,
     w: Math.floor((days - isoWeekYearStart(weekYear)) / 7) + 1,
