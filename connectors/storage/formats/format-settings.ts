@@ -41,7 +41,7 @@ const HDFS_FORMATS: ReadonlyMap<string, FormatName> = new Map([
 /** The definition of `format.class`, without a default. Also for the key and header formats. */
 export const S3_FORMAT_CLASS = {
   type: 'string',
-  valid: `[${[...S3_FORMATS.keys()].join(', ')}]`,
+  check: checkClass(S3_FORMATS),
   importance: 'high',
   documentation: 'The format of the files: Avro, JSON, Parquet or byte arrays.',
 } as const
@@ -75,13 +75,13 @@ export const S3_FORMAT_SETTINGS = {
   'parquet.codec': {
     type: 'string',
     default: 'snappy',
-    check: oneOf('none', 'snappy', 'gzip', 'brotli', 'zstd'),
+    valid: '(case insensitive) [none, snappy, gzip, brotli, zstd]',
     documentation: 'The compression codec of Parquet files: none, snappy, gzip, brotli or zstd.',
   },
   'json.decimal.format': {
     type: 'string',
     default: 'BASE64',
-    check: oneOf('BASE64', 'NUMERIC'),
+    valid: '(case insensitive) [BASE64, NUMERIC]',
     documentation: 'Write the decimals of a struct as BASE64 strings or as NUMERIC JSON numbers.',
   },
   's3.compression.type': {
@@ -102,7 +102,9 @@ export const S3_FORMAT_SETTINGS = {
     default: '.bin',
     importance: 'low',
     check: (value) =>
-      /[/\\\p{Cc}]/u.test(String(value)) ? 'Must not contain slashes or control characters' : null,
+      /[/\\\p{Cc}]/u.test(String(value))
+        ? 'format.bytearray.extension must not contain slashes or control characters'
+        : null,
     documentation: 'The extension of byte array files.',
   },
   'format.bytearray.separator': {
@@ -117,7 +119,7 @@ export const HDFS_FORMAT_SETTINGS = {
   'format.class': {
     type: 'string',
     default: HDFS_AVRO,
-    valid: `[${[...HDFS_FORMATS.keys()].join(', ')}]`,
+    check: checkClass(HDFS_FORMATS),
     importance: 'high',
     documentation: 'The format of the files: Avro, JSON, Parquet or strings.',
   },
@@ -187,9 +189,9 @@ function sharedOptions(
   }
 }
 
-function oneOf(...names: readonly string[]): (value: unknown) => string | null {
+function checkClass(formats: ReadonlyMap<string, FormatName>): (value: unknown) => string | null {
   return (value) =>
-    names.some((name) => name.toLowerCase() === String(value).toLowerCase())
+    formats.has(String(value))
       ? null
-      : `String must be one of (case insensitive): ${names.join(', ')}`
+      : `Unsupported format.class "${String(value)}". Expected one of: ${[...formats.keys()].join(', ')}`
 }

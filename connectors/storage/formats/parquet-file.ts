@@ -14,7 +14,7 @@ import { compressSnappy } from './snappy-block.ts'
 /** Measured in Avro's encoding, in which the rows of a group wait. */
 const ROW_GROUP_BYTES = 4 * 1024 * 1024
 /** Rows times leaf columns. A null takes one byte while it waits, but far more when it is written. */
-const ROW_GROUP_VALUES = 500_000
+const ROW_GROUP_VALUES = 100_000
 const PAGE_BYTES = 64 * 1024
 
 const CODECS = {
@@ -119,10 +119,11 @@ class ParquetFile {
 
   #writeRowGroup(): void {
     const reader = new BinaryReader(this.#rows.take(), 0)
-    const columnData = this.#layout.columns.map(({ name, hasStatistics, read }) => ({
-      name,
-      statistics: hasStatistics,
-      read,
+    const columnData = this.#layout.columns.map((column) => ({
+      name: column.name,
+      statistics: column.hasStatistics,
+      encoding: column.allowsDictionary ? undefined : ('PLAIN' as const),
+      read: column.read,
       data: [] as unknown[],
     }))
     for (let row = 0; row < this.#rowCount; row += 1) {

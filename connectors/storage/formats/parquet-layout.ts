@@ -53,7 +53,16 @@ export interface ParquetLayout {
   /** The path of each leaf column in the declared schema. */
   readonly leafPaths: readonly (readonly string[])[]
   /** The top-level fields, with their names in the working schema. */
-  readonly columns: readonly { name: string; hasStatistics: boolean; read: Read }[]
+  readonly columns: readonly Column[]
+}
+
+interface Column {
+  readonly name: string
+  /** False with a decimal, whose bounds the library would compare as unsigned bytes. */
+  readonly hasStatistics: boolean
+  /** False with a float, because the library's dictionary turns -0 into 0. */
+  readonly allowsDictionary: boolean
+  readonly read: Read
 }
 
 const STRING = { type: 'BYTE_ARRAY', converted_type: 'UTF8', logical_type: { type: 'STRING' } }
@@ -82,12 +91,15 @@ export function parquetLayoutOf(root: AvroType): ParquetLayout {
     workingSchema: flatten(working),
     declaredSchema: flatten(declared),
     leafPaths: declared.children.flatMap(pathsOf),
-    columns: fields.map((field, index) => ({
-      name: workingName(index),
-      // The bounds of plain bytes would be in the wrong order for a decimal.
-      hasStatistics: flatten(field.declared).every(({ precision }) => precision === undefined),
-      read: field.read,
-    })),
+    columns: fields.map((field, index) => {
+      const elements = flatten(field.declared)
+      return {
+        name: workingName(index),
+        hasStatistics: elements.every(({ precision }) => precision === undefined),
+        allowsDictionary: elements.every(({ type }) => type !== 'FLOAT' && type !== 'DOUBLE'),
+        read: field.read,
+      }
+    }),
   }
 }
 

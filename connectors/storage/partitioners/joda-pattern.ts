@@ -84,7 +84,8 @@ function formatNumber(letter: string, count: number, time: LocalTime): string {
       .padEnd(count, '0')
       .slice(0, count)
   const value = fieldValue(letter, time)
-  if (count === 2 && 'xyY'.includes(letter)) return pad(Math.abs(value) % 100, 2)
+  if (count === 2 && 'xyY'.includes(letter))
+    return pad(Math.abs(letter === 'x' ? value : time.year) % 100, 2)
   return (value < 0 ? '-' : '') + pad(Math.abs(value), count)
 }
 

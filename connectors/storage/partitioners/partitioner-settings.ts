@@ -16,7 +16,7 @@ export const PARTITIONER_SETTINGS = {
     check: (value) =>
       PARTITIONER.test(String(value))
         ? null
-        : 'Must be DefaultPartitioner, FieldPartitioner, TimeBasedPartitioner, DailyPartitioner or HourlyPartitioner in io.confluent.connect.storage.partitioner',
+        : 'partitioner.class must be DefaultPartitioner, FieldPartitioner, TimeBasedPartitioner, DailyPartitioner or HourlyPartitioner in io.confluent.connect.storage.partitioner',
     documentation: 'Selects the directory of a record: by Kafka partition, by field or by time.',
   },
   'partition.field.name': {
@@ -48,7 +48,9 @@ export const PARTITIONER_SETTINGS = {
     type: 'string',
     default: 'Wallclock',
     check: (value) =>
-      EXTRACTOR.test(String(value)) ? null : 'Must be Wallclock, Record or RecordField',
+      EXTRACTOR.test(String(value))
+        ? null
+        : 'timestamp.extractor must be Wallclock, Record or RecordField',
     documentation: 'The source of the time of a record: Wallclock, Record or RecordField.',
   },
   'timestamp.field': {
@@ -62,7 +64,7 @@ export const PARTITIONER_SETTINGS = {
     check: (value) =>
       /^(?:\/|[^/\\.%\p{Cc}]+)$/u.test(String(value))
         ? null
-        : 'Must be "/", or text without slashes, dots, percent signs and control characters',
+        : 'directory.delim must be "/", or text without slashes, dots, percent signs and control characters',
     documentation: 'The separator between directories.',
   },
 } as const satisfies SettingTable

@@ -14,11 +14,8 @@ export interface Partitioner {
   readonly extractTimestamp: ExtractTimestamp | null
 }
 
-/**
- * The values must have passed `checkPartitioner`. `reserved` lists further characters to
- * percent-encode, such as the colon, which HDFS does not allow in names.
- */
-export function createPartitioner(values: PartitionerValues, reserved = ''): Partitioner {
+/** The values must have passed `checkPartitioner`. */
+export function createPartitioner(values: PartitionerValues): Partitioner {
   const kind = partitionerKind(values)
   if (kind === 'Default') {
     return {
@@ -27,10 +24,10 @@ export function createPartitioner(values: PartitionerValues, reserved = ''): Par
     }
   }
   if (kind === 'Field') {
-    return { encodePartition: createFieldEncoder(values, reserved), extractTimestamp: null }
+    return { encodePartition: createFieldEncoder(values), extractTimestamp: null }
   }
   const extractTimestamp = createTimestampExtractor(values)
-  const encodeTime = createTimeEncoder(values, reserved)
+  const encodeTime = createTimeEncoder(values)
   return {
     encodePartition: (record, nowMs) => encodeTime(extractTimestamp(record, nowMs)),
     extractTimestamp,

@@ -231,7 +231,7 @@ describe('large files', () => {
     const read = file(s3Format(name, settings), schema, rows)
     test(`${name} continues across blocks`, () => {
       expect(read().records).toEqual(rows.map(plain))
-      if (name !== 'Json') expect(read().blocks).toBeGreaterThan(1)
+      expect(read().blocks > 1).toBe(name !== 'Json')
     })
   }
 })
