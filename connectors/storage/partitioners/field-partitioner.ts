@@ -5,20 +5,16 @@ import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
 import type { PartitionerValues } from './partitioner-settings.ts'
-
-/**
- * These are percent-encoded, as Hive does for partition values. A percent sign is encoded only if
- * it would read as an escape, so different values stay different and `100%` is unchanged.
- */
-const UNSAFE = /[/\\\p{Cc}\p{Cs}]|%(?=[0-9A-Fa-f]{2})/gu
+import { createEscaper } from './path-escaping.ts'
 
 /** Encodes `name=value` for each field. The `=` keeps a directory from being empty or `..`. */
-export function createFieldEncoder(values: PartitionerValues): (record: SinkRecord) => string {
+export function createFieldEncoder(
+  values: PartitionerValues,
+  reserved: string,
+): (record: SinkRecord) => string {
   const { 'partition.field.name': names, 'directory.delim': delimiter } = values
   // A value may contain any other delimiter, so it must not be able to imitate the next field.
-  const unsafe =
-    delimiter !== '/' && names.length > 1 ? new RegExp(`=|${UNSAFE.source}`, 'gu') : UNSAFE
-  const escape = (text: string): string => text.replace(unsafe, percentEncode)
+  const escape = createEscaper(delimiter !== '/' && names.length > 1 ? `${reserved}=` : reserved)
   const fields = names.map((name, index) => ({
     path: name.split('.'),
     prefix: `${index === 0 ? '' : delimiter}${escape(name)}=`,
@@ -31,14 +27,6 @@ export function createFieldEncoder(values: PartitionerValues): (record: SinkReco
     for (const { path, prefix } of fields) directory += prefix + escape(readText(value, path))
     return directory
   }
-}
-
-/** Encodes one UTF-16 code unit like UTF-8, even if it is a surrogate. */
-function percentEncode(character: string): string {
-  if (character.isWellFormed()) return encodeURIComponent(character)
-  const code = character.charCodeAt(0)
-  const bytes = [0xed, 0x80 | ((code >> 6) & 0x3f), 0x80 | (code & 0x3f)]
-  return bytes.map((byte) => `%${byte.toString(16).toUpperCase()}`).join('')
 }
 
 function readText(struct: Struct, path: readonly string[]): string {

@@ -14,8 +14,11 @@ export interface Partitioner {
   readonly extractTimestamp: ExtractTimestamp | null
 }
 
-/** The values must have passed `checkPartitioner`. */
-export function createPartitioner(values: PartitionerValues): Partitioner {
+/**
+ * The values must have passed `checkPartitioner`. `reserved` lists further characters to
+ * percent-encode, such as the colon, which HDFS does not allow in names.
+ */
+export function createPartitioner(values: PartitionerValues, reserved = ''): Partitioner {
   const kind = partitionerKind(values)
   if (kind === 'Default') {
     return {
@@ -24,10 +27,10 @@ export function createPartitioner(values: PartitionerValues): Partitioner {
     }
   }
   if (kind === 'Field') {
-    return { encodePartition: createFieldEncoder(values), extractTimestamp: null }
+    return { encodePartition: createFieldEncoder(values, reserved), extractTimestamp: null }
   }
   const extractTimestamp = createTimestampExtractor(values)
-  const encodeTime = createTimeEncoder(values)
+  const encodeTime = createTimeEncoder(values, reserved)
   return {
     encodePartition: (record, nowMs) => encodeTime(extractTimestamp(record, nowMs)),
     extractTimestamp,

@@ -20,9 +20,9 @@ const SETTINGS = new ConnectorSettings({ settings: PARTITIONER_SETTINGS, check: 
 const TIME = { locale: 'en', timezone: 'UTC', 'partition.duration.ms': '1', 'path.format': 'YYYY' }
 const TEXT = optionalSchema('STRING')
 
-function partitioner(kind: string, settings: Properties): Partitioner {
+function partitioner(kind: string, settings: Properties, reserved?: string): Partitioner {
   const className = `io.confluent.connect.storage.partitioner.${kind}Partitioner`
-  return createPartitioner(SETTINGS.read({ 'partitioner.class': className, ...settings }))
+  return createPartitioner(SETTINGS.read({ 'partitioner.class': className, ...settings }), reserved)
 }
 
 function record(value: Value = null, timestampMs: number | null = null): SinkRecord {
@@ -84,10 +84,10 @@ describe('FieldPartitioner', () => {
     expect(paths.size).toBe(texts.length)
   })
 
-  test('encodes text that imitates another field', () => {
+  test('encodes reserved characters, and text that imitates another field', () => {
     const settings = { 'partition.field.name': 'f,f', 'directory.delim': '_' }
-    expect(partitioner('Field', settings).encodePartition(withField(TEXT, '1:_f=2'), 0)).toBe(
-      'f=1:_f%3D2_f=1:_f%3D2',
+    expect(partitioner('Field', settings, ':').encodePartition(withField(TEXT, '1:_f=2'), 0)).toBe(
+      'f=1%3A_f%3D2_f=1%3A_f%3D2',
     )
   })
 
