@@ -1,0 +1,80 @@
+import type { ValuesOf } from '../../connect/api/defined-config.ts'
+import type { SettingProblem, SettingTable } from '../common/connector-settings.ts'
+import { checkPartitioner, PARTITIONER_SETTINGS } from './partitioners/partitioner-settings.ts'
+import { findTimeZone } from './partitioners/time-zone.ts'
+
+/** The settings that the S3 and HDFS sinks share. */
+export const STORAGE_SETTINGS = {
+  'topics.dir': {
+    type: 'string',
+    default: 'topics',
+    importance: 'high',
+    check: checkDirectorySetting,
+    documentation: 'The directory that contains one directory per topic.',
+  },
+  'flush.size': {
+    type: 'int',
+    importance: 'high',
+    documentation: 'The number of records from one Kafka partition after which its files rotate.',
+  },
+  'rotate.interval.ms': {
+    type: 'long',
+    default: -1,
+    documentation: "Rotate when this time has passed since a file's first record. -1 disables it.",
+  },
+  'rotate.schedule.interval.ms': {
+    type: 'long',
+    default: -1,
+    documentation:
+      'Rotate at multiples of this interval after midnight in timezone. -1 disables it.',
+  },
+  'schema.compatibility': {
+    type: 'string',
+    default: 'NONE',
+    documentation:
+      'NONE rotates at every schema change. BACKWARD and FULL project records to the newest schema, and FORWARD to the oldest.',
+  },
+  'filename.offset.zero.pad.width': {
+    type: 'int',
+    default: 10,
+    valid: '[0,...,100]',
+    importance: 'low',
+    documentation: 'The minimum number of digits of an offset in a file name.',
+  },
+  'retry.backoff.ms': {
+    type: 'long',
+    default: 5000,
+    importance: 'low',
+    documentation: 'The time to wait before a failed upload is repeated.',
+  },
+  'shutdown.timeout.ms': {
+    type: 'long',
+    default: 3000,
+    importance: 'low',
+    documentation: 'The time that a stopping task waits for uploads in progress.',
+  },
+  ...PARTITIONER_SETTINGS,
+} as const satisfies SettingTable
+
+export type StorageValues = ValuesOf<typeof STORAGE_SETTINGS>
+
+export function checkStorage(values: StorageValues): SettingProblem[] {
+  const problems = checkPartitioner(values)
+  const needsZone = values['rotate.schedule.interval.ms'] > 0
+  const isReported = problems.some(({ name }) => name === 'timezone')
+  if (needsZone && !isReported && findTimeZone(values.timezone) === null) {
+    const message = `rotate.schedule.interval.ms requires timezone to be an ID such as UTC or Europe/Paris, found "${values.timezone}".`
+    problems.push({ name: 'timezone', message })
+  }
+  return problems
+}
+
+export function checkDirectorySetting(value: unknown): string | null {
+  return /(?:^|\/)\.\.?(?:\/|$)|\p{Cc}/u.test(String(value))
+    ? 'Must not contain ".", ".." or control characters as part of the path'
+    : null
+}
+
+export function padOffset(offset: number, values: StorageValues): string {
+  return String(offset).padStart(values['filename.offset.zero.pad.width'], '0')
+}
