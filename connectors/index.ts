@@ -1,11 +1,15 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
+import { hdfsSinkPlugin } from './hdfs/hdfs-sink.ts'
+import { s3SinkPlugin } from './s3/s3-sink.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  s3SinkPlugin,
+  hdfsSinkPlugin,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
