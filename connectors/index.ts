@@ -1,7 +1,7 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
-import { hdfsSinkPlugin } from './hdfs/hdfs-sink.ts'
+import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
@@ -9,7 +9,7 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
   s3SinkPlugin,
-  hdfsSinkPlugin,
+  ...hdfsSinkPlugins,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */

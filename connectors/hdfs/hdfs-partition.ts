@@ -12,6 +12,7 @@ const MAX_NAME_BYTES = 255
 const MAX_DIRECTORY_BYTES = 1024
 const UNCLAIMED = 'unclaimed'
 const NO_BATCH = 'none'
+const CLAIMED = 'Another task has claimed the partition in HDFS'
 const MARKER = /^(\d+)\+([\w-]+)\+[\w-]+$/
 
 export interface HdfsPartitionOptions extends TopicPartition {
@@ -107,6 +108,7 @@ export class HdfsPartition implements PartitionStore {
     const previous = await this.#findMarker()
     const offset = previous.offset >= 0 ? previous.offset : await this.#findOffsetInFileNames()
     const marker = await this.#replaceMarker(previous, offset, previous.batch)
+    if (previous.offset < 0) await this.#checkIsOnlyMarker(marker)
     const paths = await this.#listFiles(`${this.#stagingDirectory}/${marker.batch}`)
     await this.#moveIntoPlace(marker.batch, paths)
     for (const { name } of abandoned) await this.#files.remove(`${this.#stagingDirectory}/${name}`)
@@ -129,13 +131,20 @@ export class HdfsPartition implements PartitionStore {
     return latest
   }
 
+  /** A slow task can create the initial marker again after another one has claimed it. */
+  async #checkIsOnlyMarker({ name }: Marker): Promise<void> {
+    if ((await this.#files.list(this.#markerDirectory)).length === 1) return
+    await this.#files.remove(`${this.#markerDirectory}/${name}`)
+    throw new RetriableConnectError(CLAIMED)
+  }
+
   async #replaceMarker(previous: Marker, offset: number, batch: string): Promise<Marker> {
     const name = `${offset}+${batch}+${randomUUID()}`
     const directory = this.#markerDirectory
     if (await this.#files.rename(`${directory}/${previous.name}`, `${directory}/${name}`)) {
       return { name, offset, batch }
     }
-    throw new RetriableConnectError('Another task has claimed the partition in HDFS')
+    throw new RetriableConnectError(CLAIMED)
   }
 
   /** Continues after files that the original connector has written. */

@@ -1,9 +1,15 @@
 import { lazySinkPlugin } from '../common/lazy-plugins.ts'
 import { hdfsSettings } from './hdfs-settings.ts'
 
-export const hdfsSinkPlugin = lazySinkPlugin({
-  className: 'io.confluent.connect.hdfs.HdfsSinkConnector',
-  settings: hdfsSettings,
-  tasks: 'max',
-  loadTask: async () => (await import('./hdfs-task.ts')).createHdfsTask(),
-})
+/** Confluent's connector for HDFS 3 accepts the settings of the one for HDFS 2. */
+export const hdfsSinkPlugins = [
+  'io.confluent.connect.hdfs.HdfsSinkConnector',
+  'io.confluent.connect.hdfs3.Hdfs3SinkConnector',
+].map((className) =>
+  lazySinkPlugin({
+    className,
+    settings: hdfsSettings,
+    tasks: 'max',
+    loadTask: async () => (await import('./hdfs-task.ts')).createHdfsTask(),
+  }),
+)

@@ -25,7 +25,7 @@ export function createHdfsTask(
 }
 
 async function createLayout(values: HdfsValues): Promise<FileLayout> {
-  const partitioner = createPartitioner(values)
+  const partitioner = createPartitioner(values, ':')
   return {
     values,
     format: await loadFormat(hdfsFormatOptions(values)),

@@ -81,17 +81,35 @@ export class S3Store implements Store {
     }))
     const [main, ...sides] = objects
     if (main === undefined) return file.endOffset
-    const existing = this.#isConditional ? await this.#bucket.readMetadata(main.key, signal) : null
-    const storedOffset = endOffsetOf(existing, file)
+    if (this.#isConditional) return await this.#putUnlessStored(file, main, sides, signal)
+    for (const object of [...sides, main]) await this.#bucket.put(object, signal)
+    return file.endOffset
+  }
+
+  /** The main object comes last, so that it never exists without its keys and headers. */
+  async #putUnlessStored(
+    file: FinishedFile,
+    main: NewObject,
+    sides: readonly NewObject[],
+    signal: AbortSignal,
+  ): Promise<number> {
+    const bucket = this.#bucket
+    const readEndOffset = async (): Promise<number | null> =>
+      endOffsetOf(await bucket.readMetadata(main.key, signal), file)
+    const existing = await bucket.readMetadata(main.key, signal)
+    let storedOffset = endOffsetOf(existing, file)
     if (storedOffset !== null) return storedOffset
-    // The main object comes last, so that it never exists without its keys and headers.
-    for (const side of sides) await this.#bucket.put(side, signal)
-    const keepsExisting = this.#isConditional && existing === null
-    const metadata = this.#isConditional ? metadataOf(file) : undefined
-    if (await this.#bucket.put({ ...main, metadata, keepsExisting }, signal)) return file.endOffset
-    const winner = await this.#bucket.readMetadata(main.key, signal)
+    for (const side of sides) {
+      if (await bucket.put({ ...side, keepsExisting: true }, signal)) continue
+      // Either another task has stored the file meanwhile, or it crashed before the main object.
+      storedOffset = await readEndOffset()
+      if (storedOffset !== null) return storedOffset
+      await bucket.put(side, signal)
+    }
+    const object = { ...main, metadata: metadataOf(file), keepsExisting: existing === null }
+    if (await bucket.put(object, signal)) return file.endOffset
     // An object that cannot be read contains at least the record that it is named after.
-    return endOffsetOf(winner, file) ?? file.startOffset
+    return (await readEndOffset()) ?? file.startOffset
   }
 
   /** Without the extension. The name has the original topic, which makes it unique. */
@@ -117,7 +135,8 @@ export class S3Store implements Store {
 function rotatesByClock(values: S3Values): boolean {
   const isTimeBased = !['Default', 'Field'].includes(partitionerKind(values) ?? '')
   const usesWallclock = isTimeBased && extractorKind(values) === 'Wallclock'
-  return values['rotate.schedule.interval.ms'] > 0 || usesWallclock
+  const hasInterval = values['rotate.interval.ms'] > 0
+  return values['rotate.schedule.interval.ms'] > 0 || (hasInterval && usesWallclock)
 }
 
 function metadataOf({ endOffset, startTimestampMs }: FinishedFile): Metadata {

@@ -7,7 +7,7 @@ import { createS3Layout, formatClassesOf } from './s3-layout.ts'
 import { s3Settings } from './s3-settings.ts'
 import { S3Store } from './s3-store.ts'
 
-export function createS3Task(): SinkTask {
+export function createS3Task(connect = openBucket): SinkTask {
   return new StorageTask(async (properties, context) => {
     const values = s3Settings.read(properties)
     const usesParquet = formatClassesOf(values).some(
@@ -15,6 +15,6 @@ export function createS3Task(): SinkTask {
     )
     if (usesParquet) requireDrivers('The S3 sink', ['@aws-sdk/client-s3', 'hyparquet-writer'])
     const layout = await createS3Layout(values, properties, context)
-    return { layout, store: new S3Store(await openBucket(values, context), values) }
+    return { layout, store: new S3Store(await connect(values, context), values) }
   })
 }
