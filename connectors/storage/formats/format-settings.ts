@@ -31,12 +31,14 @@ const S3_FORMATS: ReadonlyMap<string, FormatName> = new Map([
   ['io.confluent.connect.s3.format.bytearray.ByteArrayFormat', 'bytes'],
 ])
 const HDFS_AVRO = 'io.confluent.connect.hdfs.avro.AvroFormat'
-const HDFS_FORMATS: ReadonlyMap<string, FormatName> = new Map([
-  [HDFS_AVRO, 'avro'],
-  ['io.confluent.connect.hdfs.json.JsonFormat', 'json'],
-  ['io.confluent.connect.hdfs.parquet.ParquetFormat', 'parquet'],
-  ['io.confluent.connect.hdfs.string.StringFormat', 'string'],
-])
+const HDFS_FORMATS: ReadonlyMap<string, FormatName> = new Map(
+  ['hdfs', 'hdfs3'].flatMap((name): [string, FormatName][] => [
+    [`io.confluent.connect.${name}.avro.AvroFormat`, 'avro'],
+    [`io.confluent.connect.${name}.json.JsonFormat`, 'json'],
+    [`io.confluent.connect.${name}.parquet.ParquetFormat`, 'parquet'],
+    [`io.confluent.connect.${name}.string.StringFormat`, 'string'],
+  ]),
+)
 
 /** The definition of `format.class`, without a default. Also for the key and header formats. */
 export const S3_FORMAT_CLASS = {
