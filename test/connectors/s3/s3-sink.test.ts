@@ -85,7 +85,7 @@ it.concurrent.each(samplesOf(CLASS_NAME))('runs the sample $name', async (sample
   const { name = '', topics: topic = 'alder.public.birch', 's3.bucket.name': Bucket = '' } = sample
   const rows = range(0, Number(sample['flush.size'])).map((id) => ({ id, group: 'g' }))
   await s3.createBucket({ Bucket })
-  await k.topic({ name: topic, partitions: 1 })
+  await k.admin.createTopics([{ name: topic, partitions: 1 }])
   if (sample['value.converter']!.endsWith('AvroConverter')) {
     const fields = [
       { name: 'id', type: 'int' },

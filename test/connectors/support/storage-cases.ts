@@ -63,7 +63,7 @@ export async function startSink(
   settings: Settings,
   records: Parameters<Cluster['produce']>[1],
 ) {
-  await k.topic({ name, partitions: 1 })
+  await k.admin.createTopics([{ name, partitions: 1 }])
   await k.produce(name, records)
   await createConnector(k, name, {
     ...base,
@@ -166,7 +166,7 @@ export async function expectExactlyOnceAcrossKills(target: StorageTarget, settin
   await Promise.all(
     ((await k.connect.request('GET', 'connectors')) as string[]).map((each) => k.connect.remove(each)),
   )
-  await k.topic({ name, partitions: 2, replicationFactor: 3 })
+  await k.admin.createTopics([{ name, partitions: 2, replicationFactor: 3 }])
   await createConnector(k, name, {
     ...target.settings,
     ...BY_GROUP,
