@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startHdfs } from '../../../chaos/servers/storage-servers.ts'
+import { exchange } from '../../../src/real/http-exchange.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import { readFiles } from '../support/file-readers.ts'
 import {
@@ -22,12 +23,23 @@ function request(path: string, op: string, init?: RequestInit) {
   return fetch(`${target.server.url}/webhdfs/v1/${encoded}?op=${op}&user.name=app`, init)
 }
 
+/** `fetch` rejects the DataNode's unsolicited 100 Continue. */
+async function createFile(path: string, body: string) {
+  const redirect = await request(path, 'CREATE', { method: 'PUT', redirect: 'manual' })
+  const { origin, pathname, search } = new URL(redirect.headers.get('location')!)
+  const upload = { method: 'PUT', path: pathname + search, headers: {}, body }
+  const options = { server: 'The DataNode', mediaType: 'text/plain', timeoutMs: 60_000 }
+  expect((await exchange(new URL(origin), upload, options)).status).toBe(201)
+}
+
 async function list(directory: string): Promise<string[]> {
   const { FileStatuses } = (await (await request(directory, 'LISTSTATUS')).json()) as {
     FileStatuses?: { FileStatus: { pathSuffix: string; type: string }[] }
   }
   const paths = (FileStatuses?.FileStatus ?? []).map(async ({ pathSuffix: name, type }) =>
-    type === 'FILE' ? [name] : (await list(`${directory}/${name}`)).map((path) => `${name}/${path}`),
+    type === 'FILE'
+      ? [name]
+      : (await list(`${directory}/${name}`)).map((path) => `${name}/${path}`),
   )
   return (await Promise.all(paths)).flat()
 }
@@ -63,7 +75,12 @@ it.concurrent('runs as the HDFS 3 connector, below the path of a webhdfs:// URL'
     timezone: 'Asia/Kathmandu',
   }
   const timestampMs = Date.UTC(2024, 0, 1, 18, 15)
-  await startSink(target, 'lake', settings, ['a', 'b'].map((value) => ({ value, timestampMs })))
+  await startSink(
+    target,
+    'lake',
+    settings,
+    ['a', 'b'].map((value) => ({ value, timestampMs })),
+  )
   await waitForCommit(target.k, 'lake', 2)
   const files = await download(target, 'data lake/topics')
   expect(files.map(({ name }) => name)).toEqual([
@@ -74,7 +91,7 @@ it.concurrent('runs as the HDFS 3 connector, below the path of a webhdfs:// URL'
 
 it.concurrent('continues after an existing file, whatever the consumer group says', async () => {
   const existing = 'partition=0/resumed+0+0000000000+0000000002.json'
-  await request(`topics/resumed/${existing}`, 'CREATE', { method: 'PUT', body: 'old' })
+  await createFile(`topics/resumed/${existing}`, 'old')
   const records = range(0, 5).map((id) => event(id))
   const files = await runSink(target, 'resumed', { 'flush.size': '2' }, records)
   expect(files.map(({ name }) => name)).toEqual([
@@ -84,7 +101,7 @@ it.concurrent('continues after an existing file, whatever the consumer group say
 })
 
 it.concurrent('names a topics.dir that is a file in the status', async () => {
-  await request('file', 'CREATE', { method: 'PUT', body: 'text' })
+  await createFile('file', 'text')
   await startSink(target, 'blocked', { 'topics.dir': 'file' }, [event(0)])
   expect(await failureOf(target.k, 'blocked')).toMatch(/\/file.*not a directory/)
 })

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { S3 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { PASSWORD } from '../../../chaos/servers/external-server.ts'
 import { startMinio } from '../../../chaos/servers/storage-servers.ts'
 import { createConnector, failureOf } from '../../support/fixture/connector-runs.ts'
@@ -27,7 +27,10 @@ let s3: S3
 let target: StorageTarget
 let access: Readonly<Record<string, string>>
 
-function targetOf(Bucket: string, { k, server }: Pick<StorageTarget, 'k' | 'server'>): StorageTarget {
+function targetOf(
+  Bucket: string,
+  { k, server }: Pick<StorageTarget, 'k' | 'server'>,
+): StorageTarget {
   return {
     k,
     server,
@@ -75,7 +78,8 @@ afterAll(async () => {
 })
 
 const SAMPLE_FILES: Readonly<Record<string, RegExp>> = {
-  'case-16': /^year=\d{4}\/month=\d\d\/day=\d\d\/hour=\d\d\/alder\.birch-cedar\.daisy\.elm\+0\+0{10}\.json\.gz$/,
+  'case-16':
+    /^year=\d{4}\/month=\d\d\/day=\d\d\/hour=\d\d\/alder\.birch-cedar\.daisy\.elm\+0\+0{10}\.json\.gz$/,
   'case-20': /^partition=0\/alder\.public\.birch\+0\+0{10}\.snappy\.parquet$/,
   'case-62': /^partition=0\/alder-birch\+0\+0{10}\.json\.gz$/,
 }
@@ -92,10 +96,17 @@ it.concurrent.each(samplesOf(CLASS_NAME))('runs the sample $name', async (sample
       { name: 'group', type: 'string' },
     ]
     await k.registry.register(`${topic}-value`, { schema: { type: 'record', name: 'Row', fields } })
-    await k.produce(topic, rows.map((value) => ({ value })), { valueSchema: 'latest' })
+    await k.produce(
+      topic,
+      rows.map((value) => ({ value })),
+      { valueSchema: 'latest' },
+    )
   } else {
     const isSchemaless = sample['value.converter.schemas.enable'] === 'false'
-    await k.produce(topic, rows.map((value) => (isSchemaless ? { value } : event(value.id, 'g'))))
+    await k.produce(
+      topic,
+      rows.map((value) => (isSchemaless ? { value } : event(value.id, 'g'))),
+    )
   }
   await createConnector(k, name, { ...access, ...localize(sample, k, server.port) })
   await waitForCommit(k, name, rows.length)
@@ -117,7 +128,9 @@ it.concurrent('writes keys, headers and tags', async () => {
     's3.object.tagging.key.value.pairs': 'team:a b:c',
     's3.send.digest': 'true',
   }
-  const files = await runSink(target, 'sides', settings, [{ ...event(1), key: 'k', headers: { h: 'v' } }])
+  const files = await runSink(target, 'sides', settings, [
+    { ...event(1), key: 'k', headers: { h: 'v' } },
+  ])
   const name = 'partition=0/sides+0+0000000000'
   expect(files.map((file) => file.name)).toEqual(
     ['.headers.avro', '.json', '.keys.snappy.parquet'].map((extension) => name + extension),
@@ -127,7 +140,10 @@ it.concurrent('writes keys, headers and tags', async () => {
     [{ id: 1, group: 'g1' }],
     [{ key: 'k' }],
   ])
-  const { TagSet = [] } = await s3.getObjectTagging({ Bucket: 'data', Key: `topics/sides/${name}.json` })
+  const { TagSet = [] } = await s3.getObjectTagging({
+    Bucket: 'data',
+    Key: `topics/sides/${name}.json`,
+  })
   expect(TagSet.map(({ Key, Value }) => `${Key}=${Value}`).sort()).toEqual([
     'endOffset=0',
     'recordCount=1',
@@ -151,7 +167,11 @@ it.concurrent('skips stored records when another task replays them with other ro
   const records = range(0, 7).map((id) => event(id))
   const files = await runSink(target, 'replay', { ...SCHEDULE, 'flush.size': '2' }, records)
   const config = await target.k.connect.request('GET', 'connectors/replay/config')
-  await createConnector(target.k, 'again', { ...(config as object), name: 'again', 'flush.size': '3' })
+  await createConnector(target.k, 'again', {
+    ...(config as object),
+    name: 'again',
+    'flush.size': '3',
+  })
   await waitForCommit(target.k, 'again', records.length)
   expect(await download(target, 'topics/replay')).toEqual(files)
 })
@@ -175,7 +195,9 @@ it.concurrent.each([
   using standIn = await startStandIn((request, response) => {
     const isFirstUpload = request.method === 'PUT' && uploads.push(request.headers) === 1
     response.statusCode = isFirstUpload ? 503 : 200
-    request.resume().on('end', () => response.end(isFirstUpload ? '<Error><Code>SlowDown</Code></Error>' : ''))
+    request
+      .resume()
+      .on('end', () => response.end(isFirstUpload ? '<Error><Code>SlowDown</Code></Error>' : ''))
   })
   await startSink(target, name, { ...settings, 'store.url': standIn.url }, [event(0)])
   await waitForCommit(target.k, name, 1)
@@ -195,11 +217,15 @@ it.concurrent('closes its connection to a frozen server when it stops', async ()
   void closed.then(() => (isClosed = true))
   await target.k.connect.remove('frozen')
   // Less than the request timeout.
-  await expect.poll(() => isClosed, { timeout: 20_000 }).toBe(true)
+  await vi.waitFor(() => expect(isClosed).toBe(true), { timeout: 20_000 })
 })
 
 it.concurrent.each([
-  ['wrong-secret', { 'aws.secret.access.key': 'not-the-secret' }, 'Check aws.access.key.id and aws.secret'],
+  [
+    'wrong-secret',
+    { 'aws.secret.access.key': 'not-the-secret' },
+    'Check aws.access.key.id and aws.secret',
+  ],
   ['no-bucket', { 's3.bucket.name': 'missing' }, 'S3 bucket "missing": NoSuchBucket'],
 ])('names the problem of %s in the status', async (name, settings, message) => {
   await startSink(target, name, settings, [event(0)])

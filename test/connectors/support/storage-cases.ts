@@ -7,7 +7,11 @@ import { BYTES_SCHEMA, INT32_SCHEMA, INT64_SCHEMA } from '../../../connect/api/d
 import { STRING_SCHEMA, structSchema } from '../../../connect/api/data/schema.ts'
 import { Struct } from '../../../connect/api/data/struct.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
-import { createConnector, waitWhileRunning, withSchema } from '../../support/fixture/connector-runs.ts'
+import {
+  createConnector,
+  waitWhileRunning,
+  withSchema,
+} from '../../support/fixture/connector-runs.ts'
 import { readFiles, type StoredFile } from './file-readers.ts'
 
 export type Settings = Readonly<Record<string, string>>
@@ -47,13 +51,7 @@ export function range(from: number, to: number) {
 }
 
 export function startStorageCluster() {
-  const sessions = { 'session.timeout.ms': '3000', 'consumer.session.timeout.ms': '3000' }
-  return startCluster({
-    brokers: 3,
-    registry: {},
-    properties: { 'group.min.session.timeout.ms': '1000' },
-    connect: { workers: 2, properties: sessions },
-  })
+  return startCluster({ registry: {}, connect: {} })
 }
 
 /** Creates a topic and a connector with the same name, and produces the records. */
@@ -79,7 +77,9 @@ export async function startSink(
 export async function waitForCommit(k: Cluster, name: string, total: number) {
   await waitWhileRunning(k, name, async () => {
     const response = await k.connect.request('GET', `connectors/${name}/offsets`).catch(() => null)
-    const { offsets = [] } = (response ?? {}) as { offsets?: { offset: { kafka_offset: number } }[] }
+    const { offsets = [] } = (response ?? {}) as {
+      offsets?: { offset: { kafka_offset: number } }[]
+    }
     return offsets.reduce((sum, { offset }) => sum + offset.kafka_offset, 0) === total
   })
 }
@@ -159,13 +159,16 @@ export function testStorageCases(target: () => StorageTarget) {
   })
 }
 
-/** Kills both workers, a broker and the server in turn, each while uploads are in progress. */
+/** Kills both workers, a broker and the server in turn, each as soon as a new file has appeared. */
 export async function expectExactlyOnceAcrossKills(target: StorageTarget, settings: Settings) {
-  const { k, server } = target
+  const { server } = target
   const name = 'kills'
-  await Promise.all(
-    ((await k.connect.request('GET', 'connectors')) as string[]).map((each) => k.connect.remove(each)),
-  )
+  const sessions = { 'session.timeout.ms': '3000', 'consumer.session.timeout.ms': '3000' }
+  await using k = await startCluster({
+    brokers: 3,
+    properties: { 'group.min.session.timeout.ms': '1000' },
+    connect: { workers: 2, properties: sessions },
+  })
   await k.admin.createTopics([{ name, partitions: 2, replicationFactor: 3 }])
   await createConnector(k, name, {
     ...target.settings,
@@ -181,12 +184,19 @@ export async function expectExactlyOnceAcrossKills(target: StorageTarget, settin
   let produced = 0
   const produce = () => {
     const ids = range(produced, (produced += 200))
-    return k.produce(name, ids.map((id) => ({ ...event(id), partition: id % 2 })))
+    return k.produce(
+      name,
+      ids.map((id) => ({ ...event(id), partition: id % 2 })),
+    )
   }
   const produceUntilStored = async () => {
     const before = (await target.list(`topics/${name}`)).length
     await produce()
-    await waitWhileRunning(k, name, async () => (await target.list(`topics/${name}`)).length > before)
+    await waitWhileRunning(
+      k,
+      name,
+      async () => (await target.list(`topics/${name}`)).length > before,
+    )
   }
   await produceUntilStored()
   await Promise.all([k.connect.worker(1).kill(), k.connect.worker(2).kill()])

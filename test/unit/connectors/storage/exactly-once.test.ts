@@ -96,33 +96,36 @@ describe.each(SCENARIOS)('%s stores each record once', (_, Store, own) => {
   it.each([
     [FAST, SLOW],
     [SLOW, FAST],
-  ])('if the task stalls at any step, is replaced and then continues (%#)', async (before, after) => {
-    await atEveryStep(async (step) => {
-      const store = new Store()
-      const stalled = Promise.withResolvers<boolean>()
-      const released = Promise.withResolvers<void>()
-      let passed = 0
-      const first = await start(store, async () => {
-        if (passed++ < step) return
-        stalled.resolve(true)
-        await released.promise
+  ])(
+    'if the task stalls at any step, is replaced and then continues (%#)',
+    async (before, after) => {
+      await atEveryStep(async (step) => {
+        const store = new Store()
+        const stalled = Promise.withResolvers<boolean>()
+        const released = Promise.withResolvers<void>()
+        let passed = 0
+        const first = await start(store, async () => {
+          if (passed++ < step) return
+          stalled.resolve(true)
+          await released.promise
+        })
+        const running = runToEnd(first, before, () => passed > step).then(() => passed > step)
+        if (!(await Promise.race([stalled.promise, running]))) return false
+
+        // So far this is a crash.
+        await runToEnd(await start(store, undefined, first, first.committed), after)
+        expectEachRecordOnce(store, step)
+        expect(Object.keys(store.files()).join()).not.toContain('+tmp')
+
+        released.resolve()
+        await running
+        await first.commit()
+        first.task.stop()
+        expectEachRecordOnce(store, step)
+        return true
       })
-      const running = runToEnd(first, before, () => passed > step).then(() => passed > step)
-      if (!(await Promise.race([stalled.promise, running]))) return false
-
-      // So far this is a crash.
-      await runToEnd(await start(store, undefined, first, first.committed), after)
-      expectEachRecordOnce(store, step)
-      expect(Object.keys(store.files()).join()).not.toContain('+tmp')
-
-      released.resolve()
-      await running
-      await first.commit()
-      first.task.stop()
-      expectEachRecordOnce(store, step)
-      return true
-    })
-  })
+    },
+  )
 
   it('if any request fails or loses its response', async () => {
     await atEveryStep(async (step) => {

@@ -50,7 +50,10 @@ describe('rotation', () => {
   it('builds names from the delimiters, and directories from a routed topic', async () => {
     const settings = { 'topics.dir': '', 'directory.delim': '_', 'file.delim': '#' }
     const { files } = await write(settings, [{}, { topic: 'routed' }])
-    expect(Object.keys(files)).toEqual(['routed_partition=0_t#0#1.json', 't_partition=0_t#0#0.json'])
+    expect(Object.keys(files)).toEqual([
+      'routed_partition=0_t#0#1.json',
+      't_partition=0_t#0#0.json',
+    ])
   })
 
   it('rotates by record time, and when the directory changes', async () => {
@@ -62,7 +65,10 @@ describe('rotation', () => {
       '2\n',
       '4\n',
     ])
-    const combined = await write({ ...settings, 'rotate.file.on.partition.change': 'false' }, records)
+    const combined = await write(
+      { ...settings, 'rotate.file.on.partition.change': 'false' },
+      records,
+    )
     expect(Object.values(combined.files)).toEqual(['3\n', '0\n1\n', '2\n4\n'])
   })
 
@@ -120,7 +126,11 @@ describe('schema.compatibility', () => {
     { version: 2, parameters: { 'io.confluent.connect.avro.field.doc.note': 'New' } },
   )
   const v3 = structSchema({ id: INT32_SCHEMA, extra: STRING_SCHEMA }, { version: 3 })
-  const [one, two, three] = [typed(v1, { id: 1 }), typed(v2, { id: 2 }), typed(v3, { id: 3, extra: 'x' })]
+  const [one, two, three] = [
+    typed(v1, { id: 1 }),
+    typed(v2, { id: 2 }),
+    typed(v3, { id: 3, extra: 'x' }),
+  ]
   const [ONE, TWO, THREE] = ['{"id":1}\n', '{"id":2,"note":null}\n', '{"id":3,"extra":"x"}\n']
   const WIDENED = '{"id":1,"note":null}\n'
 
