@@ -1,0 +1,121 @@
+import { ConnectError } from '../../connect/api/errors.ts'
+import type { BulkOperation } from './bulk-operations.ts'
+import type { RejectedRecords } from './rejected-records.ts'
+import {
+  describeError,
+  isRetriableStatus,
+  parseBody,
+  type SearchClient,
+  type SearchResponse,
+  type ServerError,
+} from './search-client.ts'
+import type { ErrorHandling, SinkOptions } from './sink-options.ts'
+
+const VERSION_CONFLICT = 'version_conflict_engine_exception'
+/** Elasticsearch 8 reports `document_parsing_exception` where 7 has `mapper_parsing_exception`. */
+const MALFORMED: ReadonlySet<string | undefined> = new Set([
+  'action_request_validation_exception',
+  'document_parsing_exception',
+  'illegal_argument_exception',
+  'mapper_parsing_exception',
+  'strict_dynamic_mapping_exception',
+])
+
+interface BulkItem {
+  readonly status: number
+  readonly error?: ServerError
+}
+
+/** Writes one batch, and handles the result of each of its items. */
+export class BulkSender {
+  readonly #client: SearchClient
+  readonly #options: SinkOptions
+  readonly #rejected: RejectedRecords
+
+  constructor(client: SearchClient, options: SinkOptions, rejected: RejectedRecords) {
+    this.#client = client
+    this.#options = options
+    this.#rejected = rejected
+  }
+
+  /** Resolves when all operations are done. Rejects if the task must fail. */
+  async send(batch: readonly BulkOperation[], isRepeat = false): Promise<void> {
+    for (let retry = 0; ; retry += 1) {
+      const operations = batch.filter(({ isDone }) => !isDone)
+      if (operations.length === 0) return
+      const response = await this.#client.bulk(operations.map(({ lines }) => lines).join(''))
+      isRepeat ||= response.isRepeat || retry > 0
+      if (response.status === 413) return await this.#sendInHalves(operations, isRepeat)
+      const items = this.#itemsOf(response, operations.length)
+      const problem = await this.#applyResults(operations, items, isRepeat)
+      if (problem !== null) await this.#client.backOff(retry + 1, problem)
+    }
+  }
+
+  async #sendInHalves(operations: readonly BulkOperation[], isRepeat: boolean): Promise<void> {
+    const [first, second] = operations
+    if (first !== undefined && second === undefined) {
+      const problem = `The document is too large for ${this.#options.product} (HTTP 413)`
+      return await this.#reject(first, this.#options.onMalformedDocument, problem)
+    }
+    const half = operations.length >> 1
+    await this.send(operations.slice(0, half), isRepeat)
+    await this.send(operations.slice(half), isRepeat)
+  }
+
+  #itemsOf(response: SearchResponse, count: number): readonly BulkItem[] {
+    if (response.status !== 200) throw this.#client.rejection('write a batch', response)
+    const entries = parseBody(response)?.items
+    // Each entry has a single member, which is named after the action.
+    const items = (Array.isArray(entries) ? (entries as (object | null)[]) : []).map(
+      (entry) => Object.values(entry ?? {})[0] as BulkItem | undefined,
+    )
+    const isItem = (item?: BulkItem): item is BulkItem => typeof item?.status === 'number'
+    if (items.length === count && items.every(isItem)) return items
+    throw new ConnectError(
+      `The bulk response does not have ${count} results. Check that connection.url points to ${this.#options.product}.`,
+    )
+  }
+
+  /** Returns the reason to retry the operations that are not done, or null if there are none. */
+  async #applyResults(
+    operations: readonly BulkOperation[],
+    items: readonly BulkItem[],
+    isRepeat: boolean,
+  ): Promise<string | null> {
+    const { product, isUpsert, onMalformedDocument, onVersionConflict } = this.#options
+    const retriedKeys = new Set<string | null>()
+    const rejections: Promise<void>[] = []
+    let retryReason: string | null = null
+    for (const [position, operation] of operations.entries()) {
+      const { status, error } = items[position] as BulkItem
+      // Later operations on a retried document are repeated, so that the last one still wins.
+      if (operation.isDone || retriedKeys.has(operation.key)) continue
+      const isConflict = error?.type === VERSION_CONFLICT
+      // In a repeated request, an operation conflicts with its own earlier attempt.
+      if (error === undefined || (isConflict && isRepeat && !isUpsert)) {
+        operation.isDone = true
+        continue
+      }
+      const problem = `${product} rejected a document for "${operation.index}" with HTTP ${status}, ${describeError(error)}`
+      if (isRetriableStatus(status) || (isConflict && isUpsert)) {
+        retryReason ??= problem
+        if (operation.key !== null) retriedKeys.add(operation.key)
+      } else if (isConflict) rejections.push(this.#reject(operation, onVersionConflict, problem))
+      else if (isMalformed(error)) {
+        rejections.push(this.#reject(operation, onMalformedDocument, problem))
+      } else rejections.push(Promise.reject(new ConnectError(problem)))
+    }
+    await Promise.all(rejections)
+    return retryReason
+  }
+
+  async #reject(operation: BulkOperation, handling: ErrorHandling, problem: string): Promise<void> {
+    await this.#rejected.reject(operation.record, handling, problem)
+    operation.isDone = true
+  }
+}
+
+function isMalformed({ type, caused_by: cause }: ServerError): boolean {
+  return MALFORMED.has(type) || (cause !== undefined && isMalformed(cause))
+}
