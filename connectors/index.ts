@@ -1,11 +1,15 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
+import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'
+import { openSearchSinkPlugins } from './opensearch/opensearch-sink.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  elasticsearchSinkPlugin,
+  ...openSearchSinkPlugins,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
