@@ -12,7 +12,15 @@ const setup = new SearchSetup()
 beforeAll(() => setup.start())
 afterAll(() => setup.stop())
 
-describe.concurrent('documents', () => documentCases(setup))
-describe.concurrent('bad records', () => errorCases(setup))
-describe.concurrent('requests', () => transportCases(setup))
-describe('overload and crashes', () => crashCases(setup))
+describe.concurrent('documents', () => {
+  documentCases(setup)
+})
+describe.concurrent('bad records', () => {
+  errorCases(setup)
+})
+describe.concurrent('requests', () => {
+  transportCases(setup)
+})
+describe('overload and crashes', () => {
+  crashCases(setup)
+})
