@@ -196,42 +196,43 @@ export function crashCases(s: SearchSetup) {
     // The server restarts faster without the indices of the other tests.
     await s.rest('DELETE', '_data_stream/*')
     await s.rest('DELETE', '*')
+    const worker = s.k.connect.worker(1)
     const kills = [
-      () => s.server.restart(),
-      () => s.k.broker(1).kill(),
-      () =>
-        s.k.connect
-          .worker(1)
-          .kill()
-          .then(() => s.k.connect.worker(1).start()),
+      () => worker.kill().then(() => worker.start()),
+      () => Promise.all([s.server.restart(), s.k.broker(1).kill()]),
     ]
+    const created = Promise.withResolvers<void>()
+    const lastRecovery = Promise.withResolvers<unknown>()
     let recovery: Promise<unknown> = Promise.resolve()
-    // Each kill drops a request. Later requests wait for it, which keeps the backoffs short.
+    // Each kill drops a request. Later requests wait for the recovery, which keeps backoffs short.
     const intercept = onBulk(async ({ forward }, n) => {
+      await created.promise
       await recovery
-      const kill = n % 10 === 0 ? kills.shift() : undefined
+      const kill = n % 25 === 0 ? kills.shift() : undefined
       if (kill === undefined) return await forward()
       recovery = kill()
+      if (kills.length === 0) lastRecovery.resolve(recovery)
       throw new Error('Dropped')
     })
     using proxy = await startProxy(s.server.url, intercept)
+    const records = numbered(800)
     const settings = {
       'connection.url': proxy.url,
       'batch.size': 20,
       'max.buffered.records': 100,
+      'flush.timeout.ms': 180_000,
       'consumer.override.session.timeout.ms': 1500,
     }
-    const aiven = {
-      ...settings,
-      'behavior.on.version.conflict': 'ignore',
-      'flush.timeout.ms': 180_000,
-    }
+    const names = ['crash-elastic', 'crash-aiven'] as const
     await Promise.all([
-      s.write('crash-elastic', ELASTIC, numbered(600), settings),
-      s.write('crash-aiven', AIVEN, numbered(600), aiven),
+      s.sink(names[0], ELASTIC, records, settings),
+      s.sink(names[1], AIVEN, records, { ...settings, 'behavior.on.version.conflict': 'ignore' }),
     ])
-    expect(kills).toEqual([])
-    expect(await s.documents('crash-elastic')).toEqual(byKey(numbered(600)))
-    expect(await s.documents('crash-aiven')).toEqual(byKey(numbered(600)))
+    created.resolve()
+    await lastRecovery.promise
+    for (const name of names) {
+      await s.waitForCommit(name, records.length)
+      expect(await s.documents(name)).toEqual(byKey(records))
+    }
   })
 }
