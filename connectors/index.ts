@@ -4,6 +4,8 @@ import { datagenSourcePlugin } from './datagen/datagen-source.ts'
 import { debeziumTransformPlugins } from './debezium/transforms/transform-plugins.ts'
 import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
+import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'
+import { openSearchSinkPlugins } from './opensearch/opensearch-sink.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
@@ -12,6 +14,8 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   ...debeziumTransformPlugins,
   s3SinkPlugin,
   ...hdfsSinkPlugins,
+  elasticsearchSinkPlugin,
+  ...openSearchSinkPlugins,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
