@@ -33,7 +33,7 @@ export const registryConverterPlugins: readonly AsyncConverterPlugin[] = [
   ),
 ]
 
-function definePlugin<Settings extends Readonly<Record<string, SettingOptions>>>(
+export function definePlugin<Settings extends Readonly<Record<string, SettingOptions>>>(
   className: string,
   type: SchemaType,
   formatSettings: Settings,
