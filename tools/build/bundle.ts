@@ -11,6 +11,7 @@ const PROGRAMS = [
   'fixture/brokers/broker-process',
   'connect/main/task-thread',
   'connect/main/connector-thread',
+  'connectors/snowflake/driver-thread',
   'connectors/index',
   'scenarios/lib/transfer/copy-main',
   'bench/load/generator-process',
