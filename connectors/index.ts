@@ -6,6 +6,7 @@ import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
 import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'
 import { openSearchSinkPlugins } from './opensearch/opensearch-sink.ts'
+import { snowflakePlugins } from './snowflake/snowflake-plugins.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
@@ -16,6 +17,7 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   ...hdfsSinkPlugins,
   elasticsearchSinkPlugin,
   ...openSearchSinkPlugins,
+  ...snowflakePlugins,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
