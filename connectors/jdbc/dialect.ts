@@ -1,0 +1,125 @@
+// The interface between the two connectors and each database.
+import type { Decimal } from '../../connect/api/data/logical.ts'
+import type { SchemaType } from '../../connect/api/data/schema.ts'
+import type { SqlCalendar, TemporalType, Timestamp } from './sql-calendar.ts'
+
+/** The scale of a NUMERIC column that declares none, as Oracle reports it. */
+export const UNSET_SCALE = -127
+
+/** A value in a result. Exact numbers and dates are text, unless the database stores them otherwise. */
+export type Cell = null | boolean | number | bigint | string | Buffer
+export type Row = readonly Cell[]
+/** A value to write. */
+export type Parameter = Cell | Decimal | readonly Parameter[]
+
+export type ValueType = Exclude<SchemaType, 'ARRAY' | 'MAP' | 'STRUCT'> | TemporalType | 'DECIMAL'
+
+export interface TableId {
+  /** The schema, or MySQL's database. */
+  readonly schema: string | null
+  readonly name: string
+}
+
+export interface ListedTable extends TableId {
+  /** As in `table.types`. */
+  readonly type: string
+}
+
+export interface TableColumn {
+  readonly name: string
+  readonly typeName: string
+  readonly isOptional: boolean
+  readonly isAutoIncrement: boolean
+}
+
+export interface TableDefinition {
+  readonly type: string
+  readonly columns: readonly TableColumn[]
+}
+
+export interface ResultColumn {
+  readonly name: string
+  /** Only NUMERIC follows `numeric.mapping`. Null if the type has no Connect equivalent. */
+  readonly type: ValueType | 'NUMERIC' | null
+  readonly isOptional: boolean
+  readonly precision?: number
+  readonly scale?: number
+  /** Converts the database's notation for a value to the common one. */
+  readonly normalize?: (cell: Exclude<Cell, null>) => Cell
+}
+
+export interface Cursor {
+  readonly columns: readonly ResultColumn[]
+  /** Returns the next batch. An empty batch ends the result and releases the cursor. */
+  read(): Promise<readonly Row[]>
+}
+
+/** A column that a sink writes to. */
+export interface WrittenColumn {
+  /** Quoted. */
+  readonly name: string
+  readonly type: ValueType
+  /** The column's type in the database. */
+  readonly typeName: string
+}
+
+/** Each row has the keys first, and then the values. */
+export interface WriteStatement {
+  readonly kind: 'insert' | 'upsert' | 'update' | 'delete'
+  /** Quoted and qualified. */
+  readonly table: string
+  readonly keys: readonly WrittenColumn[]
+  readonly values: readonly WrittenColumn[]
+}
+
+export interface NewColumn {
+  readonly type: ValueType
+  readonly scale: number
+  readonly isKey: boolean
+  /** The digits after the seconds that a TIMESTAMP must hold. */
+  readonly fractionDigits: 3 | 6 | 9
+}
+
+/** One connection. It is closed by aborting the signal that was passed to `connect`. */
+export interface Session {
+  /** The schema of unqualified table names. */
+  readonly schema: string | null
+  listTables(): Promise<readonly ListedTable[]>
+  /** Returns null if the table does not exist. */
+  describe(table: TableId): Promise<TableDefinition | null>
+  currentTime(): Promise<Timestamp>
+  /** The session must not be used for anything else until the cursor has ended. */
+  openCursor(sql: string, batchRows: number): Promise<Cursor>
+  execute(sql: string): Promise<void>
+  begin(): Promise<void>
+  /** Has the effect of one statement per row, in order. */
+  write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void>
+}
+
+/**
+ * `transient`: a lost connection, a deadlock or a lock timeout. `data`: the database rejected a
+ * row's values.
+ */
+export type ErrorKind = 'transient' | 'data' | 'other'
+
+export interface Dialect {
+  /** The setting that filters `TableId.schema`. */
+  readonly schemaSetting: 'schema.pattern' | 'catalog.pattern' | null
+  readonly hasArrays: boolean
+  readonly hasTemporalTypes: boolean
+  connect(closed: AbortSignal): Promise<Session>
+  classify(error: unknown): ErrorKind
+  quote(name: string): string
+  /** The name that the database would store for `name`. */
+  storedName(name: string, isQuoted: boolean): string
+  /** Null if the database lacks the level, which is written as in `SET TRANSACTION`. */
+  isolationSql(level: string): string | null
+  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp
+  writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): Cell
+  /** Makes a column or an expression comparable with `timestampLiteral`. */
+  timestampOperand(sql: string): string
+  timestampLiteral(value: Timestamp): string
+  columnType(column: NewColumn): string
+  defaultLiteral(value: Parameter, type: ValueType): string
+  addColumnsSql(table: string, definitions: readonly string[]): readonly string[]
+}

@@ -1,0 +1,129 @@
+import type { Socket } from 'node:net'
+import { isError } from '../../../src/base/errors.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
+import { connectMysql, isMysqlUnavailable, quoteMysqlName } from '../../databases/mysql.ts'
+import type {
+  Cell,
+  Dialect,
+  ErrorKind,
+  NewColumn,
+  Parameter,
+  Session,
+  ValueType,
+} from '../dialect.ts'
+import type { MysqlTarget } from '../jdbc-url.ts'
+import { dateTextOf, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
+import { mysqlLiteral, MysqlSession } from './mysql-session.ts'
+import { addressOf, createSocket } from './server-connection.ts'
+
+const CONFLICT_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_QUERY_INTERRUPTED']
+/** Data exceptions, constraint violations, view checks and errors from triggers. */
+const DATA_STATES = /^(?:22|23|44|45)/
+/** Rejected values whose SQLSTATE is a generic one. */
+const DATA_CODES = [
+  'WARN_DATA_TRUNCATED',
+  'ER_TRUNCATED_WRONG_VALUE_FOR_FIELD',
+  'ER_NO_DEFAULT_FOR_FIELD',
+  'ER_CHECK_CONSTRAINT_VIOLATED',
+  'ER_INVALID_CHARACTER_STRING',
+  'ER_NO_PARTITION_FOR_GIVEN_VALUE',
+]
+/**
+ * Strict mode rejects values that do not fit, as the JDBC drivers request. The write timeout lets a
+ * result wait while Kafka is unavailable or the task is paused.
+ */
+const SESSION_SETUP = `SET SESSION net_write_timeout = 3600,
+  sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_TRANS_TABLES')`
+const COLUMN_TYPES: Readonly<Record<Exclude<ValueType, 'DECIMAL' | 'TIMESTAMP'>, string>> = {
+  INT8: 'TINYINT',
+  INT16: 'SMALLINT',
+  INT32: 'INT',
+  INT64: 'BIGINT',
+  FLOAT32: 'FLOAT',
+  FLOAT64: 'DOUBLE',
+  BOOLEAN: 'TINYINT',
+  STRING: 'TEXT',
+  BYTES: 'VARBINARY(1024)',
+  DATE: 'DATE',
+  TIME: 'TIME(3)',
+}
+
+export class MysqlDialect implements Dialect {
+  readonly schemaSetting = 'catalog.pattern'
+  readonly hasArrays = false
+  readonly hasTemporalTypes = true
+  readonly quote = quoteMysqlName
+  readonly #target: MysqlTarget
+  readonly #calendar: SqlCalendar
+
+  constructor(target: MysqlTarget, calendar: SqlCalendar) {
+    this.#target = target
+    this.#calendar = calendar
+  }
+
+  async connect(closed: AbortSignal): Promise<Session> {
+    const { login, createsDatabase, sessionVariables } = this.#target
+    const address = { ...addressOf(login), database: createsDatabase ? null : login.database }
+    const stream = (): Socket =>
+      createSocket(closed).setNoDelay().setKeepAlive(true).connect(login.port, login.host)
+    const connection = await connectMysql(address, { stream, flags: ['-LOCAL_FILES'] })
+    closed.addEventListener('abort', () => void connection.end().catch(() => undefined))
+    if (createsDatabase && login.database !== null) {
+      await connection.query(`CREATE DATABASE IF NOT EXISTS ${this.quote(login.database)}`)
+      await connection.query(`USE ${this.quote(login.database)}`)
+    }
+    if (sessionVariables !== null) await connection.query(`SET ${sessionVariables}`)
+    await connection.query(SESSION_SETUP)
+    return await MysqlSession.open(connection, this.#target, this.#calendar)
+  }
+
+  classify(error: unknown): ErrorKind {
+    if (isMysqlUnavailable(error) || hasDriverCode(error, ...CONFLICT_CODES)) return 'transient'
+    const state = isError(error) && 'sqlState' in error ? String(error.sqlState) : ''
+    return DATA_STATES.test(state) || hasDriverCode(error, ...DATA_CODES) ? 'data' : 'other'
+  }
+
+  storedName(name: string): string {
+    return name
+  }
+
+  isolationSql(level: string): string {
+    return `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`
+  }
+
+  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
+    return calendar.parse(String(cell))
+  }
+
+  writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
+    const local = calendar.localTimeOf(value)
+    if (type === 'DATE') return dateTextOf(local)
+    const time = local.time.slice(0, -3)
+    return type === 'TIME' ? time : `${dateTextOf(local)} ${time}`
+  }
+
+  timestampOperand(sql: string): string {
+    return sql
+  }
+
+  /** The type keeps the comparison from being one of strings, as it would be for COALESCE. */
+  timestampLiteral(value: Timestamp): string {
+    return `TIMESTAMP '${this.writeTimestamp(value, 'TIMESTAMP', this.#calendar)}'`
+  }
+
+  columnType({ type, scale, isKey, fractionDigits }: NewColumn): string {
+    if (type === 'DECIMAL') return `DECIMAL(65,${Math.max(scale, 0)})`
+    if (type === 'TIMESTAMP') return `DATETIME(${Math.min(fractionDigits, 6)})`
+    // TEXT cannot be a key, and the default collation would merge keys that differ only in case.
+    return type === 'STRING' && isKey ? 'VARCHAR(256) COLLATE utf8mb4_bin' : COLUMN_TYPES[type]
+  }
+
+  /** MySQL accepts a default for TEXT only as an expression. */
+  defaultLiteral(value: Parameter, type: ValueType): string {
+    return type === 'STRING' ? `(${mysqlLiteral(value)})` : mysqlLiteral(value)
+  }
+
+  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
+    return [`ALTER TABLE ${table} ADD (${definitions.join(', ')})`]
+  }
+}

@@ -1,0 +1,99 @@
+// Maps the types of a MySQL result as Connector/J does.
+import type { FieldPacket } from 'mysql2/promise'
+import type { Cell, ResultColumn } from '../dialect.ts'
+import type { MysqlTarget } from '../jdbc-url.ts'
+
+const NOT_NULL_FLAG = 1
+const UNSIGNED_FLAG = 32
+const BINARY_CHARSET = 63
+/** The type codes of the protocol. */
+const TYPE = {
+  tiny: 1,
+  short: 2,
+  long: 3,
+  float: 4,
+  double: 5,
+  null: 6,
+  timestamp: 7,
+  longLong: 8,
+  int24: 9,
+  date: 10,
+  time: 11,
+  datetime: 12,
+  year: 13,
+  bit: 16,
+  json: 245,
+  decimal: 246,
+} as const
+
+type Mapping = Omit<ResultColumn, 'name' | 'isOptional'>
+
+export function describeMysqlField(
+  field: FieldPacket,
+  target: MysqlTarget,
+): ResultColumn & { readonly isBinary: boolean } {
+  const mapping = mappingOf(field, target)
+  const isRequired = (Number(field.flags) & NOT_NULL_FLAG) !== 0
+  return {
+    name: field.name,
+    isOptional: !isRequired,
+    isBinary: mapping.type === 'BYTES' || field.columnType === TYPE.bit,
+    ...mapping,
+  }
+}
+
+function mappingOf(field: FieldPacket, target: MysqlTarget): Mapping {
+  const { columnLength: length = 0, decimals } = field
+  const isUnsigned = (Number(field.flags) & UNSIGNED_FLAG) !== 0
+  const normalize = (cell: Cell): Cell => normalizeZeroDate(String(cell), target)
+  switch (field.columnType) {
+    case TYPE.tiny:
+      if (isUnsigned) return { type: 'INT16' }
+      return { type: length === 1 && target.isTinyIntBit ? target.bitType : 'INT8' }
+    case TYPE.short:
+      return { type: isUnsigned ? 'INT32' : 'INT16' }
+    case TYPE.int24:
+    case TYPE.long:
+      return { type: isUnsigned ? 'INT64' : 'INT32' }
+    case TYPE.longLong:
+      return { type: 'INT64' }
+    case TYPE.float:
+      return { type: 'FLOAT32' }
+    case TYPE.double:
+      return { type: 'FLOAT64' }
+    case TYPE.decimal: {
+      // The length includes the sign and the decimal point.
+      const precision = length - (isUnsigned ? 0 : 1) - (decimals > 0 ? 1 : 0)
+      return { type: 'DECIMAL', precision, scale: decimals }
+    }
+    case TYPE.bit:
+      if (length > 8) return { type: 'BYTES' }
+      return { type: length === 1 ? target.bitType : 'INT8', normalize: parseBits }
+    case TYPE.year:
+      if (!target.isYearDate) return { type: 'INT32' }
+      return { type: 'DATE', normalize: (cell) => `${String(cell)}-01-01` }
+    case TYPE.date:
+      return { type: 'DATE', normalize }
+    case TYPE.timestamp:
+    case TYPE.datetime:
+      return { type: 'TIMESTAMP', normalize }
+    case TYPE.time:
+      return { type: 'TIME' }
+    case TYPE.null:
+      return { type: null }
+    case TYPE.json:
+      return { type: 'STRING' }
+    default:
+      return { type: field.characterSet === BINARY_CHARSET ? 'BYTES' : 'STRING' }
+  }
+}
+
+function parseBits(cell: Cell): Cell {
+  return Buffer.isBuffer(cell) && cell.length === 1 ? cell.readInt8() : String(cell)
+}
+
+/** With `exception`, the text stays as it is and is rejected as an invalid date. */
+function normalizeZeroDate(text: string, { zeroDates }: MysqlTarget): Cell {
+  if (zeroDates === 'exception' || !text.startsWith('0000-00-00')) return text
+  return zeroDates === 'null' ? null : '0001-01-01'
+}

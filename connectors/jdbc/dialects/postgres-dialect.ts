@@ -1,0 +1,127 @@
+import { Decimal } from '../../../connect/api/data/logical.ts'
+import { isError } from '../../../src/base/errors.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
+import {
+  connectPostgres,
+  isPostgresUnavailable,
+  quotePostgresName,
+} from '../../databases/postgres.ts'
+import type {
+  Cell,
+  Dialect,
+  ErrorKind,
+  NewColumn,
+  Parameter,
+  Session,
+  ValueType,
+} from '../dialect.ts'
+import type { PostgresTarget } from '../jdbc-url.ts'
+import { clockText, type SqlCalendar, type TemporalType, type Timestamp } from '../sql-calendar.ts'
+import { isParameterList, stringLiteral } from './common-sql.ts'
+import { PostgresSession } from './postgres-session.ts'
+import { addressOf, createSocket } from './server-connection.ts'
+
+const MAX_NAME_BYTES = 63
+/** A serialization failure, a deadlock, a lock timeout and a cancelled statement. */
+const CONFLICT_STATES = ['40001', '40P01', '55P03', '57014']
+/** Data exceptions, constraint violations, view checks, errors from triggers and oversized rows. */
+const DATA_STATES = /^(?:22|23|44|P0|54000)/
+const COLUMN_TYPES: Readonly<Record<ValueType, string>> = {
+  INT8: 'SMALLINT',
+  INT16: 'SMALLINT',
+  INT32: 'INT',
+  INT64: 'BIGINT',
+  FLOAT32: 'REAL',
+  FLOAT64: 'DOUBLE PRECISION',
+  BOOLEAN: 'BOOLEAN',
+  STRING: 'TEXT',
+  BYTES: 'BYTEA',
+  DECIMAL: 'DECIMAL',
+  DATE: 'DATE',
+  TIME: 'TIME',
+  TIMESTAMP: 'TIMESTAMP',
+}
+
+export class PostgresDialect implements Dialect {
+  readonly schemaSetting = 'schema.pattern'
+  readonly hasArrays = true
+  readonly hasTemporalTypes = true
+  readonly quote = quotePostgresName
+  readonly #target: PostgresTarget
+  readonly #calendar: SqlCalendar
+
+  constructor(target: PostgresTarget, calendar: SqlCalendar) {
+    this.#target = target
+    this.#calendar = calendar
+  }
+
+  async connect(closed: AbortSignal): Promise<Session> {
+    const stream = (): ReturnType<typeof createSocket> => createSocket(closed)
+    const client = await connectPostgres(addressOf(this.#target.login), { stream })
+    closed.addEventListener('abort', () => void client.end())
+    for (const setting of this.#target.settings) {
+      await client.query('SELECT set_config($1, $2, false)', [...setting])
+    }
+    const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
+    return new PostgresSession(client, rows[0]?.name ?? null, this.#calendar)
+  }
+
+  classify(error: unknown): ErrorKind {
+    if (isPostgresUnavailable(error) || hasDriverCode(error, ...CONFLICT_STATES)) return 'transient'
+    return isError(error) && 'code' in error && DATA_STATES.test(String(error.code))
+      ? 'data'
+      : 'other'
+  }
+
+  storedName(name: string, isQuoted: boolean): string {
+    const folded = isQuoted ? name : name.replaceAll(/[A-Z]+/g, (text) => text.toLowerCase())
+    const { read } = new TextEncoder().encodeInto(folded, new Uint8Array(MAX_NAME_BYTES))
+    return folded.slice(0, read)
+  }
+
+  isolationSql(level: string): string {
+    return `SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL ${level}`
+  }
+
+  readTimestamp(cell: Cell, calendar: SqlCalendar): Timestamp {
+    return calendar.parse(String(cell))
+  }
+
+  /** A column without a time zone ignores the offset, so one text suits both kinds of column. */
+  writeTimestamp(value: Timestamp, type: TemporalType, calendar: SqlCalendar): string {
+    const { year, monthDay, time, offsetMs } = calendar.localTimeOf(value)
+    const date = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}${monthDay}`
+    const era = year > 0 ? '' : ' BC'
+    if (type === 'DATE') return date + era
+    const offset =
+      offsetMs === 0 ? '+00' : (offsetMs < 0 ? '-' : '+') + clockText(Math.abs(offsetMs))
+    return type === 'TIME' ? time + offset : `${date} ${time}${offset}${era}`
+  }
+
+  timestampOperand(sql: string): string {
+    return sql
+  }
+
+  timestampLiteral(value: Timestamp): string {
+    return `'${this.writeTimestamp(value, 'TIMESTAMP', this.#calendar)}'`
+  }
+
+  columnType({ type }: NewColumn): string {
+    return COLUMN_TYPES[type]
+  }
+
+  defaultLiteral(value: Parameter, type: ValueType): string {
+    if (value === null) return 'NULL'
+    if (isParameterList(value)) {
+      const items = value.map((item) => this.defaultLiteral(item, type))
+      return `ARRAY[${items.join()}]::${COLUMN_TYPES[type]}[]`
+    }
+    if (value instanceof Decimal || Number.isFinite(value)) return String(value)
+    const text = Buffer.isBuffer(value) ? `\\x${value.toString('hex')}` : String(value)
+    return `E${stringLiteral(text.replaceAll('\\', '\\\\'))}`
+  }
+
+  addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {
+    return [`ALTER TABLE ${table} ADD ${definitions.join(', ADD ')}`]
+  }
+}

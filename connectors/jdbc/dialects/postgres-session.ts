@@ -1,0 +1,248 @@
+import type { Client, FieldDef } from 'pg'
+import { Decimal } from '../../../connect/api/data/logical.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
+import {
+  UNSET_SCALE,
+  type Cell,
+  type Cursor,
+  type ListedTable,
+  type Parameter,
+  type ResultColumn,
+  type Session,
+  type TableDefinition,
+  type TableId,
+  type WriteStatement,
+} from '../dialect.ts'
+import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
+import { intoSql, isParameterList, listOf } from './common-sql.ts'
+
+type TextRow = (string | null)[]
+type Rows = readonly (readonly Parameter[])[]
+
+/** The protocol allows 65,535, but some proxies read the count as a signed integer. */
+const MAX_PARAMETERS = 32_767
+const TABLE_TYPE = `CASE c.relkind WHEN 'r' THEN 'TABLE' WHEN 'p' THEN 'PARTITIONED TABLE'
+  WHEN 'v' THEN 'VIEW' WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'FOREIGN TABLE' END`
+const TABLES = `pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n
+  ON n.oid = c.relnamespace AND c.relkind IN ('r', 'p', 'v', 'm', 'f')`
+const LIST_TABLES = `SELECT n.nspname, c.relname, ${TABLE_TYPE} FROM ${TABLES}
+  WHERE n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' ORDER BY 1, 2`
+const DESCRIBE_TABLE = `SELECT ${TABLE_TYPE}, a.attname, t.typname, a.attnotnull OR t.typnotnull,
+    a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%'
+  FROM ${TABLES}
+  JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
+  JOIN pg_catalog.pg_type t ON t.oid = a.atttypid
+  LEFT JOIN pg_catalog.pg_attrdef d ON d.adrelid = c.oid AND d.adnum = a.attnum
+  WHERE n.nspname = $1 AND c.relname = $2 ORDER BY a.attnum`
+const DESCRIBE_FIELDS = `SELECT CASE WHEN t.typtype = 'e' THEN 'text' ELSE t.typname END,
+    a.attnotnull OR declared.typnotnull
+  FROM unnest($1::oid[], $2::oid[], $3::int[]) WITH ORDINALITY AS f(typid, relid, num, position)
+  JOIN pg_catalog.pg_type t ON t.oid = f.typid
+  LEFT JOIN pg_catalog.pg_attribute a ON a.attrelid = f.relid AND a.attnum = f.num
+  LEFT JOIN pg_catalog.pg_type declared ON declared.oid = a.atttypid ORDER BY f.position`
+const RESULT_TYPES = new Map<string | null, ResultColumn['type']>([
+  ['int2', 'INT16'],
+  ['int4', 'INT32'],
+  ['int8', 'INT64'],
+  ['oid', 'INT64'],
+  ['float4', 'FLOAT32'],
+  ['float8', 'FLOAT64'],
+  ['bytea', 'BYTES'],
+  ['date', 'DATE'],
+  ['time', 'TIME'],
+  ['timetz', 'TIME'],
+  ['timestamp', 'TIMESTAMP'],
+  ['timestamptz', 'TIMESTAMP'],
+  ...'text varchar bpchar char name xml json jsonb uuid'
+    .split(' ')
+    .map((name) => [name, 'STRING'] as const),
+])
+
+export class PostgresSession implements Session {
+  readonly schema: string | null
+  readonly #client: Client
+  readonly #calendar: SqlCalendar
+  /** The SQL of each statement's latest batch. Consecutive batches usually have the same size. */
+  readonly #latestSql = new WeakMap<WriteStatement, { rowCount: number; sql: string }>()
+  /** Tables whose keys can be equal although their text differs, as with citext. */
+  readonly #writtenRowByRow = new Set<string>()
+
+  constructor(client: Client, schema: string | null, calendar: SqlCalendar) {
+    this.#client = client
+    this.schema = schema
+    this.#calendar = calendar
+  }
+
+  async listTables(): Promise<readonly ListedTable[]> {
+    const rows = await this.#select(LIST_TABLES)
+    return rows.map(([schema = null, name, type]) => ({
+      schema,
+      name: name ?? '',
+      type: type ?? '',
+    }))
+  }
+
+  async describe({ schema, name }: TableId): Promise<TableDefinition | null> {
+    const rows = await this.#select(DESCRIBE_TABLE, [schema, name])
+    const columns = rows.map(([, column, typeName, isRequired, isSerial]) => ({
+      name: column ?? '',
+      typeName: typeName ?? '',
+      isOptional: isRequired !== 't',
+      isAutoIncrement: isSerial === 't',
+    }))
+    return rows.length === 0 ? null : { type: rows[0]?.[0] ?? '', columns }
+  }
+
+  async currentTime(): Promise<Timestamp> {
+    const [row] = await this.#select('SELECT CURRENT_TIMESTAMP')
+    return this.#calendar.parse(row?.[0] ?? '')
+  }
+
+  async openCursor(sql: string, batchRows: number): Promise<Cursor> {
+    await this.begin()
+    await this.execute(`DECLARE polled NO SCROLL CURSOR FOR ${sql}`)
+    const text = `FETCH ${batchRows} FROM polled`
+    const first = await this.#client.query<TextRow>({ text, rowMode: 'array' })
+    const columns = await this.#describeFields(first.fields)
+    let fetched: TextRow[] | null = first.rows
+    const read = async (): Promise<TextRow[]> => {
+      const rows = fetched ?? (await this.#select(text))
+      fetched = rows.length < batchRows ? [] : null
+      if (rows.length === 0) await this.execute('COMMIT')
+      return rows
+    }
+    return { columns, read }
+  }
+
+  async execute(sql: string): Promise<void> {
+    await this.#client.query(sql)
+  }
+
+  async begin(): Promise<void> {
+    await this.execute('BEGIN')
+  }
+
+  async write(statement: WriteStatement, rows: Rows): Promise<void> {
+    const width = statement.keys.length + statement.values.length
+    const isRowByRow = this.#writtenRowByRow.has(statement.table)
+    const maxRows = isRowByRow ? 1 : Math.floor(MAX_PARAMETERS / width)
+    for (let start = 0; start < rows.length;) {
+      const end = endOfBatch(statement, rows, start, Math.min(start + maxRows, rows.length))
+      const values: unknown[] = []
+      for (const row of rows.slice(start, end)) for (const value of row) values.push(bind(value))
+      try {
+        await this.#client.query(this.#sqlOf(statement, end - start), values)
+      } catch (error) {
+        // The statement affected a row twice. The retry avoids that.
+        if (hasDriverCode(error, '21000')) this.#writtenRowByRow.add(statement.table)
+        throw error
+      }
+      start = end
+    }
+  }
+
+  #sqlOf(statement: WriteStatement, rowCount: number): string {
+    const latest = this.#latestSql.get(statement)
+    if (latest?.rowCount === rowCount) return latest.sql
+    const sql = writeSql(statement, rowCount)
+    this.#latestSql.set(statement, { rowCount, sql })
+    return sql
+  }
+
+  async #describeFields(fields: readonly FieldDef[]): Promise<readonly ResultColumn[]> {
+    const ids = (['dataTypeID', 'tableID', 'columnID'] as const).map((id) =>
+      fields.map((field) => field[id]),
+    )
+    const rows = await this.#select(DESCRIBE_FIELDS, ids)
+    return fields.map(({ name, dataTypeModifier }, index) => {
+      const [typeName = null, isRequired] = rows[index] ?? []
+      return { name, isOptional: isRequired !== 't', ...resultTypeOf(typeName, dataTypeModifier) }
+    })
+  }
+
+  async #select(text: string, values: unknown[] = []): Promise<TextRow[]> {
+    return (await this.#client.query<TextRow>({ text, values, rowMode: 'array' })).rows
+  }
+}
+
+function resultTypeOf(
+  name: string | null,
+  modifier: number,
+): Omit<ResultColumn, 'name' | 'isOptional'> {
+  switch (name) {
+    case 'numeric':
+      if (modifier < 0) return { type: 'NUMERIC', precision: 0, scale: UNSET_SCALE }
+      // The scale is a signed 11-bit number.
+      return {
+        type: 'NUMERIC',
+        precision: (modifier - 4) >> 16,
+        scale: ((modifier - 4) << 21) >> 21,
+      }
+    case 'bool':
+      return { type: 'BOOLEAN', normalize: (cell) => cell === 't' }
+    case 'bit':
+      if (modifier > 8 || modifier < 0) return { type: 'BYTES' }
+      if (modifier === 1) return { type: 'BOOLEAN' }
+      return { type: 'INT8', normalize: (cell) => (Number.parseInt(String(cell), 2) << 24) >> 24 }
+    case 'bytea':
+      return { type: 'BYTES', normalize: (cell) => Buffer.from(String(cell).slice(2), 'hex') }
+    case 'money':
+      return { type: 'FLOAT64', normalize: parseMoney }
+    default:
+      return { type: RESULT_TYPES.get(name) ?? null }
+  }
+}
+
+/** Leaves the notations of other locales unchanged, so that they are rejected as numbers. */
+function parseMoney(cell: Cell): Cell {
+  const [, sign, digits] = /^(-?)\D?([\d,]+\.\d\d)$/.exec(String(cell)) ?? []
+  return digits === undefined ? cell : `${sign}${digits.replaceAll(',', '')}`
+}
+
+/** One statement cannot change a row twice, so a repeated key starts the next batch. */
+function endOfBatch(
+  { kind, keys }: WriteStatement,
+  rows: Rows,
+  start: number,
+  limit: number,
+): number {
+  if (kind === 'insert' || kind === 'delete') return limit
+  const seen = new Set<unknown>()
+  for (let index = start; index < limit; index++) {
+    const row = rows[index] ?? []
+    const isSimple = keys.length === 1 && typeof row[0] !== 'object'
+    const key = isSimple ? row[0] : row.slice(0, keys.length).join('\0')
+    if (seen.has(key)) return index
+    seen.add(key)
+  }
+  return limit
+}
+
+function bind(value: Parameter): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (value instanceof Decimal) return value.toString()
+  return isParameterList(value) ? value.map(bind) : value
+}
+
+function writeSql(statement: WriteStatement, rowCount: number): string {
+  const { kind, table, keys, values } = statement
+  const columns = [...keys, ...values]
+  let parameter = 0
+  const rows = Array.from(
+    { length: rowCount },
+    () => `(${listOf(columns, () => `$${++parameter}`)})`,
+  ).join()
+  if (kind === 'insert') return `INSERT ${intoSql(statement)}${rows}`
+  if (kind === 'upsert') {
+    const changes = listOf(values, (name) => `${name} = EXCLUDED.${name}`)
+    const action = values.length === 0 ? 'NOTHING' : `UPDATE SET ${changes}`
+    return `INSERT INTO ${table} AS target (${listOf(columns)}) VALUES ${rows} ON CONFLICT (${listOf(keys)}) DO ${action}`
+  }
+  // A first row of nulls, which matches nothing, gives the parameters the types of the columns.
+  const typed = listOf(columns, (name) => `(NULL::${table}).${name}`)
+  const incoming = `(VALUES (${typed}),${rows}) AS incoming (${listOf(columns)})`
+  const matches = listOf(keys, (name) => `target.${name} = incoming.${name}`, ' AND ')
+  if (kind === 'delete') return `DELETE FROM ${table} AS target USING ${incoming} WHERE ${matches}`
+  const changes = listOf(values, (name) => `${name} = incoming.${name}`)
+  return `UPDATE ${table} AS target SET ${changes} FROM ${incoming} WHERE ${matches}`
+}

@@ -1,0 +1,189 @@
+import { ConnectError, DataError, RetriableConnectError } from '../../../connect/api/errors.ts'
+import type {
+  Properties,
+  SinkRecord,
+  SinkTask,
+  SinkTaskContext,
+} from '../../../connect/api/plugin-types.ts'
+import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
+import { BadRecords } from '../../common/bad-records.ts'
+import { Database, describeError } from '../database.ts'
+import type { Parameter, Session, WriteStatement } from '../dialect.ts'
+import { sinkSettings, type SinkValues } from './sink-settings.ts'
+import { WritePlanner, type WritePlan } from './write-planner.ts'
+
+/** How long a stopping task lets its last transaction run. */
+const STOP_GRACE_MS = 2000
+
+interface Write {
+  readonly record: SinkRecord
+  readonly statement: WriteStatement
+  readonly row: readonly Parameter[]
+}
+
+type Rejection = readonly [record: SinkRecord, error: Error]
+
+export class JdbcSinkTask implements SinkTask {
+  #values!: SinkValues
+  #context!: SinkTaskContext
+  #database!: Database
+  #planner!: WritePlanner
+  #badRecords!: BadRecords
+  #retries = 0
+  /** The table of the latest statement, for error messages. */
+  #table = 'the database'
+  readonly #closed = new AbortController()
+
+  async start(properties: Properties, context: SinkTaskContext): Promise<void> {
+    this.#values = sinkSettings.read(properties)
+    this.#context = context
+    this.#database = new Database(this.#values, properties)
+    this.#planner = new WritePlanner(this.#values, this.#database)
+    this.#badRecords = new BadRecords(properties, context)
+    for (const warning of this.#database.target.warnings) context.warn(warning)
+    this.#closed.signal.addEventListener('abort', () => this.#database.close())
+    context.signal.addEventListener('abort', () => {
+      const timer = setTimeout(() => this.stop(), STOP_GRACE_MS).unref()
+      this.#closed.signal.addEventListener('abort', () => clearTimeout(timer))
+    })
+    // A wrong password fails the task now. An unavailable server is retried when records arrive.
+    await this.#database.session().catch((error: unknown) => {
+      if (!context.signal.aborted && !this.#isTransient(error)) throw error
+    })
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    if (records.length === 0) return
+    let rejections: readonly Rejection[]
+    try {
+      rejections = await this.#writeOnLiveConnection(records)
+    } catch (error) {
+      throw this.#failureOf(error)
+    }
+    this.#retries = 0
+    // Only now, so that a retry does not report a record twice.
+    for (const [record, error] of rejections) this.#badRecords.report(record, error)
+  }
+
+  stop(): void {
+    this.#closed.abort()
+  }
+
+  onWorkerKill(): void {
+    this.stop()
+  }
+
+  /** A connection that broke while it was idle does not count against `max.retries`. */
+  async #writeOnLiveConnection(records: readonly SinkRecord[]): Promise<readonly Rejection[]> {
+    if (this.#database.isConnected) {
+      try {
+        return await this.#write(records)
+      } catch (error) {
+        if (!this.#isTransient(error) || this.#context.signal.aborted) throw error
+        this.#database.disconnect()
+      }
+    }
+    return await this.#write(records)
+  }
+
+  async #write(records: readonly SinkRecord[]): Promise<readonly Rejection[]> {
+    const session = await this.#database.session(this.#context)
+    const writes: Write[] = []
+    const rejections: Rejection[] = []
+    for (const record of records) {
+      try {
+        const plan = this.#planner.cached(record) ?? (await this.#plan(record, session))
+        if (plan !== null)
+          writes.push({ record, statement: plan.statement, row: plan.rowOf(record) })
+      } catch (error) {
+        if (!(error instanceof DataError)) throw error
+        rejections.push(this.#reject(record, error))
+      }
+    }
+    await this.#commit(writes, session, rejections)
+    return rejections
+  }
+
+  async #plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
+    this.#table = `the table for the topic ${record.topic}`
+    return await this.#planner.plan(record, session)
+  }
+
+  /** If the database keeps rejecting values, this halves the batch until it finds their records. */
+  async #commit(
+    writes: readonly Write[],
+    session: Session,
+    rejections: Rejection[],
+  ): Promise<void> {
+    const [first] = writes
+    if (first === undefined) return
+    try {
+      await session.begin()
+      await this.#send(writes, session)
+      await session.execute('COMMIT')
+    } catch (error) {
+      if (this.#isTransient(error)) throw error
+      await session.execute('ROLLBACK').catch(() => this.#database.disconnect())
+      // A constraint violation may end, for example when another task has written the parent row.
+      const isFinal = this.#retries >= this.#values['max.retries']
+      const isBadRecord =
+        error instanceof DataError || (isFinal && this.#database.dialect.classify(error) === 'data')
+      if (!isBadRecord || !this.#badRecords.areTolerated) throw error
+      if (writes.length === 1) {
+        rejections.push(this.#reject(first.record, error))
+        return
+      }
+      const middle = writes.length >> 1
+      for (const half of [writes.slice(0, middle), writes.slice(middle)]) {
+        await this.#commit(half, await this.#database.session(this.#context), rejections)
+      }
+    }
+  }
+
+  /** Keeps the order of each table's records. Consecutive rows with the same statement are a batch. */
+  async #send(writes: readonly Write[], session: Session): Promise<void> {
+    const batchesByTable = new Map<string, { statement: WriteStatement; rows: Write['row'][] }[]>()
+    for (const { statement, row } of writes) {
+      let batches = batchesByTable.get(statement.table)
+      if (batches === undefined) batchesByTable.set(statement.table, (batches = []))
+      const last = batches.at(-1)
+      if (last?.statement === statement && last.rows.length < this.#values['batch.size'])
+        last.rows.push(row)
+      else batches.push({ statement, rows: [row] })
+    }
+    for (const { statement, rows } of [...batchesByTable.values()].flat()) {
+      this.#table = `the table ${statement.table}`
+      await session.write(statement, rows)
+    }
+  }
+
+  #reject(record: SinkRecord, cause: unknown): Rejection {
+    const { offset, originalTopic, originalPartition } = record
+    const reason = describeError(cause, this.#values['trim.sensitive.log'])
+    const error = new DataError(
+      `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${reason}`,
+    )
+    if (!this.#badRecords.areTolerated) throw error
+    return [record, error]
+  }
+
+  #failureOf(error: unknown): Error {
+    const isTransient = this.#isTransient(error)
+    if (isTransient) this.#database.disconnect()
+    this.#planner.clear()
+    const isStopping = this.#context.signal.aborted || this.#closed.signal.aborted
+    const isOwn = error instanceof ConnectError
+    if (isOwn && !isTransient && !isStopping) return error
+    const reason = describeError(error, this.#values['trim.sensitive.log'])
+    const message = isOwn ? reason : `Cannot write to ${this.#table}: ${reason}`
+    if (!isStopping && this.#retries >= this.#values['max.retries'])
+      return new ConnectError(message)
+    this.#retries += 1
+    this.#context.timeout(this.#values['retry.backoff.ms'])
+    return new RetriableConnectError(message)
+  }
+
+  #isTransient(error: unknown): boolean {
+    return this.#database.dialect.classify(error) === 'transient'
+  }
+}

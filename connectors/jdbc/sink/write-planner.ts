@@ -1,0 +1,226 @@
+import type { Schema } from '../../../connect/api/data/schema.ts'
+import { sameSchema } from '../../../connect/api/data/struct.ts'
+import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { Database } from '../database.ts'
+import type { Parameter, Session, TableDefinition, TableId, WriteStatement } from '../dialect.ts'
+import {
+  findColumn,
+  plainNameOf,
+  quotedNameOf,
+  splitTableName,
+  storedNameOf,
+} from '../table-names.ts'
+import { FieldEncoders } from './field-encoders.ts'
+import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
+import type { SinkValues } from './sink-settings.ts'
+
+const MAX_TOPICS = 1000
+const MAX_PLANS_PER_TOPIC = 16
+
+/** How the records of one topic with one pair of schemas are written. */
+export interface WritePlan {
+  readonly statement: WriteStatement
+  /** Throws `DataError`. */
+  rowOf(record: SinkRecord): Parameter[]
+}
+
+interface CachedPlan extends WritePlan {
+  readonly keySchema: Schema | null
+  readonly valueSchema: Schema | null
+}
+
+/** Matches records to tables, which it creates and alters if the settings allow that. */
+export class WritePlanner {
+  readonly #values: SinkValues
+  readonly #database: Database
+  readonly #encoders: FieldEncoders
+  readonly #usesKey: boolean
+  readonly #plans = new Map<string, CachedPlan[]>()
+
+  constructor(values: SinkValues, database: Database) {
+    this.#values = values
+    this.#database = database
+    this.#encoders = new FieldEncoders(values, database)
+    this.#usesKey = values['pk.mode'].toLowerCase() === 'record_key'
+  }
+
+  cached(record: SinkRecord): WritePlan | undefined {
+    const isTombstone = record.value === null
+    return this.#plans
+      .get(record.topic)
+      ?.find(
+        ({ statement, keySchema, valueSchema }) =>
+          (isTombstone
+            ? statement.kind === 'delete'
+            : statement.kind !== 'delete' && sameSchema(valueSchema, record.valueSchema)) &&
+          (!this.#usesKey || sameSchema(keySchema, record.keySchema)),
+      )
+  }
+
+  /** Call this after an error, because a table may have changed. */
+  clear(): void {
+    this.#plans.clear()
+  }
+
+  /**
+   * Must be called outside a transaction. Returns null if there is nothing to write. Rejects with
+   * `DataError` if the record is at fault.
+   */
+  async plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
+    const fields = fieldsOf(record, this.#values)
+    // An unsupported type is a clearer error than the missing column that it would cause.
+    for (const field of fields) this.#encoders.encoderOf(field)
+    const table = this.#tableOf(record.topic, session)
+    const definition = await this.#prepareTable(table, fields, record, session)
+    if (definition === null) return null
+    const plan = this.#compile(table, definition, fields, record)
+    if (this.#plans.size === MAX_TOPICS) this.clear()
+    const older = this.#plans.get(record.topic)?.slice(0, MAX_PLANS_PER_TOPIC - 1) ?? []
+    this.#plans.set(record.topic, [plan, ...older])
+    return plan
+  }
+
+  #tableOf(topic: string, session: Session): TableId {
+    const text = this.#values['table.name.format'].split('${topic}').join(topic)
+    const [name = '', schema = session.schema, catalog, ...rest] = splitTableName(text)
+      .map((part) => this.#stored(part))
+      .reverse()
+    const { target } = this.#database
+    const isOwnCatalog = target.kind === 'postgres' && catalog === target.login.database
+    if (rest.length > 0 || (catalog !== undefined && !isOwnCatalog)) {
+      throw new ConnectError(
+        `The table name ${text} has too many parts. Set table.name.format, or rename the topic with RegexRouter.`,
+      )
+    }
+    return { schema, name }
+  }
+
+  async #prepareTable(
+    table: TableId,
+    fields: readonly RecordField[],
+    record: SinkRecord,
+    session: Session,
+  ): Promise<TableDefinition | null> {
+    let definition = await session.describe(table)
+    // A table that was created from a tombstone would have only the key columns.
+    if (definition === null && record.value === null && this.#values['auto.create']) return null
+    for (let attempt = 1; ; attempt++) {
+      const before = definition
+      const statements =
+        before === null
+          ? [this.#createSql(table, fields, record)]
+          : this.#alterSql(table, before, fields)
+      if (statements.length === 0) return before
+      if (attempt > fields.length + 1)
+        throw new ConnectError(`The table ${plainNameOf(table)} lacks the columns that were added`)
+      try {
+        for (const sql of statements) await session.execute(sql)
+        definition = await session.describe(table)
+      } catch (error) {
+        // Another task may have made the same change first.
+        definition = await session.describe(table)
+        if (definition?.columns.length === before?.columns.length) throw error
+      }
+    }
+  }
+
+  #createSql(table: TableId, fields: readonly RecordField[], record: SinkRecord): string {
+    if (!this.#values['auto.create']) {
+      throw new ConnectError(
+        `The table ${plainNameOf(table)} does not exist, and auto.create is false`,
+      )
+    }
+    const ordered = inTableOrder(fields, record, this.#values)
+    const keys = ordered.filter(({ isKey }) => isKey).map(({ name }) => this.#quoted(name))
+    const parts = [
+      ...this.#definitionsOf(ordered),
+      ...(keys.length > 0 ? [`PRIMARY KEY(${keys.join()})`] : []),
+    ]
+    return `CREATE TABLE ${quotedNameOf(table, this.#database.dialect)} (${parts.join(', ')})`
+  }
+
+  #alterSql(
+    table: TableId,
+    { type, columns }: TableDefinition,
+    fields: readonly RecordField[],
+  ): readonly string[] {
+    const { dialect } = this.#database
+    const tableName = plainNameOf(table)
+    if (!this.#values['table.types'].some((allowed) => allowed.toUpperCase() === type)) {
+      throw new ConnectError(`${tableName} is a ${type}, which table.types does not include`)
+    }
+    const missing = fields.filter(
+      ({ name }) => findColumn(columns, this.#stored(name)) === undefined,
+    )
+    if (missing.length === 0) return []
+    const reject = (lacking: readonly RecordField[], reason: string): never => {
+      throw new DataError(
+        `The table ${tableName} has no column for ${lacking.map(({ name }) => name).join(', ')}, and ${reason}`,
+      )
+    }
+    if (!this.#values['auto.evolve']) reject(missing, 'auto.evolve is false')
+    if (type === 'VIEW') reject(missing, 'a view cannot be altered')
+    const required = missing.filter(
+      ({ schema, isKey }) => (isKey || !schema.isOptional) && schema.defaultValue === null,
+    )
+    if (required.length > 0)
+      reject(required, 'only an optional field or one with a default can be added')
+    return dialect.addColumnsSql(quotedNameOf(table, dialect), this.#definitionsOf(missing))
+  }
+
+  #definitionsOf(fields: readonly RecordField[]): readonly string[] {
+    return fields.map(
+      (field) => `${this.#quoted(field.name)} ${this.#encoders.definitionOf(field)}`,
+    )
+  }
+
+  #compile(
+    table: TableId,
+    definition: TableDefinition,
+    fields: readonly RecordField[],
+    record: SinkRecord,
+  ): CachedPlan {
+    const { dialect } = this.#database
+    const columns = fields.map((field) => {
+      const { name = '', typeName = '' } =
+        findColumn(definition.columns, this.#stored(field.name)) ?? {}
+      return {
+        ...field,
+        ...this.#encoders.encoderOf(field, typeName),
+        name: dialect.quote(name),
+        typeName,
+      }
+    })
+    if (new Set(columns.map(({ name }) => name)).size < columns.length) {
+      throw new DataError(`Two fields map to the same column of the table ${plainNameOf(table)}`)
+    }
+    const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
+    const statement: WriteStatement = {
+      kind: record.value === null ? 'delete' : mode,
+      table: quotedNameOf(table, dialect),
+      keys: columns.filter(({ isKey }) => isKey),
+      values: columns.filter(({ isKey }) => !isKey),
+    }
+    if (statement.kind === 'update' && statement.values.length === 0) {
+      throw new DataError('insert.mode=update requires a field that is not part of the key')
+    }
+    const rowOf = (each: SinkRecord): Parameter[] => {
+      const row: Parameter[] = []
+      for (const { read, encode } of columns) {
+        const value = read(each)
+        row.push(value === null ? null : encode(value))
+      }
+      return row
+    }
+    return { statement, rowOf, keySchema: record.keySchema, valueSchema: record.valueSchema }
+  }
+
+  #stored(name: string): string {
+    return storedNameOf(name, this.#database.dialect, this.#values['quote.sql.identifiers'])
+  }
+
+  #quoted(name: string): string {
+    return this.#database.dialect.quote(this.#stored(name))
+  }
+}
