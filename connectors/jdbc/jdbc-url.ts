@@ -15,6 +15,8 @@ export interface PostgresTarget {
   readonly login: ServerLogin
   /** Run-time parameters for the session. */
   readonly settings: Pairs
+  /** False for connection poolers that cannot track prepared statements. */
+  readonly mayPrepare: boolean
 }
 
 export interface MysqlTarget {
@@ -245,7 +247,8 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
     keyPassword: parameters.text('sslpassword'),
   }
   const options = parsePostgresOptions(parameters.text('options') ?? '')
-  return { kind: 'postgres', login, settings: [...options, ...settings] }
+  const mayPrepare = parameters.integer('prepareThreshold') !== 0
+  return { kind: 'postgres', login, mayPrepare, settings: [...options, ...settings] }
 }
 
 function parsePostgresOptions(options: string): Pairs {

@@ -8,7 +8,7 @@ const CUTOVER_DAYS = -141_427
 /** The days from 1 March of the Julian year 0 to 1 January 1970. */
 const JULIAN_EPOCH_DAYS = 719_470
 const SQL_TIME =
-  /^(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
+  /^(?=-?\d\d+[-:])(?:(-?\d{4,6})-(\d\d)-(\d\d)[ T]?)?(?:(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)? ?(Z|[+-]\d\d(?::?\d\d){0,2})?( BC)?$/
 
 /** An instant, divided as in java.sql.Timestamp: `nanos` includes the milliseconds. */
 export interface Timestamp {
@@ -68,7 +68,7 @@ export class SqlCalendar {
 
   /** Parses a date, a time or both. An offset in the text overrides the zone. Throws `DataError`. */
   parse(text: string): Timestamp {
-    const match = text === '' ? null : SQL_TIME.exec(text)
+    const match = SQL_TIME.exec(text)
     const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = '', offset, era] =
       match ?? []
     const fullYear = era === undefined ? Number(year) : 1 - Number(year)

@@ -1,4 +1,4 @@
-import type * as Driver from 'oracledb'
+import type Driver from 'oracledb'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import { isError, messageOf } from '../../../src/base/errors.ts'
 import { isSocketFailure } from '../../common/driver-errors.ts'

@@ -1,4 +1,4 @@
-import type * as Driver from 'oracledb'
+import type Driver from 'oracledb'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type {
   Cursor,

@@ -1,6 +1,6 @@
 // The driver converts numbers to doubles, and dates to milliseconds in the process's time zone.
 // Both therefore travel as text, and the SQL converts them.
-import type * as Driver from 'oracledb'
+import type Driver from 'oracledb'
 import type { Parameter, ValueType, WriteStatement, WrittenColumn } from '../dialect.ts'
 import { changeRowSql, intoSql, listOf } from './common-sql.ts'
 

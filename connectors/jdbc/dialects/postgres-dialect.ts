@@ -63,7 +63,12 @@ export class PostgresDialect implements Dialect {
       await client.query('SELECT set_config($1, $2, false)', [...setting])
     }
     const { rows } = await client.query<{ name: string | null }>('SELECT current_schema() AS name')
-    return new PostgresSession(client, rows[0]?.name ?? null, this.#calendar)
+    return new PostgresSession(
+      client,
+      rows[0]?.name ?? null,
+      this.#calendar,
+      this.#target.mayPrepare,
+    )
   }
 
   classify(error: unknown): ErrorKind {

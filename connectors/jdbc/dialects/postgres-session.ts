@@ -19,6 +19,17 @@ import { intoSql, isParameterList, listOf } from './common-sql.ts'
 type TextRow = (string | null)[]
 type Rows = readonly (readonly Parameter[])[]
 
+interface BatchQuery {
+  readonly rowCount: number
+  readonly text: string
+  uses: number
+  name?: string
+}
+
+/** A query is prepared on the server once it has been used this often in a row. */
+const PREPARE_THRESHOLD = 3
+/** Prepared statements keep their memory on the server until the session ends. */
+const MAX_PREPARED = 32
 /** The protocol allows 65,535, but some proxies read the count as a signed integer. */
 const MAX_PARAMETERS = 32_767
 const TABLE_TYPE = `CASE c.relkind WHEN 'r' THEN 'TABLE' WHEN 'p' THEN 'PARTITIONED TABLE'
@@ -62,12 +73,14 @@ export class PostgresSession implements Session {
   readonly schema: string | null
   readonly #client: Client
   readonly #calendar: SqlCalendar
-  /** The SQL of each statement's latest batch. Consecutive batches usually have the same size. */
-  readonly #latestSql = new WeakMap<WriteStatement, { rowCount: number; sql: string }>()
+  /** Consecutive batches usually have the same size, and so the same SQL. */
+  readonly #latestQueries = new WeakMap<WriteStatement, BatchQuery>()
+  #preparedLeft: number
   /** Tables whose keys can be equal although their text differs, as with citext. */
   readonly #writtenRowByRow = new Set<string>()
 
-  constructor(client: Client, schema: string | null, calendar: SqlCalendar) {
+  constructor(client: Client, schema: string | null, calendar: SqlCalendar, mayPrepare: boolean) {
+    this.#preparedLeft = mayPrepare ? MAX_PREPARED : 0
     this.#client = client
     this.schema = schema
     this.#calendar = calendar
@@ -131,7 +144,8 @@ export class PostgresSession implements Session {
       const values: unknown[] = []
       for (const row of rows.slice(start, end)) for (const value of row) values.push(bind(value))
       try {
-        await this.#client.query(this.#sqlOf(statement, end - start), values)
+        const { text, name } = this.#queryOf(statement, end - start)
+        await this.#client.query({ text, name, values })
       } catch (error) {
         // The statement affected a row twice. The retry avoids that.
         if (hasDriverCode(error, '21000')) this.#writtenRowByRow.add(statement.table)
@@ -141,12 +155,20 @@ export class PostgresSession implements Session {
     }
   }
 
-  #sqlOf(statement: WriteStatement, rowCount: number): string {
-    const latest = this.#latestSql.get(statement)
-    if (latest?.rowCount === rowCount) return latest.sql
-    const sql = writeSql(statement, rowCount)
-    this.#latestSql.set(statement, { rowCount, sql })
-    return sql
+  #queryOf(statement: WriteStatement, rowCount: number): BatchQuery {
+    let query = this.#latestQueries.get(statement)
+    if (query?.rowCount !== rowCount) {
+      query = { rowCount, text: writeSql(statement, rowCount), uses: 0 }
+      const kept = this.#latestQueries.get(statement)
+      // A short batch does not displace a prepared, longer one.
+      if (kept?.name === undefined || rowCount > kept.rowCount)
+        this.#latestQueries.set(statement, query)
+    }
+    query.uses += 1
+    if (query.uses === PREPARE_THRESHOLD && this.#preparedLeft > 0) {
+      query.name = `batch_${this.#preparedLeft--}`
+    }
+    return query
   }
 
   async #describeFields(fields: readonly FieldDef[]): Promise<readonly ResultColumn[]> {

@@ -1,0 +1,127 @@
+// One cluster and one server of each kind are shared by all cases, because they are slow to start.
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { startMariadb, startMysql, startPostgres } from '../../../chaos/servers/database-servers.ts'
+import { startCluster, type Cluster } from '../../../fixture/index.ts'
+import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import { sampleCases } from './sample-cases.ts'
+import { postgresSinkCases, sinkCases } from './sink-cases.ts'
+import { sourceCases } from './source-cases.ts'
+import { TestDatabase, type Kind } from './test-database.ts'
+
+// No result may depend on the time zone of the worker's process.
+process.env['TZ'] = 'Pacific/Chatham'
+
+const KINDS = ['postgresql', 'mysql', 'mariadb'] as const
+const ROWS_PER_ROUND = 1000
+const databases = new Map<Kind, TestDatabase>()
+const stopping: (() => Promise<void>)[] = []
+const get = (kind: Kind) => () => databases.get(kind)!
+let k: Cluster
+
+beforeAll(async () => {
+  const properties = {
+    'offset.flush.interval.ms': 200,
+    'consumer.session.timeout.ms': 3000,
+    'consumer.heartbeat.interval.ms': 500,
+    'consumer.metadata.max.age.ms': 1000,
+    'session.timeout.ms': 3000,
+    'heartbeat.interval.ms': 500,
+  }
+  const starting = startCluster({
+    brokers: 3,
+    registry: true,
+    properties: {
+      'group.min.session.timeout.ms': 1000,
+      'auto.create.topics.enable': true,
+      'default.replication.factor': 3,
+    },
+    connect: { properties },
+  })
+  const starters = { postgresql: startPostgres, mysql: startMysql, mariadb: startMariadb }
+  await Promise.all(
+    KINDS.map(async (kind) => {
+      const server = await starters[kind]()
+      stopping.push(() => server.stop())
+      const initial = new TestDatabase(
+        await starting,
+        kind,
+        server,
+        kind === 'postgresql' ? 'postgres' : 'mysql',
+      )
+      databases.set(kind, await initial.createDatabase('shop'))
+    }),
+  )
+  k = await starting
+})
+
+afterAll(async () => {
+  await k.stop()
+  await Promise.all(stopping.map((stop) => stop()))
+})
+
+describe('JDBC connectors', () => {
+  describe.concurrent.each(KINDS)('on %s', (kind) => {
+    describe('source', () => sourceCases(get(kind)))
+    describe('sink', () => sinkCases(get(kind)))
+  })
+  describe.concurrent('sink on PostgreSQL only', () => postgresSinkCases(get('postgresql')))
+  describe.concurrent('samples', () => sampleCases(get('postgresql'), get('mysql'), get('mariadb')))
+})
+
+it('copies every row although the servers, a broker and the worker are killed', async () => {
+  await k.reset()
+  const all = [...databases.values()]
+  const patient = { 'max.retries': 1000, 'connection.attempts': 1 }
+  const countCopies = async (db: TestDatabase) =>
+    Number((await db.query('SELECT count(*) FROM copies'))[0]?.[0])
+  const waitForCopies = (count: number) =>
+    Promise.all(
+      all.map((db) =>
+        waitWhileRunning(k, `${db.kind}-stream-sink`, async () => (await countCopies(db)) >= count),
+      ),
+    )
+  for (const db of all) {
+    await db.query(
+      'CREATE TABLE stream (id INT PRIMARY KEY)',
+      'CREATE TABLE copies (id INT PRIMARY KEY)',
+    )
+    await db.source('stream', {
+      mode: 'incrementing',
+      'incrementing.column.name': 'id',
+      'batch.max.rows': 10,
+    })
+    const keys = {
+      'insert.mode': 'upsert',
+      'pk.mode': 'record_value',
+      'table.name.format': 'copies',
+    }
+    await db.sink('stream', { ...keys, ...patient, 'consumer.override.max.poll.records': 10 })
+  }
+  const faults = [
+    () => Promise.all(all.map(({ server }) => server.restart())),
+    () =>
+      k
+        .broker(2)
+        .kill()
+        .then(() => k.broker(2).start()),
+    () =>
+      k.connect
+        .worker(1)
+        .kill()
+        .then(() => k.connect.worker(1).start()),
+  ]
+  for (const [round, inject] of faults.entries()) {
+    const first = round * ROWS_PER_ROUND
+    const ids = Array.from({ length: ROWS_PER_ROUND }, (_, index) => `(${first + index})`)
+    await Promise.all(all.map((db) => db.query(`INSERT INTO stream VALUES ${ids.join()}`)))
+    // The fault starts as soon as one pipeline has copied some of the rows.
+    await expect
+      .poll(async () => Math.max(...(await Promise.all(all.map(countCopies)))), { interval: 5 })
+      .toBeGreaterThan(first)
+    await inject()
+    await waitForCopies(first + ROWS_PER_ROUND)
+  }
+  expect(await Promise.all(all.map(countCopies))).toEqual(
+    all.map(() => faults.length * ROWS_PER_ROUND),
+  )
+})
