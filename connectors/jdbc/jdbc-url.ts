@@ -24,6 +24,7 @@ export interface MysqlTarget {
   readonly login: ServerLogin
   readonly sessionVariables: string | null
   readonly createsDatabase: boolean
+  readonly allowPublicKeyRetrieval: boolean
   readonly listsOnlyCurrentDatabase: boolean
   /** The type of TINYINT(1) and BIT(1), on which the MySQL and MariaDB drivers disagree. */
   readonly bitType: 'INT8' | 'BOOLEAN'
@@ -265,7 +266,6 @@ function parsePostgresOptions(options: string): Pairs {
 function parseMysql(location: string, parameters: Parameters, isMariadb: boolean): MysqlTarget {
   parameters.accept('useUnicode', 'true')
   parameters.accept('characterEncoding', /^utf-?8(?:mb4)?$/i)
-  parameters.accept('allowPublicKeyRetrieval', 'true')
   parameters.accept('rewriteBatchedStatements', 'true')
   parameters.accept('forceConnectionTimeZoneToSession', 'false')
   const zeroDates = parameters.choice('zeroDateTimeBehavior', {
@@ -283,6 +283,7 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       tlsFiles: { ca: parameters.text('serverSslCert') },
     },
     sessionVariables: parameters.text('sessionVariables') ?? null,
+    allowPublicKeyRetrieval: parameters.flag('allowPublicKeyRetrieval') ?? false,
     createsDatabase: parameters.flag('createDatabaseIfNotExist') ?? false,
     listsOnlyCurrentDatabase:
       parameters.flag('nullDatabaseMeansCurrent') ??

@@ -62,11 +62,15 @@ export class MysqlDialect implements Dialect {
   }
 
   async connect(closed: AbortSignal): Promise<Session> {
-    const { login, createsDatabase, sessionVariables } = this.#target
+    const { login, createsDatabase, sessionVariables, allowPublicKeyRetrieval } = this.#target
     const address = { ...addressOf(login), database: createsDatabase ? null : login.database }
     const stream = (): Socket =>
       createSocket(closed).setNoDelay().setKeepAlive(true).connect(login.port, login.host)
-    const connection = await connectMysql(address, { stream, flags: ['-LOCAL_FILES'] })
+    const connection = await connectMysql(address, {
+      stream,
+      allowPublicKeyRetrieval,
+      flags: ['-LOCAL_FILES'],
+    })
     closed.addEventListener('abort', () => void connection.end().catch(() => undefined))
     if (createsDatabase && login.database !== null) {
       await connection.query(`CREATE DATABASE IF NOT EXISTS ${this.quote(login.database)}`)

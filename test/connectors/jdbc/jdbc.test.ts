@@ -37,6 +37,7 @@ beforeAll(async () => {
     },
     connect: { properties },
   })
+  stopping.push(async () => (await starting).stop())
   const starters = { postgresql: startPostgres, mysql: startMysql, mariadb: startMariadb }
   await Promise.all(
     KINDS.map(async (kind) => {
@@ -55,8 +56,7 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  await k.stop()
-  await Promise.all(stopping.map((stop) => stop()))
+  for (const stop of stopping) await stop()
 })
 
 describe('JDBC connectors', () => {

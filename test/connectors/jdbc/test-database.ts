@@ -44,7 +44,7 @@ export class TestDatabase {
     const address = {
       ...login,
       database: this.name,
-      sslMode: 'disable',
+      sslMode: 'prefer',
       tls: {},
       connectTimeoutMs: 30_000,
     } as const
