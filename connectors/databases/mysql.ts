@@ -1,3 +1,4 @@
+import type * as Core from 'mysql2'
 import type * as Driver from 'mysql2/promise'
 import { ConnectError } from '../../connect/api/errors.ts'
 import { isError, messageOf } from '../../src/base/errors.ts'
@@ -23,11 +24,11 @@ export async function connectMysql(
   address: DatabaseAddress,
   more: Driver.ConnectionOptions = {},
 ): Promise<Driver.Connection> {
-  const mysql = await loadDriver<typeof Driver>('MySQL', 'mysql2', '/promise')
+  const { default: mysql } = await loadDriver<{ default: typeof Core }>('MySQL', 'mysql2')
   const { host, port, user, password, database, sslMode } = address
   const tls = tlsOptionsOf(address) as Driver.SslOptions | null
   try {
-    const connection = await mysql.createConnection({
+    const connection = mysql.createConnection({
       host,
       port,
       user,
@@ -42,9 +43,12 @@ export async function connectMysql(
       jsonStrings: true,
       ...more,
     })
-    // An idle connection's failure also rejects the next query.
+    // An idle connection's failure also rejects the next query. A failed login may emit twice.
     connection.on('error', () => undefined)
-    return connection
+    await new Promise<void>((resolve, reject) => {
+      connection.connect((error) => (error ? reject(error) : resolve()))
+    })
+    return connection.promise()
   } catch (error) {
     if (sslMode === 'prefer' && hasDriverCode(error, 'HANDSHAKE_NO_SSL_SUPPORT')) {
       return await connectMysql({ ...address, sslMode: 'disable' }, more)
