@@ -122,9 +122,15 @@ export class MysqlDialect implements Dialect {
     return type === 'STRING' && isKey ? 'VARCHAR(256) COLLATE utf8mb4_bin' : COLUMN_TYPES[type]
   }
 
-  /** MySQL accepts a default for TEXT only as an expression. */
+  /**
+   * MySQL accepts a default for TEXT only as an expression. MariaDB stores such an expression as
+   * SQL without escaping a literal that names its character set, so special characters stay in hex.
+   */
   defaultLiteral(value: Parameter, type: ValueType): string {
-    return type === 'STRING' ? `(${mysqlLiteral(value)})` : mysqlLiteral(value)
+    if (Buffer.isBuffer(value)) return `X'${value.toString('hex')}'`
+    if (type !== 'STRING' || typeof value !== 'string') return mysqlLiteral(value)
+    if (/^[\w .,:-]*$/.test(value)) return `('${value}')`
+    return `(CONVERT(X'${Buffer.from(value).toString('hex')}' USING utf8mb4))`
   }
 
   addColumnsSql(table: string, definitions: readonly string[]): readonly string[] {

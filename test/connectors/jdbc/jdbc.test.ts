@@ -61,11 +61,19 @@ afterAll(async () => {
 
 describe('JDBC connectors', () => {
   describe.concurrent.each(KINDS)('on %s', (kind) => {
-    describe('source', () => sourceCases(get(kind)))
-    describe('sink', () => sinkCases(get(kind)))
+    describe('source', () => {
+      sourceCases(get(kind))
+    })
+    describe('sink', () => {
+      sinkCases(get(kind))
+    })
   })
-  describe.concurrent('sink on PostgreSQL only', () => postgresSinkCases(get('postgresql')))
-  describe.concurrent('samples', () => sampleCases(get('postgresql'), get('mysql'), get('mariadb')))
+  describe.concurrent('sink on PostgreSQL only', () => {
+    postgresSinkCases(get('postgresql'))
+  })
+  describe.concurrent('samples', () => {
+    sampleCases(get('postgresql'), get('mysql'), get('mariadb'))
+  })
 })
 
 it('copies every row although the servers, a broker and the worker are killed', async () => {

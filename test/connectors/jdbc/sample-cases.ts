@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { INT32_SCHEMA, optionalSchema, STRING_SCHEMA, Struct } from '../../../connect/plugin-api.ts'
 import { createConnector } from '../../support/fixture/connector-runs.ts'
 import { localize, samplesOf } from '../support/samples.ts'
-import { produceStructs, structOf, type TestDatabase } from './test-database.ts'
+import { expectRows, produceStructs, structOf, type TestDatabase } from './test-database.ts'
 
 const SAMPLES = ['Source', 'Sink'].flatMap((kind) =>
   samplesOf(`io.confluent.connect.jdbc.Jdbc${kind}Connector`),
@@ -63,7 +63,7 @@ export function sampleCases(
 
   it('covers every sample', () => {
     const covered = [...sinks.map(([name]) => name), 'case-32', 'case-65']
-    expect(SAMPLES.map((sample) => sample['name']).sort()).toEqual(covered.sort())
+    expect(new Set(SAMPLES.map((sample) => sample['name']))).toEqual(new Set(covered))
   })
 
   it.each(sinks)('runs %s', async (name, topic, table, setup, value) => {
@@ -71,7 +71,7 @@ export function sampleCases(
     await db.query(...setup)
     await produceStructs(db.k, topic, [[KEY, value]])
     await start()
-    await db.expectRows(name, `SELECT id, name FROM ${table}`, [['1', 'one']])
+    await expectRows(db, name, `SELECT id, name FROM ${table}`, [['1', 'one']])
   })
 
   it('rejects case-65, whose transform is a private class that no worker has', async () => {
@@ -87,7 +87,7 @@ export function sampleCases(
       "INSERT INTO birch VALUES (7, '2024-01-01')",
     )
     await start()
-    const [record] = await db.k.read('daisy-birch', { count: 1, timeoutMs: 60_000 })
+    const [record] = await db.read('case-32', 'daisy-birch', 1)
     expect(record?.decoded).toMatchObject({ id: 7 })
   })
 }

@@ -16,7 +16,7 @@ import {
   timestampSchema,
 } from '../../../connect/plugin-api.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
-import { structOf, type TestDatabase } from './test-database.ts'
+import { expectRows, structOf, type TestDatabase } from './test-database.ts'
 
 const ODD = 'a\'"`\\;-- $1 ? %/..'
 const KEYED = { 'pk.mode': 'record_key', 'delete.enabled': true }
@@ -24,6 +24,15 @@ const BIG = 9007199254740992n
 const key = (n: number, text = 'k') =>
   structOf(['id', INT64_SCHEMA, BIG + BigInt(n)], ['part', STRING_SCHEMA, text])
 const value = (name: string | null) => structOf(['name', optionalSchema('STRING'), name])
+
+const quote = (name: string) => `"${name.replaceAll('"', '""')}"`
+
+/** mysql2 rejects a result that has a column with this name. The column is then dropped. */
+async function expectProtoRejected(db: TestDatabase, table: string) {
+  const source = await db.source('proto', { mode: 'bulk', 'table.whitelist': table })
+  expect(await failureOf(db.k, source)).toContain('__proto__')
+  await db.query(`ALTER TABLE ${quote(table)} DROP "__proto__"`)
+}
 
 export function sinkCases(getDatabase: () => TestDatabase) {
   it("creates the original's column types and writes exact values", async () => {
@@ -50,7 +59,8 @@ export function sinkCases(getDatabase: () => TestDatabase) {
     const connector = await db.sink('typed', { 'auto.create': true, ...settings })
     const hex = db.isPostgres ? "encode(bin, 'hex')" : 'lower(hex(bin))'
     const [time, flag] = db.isPostgres ? ['19:00:01.5', 't'] : ['19:00:01.500', '1']
-    await db.expectRows(
+    await expectRows(
+      db,
       connector,
       `SELECT big, exact, dbl, txt, d, t, ts, micros, flag, ${hex} FROM typed`,
       [
@@ -98,7 +108,7 @@ export function sinkCases(getDatabase: () => TestDatabase) {
       'auto.create': true,
       'max.retries': 0,
     })
-    await db.expectRows(upserts, select, [['c'], ['d'], ['f']])
+    await expectRows(db, upserts, select, [['c'], ['d'], ['f']])
     await db.produce('updates', [
       [key(0), value('x')],
       [key(7), value('y')],
@@ -110,13 +120,12 @@ export function sinkCases(getDatabase: () => TestDatabase) {
       'insert.mode': 'update',
       'table.name.format': 'keyed',
     })
-    await db.expectRows(updates, select, [['z'], ['d'], [null]])
+    await expectRows(db, updates, select, [['z'], ['d'], [null]])
   })
 
   it('keeps names, keys, values and defaults out of the SQL, in both directions', async () => {
     const db = getDatabase()
     const table = ODD.replaceAll('.', '')
-    const quote = (name: string) => `"${name.replaceAll('"', '""')}"`
     const evolved = structOf(
       ['__proto__', optionalSchema('STRING'), ODD],
       [ODD, STRING_SCHEMA.with({ defaultValue: ODD }), "'"],
@@ -136,12 +145,13 @@ export function sinkCases(getDatabase: () => TestDatabase) {
       'transforms.route.regex': '.+',
       'transforms.route.replacement': table.replaceAll(/[\\$]/g, '\\$&'),
     })
-    const select = `SELECT part, "__proto__", ${quote(ODD)} FROM ${quote(table)} ORDER BY id`
-    await db.expectRows(connector, select, [
+    const select = `SELECT part, "__proto__" AS proto, ${quote(ODD)} FROM ${quote(table)} ORDER BY id`
+    await expectRows(db, connector, select, [
       [ODD, null, ODD],
       [ODD, ODD, "'"],
     ])
-    await db.source('odd', {
+    if (!db.isPostgres) await expectProtoRejected(db, table)
+    const source = await db.source('odd', {
       mode: 'incrementing',
       'table.whitelist': table,
       'incrementing.column.name': 'id',
@@ -150,7 +160,7 @@ export function sinkCases(getDatabase: () => TestDatabase) {
       'transforms.route.regex': '.+',
       'transforms.route.replacement': `${db.kind}-odd-copy`,
     })
-    const [first] = await db.k.read(`${db.kind}-odd-copy`, { count: 2, timeoutMs: 60_000 })
+    const [first] = await db.read(source, `${db.kind}-odd-copy`, 2)
     expect(first?.json).toMatchObject({ payload: { part: ODD, [ODD]: ODD } })
   })
 
@@ -168,8 +178,8 @@ export function sinkCases(getDatabase: () => TestDatabase) {
       'errors.deadletterqueue.topic.name': queue,
       'max.retries': 1,
     })
-    await db.expectRows(connector, 'SELECT name FROM checked ORDER BY 1', [['a'], ['b'], ['c']])
-    const rejected = await db.k.read(queue, { count: 4, timeoutMs: 60_000 })
+    await expectRows(db, connector, 'SELECT name FROM checked ORDER BY 1', [['a'], ['b'], ['c']])
+    const rejected = await db.read(connector, queue, 4)
     expect(rejected.map(({ json }) => json)).toMatchObject(
       ['long', null, 'a', 'no'].map((name) => ({ payload: { name } })),
     )
@@ -188,7 +198,7 @@ export function sinkCases(getDatabase: () => TestDatabase) {
     )
     await db.produce('captured', [[null, struct]])
     const connector = await db.sink('captured', { 'db.timezone': '-02:00' })
-    await db.expectRows(connector, 'SELECT * FROM captured', [
+    await expectRows(db, connector, 'SELECT * FROM captured', [
       ['1970-01-02', '1970-01-01 00:00:00.000001', '2023-12-31 22:00:00.000001'],
     ])
   })
@@ -217,7 +227,7 @@ export function postgresSinkCases(getDatabase: () => TestDatabase) {
     )
     const fetchAll = { 'consumer.override.max.partition.fetch.bytes': 50_000_000 }
     const connector = await db.sink('wide', { 'auto.create': true, ...fetchAll })
-    await db.expectRows(connector, 'SELECT count(*), min(c699) FROM wide', [['100', '699']])
+    await expectRows(db, connector, 'SELECT count(*), min(c699) FROM wide', [['100', '699']])
   })
 
   it('writes arrays and JSON, and keys that are equal although their text differs', async () => {
@@ -247,6 +257,6 @@ export function postgresSinkCases(getDatabase: () => TestDatabase) {
       'auto.evolve': true,
       ...settings,
     })
-    await db.expectRows(connector, 'SELECT doc, tags FROM extras', [['[1]', '{A,"\\"",NULL}']])
+    await expectRows(db, connector, 'SELECT doc, tags FROM extras', [['[1]', '{A,"\\"",NULL}']])
   })
 }

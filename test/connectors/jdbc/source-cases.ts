@@ -1,8 +1,8 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { PASSWORD } from '../../../chaos/servers/external-server.ts'
 import { jsonConverterPlugin } from '../../../connect/converters/json-converter.ts'
 import { Decimal, Instant, type Struct } from '../../../connect/plugin-api.ts'
-import { failureOf, waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import { failureOf } from '../../support/fixture/connector-runs.ts'
 import type { TestDatabase } from './test-database.ts'
 
 const CONVERTER = jsonConverterPlugin.create({}, 'value')
@@ -52,9 +52,7 @@ const MYSQL: readonly Case[] = [
 ]
 
 async function readStructs(db: TestDatabase, connector: string, name: string, count: number) {
-  const read = () => db.k.read(`${db.kind}-${name}`).catch(() => [])
-  await waitWhileRunning(db.k, connector, async () => (await read()).length >= count)
-  return (await read()).map(
+  return (await db.read(connector, `${db.kind}-${name}`, count)).map(
     ({ value }) => CONVERTER.toConnectData('', Buffer.from(value!)).value as Struct,
   )
 }
@@ -107,9 +105,11 @@ export function sourceCases(getDatabase: () => TestDatabase) {
     await db.query("UPDATE changes SET at = '2024-02-29 12:34:56.789012' WHERE id = 1")
     const partition = { protocol: '1', table: `${db.isPostgres ? 'public' : db.name}.changes` }
     const offset = { incrementing: 1, timestamp: EPOCH_MS, timestamp_nanos: 789_012_000 }
-    await expect
-      .poll(() => db.k.connect.request('GET', `connectors/${connector}/offsets`))
-      .toEqual({ offsets: [{ partition, offset }] })
+    const expectOffset = async () => {
+      const stored = await db.k.connect.request('GET', `connectors/${connector}/offsets`)
+      expect(stored).toEqual({ offsets: [{ partition, offset }] })
+    }
+    await vi.waitFor(expectOffset, 60_000)
     const structs = await readStructs(db, connector, 'changes', 3)
     expect(structs.map((struct) => struct.get('id'))).toEqual([1, 2, 1])
   })

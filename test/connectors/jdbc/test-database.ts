@@ -91,20 +91,11 @@ export class TestDatabase {
     await produceStructs(this.k, `${this.kind}-${name}`, records)
   }
 
-  /** Waits until the query returns the rows. The table need not exist yet. */
-  async expectRows(
-    connector: string,
-    sql: string,
-    expected: readonly (readonly (string | null)[])[],
-  ) {
-    let found = ''
-    const matches = async () => {
-      found = await this.query(sql).then(JSON.stringify, String)
-      return found === JSON.stringify(expected)
-    }
-    await waitWhileRunning(this.k, connector, matches).catch((error: unknown) => {
-      throw new Error(`Expected ${JSON.stringify(expected)}, but found ${found}`, { cause: error })
-    })
+  /** Waits until the topic exists and has at least `count` records. */
+  async read(connector: string, topic: string, count: number) {
+    const read = () => this.k.read(topic).catch(() => [])
+    await waitWhileRunning(this.k, connector, async () => (await read()).length >= count)
+    return await read()
   }
 
   async #create(suffix: string, kind: string, settings: ConnectorSettings) {
@@ -141,4 +132,21 @@ export async function produceStructs(
     topic,
     records.map(([key, value]) => ({ key: bytesOf(key), value: bytesOf(value) })),
   )
+}
+
+/** Waits until the query returns the rows. The table need not exist yet. */
+export async function expectRows(
+  db: TestDatabase,
+  connector: string,
+  sql: string,
+  expected: readonly (readonly (string | null)[])[],
+) {
+  let found = ''
+  const matches = async () => {
+    found = await db.query(sql).then(JSON.stringify, String)
+    return found === JSON.stringify(expected)
+  }
+  await waitWhileRunning(db.k, connector, matches).catch((error: unknown) => {
+    throw new Error(`Expected ${JSON.stringify(expected)}, but found ${found}`, { cause: error })
+  })
 }
