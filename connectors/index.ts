@@ -7,6 +7,7 @@ import { s3SinkPlugin } from './s3/s3-sink.ts'
 import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'
 import { openSearchSinkPlugins } from './opensearch/opensearch-sink.ts'
 import { snowflakePlugins } from './snowflake/snowflake-plugins.ts'
+import { jdbcSinkPlugin, jdbcSourcePlugin } from './jdbc/jdbc-plugins.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
@@ -18,6 +19,8 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   elasticsearchSinkPlugin,
   ...openSearchSinkPlugins,
   ...snowflakePlugins,
+  jdbcSourcePlugin,
+  jdbcSinkPlugin,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
