@@ -25,6 +25,8 @@ export interface Change<Raw> {
   readonly source: Struct
   /** Where to resume after this change. */
   readonly offset: SourceMap
+  /** Identifies the change across restarts. By default, the values of `offset` do. */
+  readonly id?: string | undefined
 }
 
 /** A record without its source position. A null value is a tombstone. */
@@ -148,7 +150,7 @@ export class ChangeEmitter {
     const { offset, before, after } = change
     const previous = this.#offset ?? offset
     const bytes = sizeOf(before) + sizeOf(after)
-    const identity = messages.length > 1 ? Object.values(offset).join() : ''
+    const identity = messages.length > 1 ? (change.id ?? Object.values(offset).join()) : ''
     let index = 0
     if (identity !== '' && this.#partial?.slice(2) === identity) index = Number(this.#partial[0])
     for (let message = messages[index]; message !== undefined; message = messages[index]) {
