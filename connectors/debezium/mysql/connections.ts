@@ -1,0 +1,173 @@
+import { connect, type Socket } from 'node:net'
+import type { ConnectionOptions } from 'node:tls'
+import type { Connection as CallbackConnection } from 'mysql2'
+import type { Connection as DriverConnection } from 'mysql2/promise'
+import { RetriableConnectError } from '../../../connect/api/errors.ts'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { keyPairOf, parseStore, type StoreContents } from '../../../src/real/key-stores.ts'
+import {
+  readTlsFile,
+  type DatabaseAddress,
+  type SslMode,
+} from '../../databases/database-address.ts'
+import { connectMysql } from '../../databases/mysql.ts'
+import type { RecordQueue } from '../common/record-queue.ts'
+import type { MysqlValues } from './mysql-settings.ts'
+
+export type RawRow = readonly (Buffer | null)[]
+
+export interface RowConsumer {
+  onColumns(names: readonly string[]): void
+  onRow(row: RawRow): void
+}
+
+const SSL_MODES: Readonly<Record<string, SslMode>> = {
+  disabled: 'disable',
+  preferred: 'prefer',
+  required: 'require',
+  verify_ca: 'verify-ca',
+  verify_identity: 'verify-full',
+}
+const DAY_SECONDS = 86_400
+const RAW = { rowsAsArray: true, typeCast: false } as const
+
+/** A connection whose results are unparsed. */
+export class Connection {
+  readonly #driver: DriverConnection
+  readonly #core: CallbackConnection & { readonly stream: Socket }
+
+  constructor(driver: DriverConnection) {
+    this.#driver = driver
+    this.#core = Reflect.get(driver, 'connection') as CallbackConnection & { stream: Socket }
+  }
+
+  /** The TLS socket, if there is one. */
+  get socket(): Socket {
+    return this.#core.stream
+  }
+
+  /** Returns the rows as text, with an empty string for NULL. */
+  async query(sql: string): Promise<string[][]> {
+    const [result] = await this.#driver.query({ sql, ...RAW })
+    if (!Array.isArray(result)) return []
+    return (result as unknown as RawRow[]).map((row) => row.map((cell) => cell?.toString() ?? ''))
+  }
+
+  /** Passes the rows on as they arrive, and stops reading while the queue is full. */
+  async stream(sql: string, queue: RecordQueue, consumer: RowConsumer): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    const core = this.#core
+    const onClose = (): void => reject(new RetriableConnectError('MySQL closed the connection'))
+    const guarded =
+      <Argument>(listener: (argument: Argument) => void) =>
+      (argument: Argument): void => {
+        try {
+          listener(argument)
+        } catch (error) {
+          core.pause()
+          reject(error)
+        }
+      }
+    const onColumns = (fields: readonly { name: string }[] = []): void =>
+      consumer.onColumns(fields.map(({ name }) => name))
+    const onRow = (row: unknown): void => {
+      consumer.onRow(row as RawRow)
+      if (!queue.isFull) return
+      core.pause()
+      void queue.whenSpace().then(() => core.resume())
+    }
+    this.socket.once('close', onClose)
+    const query = core.query({ sql, ...RAW })
+    query.on('fields', guarded(onColumns) as () => void).on('result', guarded(onRow))
+    query.on('error', reject).on('end', resolve)
+    await promise.finally(() => this.socket.off('close', onClose))
+  }
+
+  /** Sends COM_QUIT, so that the server does not log an aborted connection. */
+  close(): void {
+    this.#driver.end().catch(() => undefined)
+  }
+}
+
+/** Opens a session's connections, and owns their sockets so that all can be destroyed at once. */
+export class Connections {
+  readonly #values: MysqlValues
+  readonly #address: DatabaseAddress
+  readonly #sockets = new Set<Socket>()
+  #isDestroyed = false
+
+  constructor(values: MysqlValues, address: DatabaseAddress) {
+    this.#values = values
+    this.#address = address
+  }
+
+  async open(): Promise<Connection> {
+    const stream = (): Socket => this.#openSocket()
+    const allowPublicKeyRetrieval = this.#values['database.allowPublicKeyRetrieval']
+    const connection = new Connection(
+      await connectMysql(this.#address, { stream, allowPublicKeyRetrieval }),
+    )
+    const statements = this.#values['database.initial.statements'].match(/(?:[^;]|;;)+/g) ?? []
+    for (const sql of statements.filter((each) => each.trim() !== '')) {
+      await connection.query(sql.replaceAll(';;', ';'))
+    }
+    const writeTimeout = this.#values['binlog.net.write.timeout'] || DAY_SECONDS
+    const lockTimeout = Math.max(1, Math.ceil(this.#values['snapshot.lock.timeout.ms'] / 1000))
+    await connection.query(
+      `SET net_write_timeout = ${writeTimeout}, wait_timeout = ${DAY_SECONDS}, lock_wait_timeout = ${lockTimeout}`,
+    )
+    return connection
+  }
+
+  destroy(): void {
+    this.#isDestroyed = true
+    for (const socket of this.#sockets) socket.destroy(new RetriableConnectError('Disconnected'))
+  }
+
+  #openSocket(): Socket {
+    if (this.#isDestroyed) throw new RetriableConnectError('Disconnected')
+    const { host, port } = this.#address
+    const keepAliveInitialDelay = this.#values['connect.keep.alive.interval.ms']
+    const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay })
+    this.#sockets.add(socket)
+    return socket.on('error', () => undefined).once('close', () => this.#sockets.delete(socket))
+  }
+}
+
+/** Throws `ConfigError` if a key store or trust store cannot be read. */
+export function addressOf(values: MysqlValues): DatabaseAddress {
+  const keys = readStore(values, 'database.ssl.keystore', (store, password) => {
+    const pair = keyPairOf(store, password)
+    if (pair === null) throw new Error('It has no key with a certificate')
+    return pair
+  })
+  const trusted = readStore(values, 'database.ssl.truststore', ({ certificates }) => ({
+    ca: [...certificates],
+  }))
+  return {
+    host: values['database.hostname'],
+    port: values['database.port'],
+    user: values['database.user'],
+    password: values['database.password'],
+    database: null,
+    sslMode: SSL_MODES[values['database.ssl.mode']] ?? 'verify-full',
+    tls: { ...keys, ...trusted },
+    connectTimeoutMs: values['connect.timeout.ms'],
+  }
+}
+
+function readStore(
+  values: MysqlValues,
+  setting: 'database.ssl.keystore' | 'database.ssl.truststore',
+  optionsOf: (store: StoreContents, password: string) => ConnectionOptions,
+): ConnectionOptions {
+  if (values[setting] === '') return {}
+  const bytes = readTlsFile(setting, values[setting])
+  const password = values[`${setting}.password`]
+  const key = setting === 'database.ssl.keystore' ? password : undefined
+  try {
+    return optionsOf(parseStore(bytes, { store: password, key }), password)
+  } catch (error) {
+    throw new ConfigError(`Cannot open the file in ${setting}: ${messageOf(error)}`)
+  }
+}

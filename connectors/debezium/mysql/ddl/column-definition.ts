@@ -1,0 +1,157 @@
+import type { Column, Literal } from '../catalog.ts'
+import { COLUMN_TYPES, type ColumnType } from '../column-types.ts'
+import type { Tokens } from './tokens.ts'
+
+type Draft = { -readonly [Name in keyof Column]: Column[Name] }
+
+export interface ColumnDefinition {
+  /** Its character set is missing if it is the table's. See `withCharset`. */
+  readonly column: Column
+  readonly index: 'primary' | 'unique' | null
+  /** From FIRST, which is null, or AFTER. */
+  readonly after?: string | null
+}
+
+/** Longer spellings come first, because `LONG` is a prefix of `LONG VARBINARY`. */
+const SPELLINGS = Object.entries(COLUMN_TYPES)
+  .flatMap(([type, { names }]) =>
+    names.split(',').map((name) => ({ name, type: type as ColumnType })),
+  )
+  .toSorted((a, b) => b.name.length - a.name.length)
+const BINARY_TYPES: Partial<Record<ColumnType, ColumnType>> = {
+  char: 'binary',
+  varchar: 'varbinary',
+  text: 'blob',
+}
+const NOW = ['CURRENT_TIMESTAMP', 'NOW', 'LOCALTIME', 'LOCALTIMESTAMP']
+const MAX_FLOAT_PRECISION = 24
+
+export function readColumnDefinition(tokens: Tokens): ColumnDefinition {
+  const column = readType(tokens, tokens.name())
+  let index: ColumnDefinition['index'] = null
+  let after: ColumnDefinition['after']
+  const isSerial = column.typeName === 'SERIAL'
+  if (isSerial) Object.assign(column, { typeName: 'BIGINT UNSIGNED', isUnsigned: true })
+  for (let isImplied = isSerial; isImplied || !tokens.isAtItemEnd; isImplied = false) {
+    if (isImplied || tokens.accept('SERIAL DEFAULT VALUE')) {
+      Object.assign(column, { isOptional: false, isGenerated: true })
+      index ??= 'unique'
+    } else if (tokens.accept('UNIQUE KEY', 'UNIQUE')) index ??= 'unique'
+    else if (tokens.accept('PRIMARY KEY', 'KEY')) index = 'primary'
+    else if (tokens.accept('FIRST')) after = null
+    else if (tokens.accept('AFTER')) after = tokens.name()
+    else readAttribute(tokens, column)
+  }
+  return { column, index, after }
+}
+
+/** Gives a text column the table's character set, unless it has its own. */
+export function withCharset(column: Column, tableCharset: string): Column {
+  if (!hasCharset(column)) return column
+  const charset = column.charset ?? tableCharset
+  const binaryType = charset === 'binary' ? BINARY_TYPES[column.type] : undefined
+  return { ...column, charset, type: binaryType ?? column.type }
+}
+
+export function hasCharset({ type }: Column): boolean {
+  return type in BINARY_TYPES || type === 'enum' || type === 'set'
+}
+
+/**
+ * Reads a CHARACTER SET or COLLATE clause, and returns the character set that it implies. Returns
+ * undefined if there is no such clause or if it implies none.
+ */
+export function readCharset(tokens: Tokens): string | undefined {
+  if (!tokens.accept('CHARACTER SET', 'CHAR SET', 'CHARSET', 'COLLATE')) return undefined
+  tokens.accept('=')
+  const [charset] = tokens.name().toLowerCase().split('_')
+  // MariaDB's uca1400 collations apply to several character sets.
+  return charset === 'uca1400' ? undefined : charset
+}
+
+/** Returns undefined for NULL and for an expression. */
+export function readDefault(tokens: Tokens): Literal | undefined {
+  if (tokens.accept(...NOW)) return { kind: 'now', text: '1970-01-01 00:00:00' }
+  if (tokens.isAt('TRUE', 'FALSE')) {
+    return { kind: 'text', text: tokens.next().text.toUpperCase() === 'TRUE' ? '1' : '0' }
+  }
+  const sign = tokens.accept('-') ? '-' : ''
+  tokens.accept('+', 'N', 'DATE', 'TIME', 'TIMESTAMP')
+  if (tokens.current.kind === 'word' && tokens.current.text.startsWith('_')) tokens.next()
+  const { kind, text } = tokens.current
+  if (kind === 'string') return { kind: 'text', text: sign + readString(tokens) }
+  tokens.skip()
+  if (kind === 'number') return { kind: 'text', text: sign + text }
+  return kind === 'hex' || kind === 'bits' ? { kind, text } : undefined
+}
+
+function readString(tokens: Tokens): string {
+  let text = ''
+  while (tokens.current.kind === 'string') text += tokens.next().text
+  return text
+}
+
+function readType(tokens: Tokens, name: string): Draft {
+  const spelling = SPELLINGS.find((each) => tokens.accept(each.name))
+  if (spelling === undefined) throw tokens.unexpected(`a known type for column "${name}"`)
+  const { type, name: typeName } = spelling
+  const column: Draft = {
+    name,
+    type,
+    typeName,
+    isUnsigned: false,
+    isOptional: true,
+    isGenerated: false,
+  }
+  if (type === 'enum' || type === 'set') {
+    column.members = tokens.list(() => readMember(tokens))
+    column.length = type === 'enum' ? 1 : column.members.length * 2 - 1
+  } else if (tokens.isAt('(')) {
+    ;[column.length, column.scale] = tokens.list(() => Number(tokens.next().text))
+  }
+  if (type === 'decimal') {
+    column.length ||= 10
+    column.scale ??= 0
+  }
+  if (type === 'bit') column.length ??= 1
+  if (type === 'float' && column.scale === undefined) {
+    if ((column.length ?? 0) > MAX_FLOAT_PRECISION) column.type = 'double'
+  }
+  if (typeName === 'REAL' && tokens.mode.realAsFloat) column.type = 'float'
+  if (/^N(?:ATIONAL|CHAR|VARCHAR)/.test(typeName)) column.charset = 'utf8'
+  return column
+}
+
+/** The server removes trailing spaces from members. */
+function readMember(tokens: Tokens): string {
+  if (tokens.current.kind !== 'string') throw tokens.unexpected('a string')
+  return readString(tokens).replace(/ +$/, '')
+}
+
+function readAttribute(tokens: Tokens, column: Draft): void {
+  if (tokens.accept('NOT NULL')) column.isOptional = false
+  else if (tokens.accept('ON DELETE SET', 'ON UPDATE SET')) tokens.next()
+  else if (tokens.accept('COLUMN_FORMAT', 'STORAGE')) tokens.next()
+  else if (tokens.accept('NULL')) column.isOptional = true
+  else if (tokens.accept('DEFAULT')) column.default = readDefault(tokens)
+  else if (tokens.accept('COMMENT')) column.comment = readString(tokens)
+  else if (tokens.accept('AUTO_INCREMENT', ...NOW)) column.isGenerated = true
+  else if (tokens.accept('ASCII')) column.charset = 'latin1'
+  else if (tokens.accept('UNICODE')) column.charset = 'ucs2'
+  else if (tokens.accept('BYTE')) column.charset = 'binary'
+  else if (tokens.accept('REFERENCES')) {
+    do tokens.name()
+    while (tokens.accept('.'))
+  } else if (tokens.isAt('CHARACTER', 'CHAR', 'CHARSET', 'COLLATE')) {
+    const { start } = tokens.current
+    column.charset = readCharset(tokens) ?? column.charset
+    if (tokens.current.start === start) throw tokens.unexpected('CHARACTER SET')
+  } else if (tokens.isAt('UNSIGNED', 'ZEROFILL')) {
+    if (!column.isUnsigned) column.typeName += ' UNSIGNED'
+    if (tokens.isAt('ZEROFILL')) column.typeName += ' ZEROFILL'
+    column.isUnsigned = true
+    tokens.next()
+  } else if (tokens.isAt('SIGNED', 'BINARY')) {
+    column.typeName += ` ${tokens.next().text.toUpperCase()}`
+  } else tokens.skip()
+}

@@ -1,0 +1,132 @@
+import { randomInt } from 'node:crypto'
+import { ConnectError, RetriableConnectError } from '../../../connect/api/errors.ts'
+import type { SourceTask } from '../../../connect/api/plugin-types.ts'
+import { isError } from '../../../src/base/errors.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
+import { requireDrivers } from '../../common/drivers.ts'
+import type { DatabaseAddress } from '../../databases/database-address.ts'
+import { isMysqlUnavailable } from '../../databases/mysql.ts'
+import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
+import type { ChangeEmitter } from '../common/change-emitter.ts'
+import { readSettings } from '../common/shared-settings.ts'
+import { BinlogStream } from './binlog-stream.ts'
+import { BinlogUnavailableError } from './binlog/binlog-dump.ts'
+import { CaptureScope } from './capture-scope.ts'
+import { Catalog } from './catalog.ts'
+import { addressOf, Connections, type Connection } from './connections.ts'
+import { mysqlSettings } from './mysql-settings.ts'
+import { isInSnapshot, readOffset, writeOffset } from './offsets.ts'
+import { Server } from './server.ts'
+import { Snapshot } from './snapshot.ts'
+
+/** What the sessions of one task share. */
+interface TaskState {
+  readonly scope: CaptureScope
+  readonly address: DatabaseAddress
+  readonly serverId: number
+  hasTakenSnapshot: boolean
+}
+
+const FIRST_EVENT_POSITION = 4
+
+export function createMysqlTask(): SourceTask {
+  return new CaptureTask((properties, context) => {
+    requireDrivers('The Debezium MySQL connector', ['mysql2'])
+    const values = readSettings(mysqlSettings, properties)
+    const task: TaskState = {
+      scope: new CaptureScope(values, properties, context),
+      address: addressOf(values),
+      serverId: values['database.server.id'] ?? randomInt(2 ** 16, 2 ** 32),
+      hasTakenSnapshot: false,
+    }
+    const createSession = (emitter: ChangeEmitter): MysqlSession => new MysqlSession(task, emitter)
+    return { connector: 'mysql', values, createSession, isRetriable }
+  })
+}
+
+function isRetriable(error: unknown): boolean {
+  if (error instanceof RetriableConnectError || isMysqlUnavailable(error)) return true
+  if (hasDriverCode(error, 'ER_LOCK_WAIT_TIMEOUT', 'ER_QUERY_INTERRUPTED')) return true
+  return isError(error) && isRetriable(error.cause)
+}
+
+class MysqlSession implements CaptureSession {
+  isStreaming = false
+  readonly #task: TaskState
+  readonly #emitter: ChangeEmitter
+  readonly #connections: Connections
+  #heartbeatConnection: Promise<Connection> | null = null
+
+  constructor(task: TaskState, emitter: ChangeEmitter) {
+    this.#task = task
+    this.#emitter = emitter
+    this.#connections = new Connections(task.scope.values, task.address)
+  }
+
+  async run(onConnected: () => void): Promise<void> {
+    const server = await Server.inspect(this.#connections)
+    onConnected()
+    const mode = this.#task.scope.values['snapshot.mode']
+    if (mode !== 'initial_only') server.requireRowBinlog()
+    const { offset } = this.#emitter
+    if (offset === null && mode.endsWith('recovery')) {
+      throw new ConnectError(`snapshot.mode=${mode} needs a stored offset, but there is none`)
+    }
+    const isRepeated = mode === 'always' && !this.#task.hasTakenSnapshot
+    if (offset === null || isInSnapshot(offset) || isRepeated) {
+      await (mode === 'never' ? this.#rewind(server) : this.#takeSnapshot(server))
+    }
+    if (mode === 'initial_only') return
+    try {
+      await this.#stream(server)
+    } catch (error) {
+      if (mode !== 'when_needed' || !(error instanceof BinlogUnavailableError)) throw error
+      this.#task.scope.context.warn('Taking a new snapshot, because the binlog has been purged')
+      this.isStreaming = false
+      this.#emitter.reset()
+      await this.#takeSnapshot(server)
+      await this.#stream(server)
+    }
+  }
+
+  async runHeartbeatQuery(sql: string): Promise<void> {
+    await (await (this.#heartbeatConnection ??= this.#connections.open())).query(sql)
+  }
+
+  destroy(): void {
+    this.#connections.destroy()
+  }
+
+  async #takeSnapshot(server: Server): Promise<void> {
+    const { scope } = this.#task
+    const { values, context } = scope
+    if (values['snapshot.delay.ms'] > 0) await context.sleep(values['snapshot.delay.ms'])
+    const includesRows = !/^(?:no_data|schema_only)$/.test(values['snapshot.mode'])
+    await new Snapshot(scope, server, this.#emitter, emptyCatalog(server)).take(includesRows)
+    this.#task.hasTakenSnapshot = true
+    if (values['streaming.delay.ms'] > 0) await context.sleep(values['streaming.delay.ms'])
+  }
+
+  /** Starts at the oldest binlog file. */
+  async #rewind(server: Server): Promise<void> {
+    const connection = await server.connect()
+    const [[file = ''] = []] = await connection.query('SHOW BINARY LOGS')
+    connection.close()
+    const rest = { position: FIRST_EVENT_POSITION, gtids: null, events: 0, rows: 0, history: null }
+    this.#emitter.advance(writeOffset({ file, ...rest }, 0))
+  }
+
+  async #stream(server: Server): Promise<void> {
+    const { scope, serverId } = this.#task
+    const start = readOffset(this.#emitter.offset ?? {})
+    const catalog = emptyCatalog(server)
+    const isDiscarded = scope.values['snapshot.mode'].endsWith('recovery')
+    if (start.history !== null && !isDiscarded) catalog.load(start.history)
+    const stream = new BinlogStream(scope, server, this.#emitter, catalog, start)
+    await stream.run(serverId, () => void (this.isStreaming = true))
+  }
+}
+
+function emptyCatalog(server: Server): Catalog {
+  return new Catalog(server.variable('lower_case_table_names') !== '0')
+}

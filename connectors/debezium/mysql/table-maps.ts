@@ -1,0 +1,101 @@
+import { ConnectError } from '../../../connect/api/errors.ts'
+import type { CapturedTable } from '../common/captured-table.ts'
+import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'
+import type { CaptureScope } from './capture-scope.ts'
+import type { Catalog, Table, TableName } from './catalog.ts'
+import type { Cell } from './cells.ts'
+import { recoverDefinitions } from './definition-recovery.ts'
+import type { BinlogPosition } from './offsets.ts'
+import type { Server } from './server.ts'
+
+export interface MappedTable {
+  readonly definition: Table
+  readonly captured: CapturedTable<Cell>
+  readonly decoder: RowDecoder
+}
+
+interface Entry {
+  readonly layout: Buffer
+  /** Null if the table's rows are ignored. */
+  readonly table: MappedTable | null
+}
+
+/** Joins the binlog's table maps, which have no column names, with the catalog's definitions. */
+export class TableMaps {
+  readonly #scope: CaptureScope
+  readonly #server: Server
+  readonly #catalog: Catalog
+  readonly #byName = new Map<string, Entry>()
+  readonly #byId = new Map<number, MappedTable | null>()
+
+  constructor(scope: CaptureScope, server: Server, catalog: Catalog) {
+    this.#scope = scope
+    this.#server = server
+    this.#catalog = catalog
+  }
+
+  /** Returns null for a table whose rows are ignored. */
+  get(id: number): MappedTable | null {
+    const table = this.#byId.get(id)
+    if (table !== undefined) return table
+    throw new ConnectError(
+      'A row event has no table map, so the offset is not at the start of a transaction',
+    )
+  }
+
+  /** Returns false if the catalog has no matching definition. The caller must then `recover`. */
+  add(map: TableMap): boolean {
+    const known = this.#byName.get(this.#catalog.idOf(map))
+    if (known?.layout.equals(map.layout) === true) this.#byId.set(map.id, known.table)
+    else if (!this.#scope.captures(map)) this.#remember(map, null)
+    else return this.#join(map) === null
+    return true
+  }
+
+  /** `from` is the start of the transaction. */
+  async recover(map: TableMap, from: BinlogPosition): Promise<void> {
+    const [scope, catalog] = [this.#scope, this.#catalog]
+    catalog.delete(map)
+    const isWanted = (table: TableName): boolean =>
+      scope.captures(table) && catalog.get(table) === undefined
+    const problems = await recoverDefinitions(scope, this.#server, catalog, isWanted, from)
+    const problem = problems.get(catalog.idOf(map)) ?? this.#join(map)
+    if (problem === null) return
+    const message = `The columns of ${map.database}.${map.name} at ${from.file}:${from.position} are not known. The stored offset has no matching definition, and the server's cannot be used, because ${problem}.`
+    const mode = scope.values['inconsistent.schema.handling.mode']
+    if (mode === 'fail') {
+      throw new ConnectError(`${message} Reset the connector's offsets to take a new snapshot.`)
+    }
+    if (mode === 'warn') scope.context.warn(`${message} Its rows are skipped until it changes.`)
+    this.#remember(map, null)
+  }
+
+  /** Table IDs are valid within one transaction. */
+  endTransaction(): void {
+    this.#byId.clear()
+  }
+
+  /** Call this after DDL. */
+  forgetDefinitions(): void {
+    this.#byName.clear()
+  }
+
+  /** Returns the reason for a failure, or null. */
+  #join(map: TableMap): string | null {
+    const definition = this.#catalog.get(map)
+    if (definition === undefined) return 'the table does not exist or the user cannot read it'
+    const columns = wireColumnsOf(map)
+    const mismatch = findMismatch(definition, columns)
+    if (mismatch !== null) return mismatch
+    const adjustsYears = this.#scope.values['enable.time.adjuster']
+    const options = { charsets: this.#server.charsets, adjustsYears }
+    const decoder = new RowDecoder(definition, columns, options)
+    this.#remember(map, { definition, decoder, captured: this.#scope.compile(definition) })
+    return null
+  }
+
+  #remember(map: TableMap, table: MappedTable | null): void {
+    this.#byName.set(this.#catalog.idOf(map), { layout: Buffer.from(map.layout), table })
+    this.#byId.set(map.id, table)
+  }
+}
