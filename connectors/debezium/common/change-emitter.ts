@@ -25,6 +25,8 @@ export interface Change<Raw> {
   readonly source: Struct
   /** Where to resume after this change. */
   readonly offset: SourceMap
+  /** Replaces the ID from `beginTransaction` in this event. */
+  readonly transactionId?: string
 }
 
 /** A record without its source position. A null value is a tombstone. */
@@ -232,7 +234,7 @@ export class ChangeEmitter {
   }
 
   #event<Raw>(
-    { table, source }: Change<Raw>,
+    { table, source, transactionId }: Change<Raw>,
     op: Operation,
     key: Struct | null,
     before: Struct | null,
@@ -244,20 +246,21 @@ export class ChangeEmitter {
     const nowMs = Math.floor(this.#context.nowMs())
     if (nowMs !== this.#nowMs) this.#nowNanos = BigInt(nowMs) * 1_000_000n
     this.#nowMs = nowMs
-    const block = this.#count(table.id)
+    const block = this.countEvent(table.id, transactionId)
     const fields = [before, after, source, block, op, nowMs, nowMs * 1000, this.#nowNanos]
     const message = { topic, key, value: structOf(envelopeSchema, fields), headers }
     if (op !== 'd' || !this.#values['tombstones.on.delete']) return [message]
     return [message, { topic, key, value: null, headers }]
   }
 
-  #count(tableId: string): Struct | null {
+  /** Counts an event in the open transaction, and returns the event's `transaction` field. */
+  countEvent(tableId: string, transactionId?: string): Struct | null {
     const transaction = this.#transaction
     if (transaction === null) return null
     const order = (transaction.counts.get(tableId) ?? 0) + 1
     transaction.counts.set(tableId, order)
     transaction.total += 1
-    return structOf(TRANSACTION_BLOCK, [transaction.id, transaction.total, order])
+    return structOf(TRANSACTION_BLOCK, [transactionId ?? transaction.id, transaction.total, order])
   }
 }
 

@@ -1,0 +1,64 @@
+import { optionalSchema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
+import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
+import { SourceBlock } from '../common/envelope.ts'
+import { nameFilter, type NameFilter } from '../common/name-filters.ts'
+import { readSettings } from '../common/shared-settings.ts'
+import type { PostgresTable } from './catalog.ts'
+import { POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
+
+const SYSTEM_SCHEMAS = /^(?:pg_.*|information_schema)$/
+/** PostGIS's table of coordinate systems, which Debezium never captures. */
+const SYSTEM_TABLE = 'spatial_ref_sys'
+
+/** The settings and filters of a task. Unlike a session, it outlives reconnects. */
+export class CaptureScope {
+  readonly values: PostgresValues
+  readonly context: SourceTaskContext
+  readonly source: SourceBlock
+  readonly tables: TableCompiler
+  /** Stops `snapshot.mode=always` from repeating its snapshot after a reconnect. */
+  hasTakenSnapshot = false
+  readonly #includesSchema: NameFilter
+  readonly #warnings = new Set<string>()
+
+  constructor(properties: Properties, context: SourceTaskContext) {
+    const values = readSettings(POSTGRES_SETTINGS, properties)
+    const number = optionalSchema('INT64')
+    this.values = values
+    this.context = context
+    this.source = new SourceBlock('postgresql', values['topic.prefix'], {
+      schema: STRING_SCHEMA,
+      table: STRING_SCHEMA,
+      txId: number,
+      lsn: number,
+      xmin: number,
+      origin: optionalSchema('STRING'),
+      origin_lsn: number,
+    })
+    this.tables = new TableCompiler(values, properties, this.source.schema, (text) =>
+      this.warnOnce(text),
+    )
+    this.#includesSchema = nameFilter(values['schema.include.list'], values['schema.exclude.list'])
+  }
+
+  includes({ namespace, name }: Pick<PostgresTable, 'namespace' | 'name'>): boolean {
+    if (SYSTEM_SCHEMAS.test(namespace) || name === SYSTEM_TABLE) return false
+    return this.#includesSchema(namespace) && this.tables.includes(namespace, name)
+  }
+
+  compile(table: PostgresTable): CapturedTable<string> {
+    for (const { name, typeName } of table.columns.filter(({ type }) => type === null)) {
+      this.warnOnce(
+        `Column ${table.namespace}.${table.name}.${name} is omitted, because its type ${typeName} has no mapping`,
+      )
+    }
+    return this.tables.compile(table)
+  }
+
+  warnOnce(message: string): void {
+    if (this.#warnings.has(message)) return
+    this.#warnings.add(message)
+    this.context.warn(message)
+  }
+}

@@ -1,0 +1,246 @@
+import type { Client } from 'pg'
+import { ConnectError } from '../../../connect/api/errors.ts'
+import type { SourceMap, SourceTask } from '../../../connect/api/plugin-types.ts'
+import { messageOf } from '../../../src/base/errors.ts'
+import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
+import { requireDrivers } from '../../common/drivers.ts'
+import { isPostgresUnavailable, quotePostgresName } from '../../databases/postgres.ts'
+import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
+import type { ChangeEmitter } from '../common/change-emitter.ts'
+import { CaptureScope } from './capture-scope.ts'
+import { Catalog, listTables, selectRow } from './catalog.ts'
+import { ChangeStream, type StreamStart } from './change-stream.ts'
+import { ColumnTypes } from './column-types.ts'
+import { Connections } from './connections.ts'
+import { formatLsn, parseOffset, type StoredPosition } from './offsets.ts'
+import type { PostgresValues } from './postgres-settings.ts'
+import {
+  noTablesMessage,
+  preparePublication,
+  publicationName,
+  setReplicaIdentities,
+} from './publication.ts'
+import { createSlot, dropSlot, findSlot, SlotInUseError, type Slot } from './replication-slot.ts'
+import { ReplicationStream } from './replication-stream.ts'
+import { takeSnapshot } from './snapshot.ts'
+
+interface Server {
+  readonly version: number
+  readonly walLevel: string
+  readonly senderTimeoutMs: number
+  readonly moneyScale: number
+}
+
+interface SnapshotPolicy {
+  readonly atFirstStart: boolean
+  readonly afterSlotLoss: boolean
+  readonly streams: boolean
+}
+
+const SERVER = `SELECT current_setting('server_version_num')::int AS version,
+  current_setting('wal_level') AS "walLevel", scale(0::money::numeric) AS "moneyScale",
+  (SELECT setting::int FROM pg_settings WHERE name = 'wal_sender_timeout') AS "senderTimeoutMs"`
+const OBJECT_IN_USE = '55006'
+const STOP_TIMEOUT_MS = 2000
+
+/** The server ended replication without an error, as it does when it shuts down. */
+class StreamEndedError extends ConnectError {}
+
+export function createPostgresTask(): SourceTask {
+  return new CaptureTask((properties, context) => {
+    requireDrivers('The PostgreSQL connector', ['pg'])
+    const scope = new CaptureScope(properties, context)
+    return {
+      connector: 'postgresql',
+      values: scope.values,
+      createSession: (emitter) => new PostgresSession(scope, emitter),
+      isRetriable: (error) =>
+        isPostgresUnavailable(error) ||
+        error instanceof StreamEndedError ||
+        error instanceof SlotInUseError ||
+        hasDriverCode(error, OBJECT_IN_USE),
+    }
+  })
+}
+
+class PostgresSession implements CaptureSession {
+  readonly #scope: CaptureScope
+  readonly #emitter: ChangeEmitter
+  readonly #connections: Connections
+  #client: Client | null = null
+  #replication: Client | null = null
+  #stream: ReplicationStream | null = null
+  #ownsSlot = false
+
+  constructor(scope: CaptureScope, emitter: ChangeEmitter) {
+    this.#scope = scope
+    this.#emitter = emitter
+    this.#connections = new Connections(scope.values)
+  }
+
+  get isStreaming(): boolean {
+    return this.#stream !== null
+  }
+
+  async run(onConnected: () => void): Promise<void> {
+    const scope = this.#scope
+    const emitter = this.#emitter
+    const { values, context } = scope
+    const policy = policyOf(values)
+    const stored = emitter.offset === null ? null : parseOffset(emitter.offset)
+    const isAlways = values['snapshot.mode'] === 'always' && !scope.hasTakenSnapshot
+    let needsSnapshot = isAlways || (policy.atFirstStart && stored?.isSnapshotComplete !== true)
+    if (needsSnapshot) await context.sleep(values['snapshot.delay.ms'])
+    const client = (this.#client = await this.#connections.openForQueries())
+    const server = await selectRow<Server>(client, SERVER)
+    const types = new ColumnTypes(values, server.moneyScale)
+    const catalog = new Catalog(client, types, values['include.schema.comments'])
+    const snapshot = async (lsn: number, exportedName: string | null): Promise<void> => {
+      await takeSnapshot({ client, catalog, scope, emitter, lsn, exportedName })
+      scope.hasTakenSnapshot = true
+    }
+    if (!policy.streams) {
+      onConnected()
+      if (needsSnapshot) await snapshot(await currentLsn(client), null)
+      return this.destroy()
+    }
+    const found = await findSlot(client, values)
+    onConnected()
+    this.#ownsSlot = true
+    await this.#prepareTables(client, server)
+    const replication = (this.#replication = await this.#connections.openForReplication())
+    if (stored?.isSnapshotComplete === true && found?.isLost !== false) {
+      needsSnapshot ||= this.#recoverFromSlotLoss(policy)
+    }
+    if (found?.isLost === true) await dropSlot(replication, values['slot.name'])
+    const isFailover = values['slot.failover'] && server.version >= 170_000
+    const slot =
+      found?.isLost === false
+        ? found
+        : await createSlot(replication, values['slot.name'], isFailover)
+    let start = this.#startOf(slot, slot === found ? stored : null)
+    if (needsSnapshot) {
+      await snapshot(start.lsn, slot.exportedSnapshot)
+      start = { ...start, progress: null }
+      await context.sleep(values['streaming.delay.ms'])
+    }
+    const changes = new ChangeStream(scope, catalog, emitter, start)
+    const stream = this.#startReplication(replication, server, slot, start.lsn)
+    for (let messages = await stream.next(); messages !== null; messages = await stream.next()) {
+      this.#stream = stream
+      await changes.process(messages)
+      await emitter.queue.whenSpace()
+    }
+    throw new StreamEndedError('PostgreSQL ended the replication stream')
+  }
+
+  async runHeartbeatQuery(sql: string): Promise<void> {
+    try {
+      await this.#client?.query(sql)
+    } catch (error) {
+      if (isPostgresUnavailable(error)) throw error
+      this.#scope.warnOnce(`heartbeat.action.query failed: ${messageOf(error)}`)
+    }
+  }
+
+  committed(offset: SourceMap): void {
+    const { 'lsn.flush.mode': mode, 'flush.lsn.source': flushes } = this.#scope.values
+    if (mode !== 'manual' && flushes) this.#stream?.confirm(parseOffset(offset).commitLsn ?? 0)
+  }
+
+  async stop(): Promise<void> {
+    const { values, context } = this.#scope
+    const timer = setTimeout(() => this.destroy(), STOP_TIMEOUT_MS)
+    try {
+      await Promise.all([this.#replication?.end(), this.#client?.end()])
+      if (!values['slot.drop.on.stop'] || !this.#ownsSlot) return
+      await dropSlot(await this.#connections.openForReplication(), values['slot.name'])
+    } catch (error) {
+      context.warn(`Cannot drop slot "${values['slot.name']}": ${messageOf(error)}`)
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  destroy(): void {
+    this.#connections.destroy()
+  }
+
+  async #prepareTables(client: Client, { walLevel }: Server): Promise<void> {
+    const scope = this.#scope
+    if (walLevel !== 'logical') {
+      throw new ConnectError(
+        `PostgreSQL has wal_level=${walLevel}. Set wal_level=logical and restart it.`,
+      )
+    }
+    const captured = (await listTables(client)).filter((table) => scope.includes(table))
+    await setReplicaIdentities(client, scope.values, captured)
+    await preparePublication(client, scope.values, captured)
+    if (captured.length === 0) scope.warnOnce(noTablesMessage(scope.values))
+  }
+
+  /** Returns whether to take a snapshot. Throws if continuing would silently lose changes. */
+  #recoverFromSlotLoss({ afterSlotLoss }: SnapshotPolicy): boolean {
+    const { values } = this.#scope
+    if (afterSlotLoss || values['slot.drop.on.stop']) return afterSlotLoss
+    throw new ConnectError(
+      `Replication slot "${values['slot.name']}" is missing or invalidated, so the changes after the stored offset are unavailable. Use snapshot.mode=when_needed, or reset the connector's offsets.`,
+    )
+  }
+
+  /**
+   * An existing slot is streamed from its old position even after a new snapshot. Otherwise rows
+   * that were delivered earlier and deleted since would never get their delete events.
+   */
+  #startOf({ confirmedLsn }: Slot, stored: StoredPosition | null): StreamStart {
+    const { values, context } = this.#scope
+    const lastCommitLsn = stored?.commitLsn ?? null
+    if (lastCommitLsn !== null && lastCommitLsn < confirmedLsn) {
+      const message = `Replication slot "${values['slot.name']}" is at ${formatLsn(confirmedLsn)}, ahead of the stored offset ${formatLsn(lastCommitLsn)}. The changes in between are unavailable.`
+      if (values['offset.mismatch.strategy'].toLowerCase() === 'trust_offset')
+        throw new ConnectError(message)
+      context.warn(message)
+    }
+    return {
+      lsn: Math.max(lastCommitLsn ?? 0, confirmedLsn),
+      lastCommitLsn,
+      progress: stored?.progress ?? null,
+    }
+  }
+
+  #startReplication(client: Client, server: Server, slot: Slot, lsn: number): ReplicationStream {
+    const { values } = this.#scope
+    const publication = quotePostgresName(publicationName(values)).replaceAll("'", "''")
+    const options = [`proto_version '1'`, `publication_names '${publication}'`]
+    if (server.version >= 140_000) options.push("messages 'true'")
+    const command = `START_REPLICATION SLOT "${values['slot.name']}" LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`
+    const intervalMs = Math.min(
+      values['status.update.interval.ms'],
+      server.senderTimeoutMs / 4 || Infinity,
+    )
+    return client.query(new ReplicationStream(client, command, slot.confirmedLsn, intervalMs))
+  }
+}
+
+function policyOf(values: PostgresValues): SnapshotPolicy {
+  const mode = values['snapshot.mode']
+  if (mode === 'configuration_based') {
+    return {
+      atFirstStart: values['snapshot.mode.configuration.based.snapshot.data'],
+      afterSlotLoss: values['snapshot.mode.configuration.based.snapshot.on.data.error'],
+      streams: values['snapshot.mode.configuration.based.start.stream'],
+    }
+  }
+  return {
+    atFirstStart: mode !== 'no_data' && mode !== 'never',
+    afterSlotLoss: mode === 'when_needed' || mode === 'always',
+    streams: mode !== 'initial_only',
+  }
+}
+
+async function currentLsn(client: Client): Promise<number> {
+  const sql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
+    ELSE pg_current_wal_lsn() END - '0/0' AS lsn`
+  return (await selectRow<{ lsn: number }>(client, sql)).lsn
+}
