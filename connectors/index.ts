@@ -1,11 +1,13 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
+import { debeziumPostgresPlugin } from './debezium/postgres/postgres-source.ts'
 
 /** The plugins that the fixture's and the commands' workers have without `plugin.path`. */
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  debeziumPostgresPlugin,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */
