@@ -1,6 +1,7 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
+import { debeziumMysqlPlugin } from './debezium/mysql/mysql-plugin.ts'
 import { debeziumPostgresPlugin } from './debezium/postgres/postgres-source.ts'
 import { debeziumTransformPlugins } from './debezium/transforms/transform-plugins.ts'
 
@@ -8,6 +9,7 @@ import { debeziumTransformPlugins } from './debezium/transforms/transform-plugin
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  debeziumMysqlPlugin,
   debeziumPostgresPlugin,
   ...debeziumTransformPlugins,
 ]

@@ -10,7 +10,6 @@ import { hasDriverCode } from './driver-errors.ts'
  */
 export const DRIVER_VERSIONS = {
   '@aws-sdk/client-s3': '3.1194.0',
-  '@vlasky/zongji': '0.9.0',
   'hyparquet-writer': '0.17.0',
   mysql2: '3.27.0',
   oracledb: '26.0.0',
