@@ -5,7 +5,12 @@ import type { DateTime } from '../common/temporal-types.ts'
  * A column value, in the same form for snapshots, the binlog and defaults. DECIMAL, ENUM, SET and
  * JSON are text, TIME is microseconds, BIT is big-endian bytes, and a zero date is null.
  */
-export type Cell = null | ExactInt64 | string | Buffer | DateTime
+export type Cell = null | ExactInt64 | string | Buffer | Timestamp
+
+export interface Timestamp extends DateTime {
+  /** Debezium pads the fraction of a TIMESTAMP from the binlog to the column's precision. */
+  readonly isPadded?: boolean
+}
 
 /** The Gregorian calendar repeats after 400 years. `Date.UTC` would move the years 0 to 99. */
 const CYCLE_YEARS = 400

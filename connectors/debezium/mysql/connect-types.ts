@@ -34,7 +34,7 @@ import {
   type DateTime,
 } from '../common/temporal-types.ts'
 import type { Column, Table } from './catalog.ts'
-import type { Cell } from './cells.ts'
+import type { Cell, Timestamp } from './cells.ts'
 import type { MysqlValues } from './mysql-settings.ts'
 import { defaultCellOf } from './text-cells.ts'
 
@@ -125,7 +125,7 @@ function typeOf(column: Column, values: MysqlValues): ColumnType<never> | null {
     case 'datetime':
       return timestampType(timeMode, length)
     case 'timestamp':
-      return zonedTimestampType(0)
+      return zonedType(length)
     case 'char':
     case 'varchar':
     case 'text':
@@ -145,7 +145,7 @@ function typeOf(column: Column, values: MysqlValues): ColumnType<never> | null {
       return { schema: VECTOR, convert: floatsOf, zero: [] }
     case 'point':
     case 'geometry':
-      return geometryType(type === 'point' ? POINT : GEOMETRY, column.isOptional)
+      return geometryType(type === 'point' ? POINT : GEOMETRY)
     case 'omitted':
       return null
   }
@@ -165,6 +165,11 @@ function unsignedBigintType(values: MysqlValues): ColumnType<ExactInt64> {
   )
 }
 
+function zonedType(precision: number): ColumnType<Timestamp> {
+  const [shortest, padded] = [zonedTimestampType(0), zonedTimestampType(precision)]
+  return { ...shortest, convert: (at) => (at.isPadded === true ? padded : shortest).convert(at) }
+}
+
 function bitType(length: number): ColumnType<Buffer> {
   if (length === 1) return { schema: BOOLEAN_SCHEMA, convert: ([bit]) => bit === 1, zero: false }
   return {
@@ -179,11 +184,10 @@ function floatsOf(bytes: Buffer): Value {
 }
 
 /** The server stores a four-byte SRID, followed by little-endian well-known binary. */
-function geometryType(base: Schema, isOptional: boolean): ColumnType<Buffer> {
-  const schema = base.with({ optional: isOptional || base.isOptional })
+function geometryType(schema: Schema): ColumnType<Buffer> {
   const convert = (bytes: Buffer): Value => {
     const own = [bytes.subarray(4), bytes.readInt32LE(0) || null]
-    if (base === GEOMETRY) return structOf(schema, own)
+    if (schema === GEOMETRY) return structOf(schema, own)
     return structOf(schema, [bytes.readDoubleLE(9), bytes.readDoubleLE(17), ...own])
   }
   return { schema, convert, zero: null }

@@ -181,7 +181,7 @@ function temporalReaderOf({ wire, size }: WireColumn, adjustsYears: boolean): Ce
   if (wire === Wire.TIMESTAMP2) {
     return (cursor) => {
       const micros = cursor.uintBigEndian(4) * 1e6 + readFraction(cursor, size)
-      return micros === 0 ? null : dateTimeOf(0, micros)
+      return micros === 0 ? null : { ...dateTimeOf(0, micros), isPadded: true }
     }
   }
   return (cursor) => {

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest'
+import { Capture, startConnectCluster, type ChangeEvent, type Setup } from './capture.ts'
+
+const ROWS = 3000
+const SMALL_QUEUE = { 'max.batch.size': 50, 'max.queue.size': 100 }
+const TABLE = 'CREATE TABLE t (id INT PRIMARY KEY);'
+
+/** One statement, which the binlog splits into several multi-row events. */
+function insertRows(first: number): string {
+  const rows = Array.from({ length: ROWS }, (_, index) => `(${first + index})`)
+  return `INSERT INTO t VALUES ${rows.join()};`
+}
+
+function idsOf(events: readonly (ChangeEvent | null)[]) {
+  return events.map((event) => event?.after?.['id'])
+}
+
+export function testWorkerCrash(setup: () => Setup): void {
+  test('with exactly-once, killing the worker in a transaction repeats and loses nothing', async () => {
+    const k = await startConnectCluster({ 'exactly.once.source.support': 'enabled' })
+    await using resources = new AsyncDisposableStack()
+    resources.defer(() => k.stop())
+    const sql = `${TABLE} INSERT INTO t VALUES (0)`
+    const capture = await Capture.start({ ...setup(), k }, 'worker', sql, SMALL_QUEUE)
+    await capture.events('t', 1)
+    await capture.sql(insertRows(1))
+    await k.read('worker.worker.t', { count: 100, timeoutMs: 60_000 })
+
+    await k.connect.worker(1).kill()
+    expect((await k.read('worker.worker.t')).length).toBeLessThan(ROWS)
+    await capture.sql(`ALTER TABLE t ADD a INT FIRST; INSERT INTO t VALUES (7, ${ROWS + 1})`)
+    await k.connect.worker(1).start()
+
+    const events = await capture.eventsUntil('t', (all) => all.at(-1)?.after?.['a'] === 7)
+    expect(idsOf(events)).toEqual(Array.from({ length: ROWS + 2 }, (_, id) => id))
+  })
+}
+
+/** This restarts the server, so no other case may be running. */
+export function testServerCrash(setup: () => Setup): void {
+  test('killing the broker and then the server loses nothing', async () => {
+    const { k, server } = setup()
+    await using capture = await Capture.start(setup(), 'crash', TABLE + insertRows(0), SMALL_QUEUE)
+    await capture.events('t', 1)
+    await k.broker(1).kill()
+    await capture.sql(insertRows(ROWS))
+    await k.broker(1).start()
+    await capture.events('t', ROWS + 1)
+
+    await capture.sql(insertRows(2 * ROWS))
+    await server.restart()
+    await capture.sql(`INSERT INTO t VALUES (${3 * ROWS})`)
+
+    const events = await capture.eventsUntil('t', (all) => all.at(-1)?.after?.['id'] === 3 * ROWS)
+    expect(idsOf(events)).toEqual(Array.from({ length: 3 * ROWS + 1 }, (_, id) => id))
+  })
+}

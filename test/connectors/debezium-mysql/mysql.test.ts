@@ -1,0 +1,45 @@
+import { afterAll, beforeAll, describe } from 'vitest'
+import { startMysql } from '../../../chaos/servers/database-servers.ts'
+import { WorkerPair } from '../support/java-debezium.ts'
+import { startConnectCluster, type Setup } from './capture.ts'
+import { testServerCrash, testWorkerCrash } from './crash-cases.ts'
+import { compareEventsWithJava, compareTypesWithJava } from './java-comparison.ts'
+import { testBinlogFormats, testFailures, testSamples, testSnapshotModes } from './mysql-cases.ts'
+import { testColumnChanges, testPositions, testPurgedBinlog, testValues } from './shared-cases.ts'
+
+let running: Setup
+const setup = () => running
+
+beforeAll(async () => {
+  const options = ['--default-time-zone=-03:30']
+  const [server, k] = await Promise.all([startMysql(options), startConnectCluster()])
+  running = { server, k }
+})
+afterAll(async () => {
+  await running.k.stop()
+  await running.server.stop()
+})
+
+testSamples(setup)
+testSnapshotModes(setup)
+testValues(setup)
+testColumnChanges(setup)
+testPositions(setup)
+testBinlogFormats(setup)
+testFailures(setup)
+testWorkerCrash(setup)
+
+describe('beside a Java worker', () => {
+  let workers: WorkerPair
+  const withJava = () => ({ server: running.server, workers })
+  beforeAll(async () => {
+    workers = await WorkerPair.start()
+  })
+  afterAll(() => workers.stop())
+
+  compareTypesWithJava(withJava)
+  compareEventsWithJava(withJava, 'events')
+})
+
+testServerCrash(setup)
+testPurgedBinlog(setup)
