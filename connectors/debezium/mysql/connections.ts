@@ -77,10 +77,14 @@ export class Connection {
       void queue.whenSpace().then(() => core.resume())
     }
     this.socket.once('close', onClose)
+    core.once('error', reject)
     const query = core.query({ sql, ...RAW })
     query.on('fields', guarded(onColumns) as () => void).on('result', guarded(onRow))
     query.on('error', reject).on('end', resolve)
-    await promise.finally(() => this.socket.off('close', onClose))
+    await promise.finally(() => {
+      this.socket.off('close', onClose)
+      core.off('error', reject)
+    })
   }
 
   /** Sends COM_QUIT, so that the server does not log an aborted connection. */

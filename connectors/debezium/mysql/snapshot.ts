@@ -163,12 +163,15 @@ export class Snapshot {
     const id = `${table.database}.${table.name}`
     const definition = definitionOf(table, values)
     const needed = definition.columns.filter((column) => compiler.needsColumn(definition, column))
-    const list = needed.map(({ name }) => quoteMysqlName(name)).join(', ') || 'NULL'
-    const sql = compiler.snapshotOverride(id) ?? `SELECT ${list} FROM ${quoteTableName(table)}`
+    // The aliases avoid result names that the driver rejects, such as `__proto__`.
+    const list = needed.map(({ name }, index) => `${quoteMysqlName(name)} c${index}`).join() || '1'
+    const override = compiler.snapshotOverride(id)
+    const sql = override ?? `SELECT ${list} FROM ${quoteTableName(table)}`
     let sources: readonly { index: number; parse: (bytes: Buffer) => Cell }[] = []
     try {
       await reader.stream(sql, this.#emitter.queue, {
-        onColumns: (names) => {
+        onColumns: (labels) => {
+          const names = override === null ? needed.map(({ name }) => name) : labels
           sources = table.columns.map((column) => ({
             index: names.findIndex((name) => isSameColumn(name, column.name)),
             parse: resultParserOf(column, values['enable.time.adjuster']),

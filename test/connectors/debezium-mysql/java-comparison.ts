@@ -1,7 +1,8 @@
-import { test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { ExternalServer } from '../../../chaos/servers/external-server.ts'
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import type { WorkerPair } from '../support/java-debezium.ts'
+import { valueAt } from '../support/record-differences.ts'
 import {
   createSampleTable,
   EXTREME_COLUMNS,
@@ -60,15 +61,17 @@ export function compareTypesWithJava(setup: () => JavaSetup): void {
     await run(insertSampleRows('old', columns, 10))
     await run(createSampleTable('new', columns) + insertSampleRows('new', columns))
     const options = { count: 2 * SAMPLE_ROWS, masks: SNAPSHOT_POSITION }
-    await Promise.all([
+    const [old] = await Promise.all([
       pair.expectSameRecords(`${name}.${name}.old`, options),
       pair.expectSameRecords(`${name}.${name}.new`, { count: SAMPLE_ROWS }),
     ])
+    expect(old.map((record) => valueAt(record, 'value.payload.op')).join('')).toBe('rrrrrrcccccc')
   })
 }
 
-export function compareEventsWithJava(setup: () => JavaSetup, name: string): void {
-  test(`operations, DDL and transactions match Java Debezium: ${name}`, async () => {
+export function compareEventsWithJava(setup: () => JavaSetup): void {
+  const name = 'events'
+  test('operations, DDL and transactions match Java Debezium', async () => {
     const { server } = setup()
     const run = (sql: string) => runSql(server, `USE ${name}; ${sql}`)
     await runSql(server, `CREATE DATABASE ${name}`)
@@ -91,7 +94,8 @@ export function compareEventsWithJava(setup: () => JavaSetup, name: string): voi
       CREATE INDEX i ON c (y); CREATE TABLE d LIKE c; RENAME TABLE d TO e; INSERT INTO e (x) VALUES (1);
       CREATE VIEW v AS SELECT 1; DROP TABLE e, c; CREATE TABLE f (x SERIAL)`)
     const masks = SNAPSHOT_POSITION
-    await pair.expectSameRecords(`${name}.${name}.a`, { count: 10, masks })
+    const changes = await pair.expectSameRecords(`${name}.${name}.a`, { count: 10, masks })
+    expect(changes.filter(({ value }) => value === null)).toHaveLength(2)
     await pair.expectSameRecords(`${name}.${name}.b`, { count: 6, masks })
     await pair.expectSameRecords(`${name}.${name}.e`, { count: 1 })
     await pair.expectSameRecords(`${name}.transaction`, { count: 10 })

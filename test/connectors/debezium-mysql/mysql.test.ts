@@ -38,7 +38,7 @@ describe('beside a Java worker', () => {
   afterAll(() => workers.stop())
 
   compareTypesWithJava(withJava)
-  compareEventsWithJava(withJava, 'events')
+  compareEventsWithJava(withJava)
 })
 
 testServerCrash(setup)

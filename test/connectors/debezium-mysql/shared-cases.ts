@@ -162,10 +162,10 @@ export function testPositions(setup: () => Setup): void {
       await capture.sql('UPDATE t SET a = a + 1;'.repeat(50))
       updates += 50
     }
-    let isStreaming = false
-    const streaming = capture.events('t', 2).finally(() => (isStreaming = true))
+    const progress = { isStreaming: false }
+    const streaming = capture.events('t', 2).finally(() => (progress.isStreaming = true))
     do await update()
-    while (!isStreaming)
+    while (!progress.isStreaming)
     await streaming
 
     const events = await capture.eventsUntil('t', (all) => all.at(-1)?.after?.['a'] === updates)
