@@ -3,7 +3,7 @@ import { javaClassText, schemaText } from '../api/data/java-class.ts'
 import { decimalText, floatText, javaText } from '../api/data/java-text.ts'
 import { DECIMAL_NAME, Decimal, Instant, logicalTypeOf } from '../api/data/logical.ts'
 import type { Schema, SchemaType } from '../api/data/schema.ts'
-import { sameSchema, Struct } from '../api/data/struct.ts'
+import { fieldValuesOf, sameSchema, Struct } from '../api/data/struct.ts'
 import { isList, isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 
@@ -13,6 +13,17 @@ export interface JsonWriterOptions {
   /** `replace.null.with.default` */
   readonly replacesNull: boolean
 }
+
+/** A struct's field. Many fields repeat their value from one record to the next. */
+interface Member {
+  /** The separator and the quoted name. */
+  readonly prefix: string
+  readonly schema: Schema
+  lastValue: Value | undefined
+  lastText: string
+}
+
+const MAX_REPEATED_LENGTH = 256
 
 /** JsonConverter's type names. */
 export const JSON_TYPES: Readonly<Record<SchemaType, string>> = {
@@ -38,6 +49,7 @@ const ESCAPED = /\\\\|[\ud800-\udfff]|\\u00[01][0-9a-f]/g
 /** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
+  readonly #members = new WeakMap<Schema, readonly Member[]>()
 
   constructor(options: JsonWriterOptions) {
     this.#options = options
@@ -176,11 +188,36 @@ export class JsonWriter {
     // The schema of a default lacks that default, so the two schemas are never equal.
     const isDefault = struct === schema.defaultValue
     if (!isDefault && !sameSchema(struct.schema, schema)) throw new DataError('Mismatching schema.')
-    const members = schema.fields.map(
-      ({ name, schema: inner }) =>
-        `${quoted(name)}:${this.value(inner, struct.getWithoutDefault(name))}`,
-    )
-    return `{${members.join(',')}}`
+    const values = fieldValuesOf(struct)
+    let text = '{'
+    let index = 0
+    for (const member of this.#membersOf(schema)) {
+      const value = values[index++] ?? null
+      if (value === member.lastValue) text += member.lastText
+      else {
+        const written = member.prefix + this.value(member.schema, value)
+        text += written
+        if (isRepeatable(value)) {
+          member.lastValue = value
+          member.lastText = written
+        }
+      }
+    }
+    return `${text}}`
+  }
+
+  #membersOf(schema: Schema): readonly Member[] {
+    let members = this.#members.get(schema)
+    if (members === undefined) {
+      members = schema.fields.map((field, index) => ({
+        prefix: `${index === 0 ? '' : ','}${quoted(field.name)}:`,
+        schema: field.schema,
+        lastValue: undefined,
+        lastText: '',
+      }))
+      this.#members.set(schema, members)
+    }
+    return members
   }
 }
 
@@ -191,6 +228,12 @@ export function quoted(text: string): string {
     const code = match.length === 1 ? match.charCodeAt(0) : parseInt(match.slice(2), 16)
     return `\\u${code.toString(16).toUpperCase().padStart(4, '0')}`
   })
+}
+
+/** Objects can change, and 0 equals -0, which is written differently. */
+function isRepeatable(value: Value): boolean {
+  if (typeof value === 'string') return value.length <= MAX_REPEATED_LENGTH
+  return value === null || (typeof value !== 'object' && value !== 0)
 }
 
 function numberText(value: number, isSingle: boolean): string {

@@ -1,44 +1,65 @@
+import { present } from '../../../src/base/assert.ts'
 import { hasBrand } from '../../../src/base/brand.ts'
 import { DataError } from '../errors.ts'
 import { javaClassText, schemaText } from './java-class.ts'
 import { Decimal, exactMsOf, Instant, logicalTypeOf } from './logical.ts'
-import type { Field, Schema, SchemaType } from './schema.ts'
+import type { Schema, SchemaType } from './schema.ts'
 import { isList, isMap, type Value } from './value.ts'
 
 const INT_BITS: Readonly<Partial<Record<SchemaType, number>>> = { INT8: 8, INT16: 16, INT32: 32 }
 const INT64_LIMIT = 1n << 63n
 
 const BRAND = Symbol.for('kafkette.connect.Struct')
+/** Kept outside `Schema`, which may come from a plugin's own copy of this package. */
+const FIELD_INDEXES = new WeakMap<Schema, ReadonlyMap<string, number>>()
+const NO_VALUES: Readonly<Record<string, Value>> = {}
+
+/** Private access for `structOf` and `fieldValuesOf`. */
+let internals: {
+  read(struct: Struct): readonly (Value | undefined)[] | null
+  write(struct: Struct, values: Value[]): Struct
+}
 
 /** A value of a STRUCT schema. Accessing a field that the schema lacks throws `DataError`. */
 export class Struct {
   readonly [BRAND] = true
   readonly schema: Schema
-  readonly #values = new Map<string, Value>()
+  /** In field order. */
+  #values: (Value | undefined)[] = []
+
+  static {
+    internals = {
+      read: (struct) => (#values in struct ? struct.#values : null),
+      write: (struct, values) => {
+        struct.#values = values
+        return struct
+      },
+    }
+  }
 
   static [Symbol.hasInstance](value: unknown): boolean {
     return hasBrand(value, BRAND)
   }
 
   /** Throws `DataError` if the schema is not a STRUCT or a value does not match its field. */
-  constructor(schema: Schema, values: Readonly<Record<string, Value>> = {}) {
+  constructor(schema: Schema, values: Readonly<Record<string, Value>> = NO_VALUES) {
     if (schema.type !== 'STRUCT') {
       throw new DataError(`Not a struct schema: ${schemaText(schema)}`)
     }
     this.schema = schema
+    if (values === NO_VALUES) return
     for (const [name, value] of Object.entries(values)) this.put(name, value)
   }
 
   /** Returns the field's value, or the field's default if the value is null or unset. */
   get(name: string): Value {
-    const { schema } = this.#field(name)
-    return this.#values.get(name) ?? schema.defaultValue
+    const index = this.#indexOf(name)
+    return this.#values[index] ?? this.#schemaAt(index).defaultValue
   }
 
   /** Returns the field's value, or null if it is unset. */
   getWithoutDefault(name: string): Value {
-    this.#field(name)
-    return this.#values.get(name) ?? null
+    return this.#values[this.#indexOf(name)] ?? null
   }
 
   /**
@@ -46,29 +67,53 @@ export class Struct {
    * only for an optional field, even if the field has a default.
    */
   put(name: string, value: Value): this {
-    const { schema } = this.#field(name)
+    const index = this.#indexOf(name)
+    const schema = this.#schemaAt(index)
     // Avoid building the error location for valid primitives, which are the common case.
     const isPlain = typeof value !== 'object' && hasType(schema, value)
     if (!isPlain) validateValue(schema, value, `field: "${name}"`)
-    this.#values.set(name, value)
+    this.#values[index] = value
     return this
   }
 
   /** Throws `DataError` if a required field has neither a value nor a default. */
   validate(): void {
+    let index = 0
     for (const { name, schema } of this.schema.fields) {
-      const value = this.#values.get(name) ?? null
+      const value = this.#values[index++] ?? null
       if (value !== null || schema.defaultValue === null) {
         validateValue(schema, value, `field: "${name}"`)
       }
     }
   }
 
-  #field(name: string): Field {
-    const field = this.schema.field(name)
-    if (field === null) throw new DataError(`${name} is not a valid field name`)
-    return field
+  #indexOf(name: string): number {
+    let indexes = FIELD_INDEXES.get(this.schema)
+    if (indexes === undefined) {
+      indexes = new Map(this.schema.fields.map((field, index) => [field.name, index]))
+      FIELD_INDEXES.set(this.schema, indexes)
+    }
+    const index = indexes.get(name)
+    if (index === undefined) throw new DataError(`${name} is not a valid field name`)
+    return index
   }
+
+  #schemaAt(index: number): Schema {
+    return present(this.schema.fields[index], 'an indexed field').schema
+  }
+}
+
+/**
+ * Builds a struct from values in field order, and takes ownership of the array. The values are not
+ * validated, so the caller must have derived them from the schema.
+ */
+export function structOf(schema: Schema, values: Value[]): Struct {
+  return internals.write(new Struct(schema), values)
+}
+
+/** Returns a struct's values in field order, without defaults. An unset field is undefined or null. */
+export function fieldValuesOf(struct: Struct): readonly (Value | undefined)[] {
+  return internals.read(struct) ?? struct.schema.fields.map(({ name }) => struct.getWithoutDefault(name))
 }
 
 /**
