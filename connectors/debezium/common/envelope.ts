@@ -5,7 +5,7 @@ import {
   structSchema,
   type Schema,
 } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
+import { structOf, type Struct } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { semanticSchema } from './semantic-types.ts'
 
@@ -29,15 +29,7 @@ const SNAPSHOT_SCHEMA = semanticSchema('STRING', 'data.Enum', {
   allowed: 'true,first,first_in_data_collection,last_in_data_collection,last,false,incremental',
 }).with({ optional: true, defaultValue: 'false' })
 
-/** Builds a struct from values in field order, which must match their schemas. */
-export function structOf(schema: Schema, values: Value[]): Struct {
-  const struct = new Struct(schema)
-  for (const [index, { name }] of schema.fields.entries()) {
-    const value = values[index] ?? null
-    if (value !== null) struct.put(name, value)
-  }
-  return struct
-}
+export { structOf }
 
 export function envelopeSchema(name: string, row: Schema, source: Schema): Schema {
   const time = optionalSchema('INT64')
