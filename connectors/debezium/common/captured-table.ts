@@ -1,6 +1,6 @@
 import { Schema } from '../../../connect/api/data/schema.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import { isStruct, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
@@ -151,11 +151,12 @@ export class TableCompiler {
     if (type === null) return []
     const { isOptional, defaultValue, comment } = column
     const optional = isOptional || type.schema.isOptional
+    const schema = type.schema.with({ optional, defaultValue, doc: comment ?? type.schema.doc })
     const reader = {
       name: adjustFieldName(this.#values, column.name),
-      schema: type.schema.with({ optional, defaultValue, doc: comment ?? type.schema.doc }),
+      schema,
       index: table.columns.indexOf(column),
-      type,
+      type: schema.type === 'STRUCT' ? withStructSchema(type, schema) : type,
       missing: isOptional ? null : (defaultValue ?? type.zero),
       description: `${table.namespace}.${table.name}.${column.name} of type ${column.typeName}`,
     }
@@ -190,4 +191,16 @@ export class TableCompiler {
       return null
     }
   }
+}
+
+/** A struct must have exactly its field's schema, which includes the column's own attributes. */
+function withStructSchema<Raw>(type: ColumnType<Raw>, schema: Schema): ColumnType<Raw> {
+  const rewrite = (value: Value): Value =>
+    isStruct(value)
+      ? structOf(
+          schema,
+          schema.fields.map(({ name }) => value.getWithoutDefault(name)),
+        )
+      : value
+  return { ...type, rewrite }
 }
