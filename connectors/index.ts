@@ -1,6 +1,8 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
+import { debeziumMysqlPlugin } from './debezium/mysql/mysql-plugin.ts'
+import { debeziumPostgresPlugin } from './debezium/postgres/postgres-source.ts'
 import { debeziumTransformPlugins } from './debezium/transforms/transform-plugins.ts'
 import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
@@ -13,6 +15,8 @@ import { jdbcSinkPlugin, jdbcSourcePlugin } from './jdbc/jdbc-plugins.ts'
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  debeziumMysqlPlugin,
+  debeziumPostgresPlugin,
   ...debeziumTransformPlugins,
   s3SinkPlugin,
   ...hdfsSinkPlugins,
