@@ -71,6 +71,8 @@ export class SinkCommitter {
       for (const each of offsets.rewind()) consumer.seek(each, each.offset)
       return
     }
+    // A task may also report records while it flushes.
+    if (!(await this.#awaitReports())) return metrics.commit(false, startMs)
     const changed = offsets.committable(wanted)
     if (changed.length === 0) return
     this.#sequence += 1
@@ -102,7 +104,7 @@ export class SinkCommitter {
     try {
       if (!(await this.#awaitReports())) return
       const changed = offsets.committable(await preCommit(task, offsets.currentOf(partitions)))
-      if (changed.length === 0) return
+      if (!(await this.#awaitReports()) || changed.length === 0) return
       const committed = consumer.commitSync(changed).catch((error: unknown) => {
         problem = messageOf(error)
       })

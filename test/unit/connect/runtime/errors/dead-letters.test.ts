@@ -103,6 +103,29 @@ describe('a dead letter queue', () => {
     })
   })
 
+  it('delays the commit until records reported during the flush are written', async () => {
+    const reports: (() => void)[] = []
+    const sink = scriptedSink((records, { errantRecords }) => {
+      for (const record of records) {
+        reports.push(() => void errantRecords!.report(record, new Error('rejected')))
+      }
+    })
+    const flush = () => reports.splice(0).forEach((report) => report())
+    const createTask = () => Object.assign(sink.createTask(), { flush })
+    const fixture = new WorkerFixture([{ ...sink, createTask }], {
+      properties: { 'offset.flush.interval.ms': '1000' },
+    })
+    fixture.kafka.append('t', '1')
+    fixture.kafka.onSend = () => 'hold'
+    fixture.startTask({ ...SINK, 'errors.tolerance': 'all' })
+    await fixture.run(10_000)
+    expect(fixture.kafka.committed.size).toBe(0)
+    fixture.kafka.release()
+    await fixture.run(2000)
+    expect(fixture.kafka.committed.get('t')).toBe(1)
+    expect(fixture.kafka.values('dlq')).toEqual(['1'])
+  })
+
   it('delays the commit until records that failed conversion are written', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)], {
       properties: { 'offset.flush.interval.ms': '1000' },
