@@ -14,7 +14,6 @@ export const DRIVER_VERSIONS = {
   mysql2: '3.27.0',
   oracledb: '26.0.0',
   pg: '8.23.1',
-  'pg-logical-replication': '2.5.0',
   'snowflake-sdk': '3.5.0',
 } as const
 
