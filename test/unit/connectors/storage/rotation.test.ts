@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { INT32_SCHEMA, INT64_SCHEMA, optionalSchema } from '../../../../connect/api/data/schema.ts'
 import { STRING_SCHEMA, structSchema, type Schema } from '../../../../connect/api/data/schema.ts'
@@ -245,8 +246,8 @@ describe('Spool', () => {
     }
     a.append(Buffer.from('i'))
     expect(spool.memoryBytes).toBe(1)
-    expect(await Array.fromAsync(a.parts(4), String)).toEqual(['abcd', 'efgh', 'i'])
-    expect(await Array.fromAsync(b.parts(4), String)).toEqual(['ABCD', 'EFGH'])
+    expect(await Readable.from(a.parts(4)).map(String).toArray()).toEqual(['abcd', 'efgh', 'i'])
+    expect(await Readable.from(b.parts(4)).map(String).toArray()).toEqual(['ABCD', 'EFGH'])
     spool.release()
   })
 })
