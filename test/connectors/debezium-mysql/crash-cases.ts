@@ -38,20 +38,31 @@ export function testWorkerCrash(setup: () => Setup): void {
 
 /** This restarts the server, so no other case may be running. */
 export function testServerCrash(setup: () => Setup): void {
-  test('killing the broker and then the server loses nothing', async () => {
-    const { k, server } = setup()
-    await using capture = await Capture.start(setup(), 'crash', TABLE + insertRows(0), SMALL_QUEUE)
+  const allIds = Array.from({ length: 2 * ROWS + 1 }, (_, id) => id)
+  const isComplete = (all: (ChangeEvent | null)[]) => all.at(-1)?.after?.['id'] === 2 * ROWS
+
+  test('killing the server in a transaction repeats and loses nothing', async () => {
+    await using capture = await Capture.start(setup(), 'server', TABLE + insertRows(0), SMALL_QUEUE)
     await capture.events('t', 1)
-    await k.broker(1).kill()
     await capture.sql(insertRows(ROWS))
-    await k.broker(1).start()
     await capture.events('t', ROWS + 1)
 
-    await capture.sql(insertRows(2 * ROWS))
-    await server.restart()
-    await capture.sql(`INSERT INTO t VALUES (${3 * ROWS})`)
+    await setup().server.restart()
+    await capture.sql(`INSERT INTO t VALUES (${2 * ROWS})`)
 
-    const events = await capture.eventsUntil('t', (all) => all.at(-1)?.after?.['id'] === 3 * ROWS)
-    expect(idsOf(events)).toEqual(Array.from({ length: 3 * ROWS + 1 }, (_, id) => id))
+    expect(idsOf(await capture.eventsUntil('t', isComplete))).toEqual(allIds)
+  })
+
+  test('killing the broker loses nothing', async () => {
+    const { k } = setup()
+    await using capture = await Capture.start(setup(), 'broker', TABLE + insertRows(0), SMALL_QUEUE)
+    await capture.events('t', 1)
+
+    await k.broker(1).kill()
+    await capture.sql(`${insertRows(ROWS)} INSERT INTO t VALUES (${2 * ROWS})`)
+    await k.broker(1).start()
+
+    // The worker may restart the task from its committed offset, which repeats records.
+    expect([...new Set(idsOf(await capture.eventsUntil('t', isComplete)))]).toEqual(allIds)
   })
 }

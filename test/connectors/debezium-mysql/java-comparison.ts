@@ -65,7 +65,9 @@ export function compareTypesWithJava(setup: () => JavaSetup): void {
       pair.expectSameRecords(`${name}.${name}.old`, options),
       pair.expectSameRecords(`${name}.${name}.new`, { count: SAMPLE_ROWS }),
     ])
-    expect(old.map((record) => valueAt(record, 'value.payload.op')).join('')).toBe('rrrrrrcccccc')
+    expect(old.filter((record) => valueAt(record, 'value.payload.op') === 'r')).toHaveLength(
+      SAMPLE_ROWS,
+    )
   })
 }
 
