@@ -16,7 +16,7 @@ const ENUM_PARAMETERS = [
   'io.confluent.connect.protobuf.Enum',
 ]
 
-export const keepValue: Projection = (value) => value
+const keepValue: Projection = (value) => value
 
 /** Applies `schema.compatibility`. */
 export class SchemaCompatibility {

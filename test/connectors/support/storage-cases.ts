@@ -36,7 +36,7 @@ export async function download(target: StorageTarget, directory: string): Promis
 }
 
 const PARTITIONER = 'io.confluent.connect.storage.partitioner'
-export const BY_GROUP = {
+const BY_GROUP = {
   'partitioner.class': `${PARTITIONER}.FieldPartitioner`,
   'partition.field.name': 'group',
 }
@@ -108,7 +108,7 @@ export function testStorageCases(target: () => StorageTarget) {
     const row = {
       big: -(2n ** 63n),
       micros: 1_700_000_000_123_457,
-      amount: Decimal.parse('12345678901234567890.123456789')!,
+      amount: Decimal.parse('12345678901234567890.123456789'),
       at: new Instant(1_700_000_000_123),
       binary: Buffer.from([0, 255, 10, 128]),
       text: '\0 Grüße 😀 \n',
@@ -137,6 +137,7 @@ export function testStorageCases(target: () => StorageTarget) {
       'flush.size': '2',
       'errors.tolerance': 'all',
       'errors.deadletterqueue.topic.name': 'rejected',
+      'errors.deadletterqueue.topic.replication.factor': '1',
     }
     const records = [event(0), { value: withSchema(INT32_SCHEMA, 1) }, event(3)]
     const files = await runSink(target(), 'tolerant', settings, records)

@@ -107,10 +107,14 @@ async function pass<T>(gate: Gate, effect: () => T): Promise<T> {
   return result
 }
 
+export async function readParts(data: SpooledFile, partBytes: number) {
+  const parts: string[] = []
+  for await (const part of data.parts(partBytes)) parts.push(part.toString())
+  return parts
+}
+
 async function readText(data: SpooledFile) {
-  const parts: Buffer[] = []
-  for await (const part of data.parts(1 << 20)) parts.push(part)
-  return Buffer.concat(parts).toString()
+  return (await readParts(data, Infinity)).join('')
 }
 
 function parentOf(path: string) {

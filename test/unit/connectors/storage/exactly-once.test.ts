@@ -65,7 +65,8 @@ function expectEachRecordOnce(store: MemoryStore, step: number) {
     const own = lines(text).map((line) => (JSON.parse(line) as { id: number }).id)
     ids.push(...own)
     const keys = files[path.replace('.json', '.keys.json')]
-    if (keys !== undefined) expect(lines(keys).map(Number), `${path}, step ${step}`).toEqual(own)
+    if (keys === undefined) continue
+    expect(lines(keys).map(Number), `${path}, step ${step}`).toEqual(own)
   }
   expect(
     ids.sort((a, b) => a - b),
@@ -120,7 +121,7 @@ describe.each(SCENARIOS)('%s stores each record once', (_, Store, own) => {
         released.resolve()
         await running
         await first.commit()
-        first.task.stop()
+        await first.task.stop()
         expectEachRecordOnce(store, step)
         return true
       })

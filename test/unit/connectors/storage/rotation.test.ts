@@ -7,7 +7,7 @@ import type { SinkRecord } from '../../../../connect/api/plugin-types.ts'
 import { findTimeZone } from '../../../../connectors/storage/partitioners/time-zone.ts'
 import { nextScheduledRotationMs } from '../../../../connectors/storage/rotation-schedule.ts'
 import { Spool } from '../../../../connectors/storage/spool.ts'
-import { MemoryHdfs, MemoryS3 } from '../../../support/connectors/memory-stores.ts'
+import { MemoryHdfs, MemoryS3, readParts } from '../../../support/connectors/memory-stores.ts'
 import type { MemoryStore } from '../../../support/connectors/memory-stores.ts'
 import { sinkRecords, START_MS, StorageRun } from '../../../support/connectors/storage-run.ts'
 
@@ -245,8 +245,8 @@ describe('Spool', () => {
     }
     a.append(Buffer.from('i'))
     expect(spool.memoryBytes).toBe(1)
-    expect(await Array.fromAsync(a.parts(4), String)).toEqual(['abcd', 'efgh', 'i'])
-    expect(await Array.fromAsync(b.parts(4), String)).toEqual(['ABCD', 'EFGH'])
+    expect(await readParts(a, 4)).toEqual(['abcd', 'efgh', 'i'])
+    expect(await readParts(b, 4)).toEqual(['ABCD', 'EFGH'])
     spool.release()
   })
 })
