@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { INT32_SCHEMA, INT64_SCHEMA, optionalSchema } from '../../../../connect/api/data/schema.ts'
 import { STRING_SCHEMA, structSchema, type Schema } from '../../../../connect/api/data/schema.ts'
@@ -8,7 +7,7 @@ import type { SinkRecord } from '../../../../connect/api/plugin-types.ts'
 import { findTimeZone } from '../../../../connectors/storage/partitioners/time-zone.ts'
 import { nextScheduledRotationMs } from '../../../../connectors/storage/rotation-schedule.ts'
 import { Spool } from '../../../../connectors/storage/spool.ts'
-import { MemoryHdfs, MemoryS3 } from '../../../support/connectors/memory-stores.ts'
+import { MemoryHdfs, MemoryS3, readParts } from '../../../support/connectors/memory-stores.ts'
 import type { MemoryStore } from '../../../support/connectors/memory-stores.ts'
 import { sinkRecords, START_MS, StorageRun } from '../../../support/connectors/storage-run.ts'
 
@@ -246,8 +245,8 @@ describe('Spool', () => {
     }
     a.append(Buffer.from('i'))
     expect(spool.memoryBytes).toBe(1)
-    expect(await Readable.from(a.parts(4)).map(String).toArray()).toEqual(['abcd', 'efgh', 'i'])
-    expect(await Readable.from(b.parts(4)).map(String).toArray()).toEqual(['ABCD', 'EFGH'])
+    expect(await readParts(a, 4)).toEqual(['abcd', 'efgh', 'i'])
+    expect(await readParts(b, 4)).toEqual(['ABCD', 'EFGH'])
     spool.release()
   })
 })
