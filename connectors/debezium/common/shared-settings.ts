@@ -340,7 +340,7 @@ export const SHARED_UNSUPPORTED: readonly MissingSettings[] = [
 
 /** For a connector's `check`. `lists` are the prefixes of its own include and exclude lists. */
 export function sharedProblems(
-  values: SharedValues,
+  values: Pick<SharedValues, 'max.queue.size' | 'max.batch.size'>,
   properties: Properties,
   lists: readonly string[],
 ): readonly SettingProblem[] {

@@ -20,7 +20,8 @@ export class SnapshotMarkers<Table, Row> {
       return
     }
     if (held !== null) {
-      this.#emit(held.table, held.row, 'last_in_data_collection')
+      const marker = this.#marker === 'first' ? 'first' : 'last_in_data_collection'
+      this.#emit(held.table, held.row, marker)
       this.#marker = 'first_in_data_collection'
     }
     this.#held = { table, row }

@@ -3,7 +3,7 @@ import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-
 import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
-import { readSettings } from '../common/shared-settings.ts'
+import { readSettings, type SharedValues } from '../common/shared-settings.ts'
 import type { PostgresTable } from './catalog.ts'
 import { POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
 
@@ -14,6 +14,7 @@ const SYSTEM_TABLE = 'spatial_ref_sys'
 /** The settings and filters of a task. Unlike a session, it outlives reconnects. */
 export class CaptureScope {
   readonly values: PostgresValues
+  readonly shared: SharedValues
   readonly context: SourceTaskContext
   readonly source: SourceBlock
   readonly tables: TableCompiler
@@ -26,6 +27,7 @@ export class CaptureScope {
     const values = readSettings(POSTGRES_SETTINGS, properties)
     const number = optionalSchema('INT64')
     this.values = values
+    this.shared = { ...values, 'include.schema.comments': false }
     this.context = context
     this.source = new SourceBlock('postgresql', values['topic.prefix'], {
       schema: STRING_SCHEMA,
@@ -36,7 +38,7 @@ export class CaptureScope {
       origin: optionalSchema('STRING'),
       origin_lsn: number,
     })
-    this.tables = new TableCompiler(values, properties, this.source.schema, (text) =>
+    this.tables = new TableCompiler(this.shared, properties, this.source.schema, (text) =>
       this.warnOnce(text),
     )
     this.#includesSchema = nameFilter(values['schema.include.list'], values['schema.exclude.list'])

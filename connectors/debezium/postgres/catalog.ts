@@ -28,9 +28,7 @@ export interface PostgresTable extends TableDefinition<string> {
 
 interface Attribute extends Omit<RelationColumn, 'isIdentity'> {
   readonly isRequired: boolean
-  readonly isGenerated: boolean
   readonly defaultExpression: string | null
-  readonly comment: string | null
 }
 
 interface TypeEntry {
@@ -54,8 +52,7 @@ const TABLES = `
 const ATTRIBUTES = `
   SELECT attname AS name, atttypid::int8 AS "typeOid", atttypmod AS modifier,
     attnotnull OR typtype = 'd' AND typnotnull AS "isRequired",
-    coalesce(to_jsonb(a) ->> 'attgenerated', '') <> '' AS "isGenerated",
-    pg_get_expr(adbin, adrelid) AS "defaultExpression", col_description(attrelid, attnum) AS comment
+    pg_get_expr(adbin, adrelid) AS "defaultExpression"
   FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
     LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
   WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped
@@ -114,18 +111,15 @@ export function quoteTable({ namespace, name }: Pick<TableEntry, 'namespace' | '
 export class Catalog {
   readonly #client: Client
   readonly #types: ColumnTypes
-  readonly #includesComments: boolean
 
-  constructor(client: Client, types: ColumnTypes, includesComments: boolean) {
+  constructor(client: Client, types: ColumnTypes) {
     this.#client = client
     this.#types = types
-    this.#includesComments = includesComments
   }
 
-  /** Omits generated columns, because pgoutput does not send them. */
   async describeTable({ oid, namespace, name }: TableEntry): Promise<PostgresTable> {
     const attributes = await selectRows<Attribute>(this.#client, ATTRIBUTES, [oid])
-    const columns = await this.#columns(attributes.filter(({ isGenerated }) => !isGenerated))
+    const columns = await this.#columns(attributes)
     return { namespace, name, columns, primaryKey: await this.#key(oid) }
   }
 
@@ -138,9 +132,7 @@ export class Catalog {
     const current = await selectRows<Attribute>(this.#client, ATTRIBUTES, [oid])
     const attributes = relation.columns.map((column) => ({
       isRequired: column.isIdentity && hasDefaultIdentity,
-      isGenerated: false,
       defaultExpression: null,
-      comment: null,
       ...current.find((each) => each.name === column.name),
       ...column,
     }))
@@ -160,7 +152,7 @@ export class Catalog {
     const oids = attributes.map(({ typeOid }) => typeOid)
     const rows = await selectRows<TypeEntry>(this.#client, TYPES, [oids])
     const entries = new Map(rows.map((entry) => [entry.oid, entry]))
-    return attributes.map(({ name, typeOid, modifier, isRequired, defaultExpression, comment }) => {
+    return attributes.map(({ name, typeOid, modifier, isRequired, defaultExpression }) => {
       const resolved = resolveType(entries, typeOid, modifier)
       const type = this.#types.of(resolved)
       const [length, scale] = sizeOf(resolved)
@@ -172,7 +164,7 @@ export class Catalog {
         typeName: (isSerial ? SERIAL_NAMES[typeName] : null) ?? typeName,
         length,
         scale,
-        comment: this.#includesComments ? comment : null,
+        comment: null,
         type,
         isOptional: !isRequired,
         defaultValue: hasDefault ? defaultValueOf(defaultExpression, resolved, type) : null,

@@ -30,7 +30,7 @@ export function defaultValueOf(
   mapped: ColumnType<string>,
 ): Value {
   const text = defaultText(expression, type)
-  if (text === null) return null
+  if (text === null || mapped.schema.type === 'STRUCT') return null
   try {
     const value = mapped.convert(text)
     const isInteger = mapped.schema.type.startsWith('INT')

@@ -12,7 +12,8 @@ import {
   STRING_SCHEMA,
   structSchema,
 } from '../../../connect/api/data/schema.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import { fieldValuesOf } from '../../../connect/api/data/struct.ts'
+import { isStruct, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
@@ -59,14 +60,15 @@ export interface PostgresType {
 type TextType = ColumnType<string>
 
 const UNLIMITED = 2_147_483_647
+const UNLIMITED_DIGITS = 131_089
 /** The size of a varlena header, which PostgreSQL adds to some type modifiers. */
 const HEADER = 4
 /** A month of 365.25 / 12 days. */
 const MONTH_SECONDS = 2_629_800
 /** The JDBC driver's values for infinite timestamps. */
 const INFINITIES: Readonly<Record<string, DateTime>> = {
-  infinity: { days: 106_751_991, micros: 14_425_200_000 },
-  '-infinity': { days: -106_751_992, micros: 71_967_600_000 },
+  infinity: { days: 106_751_991_166, micros: 82_800_000_000 },
+  '-infinity': { days: -106_751_991_168, micros: 82_800_000_000 },
 }
 const SPECIAL_DECIMALS: Readonly<Record<string, string>> = {
   NaN: 'NAN',
@@ -150,7 +152,7 @@ export function sizeOf({ name, modifier, element }: PostgresType): readonly [num
   }
   if (name === 'interval')
     return [49, modifier < 0 || (modifier & 0xffff) > 6 ? 6 : modifier & 0xffff]
-  if (modifier < 0) return [name === 'numeric' ? 0 : UNLIMITED, 0]
+  if (modifier < 0) return [name === 'numeric' ? UNLIMITED_DIGITS : UNLIMITED, 0]
   // The scale of a numeric is a signed 11-bit number.
   if (name === 'numeric') return [(modifier - HEADER) >> 16, ((modifier - HEADER) << 21) >> 21]
   return [name === 'varchar' || name === 'bpchar' ? modifier - HEADER : modifier, 0]
@@ -193,7 +195,7 @@ export class ColumnTypes {
         return numericType(
           this.#values['decimal.handling.mode'],
           length,
-          length === 0 ? null : scale,
+          type.modifier < 0 ? null : scale,
         )
       case 'money':
         return this.#money()
@@ -233,8 +235,20 @@ export class ColumnTypes {
   #array(element: PostgresType): TextType | null {
     const item = NO_ARRAYS.has(element.name) ? null : this.#scalar(element)
     if (item === null) return null
-    const valueSchema = item.schema.with({ optional: true })
-    const convertItem = (text: string | null): Value => (text === null ? null : item.convert(text))
+    // Debezium makes the elements of an enum array required.
+    const optional = element.labels === null
+    const valueSchema = item.schema.with({ optional })
+    const convertItem = (text: string | null): Value => {
+      if (text === null && !optional) throw new DataError('An enum array cannot contain NULL')
+      const value = text === null ? null : item.convert(text)
+      // A struct must have exactly the element schema, which is optional.
+      return isStruct(value)
+        ? structOf(
+            valueSchema,
+            fieldValuesOf(value).map((each) => each ?? null),
+          )
+        : value
+    }
     return {
       schema: new Schema('ARRAY', { valueSchema }),
       convert: (text) => parseArray(text, element.delimiter).map(convertItem),
@@ -315,7 +329,7 @@ function localTimestampType(mode: string, digits: number): TextType {
   const convert = (text: string): Value => {
     const infinite = text.endsWith('y') ? INFINITIES[text] : undefined
     if (infinite === undefined) return type.convert(parseDateTime(text))
-    if (mode !== 'nanoseconds') return type.convert(infinite)
+    if (!/Micro|Nano/.test(type.schema.name ?? '')) return type.convert(infinite)
     return infinite.days > 0 ? 2n ** 63n - 1n : -(2n ** 63n)
   }
   return { ...type, convert }

@@ -71,10 +71,13 @@ export const GEOMETRIC_TYPES: ReadonlyMap<string, ColumnType<string>> = new Map(
   ],
   [
     'path',
-    typeOf('[(0,0),(1,0)]', (text) => {
-      const closed = String(text.startsWith('('))
-      return shape(wkbOf('lineString', numbersOf(text)), { type: 'path', closed })
-    }),
+    {
+      ...typeOf('[(0,0),(1,0)]', (text) => {
+        const closed = String(text.startsWith('('))
+        return shape(wkbOf('lineString', numbersOf(text)), { type: 'path', closed })
+      }),
+      zero: shape(wkbOf('lineString', [0, 0, 1, 0]), { type: 'path' }),
+    },
   ],
   [
     'polygon',

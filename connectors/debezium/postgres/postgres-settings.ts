@@ -20,8 +20,11 @@ export interface IdentityRule {
   readonly index: string | null
 }
 
+// Debezium adds no comments to PostgreSQL's schemas.
+const { 'include.schema.comments': _, ...IMPLEMENTED_SHARED_SETTINGS } = SHARED_SETTINGS
+
 const SETTINGS = {
-  ...SHARED_SETTINGS,
+  ...IMPLEMENTED_SHARED_SETTINGS,
   'database.port': {
     type: 'int',
     default: 5432,
@@ -243,7 +246,7 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     {
       names: `database.history database.history.* schema.history.internal.* include.schema.changes
         database.whitelist database.blacklist database.include.list database.exclude.list
-        database.server.id table.ignore.builtin schema.refresh.mode read.only
+        database.server.id table.ignore.builtin schema.refresh.mode read.only include.schema.comments
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
       reason: 'It does not apply to PostgreSQL with pgoutput.',

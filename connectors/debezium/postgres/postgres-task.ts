@@ -53,7 +53,7 @@ export function createPostgresTask(): SourceTask {
     const scope = new CaptureScope(properties, context)
     return {
       connector: 'postgresql',
-      values: scope.values,
+      values: scope.shared,
       createSession: (emitter) => new PostgresSession(scope, emitter),
       isRetriable: (error) =>
         isPostgresUnavailable(error) ||
@@ -95,7 +95,7 @@ class PostgresSession implements CaptureSession {
     const client = (this.#client = await this.#connections.openForQueries())
     const server = await selectRow<Server>(client, SERVER)
     const types = new ColumnTypes(values, server.moneyScale)
-    const catalog = new Catalog(client, types, values['include.schema.comments'])
+    const catalog = new Catalog(client, types)
     const snapshot = async (lsn: number, exportedName: string | null): Promise<void> => {
       await takeSnapshot({ client, catalog, scope, emitter, lsn, exportedName })
       scope.hasTakenSnapshot = true
