@@ -10,7 +10,7 @@ import type {
 import { COLUMN_RULE_FAMILIES, columnRuleProblems } from './column-rules.ts'
 import { keyColumnPatterns, patternListProblem } from './name-filters.ts'
 
-interface TextSetting<Default> {
+export interface TextSetting<Default> {
   readonly type: 'string'
   readonly default: Default
   readonly documentation: string
