@@ -34,6 +34,7 @@ await s3.send(new CreateBucketCommand({ Bucket })).catch((error) => {
 })
 
 const k = await startCluster({
+  topics: { [TOPIC]: {} },
   connect: {
     properties: {
       'config.providers': 'env',

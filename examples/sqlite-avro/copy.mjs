@@ -12,7 +12,7 @@ shop.exec(`
   INSERT INTO orders VALUES (1, 'two books', 2490), (2, 'crème brûlée', 650);
 `)
 
-const k = await startCluster({ connect: {}, registry: {} })
+const k = await startCluster({ connect: {}, registry: {}, topics: { 'shop-orders': {} } })
 const avro = {
   'value.converter': 'io.confluent.connect.avro.AvroConverter',
   'value.converter.schema.registry.url': k.registry.url,
