@@ -38,7 +38,10 @@ await installServers()
 const distributions = await contenders(true)
 const directory = temporaryDirectory()
 try {
-  await using cluster = await startCluster({ registry: {} })
+  await using cluster = await startCluster({
+    registry: {},
+    properties: { 'auto.create.topics.enable': true },
+  })
   const rows = Math.ceil(options.rows / 30_000) * 30_000
   const bench = new ConnectorBench({
     cluster,

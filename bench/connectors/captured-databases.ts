@@ -25,7 +25,7 @@ export const CAPTURED_DATABASES: Readonly<Record<string, () => Promise<CapturedD
 
 export function addressOf({ port }: ExternalServer, database: string | null): DatabaseAddress {
   const login = { host: '127.0.0.1', port, user: USER, password: PASSWORD, database }
-  return { ...login, sslMode: 'disable', tls: {}, connectTimeoutMs: 10_000 }
+  return { ...login, sslMode: 'prefer', tls: {}, connectTimeoutMs: 10_000 }
 }
 
 async function capturedPostgres(): Promise<CapturedDatabase> {

@@ -43,7 +43,7 @@ export async function mysqlTarget(): Promise<SinkTarget> {
   await client.query('CREATE DATABASE shop')
   await client.query('USE shop')
   return {
-    ...jdbcTarget(`mysql://127.0.0.1:${server.port}/shop?sslMode=DISABLED`),
+    ...jdbcTarget(`mysql://127.0.0.1:${server.port}/shop`),
     create: (name) => client.query(`CREATE TABLE ${name} ${COLUMNS}`),
     countRows: async (name) =>
       Number(
