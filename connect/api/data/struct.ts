@@ -113,7 +113,9 @@ export function structOf(schema: Schema, values: Value[]): Struct {
 
 /** Returns a struct's values in field order, without defaults. An unset field is undefined or null. */
 export function fieldValuesOf(struct: Struct): readonly (Value | undefined)[] {
-  return internals.read(struct) ?? struct.schema.fields.map(({ name }) => struct.getWithoutDefault(name))
+  return (
+    internals.read(struct) ?? struct.schema.fields.map(({ name }) => struct.getWithoutDefault(name))
+  )
 }
 
 /**

@@ -21,7 +21,7 @@ export interface DateTime {
 }
 
 const DAY_MS = 86_400_000
-export const DAY_MICROS = DAY_MS * 1000
+const DAY_MICROS = DAY_MS * 1000
 const EPOCH: DateTime = { days: 0, micros: 0 }
 
 /** Applies `time.precision.mode` to days since 1970-01-01. */

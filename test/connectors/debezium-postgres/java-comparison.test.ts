@@ -25,7 +25,7 @@ afterAll(async () => {
 })
 
 /** Starts both connectors, runs `changes` once they stream, and compares each table's records. */
-async function compare(
+async function expectSameCapture(
   name: string,
   setup: string,
   settings: Settings,
@@ -104,7 +104,7 @@ describe('the records equal those of Java Debezium', () => {
     const counts = { 'public.nullable': 6, 'public.required': 4, 'public.defaults': 2 }
     await Promise.all(
       Object.entries(TYPE_MODES).map(([name, settings]) =>
-        compare(name, setup, settings, changes, counts),
+        expectSameCapture(name, setup, settings, changes, counts),
       ),
     )
   })
@@ -137,7 +137,7 @@ describe('the records equal those of Java Debezium', () => {
       "SELECT pg_logical_emit_message(true, 'audit', 'text')",
     ]
     const settings = { 'skipped.operations': 'none', 'provide.transaction.metadata': 'true' }
-    await compare('changes', setup, settings, changes, {
+    await expectSameCapture('changes', setup, settings, changes, {
       'public.plain': 9,
       'public.whole': 5,
       'public.toast': 3,
@@ -171,8 +171,14 @@ describe('the records equal those of Java Debezium', () => {
       'include.schema.comments': 'true',
       'tombstones.on.delete': 'false',
     }
-    await compare('names', setup, settings, [row(2), `DELETE FROM ${table} WHERE id = 1`, row(3)], {
-      'public.9_odd-table': 4,
-    })
+    await expectSameCapture(
+      'names',
+      setup,
+      settings,
+      [row(2), `DELETE FROM ${table} WHERE id = 1`, row(3)],
+      {
+        'public.9_odd-table': 4,
+      },
+    )
   })
 })
