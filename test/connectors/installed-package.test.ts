@@ -56,7 +56,7 @@ it('installs no driver, and gives the install command when a connector starts', 
     snowflake: pinned('snowflake-sdk'),
   }
   for (const [name, packages] of Object.entries(needs)) {
-    expect(commandOf(name), lines.join('\n')).toBe(` ${packages.join(' ')}`)
+    expect(commandOf(name)).toBe(` ${packages.join(' ')}`)
   }
 })
 

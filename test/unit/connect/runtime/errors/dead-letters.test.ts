@@ -105,14 +105,16 @@ describe('a dead letter queue', () => {
 
   it('delays the commit until records reported during the flush are written', async () => {
     const reports: (() => void)[] = []
-    const sink = scriptedSink((records, { errantRecords }) => {
-      for (const record of records) {
-        reports.push(() => void errantRecords!.report(record, new Error('rejected')))
-      }
-    })
     const flush = () => reports.splice(0).forEach((report) => report())
-    const createTask = () => Object.assign(sink.createTask(), { flush })
-    const fixture = new WorkerFixture([{ ...sink, createTask }], {
+    const sink = scriptedSink(
+      (records, { errantRecords }) => {
+        for (const record of records) {
+          reports.push(() => void errantRecords!.report(record, new Error('rejected')))
+        }
+      },
+      { task: { flush } },
+    )
+    const fixture = new WorkerFixture([sink], {
       properties: { 'offset.flush.interval.ms': '1000' },
     })
     fixture.kafka.append('t', '1')
