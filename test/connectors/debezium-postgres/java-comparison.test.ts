@@ -1,3 +1,7 @@
+import { writeFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { startPostgres } from '../../../chaos/servers/database-servers.ts'
 import type { ExternalServer } from '../../../chaos/servers/external-server.ts'
@@ -181,4 +185,20 @@ describe('the records equal those of Java Debezium', () => {
       },
     )
   })
+})
+
+test('the comparison reports the fields that differ between the two workers', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'kafkette-lines-'))
+  await using connector = await workers.run('lines', (side) => {
+    const file = join(directory.path, side)
+    writeFileSync(file, `same\n${side}\n`)
+    return { 'connector.class': 'FileStreamSource', file, topic: 'lines' }
+  })
+
+  await connector.expectSameRecords('lines', { count: 1 })
+  const { java, ours } = await connector.read('lines', 2)
+  expect(differencesBetween(java, ours)).toEqual([
+    'record 1: value.payload: Java has "java", Kafkette has "ours"',
+  ])
+  expect(differencesBetween(java, ours, ['value.payload'])).toEqual([])
 })
