@@ -22,10 +22,17 @@ const SETTINGS = {
     ['insert', 'upsert'],
     'Whether a record replaces its document, or is merged into it.',
   ),
-  'key.ignore.id.strategy': choiceSetting(
-    ID_STRATEGIES,
-    'The document ID if key.ignore applies. With none, the server generates it.',
-  ),
+  'key.ignore.id.strategy': {
+    ...choiceSetting(
+      ID_STRATEGIES,
+      'The document ID if key.ignore applies. With none, the server generates it.',
+    ),
+    // `valid` does not enforce choices that contain dots.
+    check: (value: unknown): string | null =>
+      ID_STRATEGIES.some((each) => each === String(value).toLowerCase())
+        ? null
+        : `key.ignore.id.strategy must be one of ${ID_STRATEGIES.join(', ')}`,
+  },
   'behavior.on.null.values': choiceSetting(
     ['ignore', 'delete', 'fail'],
     'What to do with a tombstone.',
@@ -125,12 +132,6 @@ function writeRules(values: OpenSearchValues): readonly SettingRule[] {
       'index.write.method',
       isUpsert && usesDataStreams(values),
       'cannot be upsert for a data stream',
-    ],
-    // The worker does not enforce choices that contain dots.
-    [
-      'key.ignore.id.strategy',
-      !ID_STRATEGIES.some((each) => each === idStrategy),
-      `must be one of ${ID_STRATEGIES.join(', ')}`,
     ],
     ['key.ignore.id.strategy', isUpsert && lacksKeyIds, 'must be record.key for upserts'],
     [

@@ -28,7 +28,6 @@ test.for<[string, Record<string, string>]>([
 })
 
 test.for<[string, Record<string, string>]>([
-  ['key.ignore.id.strategy', { 'key.ignore.id.strategy': 'random' }],
   ['key.ignore.id.strategy', { 'key.ignore': 'true', 'index.write.method': 'upsert' }],
   ['index.write.method', { 'data.stream.enabled': 'true', 'index.write.method': 'upsert' }],
   ['routing.type.record.value.path', { 'routing.type': 'value' }],
@@ -50,4 +49,10 @@ test('settings that the originals ignore cause only a warning', () => {
   expect(openSearchSettings.problems(aiven)).toEqual([])
   expect(openSearchSettings.warnings(aiven)).toHaveLength(2)
   expect(elasticsearchSettings.warnings({ ...BASE, 'type.name': '_doc' })).toHaveLength(1)
+})
+
+test('the OpenSearch sink rejects an unknown ID strategy', () => {
+  expect(() => openSearchSettings.read({ ...BASE, 'key.ignore.id.strategy': 'random' })).toThrow(
+    /key\.ignore\.id\.strategy.*must be one of/,
+  )
 })
