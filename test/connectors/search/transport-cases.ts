@@ -221,6 +221,9 @@ export function crashCases(s: SearchSetup) {
       'batch.size': 20,
       'max.buffered.records': 100,
       'flush.timeout.ms': 180_000,
+      // Otherwise each held request times out, and a slow restart uses up the retries.
+      'read.timeout.ms': 120_000,
+      'max.retries': 10,
       'consumer.override.session.timeout.ms': 1500,
     }
     const names = ['crash-elastic', 'crash-aiven'] as const
