@@ -1,3 +1,4 @@
+import * as avroNames from './avro-names.ts'
 import type { SharedValues } from './shared-settings.ts'
 
 const MAX_TOPIC_LENGTH = 249
@@ -18,23 +19,13 @@ export function transactionTopic(values: SharedValues): string {
 }
 
 export function adjustSchemaName(values: SharedValues, name: string): string {
-  return adjust(values['schema.name.adjustment.mode'], name, true)
+  return avroNames.adjustSchemaName(name, values['schema.name.adjustment.mode'])
 }
 
 export function adjustFieldName(values: SharedValues, name: string): string {
   const mode = values['field.name.adjustment.mode']
-  return adjust(mode === 'none' && values['sanitize.field.names'] ? 'avro' : mode, name, false)
-}
-
-function adjust(mode: string, name: string, allowsDots: boolean): string {
-  if (mode === 'none') return name
-  if (mode === 'avro') {
-    const valid = name.replaceAll(allowsDots ? /^\.|[^\w.]/g : /\W/g, '_')
-    return /^\d/.test(valid) ? `_${valid}` : valid
-  }
-  // The underscore is the escape character, so it is escaped too.
-  return name.replaceAll(allowsDots ? /^[\d.]|[^a-z\d.]/gi : /^\d|[^a-z\d]/gi, (character) => {
-    const hex = character.charCodeAt(0).toString(16)
-    return `_u${hex.length <= 2 ? '00' : ''}${hex}`
-  })
+  return avroNames.adjustFieldName(
+    name,
+    mode === 'none' && values['sanitize.field.names'] ? 'avro' : mode,
+  )
 }

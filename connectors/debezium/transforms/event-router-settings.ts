@@ -1,7 +1,7 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
 import { ConnectorSettings } from '../../common/connector-settings.ts'
-import { ADJUSTMENT_MODES } from './avro-names.ts'
+import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
 import { checkRegex } from './transform-plugin.ts'
 
 export interface Placement {

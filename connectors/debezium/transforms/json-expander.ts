@@ -11,7 +11,7 @@ import {
 } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { setBounded } from '../../converters/bounded-map.ts'
-import { adjustFieldName } from './avro-names.ts'
+import { adjustFieldName } from '../common/avro-names.ts'
 import type { EventRouterValues } from './event-router-settings.ts'
 
 /** An inferred type. BYTES stands for a value that has only been seen as null. */
