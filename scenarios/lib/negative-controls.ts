@@ -3,8 +3,10 @@ import type * as Planting from '../../chaos/mutants/planted-process.ts'
 import { MAIN } from '../../chaos/process/distribution.ts'
 import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
+import { LiveTimeline } from './live-timeline.ts'
+import { replayOutcome } from './play-report.ts'
 import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from './plan-run.ts'
-import type { Scenario, NegativeControl } from './scenario.ts'
+import type { NegativeControl, Play, Scenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
 const PLANTING = new URL('../../chaos/mutants/planted-process.ts', import.meta.url).href
@@ -20,7 +22,8 @@ export interface NegativeControlReport {
   readonly seed: number
 }
 
-type ChildReport = Pick<PlanReport, 'verdict' | 'broken' | 'expectations'> & {
+interface ChildReport extends Pick<PlanReport, 'broken'> {
+  readonly expectations: readonly { readonly name: string; readonly isMet: boolean | null }[]
   readonly checks: readonly { readonly invariant: string; readonly verdict: string }[]
 }
 
@@ -63,12 +66,28 @@ async function attempt(
       ? { isAsItShould: false, detail: report }
       : failuresOf(twin, report)
   }
+  if (twin.load !== undefined) return attemptProgram(twin, await twin.load(), choice)
   const plan = scenario.plan(choice.seed)
   const done = await runScenario(scenario, twin.change?.(plan) ?? plan, choice)
   const failures = failuresOf(twin, { ...done.report, checks: done.report.outcomes })
   return twin.mustFail !== undefined && !failures.isAsItShould
     ? failures
     : shown(twin, done, failures)
+}
+
+async function attemptProgram(
+  twin: NegativeControl,
+  play: Play,
+  { viewer }: RunChoice,
+): Promise<Attempt> {
+  const story = new LiveTimeline({ isSilent: true })
+  const result = await play(story, viewer)
+  const broken = result.checks.find(({ passed }) => !passed)?.name ?? null
+  const verdict = broken === null ? 'pass' : 'fail'
+  const tookMs = Math.round(story.nowMs())
+  viewer?.conclude(replayOutcome({ verdict, error: null, result, tookMs }, twin.says))
+  const expectations = result.checks.map(({ name, passed }) => ({ name, isMet: passed }))
+  return failuresOf(twin, { broken, expectations, checks: [] })
 }
 
 function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {

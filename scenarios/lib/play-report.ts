@@ -42,7 +42,7 @@ export function reportJson(report: Report): string {
 
 /** The verdict and the explanation for the replay. The checks run at the end. */
 export function replayOutcome(
-  { verdict, error, result, tookMs }: Report,
+  { verdict, error, result, tookMs }: Pick<Report, 'verdict' | 'error' | 'result' | 'tookMs'>,
   lesson: string,
 ): Partial<Outcome> {
   const all = result?.checks ?? []

@@ -71,9 +71,11 @@ export interface NegativeControl {
   change?(plan: Plan): Plan
   /** The name of a mutant in chaos/mutants. Mutants run only in the simulator. */
   readonly plant?: string
+  /** Loads the defective program of a `programScenario`. */
+  readonly load?: () => Promise<Play>
   /** The number of consecutive seeds to try until the control fails. Default: 1. */
   readonly seeds?: number
-  /** Invariant codes or expectation names, at least one of which must fail. */
+  /** Invariant codes, expectation names or check names, at least one of which must fail. */
   readonly mustFail?: readonly string[]
   /** Expectations that must all be met by the defective variant. */
   readonly mustShow?: readonly Expectation[]
@@ -197,11 +199,11 @@ export function scenario(name: string, definition: ScenarioDefinition): Scenario
 /** A scenario that is only a program, because a plan cannot express it. It runs in `real` mode. */
 export function programScenario(
   name: string,
-  definition: Pick<ScenarioDefinition, 'section' | 'number' | 'summary' | 'lesson'> & {
+  definition: Pick<ScenarioDefinition, 'section' | 'number' | 'summary' | 'lesson' | 'twins'> & {
     readonly load: () => Promise<Play>
   },
 ): Scenario {
-  const { load, ...listed } = definition
+  const { load, twins = [], ...listed } = definition
   return {
     ...listed,
     name,
@@ -212,7 +214,7 @@ export function programScenario(
     invariants: [],
     figures: [],
     watch: { topic: '', partition: 0 },
-    twins: [],
+    twins,
     play: async (story, viewer) => (await load())(story, viewer),
     simPlay: null,
     bulk: null,
