@@ -8,6 +8,7 @@ import { linkTo, useLocation, type ViewName } from './state/location.ts'
 import { ClusterView } from './views/cluster/cluster-view.tsx'
 import { ConnectView } from './views/connect/connect-view.tsx'
 import { GroupsView } from './views/groups/groups-view.tsx'
+import { MirrorView } from './views/mirror/mirror-view.tsx'
 import { RequestsView } from './views/requests-view.tsx'
 import { TopicsView } from './views/topics/topics-view.tsx'
 import { TransactionsView } from './views/transactions-view.tsx'
@@ -18,6 +19,8 @@ interface View {
   readonly Component: () => JSX.Element
   /** Whether it needs more than the frames, which is all that a replay has. */
   readonly needsServer?: boolean
+  /** Whether only a lesson supplies its data. */
+  readonly needsLessons?: boolean
 }
 
 const CLUSTER: View = { name: 'cluster', title: 'Cluster', Component: ClusterView }
@@ -27,6 +30,7 @@ const VIEWS: readonly View[] = [
   { name: 'groups', title: 'Groups', Component: GroupsView },
   { name: 'transactions', title: 'Transactions', Component: TransactionsView },
   { name: 'connect', title: 'Connect', Component: ConnectView, needsServer: true },
+  { name: 'mirror', title: 'Mirroring', Component: MirrorView, needsLessons: true },
   { name: 'requests', title: 'Requests', Component: RequestsView, needsServer: true },
 ]
 
@@ -43,7 +47,11 @@ export interface ShellProps extends Omit<Dashboard, 'reportError'> {
 export function Shell({ status, toolbar, guide, ...state }: ShellProps): JSX.Element {
   const [error, reportError] = useState<string | null>(null)
   const location = useLocation()
-  const views = VIEWS.filter(({ needsServer }) => !needsServer || state.page.features !== null)
+  const { features } = state.page
+  const views = VIEWS.filter(
+    ({ needsServer, needsLessons }) =>
+      (!needsServer || features !== null) && (!needsLessons || features?.hasLessons === true),
+  )
   const current = views.find(({ name }) => name === location.view) ?? CLUSTER
   return (
     <DashboardContext.Provider value={{ ...state, reportError }}>

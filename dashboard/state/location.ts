@@ -1,6 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
 
-export type ViewName = 'cluster' | 'topics' | 'groups' | 'transactions' | 'connect' | 'requests'
+export type ViewName =
+  | 'cluster'
+  | 'topics'
+  | 'groups'
+  | 'transactions'
+  | 'connect'
+  | 'mirror'
+  | 'requests'
 
 /** The URL fragment: `#groups?id=billing`. `id` selects an item of the view. */
 export interface Location {

@@ -1,6 +1,6 @@
 import type { Observation } from '../../fixture/dashboard/model/lesson-state.ts'
 import type { Fault } from '../../fixture/faults/fault.ts'
-import { trySend } from './runner/lesson-client.ts'
+import { trySend } from '../lib/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
 import { replicated, stallFollowers } from './runner/replication.ts'

@@ -1,5 +1,5 @@
 import type { ConsumerGroupDescription } from '../../src/client/index.ts'
-import { SESSION_TIMEOUT_MS, type LessonClient } from './runner/lesson-client.ts'
+import { SESSION_TIMEOUT_MS, type AppClient } from '../lib/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
 import type { Stage } from './runner/stage.ts'
@@ -12,7 +12,7 @@ type Members = ConsumerGroupDescription['members']
 
 export async function prepare(stage: Stage): Promise<readonly Round[]> {
   await stage.createTopic(TOPIC, { partitions: PARTITIONS })
-  const running = new Map<string, LessonClient>()
+  const running = new Map<string, AppClient>()
   const join = async (names: readonly string[]): Promise<Members> => {
     const joining = names.map((name) => {
       const client = stage.client(name)
@@ -66,7 +66,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   ]
 }
 
-function stableMembers(stage: Stage, running: ReadonlyMap<string, LessonClient>): Promise<Members> {
+function stableMembers(stage: Stage, running: ReadonlyMap<string, AppClient>): Promise<Members> {
   return stage.until('the group to rebalance', async () => {
     const { state, members } = await stage.k.admin.consumerGroups.describe(GROUP)
     const joined = new Set(members.map(({ clientId }) => clientId))

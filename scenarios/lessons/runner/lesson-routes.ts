@@ -2,10 +2,13 @@ import { route, type Route } from '../../../fixture/control/route.ts'
 import { NUMBER, STRING } from '../../../fixture/control/schema.ts'
 import type { LessonRunner } from './lesson-runner.ts'
 
-/** Every route responds with the `LessonState`. */
+/** Every route under `/lessons` responds with the `LessonState`. */
 export function lessonRoutes(runner: LessonRunner): readonly Route[] {
   return [
     route('GET /lessons', 'The lessons and the progress.', {}, () => runner.state),
+    route('GET /mirror', "The current lesson's two clusters.", {}, () => ({
+      mirror: runner.mirror,
+    })),
     route(
       'POST /lessons/start',
       'Starts or restarts a lesson.',

@@ -2,6 +2,7 @@ import type { Cluster } from '../../../fixture/cluster.ts'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
 import type { FaultState } from '../../../fixture/dashboard/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../../fixture/dashboard/model/lesson-state.ts'
+import type { MirrorState } from '../../../fixture/dashboard/model/mirror-state.ts'
 import { ConfigError, messageOf, TimeoutError } from '../../../src/base/errors.ts'
 import { findLesson, summaryOf } from '../catalogue.ts'
 import { cleanUp } from './cleanup.ts'
@@ -57,6 +58,11 @@ export class LessonRunner {
       completed: [...this.#completed],
       current: this.#attempt?.progress ?? null,
     }
+  }
+
+  /** Null unless the current lesson has a second cluster. */
+  get mirror(): MirrorState | null {
+    return this.#attempt?.stage.mirror?.state() ?? null
   }
 
   /** Starts or restarts a lesson. Throws `ConfigError` for an unknown name. */

@@ -2,15 +2,20 @@ import type { Message } from 'kafkajs'
 import type { Cluster } from '../../../fixture/cluster.ts'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
 import type { LogState, PartitionState } from '../../../fixture/dashboard/model/frame.ts'
+import type { MirrorState } from '../../../fixture/dashboard/model/mirror-state.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
+import { AppClient } from '../../lib/app-client.ts'
 import { until } from '../../lib/until.ts'
-import { LessonClient } from './lesson-client.ts'
 
 const POLL_MS = 50
 
 export interface LedPartition extends PartitionState {
   /** The leader's log. */
   readonly log: LogState
+}
+
+interface Stoppable {
+  stop(): Promise<void>
 }
 
 interface TopicShape {
@@ -23,12 +28,15 @@ interface TopicShape {
  * throws, so an abandoned lesson cannot disturb the next one.
  */
 export class Stage {
+  /** Supplies the Mirroring view, if the lesson has a second cluster. */
+  mirror: { state(): MirrorState } | null = null
   readonly #k: Cluster
   readonly #source: ClusterSource
   readonly #onWait: (what: string | null) => void
   readonly #abort = new AbortController()
-  readonly #clients: LessonClient[] = []
+  readonly #clients: AppClient[] = []
   readonly #changes: Promise<unknown>[] = []
+  readonly #owned: Promise<Stoppable>[] = []
 
   constructor(k: Cluster, source: ClusterSource, onWait: (what: string | null) => void) {
     this.#k = k
@@ -46,8 +54,9 @@ export class Stage {
     return this.#abort.signal
   }
 
-  client(clientId: string): LessonClient {
-    const client = new LessonClient(this.k, clientId)
+  client(clientId: string, cluster: Cluster = this.#k): AppClient {
+    this.signal.throwIfAborted()
+    const client = new AppClient(cluster, clientId)
     this.#clients.push(client)
     return client
   }
@@ -56,6 +65,14 @@ export class Stage {
   change<T>(request: Promise<T>): Promise<T> {
     this.#changes.push(request)
     return request
+  }
+
+  /** Starts something that `close` stops, such as a second cluster. */
+  own<T extends Stoppable>(what: string, start: () => Promise<T>): Promise<T> {
+    this.signal.throwIfAborted()
+    const started = start()
+    this.#owned.push(started)
+    return this.during(`${what} to start`, () => started)
   }
 
   async changesSettled(): Promise<void> {
@@ -132,6 +149,14 @@ export class Stage {
   close(): void {
     this.#abort.abort(new KafketteError('LESSON_ENDED', 'The lesson has ended'))
     for (const client of this.#clients) client.kill()
+    void this.change(this.#stopOwned())
+  }
+
+  /** In reverse order, because a later one may use an earlier one. Never rejects. */
+  async #stopOwned(): Promise<void> {
+    for (const started of this.#owned.splice(0).reverse()) {
+      await started.then((each) => each.stop()).catch(() => undefined)
+    }
   }
 
   async #requireTopic(topic: string): Promise<void> {

@@ -8,15 +8,15 @@ import kafkajs, {
   type ProducerConfig,
   type ProducerRecord,
 } from 'kafkajs'
-import type { Cluster } from '../../../fixture/cluster.ts'
-import { messageOf } from '../../../src/base/errors.ts'
+import type { Cluster } from '../../fixture/cluster.ts'
+import { messageOf } from '../../src/base/errors.ts'
 
 export const SESSION_TIMEOUT_MS = 6000
 const KILLED = 'The client was killed'
 
 export interface ConsumerOptions {
   readonly group: string
-  readonly topic: string
+  readonly topic: string | RegExp
   /** Default true. */
   readonly autoCommit?: boolean
   readonly onRecord?: (record: KafkaMessage, consumer: Consumer) => Promise<void>
@@ -29,7 +29,7 @@ export interface RunningConsumer {
 }
 
 /** The kafkajs clients of one imaginary application process, which can crash at any moment. */
-export class LessonClient {
+export class AppClient {
   readonly #kafka: Kafka
   readonly #sockets = new Set<Socket>()
   readonly #consumers: Consumer[] = []
