@@ -10,6 +10,7 @@ const MAIN_CLASSES: Readonly<Record<ToolName, string>> = {
   storage: 'kafka.tools.StorageTool',
   'connect-distributed': 'org.apache.kafka.connect.cli.ConnectDistributed',
   'connect-standalone': 'org.apache.kafka.connect.cli.ConnectStandalone',
+  'connect-mirror-maker': 'org.apache.kafka.connect.mirror.MirrorMaker',
 }
 /** Favours startup time and memory over throughput, so that three brokers fit a small machine. */
 const SMALL_JVM = ['-Xms64m', '-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']

@@ -29,6 +29,12 @@
       <artifactId>connect-file</artifactId>
       <version>4.3.1</version>
     </dependency>
+    <!-- MirrorMaker 2 and RemoteClusterUtils, for the comparison with ours. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
+      <version>4.3.1</version>
+    </dependency>
     <!-- Warnings of the brokers go to standard error, where the launcher keeps them for its messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>

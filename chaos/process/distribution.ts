@@ -6,7 +6,12 @@ export const MAIN = fileURLToPath(
   new URL(`../../cli/main${extname(import.meta.url)}`, import.meta.url),
 )
 
-export type ToolName = 'server' | 'storage' | 'connect-distributed' | 'connect-standalone'
+export type ToolName =
+  | 'server'
+  | 'storage'
+  | 'connect-distributed'
+  | 'connect-standalone'
+  | 'connect-mirror-maker'
 
 /** Kafkette or Apache Kafka. Their tools take the same arguments and properties files. */
 export interface Distribution {
