@@ -1,4 +1,5 @@
 import type { AnyPlugin } from '../connect/api/plugin-types.ts'
+import { mirrorPlugins } from '../mirror/plugins.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
 import { debeziumMysqlPlugin } from './debezium/mysql/mysql-plugin.ts'
@@ -25,6 +26,7 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   ...snowflakePlugins,
   jdbcSourcePlugin,
   jdbcSinkPlugin,
+  ...mirrorPlugins,
 ]
 
 /** A worker's `bundled` option. Plugin threads import this module by its URL. */

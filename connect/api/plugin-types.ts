@@ -1,5 +1,7 @@
 import type { ConfigDef } from '../../src/base/config-def.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import type { ClientPorts } from '../../src/client/client-ports.ts'
+import type { Metric } from './metric.ts'
 import type { Schema } from './data/schema.ts'
 import type { SchemaAndValue, Value } from './data/value.ts'
 
@@ -74,6 +76,8 @@ export interface TaskContext {
   /** Resolves after `ms` milliseconds on the worker's clock, or earlier if `signal` is aborted. */
   sleep(ms: number): Promise<void>
   warn(message: string): void
+  /** @internal See `ConnectorContext.ports`. */
+  readonly ports?: ClientPorts
 }
 
 export interface SourceTaskContext extends TaskContext {
@@ -148,6 +152,8 @@ export interface SourceTask extends Instance {
    * called while `poll` is pending and must not block. Errors are logged and ignored.
    */
   commitRecord?(record: SourceRecord, stored: StoredAt | null): void
+  /** @internal The task's own metrics, which the worker reports with its metrics. */
+  metrics?(): readonly Metric[]
   /** Called once after the last `poll` has returned, even if `start` or `poll` failed. */
   stop(): void | Promise<void>
 }
@@ -188,6 +194,8 @@ export interface ConnectorContext {
   /** Moves the connector to the FAILED state. */
   raiseError(error: Error): void
   warn(message: string): void
+  /** @internal For a plugin's own Kafka clients, which then pause and die with the worker. */
+  readonly ports?: ClientPorts
 }
 
 /** The result of a connector's own validation of one setting (Java's ConfigValue). */
@@ -332,6 +340,8 @@ export interface SourceConnectorPlugin extends ConnectorPluginBase {
    * `Connector` replaced by `Task`.
    */
   readonly taskClassName?: string
+  /** @internal The default converters are `ByteArrayConverter` instead of the worker's. */
+  readonly copiesBytes?: boolean
   create(): SourceConnector
   createTask(): SourceTask
 }

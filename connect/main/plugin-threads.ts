@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { Metric } from '../runtime/metrics/metric.ts'
+import type { Metric } from '../api/metric.ts'
 import type {
   IsolatedTask,
   PluginIsolation,

@@ -1,7 +1,7 @@
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 import { javaClassOf } from '../runtime/errors/failure-trace.ts'
-import type { Metric } from '../runtime/metrics/metric.ts'
+import type { Metric } from '../api/metric.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { WorkerEvent } from '../common/worker-event.ts'

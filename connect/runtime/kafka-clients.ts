@@ -44,6 +44,8 @@ export type ConnectAdmin = Pick<Admin, 'createTopics' | 'describeTopics' | 'clos
 
 /** Creates the runtime's Kafka clients. Tests replace it to run tasks without brokers. */
 export interface KafkaClients {
+  /** The ports of the clients, if they are real. */
+  readonly ports?: ClientPorts
   /** `warn` receives metadata problems that delay sends. Throws `ConfigError`. */
   producer(properties: Properties, warn?: (message: string) => void): ConnectProducer
   consumer(properties: Properties): ConnectConsumer
@@ -54,6 +56,7 @@ export interface KafkaClients {
 
 export function kafkaClients(ports: ClientPorts): KafkaClients {
   return {
+    ports,
     producer: (properties, warn) =>
       new Producer(properties, warn === undefined ? ports : warningPorts(ports, warn)),
     consumer: (properties) => new Consumer(properties, ports),

@@ -1,4 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
+import type { ClientPorts } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
@@ -23,6 +24,7 @@ export interface RunningConnectorOptions {
   /** Throws `ConfigError`. */
   readonly create: (config: ConnectorConfig) => RunnableConnector
   readonly clock: Clock
+  readonly ports?: ClientPorts
   readonly log: WorkerLogger
   readonly traceOf: TraceOf
   readonly onState: (state: RunState, trace: string | null) => void
@@ -144,6 +146,7 @@ export class RunningConnector {
     try {
       await this.#connector.start?.(this.#config.properties, {
         connector: name,
+        ports: this.#options.ports,
         requestTaskReconfiguration: onReconfiguration,
         raiseError: (error) => this.#fail(error),
         warn: (message) => log.emit('warning', 'warn', message),

@@ -7,7 +7,7 @@ import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
 import type { TaskLifecycle } from './task-lifecycle.ts'
 import type { ErrorSettings } from '../config/connector-config.ts'
 import type { RunState } from '../common/run-state.ts'
-import type { Metric } from './metrics/metric.ts'
+import type { Metric } from '../api/metric.ts'
 
 export interface CreatedTask {
   readonly running: RunningTask

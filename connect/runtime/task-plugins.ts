@@ -22,6 +22,8 @@ type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
 const QUIET: ConverterContext = { warn: () => undefined }
 
+const BYTE_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
+
 /** The converters and transforms of a task. Tasks do not share instances. */
 export interface TaskPlugins {
   readonly keyConverter: NamedPlugin<AsyncConverter>
@@ -38,7 +40,7 @@ export function createTaskPlugins(
   context = QUIET,
   transformContext: TransformContext = QUIET,
 ): TaskPlugins {
-  const { properties } = connector
+  const properties = { ...connector.properties, ...byteConverters(worker, connector, context) }
   return {
     keyConverter: converterOf(worker, properties, plugins, 'key.converter', context),
     valueConverter: converterOf(worker, properties, plugins, 'value.converter', context),
@@ -47,6 +49,29 @@ export function createTaskPlugins(
       transformOf(alias, connector, plugins, context, transformContext),
     ),
   }
+}
+
+/**
+ * Kafka gives the worker's converters to MirrorMaker's connectors too, which then corrupt every
+ * record. The warning is for users who test a config here and deploy it there.
+ */
+function byteConverters(
+  worker: WorkerConfig,
+  { plugin, properties }: ConnectorConfig,
+  context: ConverterContext,
+): Properties {
+  if (plugin.kind !== 'source' || plugin.copiesBytes !== true) return {}
+  const names = ['key.converter', 'value.converter', 'header.converter'].filter(
+    (name) =>
+      (properties[name] ?? '').trim() === '' &&
+      !/\bByteArray(?:Converter)?$/.test(worker.config.string(name)),
+  )
+  if (names.length > 0) {
+    context.warn(
+      `This connector copies bytes, so it ignores the worker's ${names.join(', ')}. Apache Kafka would not; to get the same records there, set each to ${BYTE_CONVERTER} in the connector`,
+    )
+  }
+  return Object.fromEntries(names.map((name) => [name, BYTE_CONVERTER]))
 }
 
 /** Instantiates the default converters, so that a bad class or version fails worker startup. */

@@ -15,7 +15,7 @@ import { createWorkerLogger } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import { ConfigExpiries } from './config-expiries.ts'
 import { ManagedTask } from './managed-task.ts'
-import type { Metric } from './metrics/metric.ts'
+import type { Metric } from '../api/metric.ts'
 import { WorkerMetrics } from './metrics/worker-metrics.ts'
 import { OffsetRequests } from './offsets/offset-requests.ts'
 import { RunningConnector, tooManyTasks } from './running-connector.ts'
@@ -124,6 +124,7 @@ export class Worker {
         isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
         this.#options.plugins.instances.track(config.plugin.create()),
       clock,
+      ports: this.#options.clients.ports,
       log,
       traceOf,
       onState: (state, trace) => {

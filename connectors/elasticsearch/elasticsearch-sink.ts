@@ -1,5 +1,5 @@
 import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin } from '../common/lazy-plugins.ts'
+import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
 import { elasticsearchSettings } from './elasticsearch-settings.ts'
 
 export const elasticsearchSinkPlugin: SinkConnectorPlugin = lazySinkPlugin({

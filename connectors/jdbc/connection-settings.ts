@@ -3,7 +3,7 @@ import type { ValuesOf } from '../../connect/api/defined-config.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import { invalidValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { MissingSettings, SettingProblem } from '../common/connector-settings.ts'
+import type { MissingSettings, SettingProblem } from '../../connect/api/connector-settings.ts'
 import { parseJdbcUrl, type JdbcTarget } from './jdbc-url.ts'
 import { findTimeZone } from '../common/time-zone.ts'
 

@@ -1,6 +1,6 @@
 import type { ValuesOf } from '../../connect/api/defined-config.ts'
-import { ConnectorSettings } from '../common/connector-settings.ts'
-import type { SettingProblem, SettingTable } from '../common/connector-settings.ts'
+import { ConnectorSettings } from '../../connect/api/connector-settings.ts'
+import type { SettingProblem, SettingTable } from '../../connect/api/connector-settings.ts'
 import {
   checkS3Format,
   S3_FORMAT_CLASS,

@@ -1,5 +1,5 @@
 import type { AnyPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySinkPlugin } from '../common/lazy-plugins.ts'
+import { lazySinkPlugin } from '../../connect/api/lazy-plugins.ts'
 import { snowflakeConverterPlugins } from './snowflake-converters.ts'
 import {
   readVersion3,

@@ -6,7 +6,7 @@ import {
   type MissingSettings,
   type SettingProblem,
   type SettingTable,
-} from '../common/connector-settings.ts'
+} from '../../connect/api/connector-settings.ts'
 import { parseAccountUrl, readPrivateKey } from './login.ts'
 import { TableNames } from './table-names.ts'
 

@@ -7,6 +7,7 @@ const SOURCES = [
   'broker',
   'connect',
   'connectors',
+  'mirror',
   'registry',
   'monitor',
   'checker',

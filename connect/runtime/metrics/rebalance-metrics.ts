@@ -1,5 +1,5 @@
 import type { Clock } from '../../../src/ports/clock.ts'
-import { metricsOf, type Metric } from './metric.ts'
+import { metricsOf, type Metric } from '../../api/metric.ts'
 import { SampledStat, type Sampling } from './sampled-stat.ts'
 
 export interface RebalanceSummary {

@@ -9,6 +9,7 @@ interface Sample {
   readonly startMs: number
   count: number
   sum: number
+  min: number
   max: number
 }
 
@@ -29,10 +30,11 @@ export class SampledStat {
     if (last !== undefined && nowMs < last.startMs + this.#sampling.windowMs) {
       last.count += 1
       last.sum += value
+      last.min = Math.min(last.min, value)
       last.max = Math.max(last.max, value)
       return
     }
-    this.#samples.push({ startMs: nowMs, count: 1, sum: value, max: value })
+    this.#samples.push({ startMs: nowMs, count: 1, sum: value, min: value, max: value })
     if (this.#samples.length > this.#sampling.samples) this.#samples.shift()
   }
 
@@ -56,6 +58,11 @@ export class SampledStat {
     const recent = this.#recent(nowMs)
     const count = recent.reduce((all, each) => all + each.count, 0)
     return recent.reduce((all, each) => all + each.sum, 0) / count
+  }
+
+  min(nowMs: number): number {
+    const recent = this.#recent(nowMs)
+    return recent.length === 0 ? Number.NaN : Math.min(...recent.map((each) => each.min))
   }
 
   max(nowMs: number): number {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { RunState } from '../../common/run-state.ts'
 import type { TaskId } from '../../common/task-id.ts'
-import { metricsOf, type Metric } from './metric.ts'
+import { metricsOf, type Metric } from '../../api/metric.ts'
 import { SampledStat, type Sampling } from './sampled-stat.ts'
 
 export interface TaskMetricsOptions {

@@ -1,7 +1,7 @@
 import type { RunState } from '../../common/run-state.ts'
 import type { ManagedTask } from '../managed-task.ts'
 import type { RunningConnector } from '../running-connector.ts'
-import { metricsOf, type Metric } from './metric.ts'
+import { metricsOf, type Metric } from '../../api/metric.ts'
 
 const WORKER = 'connect-worker-metrics'
 const STATES: readonly RunState[] = ['RUNNING', 'PAUSED', 'FAILED', 'UNASSIGNED', 'RESTARTING']

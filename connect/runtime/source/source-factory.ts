@@ -1,5 +1,6 @@
 import { present } from '../../../src/base/assert.ts'
 import { ConfigError } from '../../../src/base/errors.ts'
+import type { Metric } from '../../api/metric.ts'
 import type { SourceConnectorPlugin, SourceTask } from '../../api/plugin-types.ts'
 import { adminSettings, sourceProducerSettings } from '../../config/client-settings.ts'
 import type { ConnectorConfig } from '../../config/connector-config.ts'
@@ -92,6 +93,7 @@ export function createSourceTask(
   const running = new RunningSourceTask({
     ...options,
     deadLetters: null,
+    ports: clients.ports,
     task,
     offsets: storage.offsets,
     output,
@@ -100,7 +102,8 @@ export function createSourceTask(
     metrics,
     topics: topicCreator(shared, spec, options),
   })
-  return { running, metrics }
+  const all = (): readonly Metric[] => [...metrics.all(), ...(task.metrics?.() ?? [])]
+  return { running, metrics: { enter: (state) => metrics.enter(state), all } }
 }
 
 /** Builds a task's transactional ID, in the same format as a Java worker. */

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../src/base/errors.ts'
-import { isRetriableError } from '../../../src/client/index.ts'
+import { isRetriableError, type ClientPorts } from '../../../src/client/index.ts'
 import type { SourceRecord, SourceTask } from '../../api/plugin-types.ts'
 import { RetriableConnectError } from '../../api/errors.ts'
 import type { ErrorOperator } from '../errors/error-operator.ts'
@@ -21,6 +21,7 @@ const RECORDS_PER_TURN = 128
 
 export interface SourceTaskOptions extends TaskOptions {
   readonly task: SourceTask
+  readonly ports?: ClientPorts
   /** The connector's view of the offset stores, which the task closes on shutdown. */
   readonly offsets: OffsetStore
   readonly output: SourceOutput
@@ -167,6 +168,7 @@ export class RunningSourceTask implements RunningTask {
       connector: id.connector,
       task: id.task,
       signal,
+      ports: this.#options.ports,
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
       warn: (message) => this.#warn(message),

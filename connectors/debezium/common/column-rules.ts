@@ -1,6 +1,6 @@
 import { createHash, getHashes } from 'node:crypto'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
-import type { SettingProblem } from '../../common/connector-settings.ts'
+import type { SettingProblem } from '../../../connect/api/connector-settings.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
 import type { ColumnType } from './semantic-types.ts'
 

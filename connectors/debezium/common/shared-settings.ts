@@ -7,7 +7,7 @@ import {
   type MissingSettings,
   type SettingProblem,
   type SettingTable,
-} from '../../common/connector-settings.ts'
+} from '../../../connect/api/connector-settings.ts'
 import { COLUMN_RULE_FAMILIES, columnRuleProblems } from './column-rules.ts'
 import { keyColumnPatterns, patternListProblem } from './name-filters.ts'
 

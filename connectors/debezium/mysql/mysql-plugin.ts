@@ -1,5 +1,5 @@
 import type { SourceConnectorPlugin } from '../../../connect/api/plugin-types.ts'
-import { lazySourcePlugin } from '../../common/lazy-plugins.ts'
+import { lazySourcePlugin } from '../../../connect/api/lazy-plugins.ts'
 import { mysqlSettings } from './mysql-settings.ts'
 import { readOffset } from './offsets.ts'
 

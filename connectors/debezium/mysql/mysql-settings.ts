@@ -3,7 +3,7 @@ import {
   choiceSetting,
   ConnectorSettings,
   type SettingTable,
-} from '../../common/connector-settings.ts'
+} from '../../../connect/api/connector-settings.ts'
 import {
   patternsSetting,
   SHARED_FAMILIES,

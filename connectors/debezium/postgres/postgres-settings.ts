@@ -5,7 +5,7 @@ import {
   ConnectorSettings,
   type SettingProblem,
   type SettingTable,
-} from '../../common/connector-settings.ts'
+} from '../../../connect/api/connector-settings.ts'
 import { patternListProblem, splitPatterns } from '../common/name-filters.ts'
 import {
   patternsSetting,

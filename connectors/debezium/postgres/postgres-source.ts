@@ -1,4 +1,4 @@
-import { lazySourcePlugin } from '../../common/lazy-plugins.ts'
+import { lazySourcePlugin } from '../../../connect/api/lazy-plugins.ts'
 import { checkAlteredOffsets } from './offsets.ts'
 import { POSTGRES_SETTINGS } from './postgres-settings.ts'
 

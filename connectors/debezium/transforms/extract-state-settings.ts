@@ -1,6 +1,6 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
-import { ConnectorSettings } from '../../common/connector-settings.ts'
+import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 
 export interface DeleteHandling {
   /** `null-value` keeps the row's schema, whereas a `tombstone` has no schema. */

@@ -7,7 +7,7 @@ import type {
   TransformPlugin,
 } from '../../../connect/api/plugin-types.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import { ConnectorSettings } from '../../common/connector-settings.ts'
+import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ADJUSTMENT_MODES, adjustSchemaName } from '../common/avro-names.ts'
 import { DerivedSchemas, envelopeOf, requireStruct } from './change-events.ts'
 import { checkRegex, debeziumTransformPlugin } from './transform-plugin.ts'

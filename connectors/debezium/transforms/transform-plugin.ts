@@ -7,7 +7,7 @@ import type {
   TransformPlugin,
 } from '../../../connect/api/plugin-types.ts'
 import { regexProblem } from '../../../connect/api/regex-problem.ts'
-import type { ConnectorSettings, SettingTable } from '../../common/connector-settings.ts'
+import type { ConnectorSettings, SettingTable } from '../../../connect/api/connector-settings.ts'
 
 const QUIET: TransformContext = { warn: () => undefined }
 

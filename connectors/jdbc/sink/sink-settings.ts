@@ -1,5 +1,5 @@
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import { ConnectorSettings, type SettingProblem } from '../../common/connector-settings.ts'
+import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
 import {
   CONNECTION_SETTINGS,
   connectionProblems,

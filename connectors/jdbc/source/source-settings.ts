@@ -1,7 +1,7 @@
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import { regexProblem } from '../../../connect/api/regex-problem.ts'
 import { invalidValue, type ConfigValue } from '../../../src/base/config-value.ts'
-import { ConnectorSettings, type SettingProblem } from '../../common/connector-settings.ts'
+import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
 import {
   CONNECTION_SETTINGS,
   connectionProblems,

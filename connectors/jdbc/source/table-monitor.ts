@@ -3,7 +3,7 @@ import type { ConnectorContext, Properties } from '../../../connect/api/plugin-t
 import { isError, messageOf } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
-import type { TaskPlanner } from '../../common/lazy-plugins.ts'
+import type { TaskPlanner } from '../../../connect/api/lazy-plugins.ts'
 import { Database } from '../database.ts'
 import type { Dialect, ListedTable, TableId } from '../dialect.ts'
 import { plainNameOf, quotedNameOf } from '../table-names.ts'

@@ -1,7 +1,7 @@
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { assert } from '../../../src/base/assert.ts'
-import type { SettingProblem, SettingTable } from '../../common/connector-settings.ts'
+import type { SettingProblem, SettingTable } from '../../../connect/api/connector-settings.ts'
 import { AVRO_SETTINGS, type AvroSettings } from '../../converters/avro/avro-settings.ts'
 
 export type FormatName = 'avro' | 'json' | 'parquet' | 'bytes' | 'string'

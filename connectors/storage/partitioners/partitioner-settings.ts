@@ -1,5 +1,5 @@
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
-import type { SettingProblem, SettingTable } from '../../common/connector-settings.ts'
+import type { SettingProblem, SettingTable } from '../../../connect/api/connector-settings.ts'
 import { findPatternProblem } from './joda-pattern.ts'
 import { findTimeZone } from '../../common/time-zone.ts'
 

@@ -229,11 +229,15 @@ export class Admin {
   async listTopics(
     options: { readonly includeInternal?: boolean } = {},
   ): Promise<readonly TopicListing[]> {
-    const metadata = await this.#metadata(null)
-    return [...metadata.topics.values()]
+    return (await this.describeAllTopics())
       .filter(({ isInternal }) => options.includeInternal === true || !isInternal)
       .map(({ name, id, isInternal }) => ({ name, id, isInternal }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  /** Includes internal topics, and sorts by name. */
+  async describeAllTopics(): Promise<readonly TopicMetadata[]> {
+    const metadata = await this.#metadata(null)
+    return [...metadata.topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
   /** Keeps the order of `names`. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a topic is missing. */

@@ -6,7 +6,7 @@ import { Struct } from '../../../../connect/api/data/struct.ts'
 import type { Value } from '../../../../connect/api/data/value.ts'
 import { DataError } from '../../../../connect/api/errors.ts'
 import type { Properties, SinkRecord } from '../../../../connect/api/plugin-types.ts'
-import { ConnectorSettings } from '../../../../connectors/common/connector-settings.ts'
+import { ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
 import {
   checkPartitioner,
   PARTITIONER_SETTINGS,

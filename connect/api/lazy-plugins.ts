@@ -1,4 +1,4 @@
-import { CONNECT_VERSION } from '../../connect/api/plugin-definition.ts'
+import { CONNECT_VERSION } from './plugin-definition.ts'
 import type {
   ConnectorContext,
   Properties,
@@ -10,7 +10,7 @@ import type {
   SourceConnectorPlugin,
   SourceTask,
   SourceTaskContext,
-} from '../../connect/api/plugin-types.ts'
+} from './plugin-types.ts'
 import type { ConnectorSettings, SettingTable } from './connector-settings.ts'
 
 /** Splits a connector's work into tasks. */
@@ -66,12 +66,14 @@ class LazyInstance<Instance extends Startable<Context>, Context> {
 
 export function lazySourcePlugin<Table extends SettingTable>(
   plugin: LazyPlugin<Table, SourceTask> &
-    Pick<SourceConnector, 'exactlyOnceSupport' | 'alterOffsets'>,
+    Pick<SourceConnector, 'exactlyOnceSupport' | 'alterOffsets'> &
+    Pick<SourceConnectorPlugin, 'copiesBytes'>,
 ): SourceConnectorPlugin {
   const { exactlyOnceSupport, alterOffsets } = plugin
   return {
     ...describe(plugin),
     kind: 'source',
+    copiesBytes: plugin.copiesBytes,
     get config() {
       return plugin.settings.config
     },
@@ -82,6 +84,7 @@ export function lazySourcePlugin<Table extends SettingTable>(
         start: (properties, context) => task.start(() => plugin.loadTask(), properties, context),
         poll: () => task.current?.poll() ?? null,
         commit: () => task.current?.commit?.(),
+        metrics: () => task.current?.metrics?.() ?? [],
         commitRecord: (record, stored) => task.current?.commitRecord?.(record, stored),
         onWorkerKill: () => task.kill(),
         stop: () => task.stop(),

@@ -3,8 +3,8 @@ import {
   type DefinedConfig,
   type SettingOptions,
   type ValuesOf,
-} from '../../connect/api/defined-config.ts'
-import type { Properties } from '../../connect/api/plugin-types.ts'
+} from './defined-config.ts'
+import type { Properties } from './plugin-types.ts'
 import type { ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
-import { ConnectorSettings } from '../../../../connectors/common/connector-settings.ts'
-import { lazySinkPlugin, lazySourcePlugin } from '../../../../connectors/common/lazy-plugins.ts'
+import { ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
+import { lazySinkPlugin, lazySourcePlugin } from '../../../../connect/api/lazy-plugins.ts'
 
 const CONTEXT = {} as never
 

@@ -1,0 +1,58 @@
+import type { TaskPlanner } from '../../connect/api/lazy-plugins.ts'
+import type { ConnectorContext, Properties } from '../../connect/api/plugin-types.ts'
+import { checkpointIntervalMs, intervalMs, policyOf, spread } from '../flow.ts'
+import { SessionUser } from '../session-user.ts'
+import { checkpointSettings } from '../settings.ts'
+import { SourceGroups } from './source-groups.ts'
+
+/** Finds the source's consumer groups, and divides them among the tasks. */
+export class MirrorCheckpointConnector extends SessionUser implements TaskPlanner {
+  #properties: Properties = {}
+  #groups: readonly string[] = []
+
+  async start(properties: Properties, context: ConnectorContext): Promise<void> {
+    const values = checkpointSettings.read(properties)
+    if (!values.enabled) return
+    if (checkpointIntervalMs(values) === null) {
+      if (!values['sync.group.offsets.enabled']) return
+      return context.warn('sync.group.offsets.enabled has no effect without checkpoints')
+    }
+    const session = this.openSession(properties, values, context)
+    const groups = new SourceGroups(session.source, values)
+    const find = async (): Promise<readonly string[]> => {
+      const found = await groups.find()
+      // The task config is a comma-separated list, which Java's tasks also trim.
+      const isListable = (group: string): boolean => !group.includes(',') && group === group.trim()
+      for (const group of found.filter((each) => !isListable(each))) {
+        session.warn(
+          `Group "${group}" gets no checkpoints, because its ID has a comma or surrounding spaces`,
+        )
+      }
+      return found.filter(isListable)
+    }
+    this.#properties = properties
+    await session.start(context, async () => {
+      const topic = policyOf(values).checkpointsTopic(session.source.alias)
+      const setting = 'checkpoints.topic.replication.factor'
+      await session.target.ensureInternalTopic(topic, values[setting], setting)
+      this.#groups = await find()
+      const refreshMs = intervalMs(
+        values['refresh.groups.enabled'],
+        values['refresh.groups.interval.seconds'],
+      )
+      session.repeat(refreshMs, refreshMs, async () => {
+        const before = this.#groups.join(',')
+        this.#groups = await find()
+        if (this.#groups.join(',') !== before) context.requestTaskReconfiguration()
+      })
+    })
+  }
+
+  taskConfigs(maxTasks: number): readonly Properties[] {
+    return spread(this.#groups, maxTasks).map((assigned, index) => ({
+      ...this.#properties,
+      'task.assigned.groups': assigned.join(','),
+      'task.index': String(index),
+    }))
+  }
+}

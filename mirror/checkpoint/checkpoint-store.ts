@@ -1,0 +1,38 @@
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Checkpoint } from '../records.ts'
+
+/** A group's committed offset on the source, under the name of the remote topic. */
+export type CommittedOffset = Omit<Checkpoint, 'downstreamOffset'>
+
+/** The latest checkpoint of each group and partition. */
+export class CheckpointStore {
+  readonly #groups = new Map<string, Map<string, Checkpoint>>()
+
+  add(checkpoint: Checkpoint): void {
+    const { group, topic, partition } = checkpoint
+    const partitions = this.#groups.get(group) ?? new Map<string, Checkpoint>()
+    this.#groups.set(group, partitions.set(topicPartitionKey(topic, partition), checkpoint))
+  }
+
+  of(group: string): readonly Checkpoint[] {
+    return [...(this.#groups.get(group)?.values() ?? [])]
+  }
+
+  /**
+   * Stores and returns a new checkpoint, or returns null if the last one still holds. A checkpoint
+   * moves back only when the group does, although a translation can when syncs are dropped.
+   */
+  advance(committed: CommittedOffset, translated: number | null): Checkpoint | null {
+    const last = this.#last(committed.group, committed)
+    const isRewound = last !== undefined && committed.upstreamOffset < last.upstreamOffset
+    if (!isRewound && (translated ?? -1) <= (last?.downstreamOffset ?? -1)) return null
+    // If the group went back beyond the oldest sync, only the start of the topic skips nothing.
+    const checkpoint = { ...committed, downstreamOffset: translated ?? 0 }
+    this.add(checkpoint)
+    return checkpoint
+  }
+
+  #last(group: string, { topic, partition }: TopicPartition): Checkpoint | undefined {
+    return this.#groups.get(group)?.get(topicPartitionKey(topic, partition))
+  }
+}

@@ -1,0 +1,40 @@
+import type { OffsetAndMetadata } from '../../src/client/index.ts'
+import type { ClusterClients } from '../cluster-clients.ts'
+import { nameFilter } from '../flow.ts'
+import { forEach } from '../for-each.ts'
+import type { CheckpointValues } from '../settings.ts'
+
+/** Reads the consumer groups of the source cluster through a flow's filters. */
+export class SourceGroups {
+  readonly #source: ClusterClients
+  readonly #isGroupSelected: (group: string) => boolean
+  readonly #isTopicSelected: (topic: string) => boolean
+
+  constructor(source: ClusterClients, values: CheckpointValues) {
+    this.#source = source
+    this.#isGroupSelected = nameFilter(values.groups, values['groups.exclude'])
+    this.#isTopicSelected = nameFilter(values.topics, values['topics.exclude'])
+  }
+
+  /** The selected groups that have committed an offset for a selected topic, sorted. */
+  async find(): Promise<readonly string[]> {
+    const listed = await this.#source.call('list the groups', (admin) => admin.groups.list())
+    const candidates = listed
+      // A group that only commits offsets has no protocol type.
+      .filter(({ protocolType }) => ['', 'consumer', 'streams'].includes(protocolType))
+      .map(({ groupId }) => groupId)
+      .filter(this.#isGroupSelected)
+    const found = new Set<string>()
+    await forEach(candidates, async (group) => {
+      if ((await this.offsets(group)).length > 0) found.add(group)
+    })
+    return [...found].sort()
+  }
+
+  async offsets(group: string): Promise<readonly OffsetAndMetadata[]> {
+    const offsets = await this.#source.call(`fetch the offsets of group "${group}"`, (admin) =>
+      admin.groups.offsets(group),
+    )
+    return [...offsets.values()].filter(({ topic }) => this.#isTopicSelected(topic))
+  }
+}

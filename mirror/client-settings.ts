@@ -1,0 +1,39 @@
+import type { Properties } from '../connect/api/plugin-types.ts'
+import { withPrefix } from '../src/base/with-prefix.ts'
+import { clientConfigDefs } from '../src/client/index.ts'
+
+export type Side = 'source' | 'target'
+export type ClientKind = 'admin' | 'consumer' | 'producer'
+
+/** These look like client settings, but belong to the connector or the worker. */
+const NOT_FOR_CLIENTS =
+  /^(?:consumer\.poll\.timeout\.ms|admin\.timeout\.ms|\w+\.override\..*|.*\.(?:de)?serializer)$/
+
+/** Whether `source.cluster.NAME` and `target.cluster.NAME` apply to the clients. */
+export function isConnectionSetting(name: string): boolean {
+  return clientConfigDefs.admin.keys.has(name)
+}
+
+/**
+ * Resolves the settings of one of a connector's own clients. For a source consumer, in order of
+ * rising precedence: `source.cluster.NAME`, `consumer.NAME`, `source.consumer.NAME`.
+ */
+export function clientSettings(properties: Properties, side: Side, kind: ClientKind): Properties {
+  const connection = Object.entries(withPrefix(properties, `${side}.cluster.`))
+  const own = Object.entries({
+    ...withPrefix(properties, `${kind}.`),
+    ...withPrefix(properties, `${side}.${kind}.`),
+  })
+  const settings = Object.fromEntries([
+    ...connection.filter(([name]) => isConnectionSetting(name)),
+    ...own.filter(([name]) => !NOT_FOR_CLIENTS.test(`${kind}.${name}`)),
+  ])
+  if (kind !== 'consumer') return settings
+  return {
+    'auto.offset.reset': 'earliest',
+    // Otherwise, reading a topic that has been deleted would create it again.
+    'allow.auto.create.topics': 'false',
+    ...settings,
+    'enable.auto.commit': 'false',
+  }
+}

@@ -1,0 +1,101 @@
+import { ConnectError } from '../../connect/api/errors.ts'
+import type { ClusterClients } from '../cluster-clients.ts'
+import { policyOf, replicatedTopics, type NameFilter } from '../flow.ts'
+import { forEach } from '../for-each.ts'
+import type { Session } from '../session.ts'
+import type { SourceValues } from '../settings.ts'
+import { syncTopicAcls } from './topic-acls.ts'
+import { TopicConfigs } from './topic-configs.ts'
+
+/** Keeps a remote topic on the target for each replicated topic of the source. */
+export class RemoteTopics {
+  /**
+   * The partitions that exist on both clusters, by source topic and in a stable order. A task
+   * that was given any other partition would block on it, and so would the rest of its partitions.
+   */
+  partitionCounts: ReadonlyMap<string, number> = new Map()
+  readonly #session: Session
+  readonly #replicationFactor: number
+  readonly #isReplicated: NameFilter
+  readonly #remoteTopicOf: (topic: string) => string
+  readonly #configs: TopicConfigs
+
+  constructor(session: Session, values: SourceValues) {
+    const policy = policyOf(values)
+    this.#session = session
+    this.#replicationFactor = values['replication.factor']
+    this.#isReplicated = replicatedTopics(values)
+    this.#remoteTopicOf = (topic) => policy.remoteTopic(session.source.alias, topic)
+    this.#configs = new TopicConfigs(session, values)
+  }
+
+  /** Rejects if the flow would copy topics onto themselves, which never ends. */
+  async checkClusters(): Promise<void> {
+    const { source, target } = this.#session
+    if (this.#remoteTopicOf('topic') !== 'topic') return
+    const [from, to] = await Promise.all(
+      [source, target].map((cluster) =>
+        cluster.call('describe the brokers', (admin) => admin.describeCluster()),
+      ),
+    )
+    // Cluster IDs alone prove nothing: container images come with a fixed one.
+    const addresses = new Set(from?.brokers.map(({ host, port }) => `${host}:${port}`))
+    if (!to?.brokers.some(({ host, port }) => addresses.has(`${host}:${port}`))) return
+    throw new ConnectError(
+      `"${source.alias}" and "${target.alias}" are the same cluster, so IdentityReplicationPolicy would copy each topic onto itself. Check their bootstrap.servers`,
+    )
+  }
+
+  /** Creates missing topics and partitions. Resolves to the first error of a single topic. */
+  async refresh(): Promise<Error | null> {
+    const { source, target } = this.#session
+    const [wanted, existing] = await Promise.all([partitionCounts(source), partitionCounts(target)])
+    const topics = [...wanted.keys()].filter(this.#isReplicated)
+    const ready = new Map<string, number>()
+    const problem = await forEach(topics, async (topic) => {
+      const count = wanted.get(topic) ?? 0
+      const remoteCount = existing.get(this.#remoteTopicOf(topic)) ?? 0
+      ready.set(topic, Math.min(count, remoteCount))
+      if (remoteCount < count) await this.#grow(topic, remoteCount, count)
+      ready.set(topic, count)
+    }).then(
+      () => null,
+      (error: unknown) => error as Error,
+    )
+    const counts = topics.map(
+      (topic) => [topic, ready.get(topic) ?? this.partitionCounts.get(topic) ?? 0] as const,
+    )
+    this.partitionCounts = new Map(counts.filter(([, count]) => count > 0))
+    return problem
+  }
+
+  syncConfigs(): Promise<void> {
+    return forEach([...this.partitionCounts.keys()], (topic) =>
+      this.#configs.sync(topic, this.#remoteTopicOf(topic)),
+    )
+  }
+
+  syncAcls(): Promise<void> {
+    return syncTopicAcls(this.#session, this.#isReplicated, this.#remoteTopicOf)
+  }
+
+  async #grow(topic: string, from: number, partitions: number): Promise<void> {
+    const { target } = this.#session
+    const name = this.#remoteTopicOf(topic)
+    if (from > 0) {
+      return target.call(`add partitions to topic "${name}"`, (admin) =>
+        admin.createPartitions(name, partitions),
+      )
+    }
+    const configs = await this.#configs.initial(topic)
+    await target.createTopic(
+      { name, partitions, replicationFactor: this.#replicationFactor, configs },
+      'replication.factor',
+    )
+  }
+}
+
+async function partitionCounts(cluster: ClusterClients): Promise<ReadonlyMap<string, number>> {
+  const topics = await cluster.call('list the topics', (admin) => admin.describeAllTopics())
+  return new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
+}

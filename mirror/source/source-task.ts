@@ -1,0 +1,176 @@
+import { ConnectError } from '../../connect/api/errors.ts'
+import type {
+  Properties,
+  SourceMap,
+  SourceRecord,
+  SourceTask,
+  SourceTaskContext,
+  StoredAt,
+} from '../../connect/api/plugin-types.ts'
+import { metricsOf, type Metric } from '../../connect/api/metric.ts'
+import { settlesWithin } from '../../connect/runtime/waiting.ts'
+import { present } from '../../src/base/assert.ts'
+import { hasErrorCode, messageOf } from '../../src/base/errors.ts'
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Consumer, ConsumerRecord } from '../../src/client/index.ts'
+import { offsetSyncsLocation, policyOf } from '../flow.ts'
+import { encodeOffsetSync } from '../records.ts'
+import { SessionUser } from '../session-user.ts'
+import type { Session } from '../session.ts'
+import { sourceSettings, type SourceValues } from '../settings.ts'
+import { MirroredPartition } from './mirrored-partition.ts'
+import { OffsetSyncWriter } from './offset-sync-writer.ts'
+
+const POLL_ERROR_BACKOFF_MS = 500
+const POSITION_REFRESH_MS = 100
+/** Syncs are only hints, so a source that is down must not delay a rebalance for long. */
+const FINAL_SYNC_MS = 500
+
+interface Started {
+  readonly session: Session
+  readonly context: SourceTaskContext
+  readonly consumer: Consumer
+  readonly pollTimeoutMs: number
+  readonly syncs: OffsetSyncWriter | null
+}
+
+/** Copies its partitions from the source cluster. The worker's producer writes the records. */
+export class MirrorSourceTask extends SessionUser implements SourceTask {
+  readonly #byKey = new Map<string, MirroredPartition>()
+  readonly #bySourcePartition = new Map<SourceMap, MirroredPartition>()
+  #started: Started | null = null
+  #refreshedAtMs = 0
+
+  start(properties: Properties, context: SourceTaskContext): void {
+    const values = sourceSettings.read(properties)
+    const session = this.openSession(properties, values, context)
+    const { source } = session
+    const consumer = source.consumer('replication-consumer')
+    const syncs = values['emit.offset-syncs.enabled'] ? openSyncWriter(session, values) : null
+    const policy = policyOf(values)
+    const assigned = (properties['task.assigned.partitions'] ?? '').split(',').map(parsePartition)
+    consumer.assign(assigned)
+    for (const each of assigned) {
+      const partition = new MirroredPartition(
+        each,
+        source.alias,
+        policy.remoteTopic(source.alias, each.topic),
+      )
+      partition.syncState = syncs?.track(each) ?? null
+      this.#byKey.set(topicPartitionKey(each.topic, each.partition), partition)
+      this.#bySourcePartition.set(partition.sourcePartition, partition)
+      // The stored offset is that of the last copied record. Without one, auto.offset.reset applies.
+      const stored = Number(context.offset(partition.sourcePartition)?.['offset'] ?? -1)
+      if (stored >= 0) consumer.seek(each, stored + 1)
+    }
+    context.signal.addEventListener('abort', () => consumer.wakeup())
+    this.#started = {
+      session,
+      context,
+      consumer,
+      syncs,
+      pollTimeoutMs: values['consumer.poll.timeout.ms'],
+    }
+  }
+
+  async poll(): Promise<readonly SourceRecord[] | null> {
+    const started = present(this.#started, 'the started task')
+    const { session, consumer, pollTimeoutMs } = started
+    let records: readonly ConsumerRecord[]
+    try {
+      records = await consumer.poll(pollTimeoutMs)
+    } catch (error) {
+      return await onPollError(started, error)
+    }
+    const nowMs = session.clock.wallMs()
+    const converted = records.map((record) =>
+      present(
+        this.#byKey.get(topicPartitionKey(record.topic, record.partition)),
+        'an assigned partition',
+      ).convert(record, nowMs),
+    )
+    if (records.length === 0 || nowMs - this.#refreshedAtMs >= POSITION_REFRESH_MS) {
+      // A position also moves past transaction markers and deleted records.
+      for (const each of this.#byKey.values()) each.position = consumer.knownPosition(each) ?? -1
+      this.#refreshedAtMs = nowMs
+    }
+    return converted.length === 0 ? null : converted
+  }
+
+  commitRecord(record: SourceRecord, stored: StoredAt | null): void {
+    const partition = this.#bySourcePartition.get(record.sourcePartition)
+    if (this.#started === null || partition === undefined) return
+    if (stored === null) return partition.dropped()
+    const { session, syncs } = this.#started
+    const offset = record.sourceOffset['offset'] as number
+    partition.acknowledged(offset, record.timestampMs, session.clock.wallMs())
+    if (partition.syncState === null || stored.offset < 0) return
+    // A checkpoint names the remote partition, so an offset in any other one would skip records.
+    if (stored.topic === partition.remoteTopic && stored.partition === partition.partition) {
+      syncs?.replicated(partition.syncState, offset, stored.offset)
+    }
+  }
+
+  commit(): void {
+    this.#started?.syncs?.flush()
+  }
+
+  metrics(): readonly Metric[] {
+    if (this.#started === null) return []
+    const { session, consumer, syncs, context } = this.#started
+    const flow = { source: session.source.alias, target: session.target.alias }
+    const nowMs = session.clock.wallMs()
+    return [
+      ...metricsOf(
+        'MirrorSourceConnector',
+        { ...flow, task: String(context.task) },
+        { 'pending-offset-syncs': syncs?.unacknowledged ?? 0 },
+      ),
+      ...[...this.#byKey.values()].flatMap((each) =>
+        metricsOf(
+          'MirrorSourceConnector',
+          { ...flow, topic: each.remoteTopic, partition: String(each.partition) },
+          each.metrics(consumer.currentLag(each), nowMs),
+        ),
+      ),
+    ]
+  }
+
+  override async stop(): Promise<void> {
+    const { session, syncs } = this.#started ?? {}
+    this.#started = null
+    if (session && syncs) await settlesWithin(session.clock, FINAL_SYNC_MS, syncs.whenIdle())
+    await super.stop()
+  }
+}
+
+/** As in Kafka, the task keeps polling: a missing ACL or topic can be fixed while it runs. */
+async function onPollError({ session, context }: Started, error: unknown): Promise<null> {
+  const text = `Cannot read from ${session.source.name}: ${messageOf(error)}`
+  // With auto.offset.reset=none, the user wants to decide where to continue.
+  if (hasErrorCode(error, 'OFFSET_OUT_OF_RANGE', 'NO_OFFSET'))
+    throw new ConnectError(text, { cause: error })
+  session.warn(text)
+  await context.sleep(POLL_ERROR_BACKOFF_MS)
+  return null
+}
+
+function parsePartition(text: string): TopicPartition {
+  const [, topic, partition] = /^(.+)-(\d+)$/.exec(text.trim()) ?? []
+  if (topic !== undefined) return { topic, partition: Number(partition) }
+  throw new ConnectError(`task.assigned.partitions has "${text}", expected TOPIC-PARTITION`)
+}
+
+function openSyncWriter(session: Session, values: SourceValues): OffsetSyncWriter {
+  const { side, topic } = offsetSyncsLocation(values)
+  const cluster = session[side]
+  const producer = cluster.producer(`offset-syncs-${side}-producer`)
+  return new OffsetSyncWriter(values['offset.lag.max'], (sync, done) => {
+    if (session.signal.aborted) return
+    producer.produce({ topic, partition: 0, ...encodeOffsetSync(sync) }, (error) => {
+      if (error !== null)
+        session.warn(`Cannot write to topic "${topic}" on ${cluster.name}: ${error.message}`)
+      done()
+    })
+  })
+}
