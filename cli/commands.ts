@@ -12,6 +12,9 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/connect-standalone.ts')).connectStandaloneCommand(),
     'connect-distributed': async () =>
       (await import('./commands/connect-distributed.ts')).connectDistributedCommand(),
+    'connect-mirror-maker': async () =>
+      (await import('./commands/connect-mirror-maker.ts')).connectMirrorMakerCommand(),
+    'mirror-maker': async () => (await import('./commands/mirror-maker.ts')).mirrorMakerCommand(),
     'schema-registry': async () =>
       (await import('./commands/schema-registry.ts')).schemaRegistryCommand(),
   },

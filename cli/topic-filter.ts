@@ -18,6 +18,13 @@ export function isInternalTopic(name: string): boolean {
  * means "or". Throws `ToolError`.
  */
 export function topicFilter(list: string): (name: string, excludeInternal: boolean) => boolean {
+  const compiled = new JavaPattern(includePattern(list))
+  return (name, excludeInternal) =>
+    compiled.test(name) && !(excludeInternal && isInternalTopic(name))
+}
+
+/** The regular expression of a `topicFilter`. Throws `ToolError`. */
+export function includePattern(list: string): string {
   const pattern = list
     .trim()
     .replaceAll(',', '|')
@@ -30,8 +37,7 @@ export function topicFilter(list: string): (name: string, excludeInternal: boole
     const reason = compiled.message.includes(' not supported') ? ` ${compiled.message}` : ''
     throw new ToolError(`${pattern} is an invalid regex.${reason}`, 'java.lang.RuntimeException')
   }
-  return (name, excludeInternal) =>
-    compiled.test(name) && !(excludeInternal && isInternalTopic(name))
+  return pattern
 }
 
 /** Kafka's Topic.validate. Throws `ToolError` for an invalid name. */

@@ -5,16 +5,14 @@ import { StandaloneHerder } from './herder/standalone.ts'
 import { Loggers, type LogLevel } from './common/loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
 import { OffsetFile } from './main/offset-file.ts'
-import { loadPlugins, type LoadedPlugins } from './main/plugin-path.ts'
+import type { LoadedPlugins } from './main/plugin-path.ts'
 import { PluginThreads } from './main/plugin-threads.ts'
-import { builtinPlugins } from './main/builtin-plugins.ts'
+import { prepareWorker } from './main/prepare-worker.ts'
 import { checkConverters } from './runtime/task-plugins.ts'
 import { causesOf, type TraceOf } from './runtime/errors/failure-trace.ts'
 import { kafkaClients } from './runtime/kafka-clients.ts'
-import type { Metric } from './runtime/metrics/metric.ts'
+import type { Metric } from './api/metric.ts'
 import type { OffsetStore } from './store/offset-store.ts'
-import { Plugins } from './plugins/plugins.ts'
-import { resolveWorkerProperties } from './plugins/config-resolver.ts'
 import { parseStandaloneConfig, type WorkerConfig } from './config/worker-config.ts'
 import type { TargetState } from './common/run-state.ts'
 import { MemoryConfigStore } from './store/memory-config-store.ts'
@@ -29,7 +27,7 @@ export type { RestAddress, RestApi } from './herder/rest-api.ts'
 export type { InterWorkerClient } from './herder/distributed/inter-worker-client.ts'
 export { signatureOf, type RequestSigner } from './herder/distributed/request-signing.ts'
 export type { LogLevel } from './common/loggers.ts'
-export type { Metric } from './runtime/metrics/metric.ts'
+export type { Metric } from './api/metric.ts'
 export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
 export { readPropertiesFile } from '../src/real/properties-file.ts'
@@ -41,7 +39,7 @@ export {
   type DistributedWorker,
 } from './main/start-distributed.ts'
 import type { Redactor } from '../src/base/redaction.ts'
-import { collectSecrets, redactEvents, startRedacted } from './config/connector-secrets.ts'
+import { redactEvents, startRedacted } from './config/connector-secrets.ts'
 export type { TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
 
@@ -98,16 +96,12 @@ async function startWorker(
   options: StartStandaloneOptions,
   redactor: Redactor,
 ): Promise<StandaloneWorker> {
-  const { ports, workerProperties, rest } = options
+  const { ports, rest } = options
   const loggers = new Loggers(ports.clock, options.logLevel)
   const emit = loggers.filter(redactEvents(redactor, options.onEvent))
   options.onPhase?.('worker')
-  const loaded = await loadPlugins(workerProperties, emit, options.bundled)
-  const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
-  const log = createWorkerLogger(emit, null)
-  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
-  collectSecrets(redactor, plugins, workerProperties, resolved)
-  const worker = parseStandaloneConfig(resolved, log)
+  const { loaded, plugins, resolved } = await prepareWorker(options, emit, redactor)
+  const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()

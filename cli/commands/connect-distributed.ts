@@ -8,15 +8,11 @@ import {
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connectors/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
-import { colors } from '../../src/real/colors.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
-import { keepHeapSmall } from '../small-heap.ts'
+import { runUntilStopped } from '../connect/run-until-stopped.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
 import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
-import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
+import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
@@ -66,16 +62,7 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
   const worker = await startOrExplain(workerFile, flags, metrics, stop, redactor)
   if (worker === null) return
   metrics.attach(worker.herder)
-  process.stdout.write(
-    `${colors.green('ready')}  REST API at ${worker.url}  ${metrics.readyText}${colors.dim('Press Ctrl-C to stop.')}\n`,
-  )
-  keepHeapSmall('worker')
-  const reason = await stop.requested
-  process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
-  await worker.stop()
-  process.stdout.write('stopped\n')
-  // A task that did not stop in time may still hold open handles.
-  process.exit()
+  await runUntilStopped(worker, `REST API at ${worker.url}  ${metrics.readyText}`, stop.requested)
 }
 
 /** Prints the error and returns null if the worker fails to start. */
@@ -95,12 +82,7 @@ async function startOrExplain(
     await metrics.listen(flags)
     const worker = await startDistributed({
       workerProperties,
-      ports: {
-        clock: new NodeClock(),
-        network: new NodeNetwork(),
-        random: new NodeRandom(),
-        events: workerClientEvents(flags),
-      },
+      ports: workerPorts(flags),
       rest: new RestServer(),
       bundled: bundle,
       redactor,

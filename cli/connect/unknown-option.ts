@@ -1,8 +1,16 @@
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
 
-export function unknownOptionMessage(command: string, option: string): string {
-  if (isDaemonFlag(option)) return daemonMessage(`${command} worker.properties`)
-  const hint = didYouMean(option.split('=')[0], ['--log-level', '--log-format', '--help'])
+const OPTIONS = ['--log-level', '--log-format', '--help']
+
+/** `own` describes a command that takes another file or has more options than a Connect worker. */
+export function unknownOptionMessage(
+  command: string,
+  option: string,
+  own: { readonly file?: string; readonly options?: readonly string[] } = {},
+): string {
+  const { file = 'worker.properties', options = [] } = own
+  if (isDaemonFlag(option)) return daemonMessage(`${command} ${file}`)
+  const hint = didYouMean(option.split('=')[0], [...OPTIONS, ...options])
   return `unknown option "${option}"${hint}`
 }

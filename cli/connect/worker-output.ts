@@ -1,7 +1,10 @@
 import type { WorkerEvent } from '../../connect/index.ts'
 import { LOG_LEVELS, toLoggerLevel } from '../../fixture/logging/log-options.ts'
 import { LogWriter } from '../../fixture/logging/log-writer.ts'
-import type { EventSink } from '../../src/ports/events.ts'
+import type { ClientPorts } from '../../src/client/index.ts'
+import { NodeClock } from '../../src/real/node-clock.ts'
+import { NodeNetwork } from '../../src/real/node-network.ts'
+import { NodeRandom } from '../../src/real/node-random.ts'
 import { unreachableBrokerWarnings } from '../connection-warnings.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printError, printWarning } from '../print-problem.ts'
@@ -16,13 +19,18 @@ export function workerLogging({ logLevel = 'info', logFormat }: LogFlags): {
   return { logLevel: toLoggerLevel(logLevel), onEvent: logFormat === 'json' ? writeJson : print }
 }
 
-/** Logs why the worker's clients keep reconnecting. */
-export function workerClientEvents(flags: LogFlags): EventSink {
+/** The ports of a worker. They log why its clients keep reconnecting, as worded by `reword`. */
+export function workerPorts(
+  flags: LogFlags,
+  reword: (message: string) => string = (message) => message,
+): ClientPorts {
   const { onEvent } = workerLogging(flags)
   const isEnabled = LOG_LEVELS.indexOf(flags.logLevel ?? 'info') <= LOG_LEVELS.indexOf('warn')
-  return unreachableBrokerWarnings((message) => {
+  const events = unreachableBrokerWarnings((problem) => {
+    const message = reword(problem)
     if (isEnabled) onEvent({ kind: 'warning', level: 'warn', connector: null, task: null, message })
   })
+  return { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom(), events }
 }
 
 function print({ level, message }: WorkerEvent): void {

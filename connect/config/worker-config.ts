@@ -1,4 +1,4 @@
-import type { Config, ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, trimValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -69,6 +69,14 @@ export function parseDistributedConfig(properties: Properties, log: WorkerLogger
     return startsWithAny(name, TOPIC_PREFIXES) ? '' : null
   })
   return worker
+}
+
+/** Parses the settings of a REST server that belongs to no single worker. Throws `ConfigError`. */
+export function parseRestConfig(properties: Properties): WorkerConfig {
+  const optional = [...STANDALONE_CONFIG.keys.values()].filter(
+    ({ defaultValue }) => defaultValue !== undefined,
+  )
+  return parse(new ConfigDef(optional, 'worker'), properties)
 }
 
 function parse(def: ConfigDef, given: Properties): WorkerConfig {

@@ -1,14 +1,12 @@
 import type { ClientPorts } from '../../src/client/index.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
-import { loadPlugins, type LoadedPlugins } from './plugin-path.ts'
+import type { LoadedPlugins } from './plugin-path.ts'
 import { parseDistributedConfig } from '../config/worker-config.ts'
 import { DistributedHerder } from '../herder/distributed/distributed-herder.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
 import type { RestApi } from '../herder/rest-api.ts'
 import { Loggers, type LogLevel } from '../common/loggers.ts'
-import { builtinPlugins } from './builtin-plugins.ts'
-import { Plugins } from '../plugins/plugins.ts'
-import { resolveWorkerProperties } from '../plugins/config-resolver.ts'
+import { prepareWorker } from './prepare-worker.ts'
 import { checkConverters } from '../runtime/task-plugins.ts'
 import { causesOf, type TraceOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
@@ -16,7 +14,7 @@ import { createGroupStores } from '../store/group-stores.ts'
 import { PluginThreads } from './plugin-threads.ts'
 import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
-import { collectSecrets, redactEvents, startRedacted } from '../config/connector-secrets.ts'
+import { redactEvents, startRedacted } from '../config/connector-secrets.ts'
 
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
@@ -45,6 +43,8 @@ export interface StartDistributedOptions {
   /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
   readonly redactor?: Redactor
   readonly onPhase?: (phase: DistributedPhase) => void
+  /** Called after each rebalance, including the first. */
+  readonly onRebalanced?: () => void
 }
 
 export interface DistributedWorker {
@@ -72,18 +72,15 @@ async function startWorker(
   options: StartDistributedOptions,
   redactor: Redactor,
 ): Promise<DistributedWorker> {
-  const { ports, rest, client, workerProperties, onPhase } = options
+  const { ports, rest, client, onPhase } = options
   onPhase?.('worker')
   const loggers = new Loggers(ports.clock, options.logLevel)
   const emit = loggers.filter(
     redactEvents(redactor, options.onEvent),
     redactEvents(redactor, options.onSuppressedEvent),
   )
-  const loaded = await loadPlugins(workerProperties, emit, options.bundled)
-  const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
+  const { loaded, plugins, resolved } = await prepareWorker(options, emit, redactor)
   const log = createWorkerLogger(emit, null)
-  const resolved = await resolveWorkerProperties(workerProperties, plugins, log)
-  collectSecrets(redactor, plugins, workerProperties, resolved)
   const { converterDefaults = {} } = options
   redactor.addSettings(converterDefaults)
   const worker = { ...parseDistributedConfig(resolved, log), converterDefaults }
@@ -109,6 +106,7 @@ async function startWorker(
     url: advertisedUrl,
     ports,
     client,
+    onRebalanced: options.onRebalanced,
     isolation: new PluginThreads(loaded.modules),
   })
   const stop = async (): Promise<void> => {

@@ -9,11 +9,13 @@ const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm'
 
 /** Sends internal requests to the leader over HTTP, in the same format as a Java worker. */
 export class HttpInterWorkerClient implements InterWorkerClient {
+  readonly #namespace: readonly string[]
   #worker: Properties
 
-  /** `worker` supplies the TLS settings for an HTTPS leader. */
-  constructor(worker: Properties) {
+  /** `worker` supplies the TLS settings for an HTTPS leader. `namespace` precedes every path. */
+  constructor(worker: Properties, namespace: readonly string[] = []) {
     this.#worker = worker
+    this.#namespace = namespace
   }
 
   configure(worker: Properties): void {
@@ -27,11 +29,11 @@ export class HttpInterWorkerClient implements InterWorkerClient {
     signer: RequestSigner | null,
   ): Promise<void> {
     const body = Buffer.from(JSON.stringify(configs))
-    return this.#send('POST', urlOf(leaderUrl, name, 'tasks'), body, signer)
+    return this.#send('POST', this.#urlOf(leaderUrl, name, 'tasks'), body, signer)
   }
 
   fenceZombies(leaderUrl: string, name: string, signer: RequestSigner | null): Promise<void> {
-    return this.#send('PUT', urlOf(leaderUrl, name, 'fence'), null, signer)
+    return this.#send('PUT', this.#urlOf(leaderUrl, name, 'fence'), null, signer)
   }
 
   async #send(
@@ -44,10 +46,11 @@ export class HttpInterWorkerClient implements InterWorkerClient {
     const tls = url.startsWith('https:') ? clientTls(this.#worker) : null
     await sendToWorker({ method, url, body, headers, tls })
   }
-}
 
-function urlOf(leaderUrl: string, name: string, resource: string): string {
-  return new URL(`connectors/${encodeURIComponent(name)}/${resource}`, leaderUrl).href
+  #urlOf(leaderUrl: string, name: string, resource: string): string {
+    const segments = [...this.#namespace, 'connectors', name, resource]
+    return new URL(segments.map(encodeURIComponent).join('/'), leaderUrl).href
+  }
 }
 
 function signatureHeaders(signer: RequestSigner, body: Buffer): Readonly<Record<string, string>> {

@@ -14,7 +14,7 @@ import { accessLine } from './access-log.ts'
 import type { BasicAuth } from './basic-auth.ts'
 import { forward } from './forwarding.ts'
 import { JsonBody } from './json-body.ts'
-import type { Method, RestResponse, RestRoute } from './rest-route.ts'
+import type { Method, RestRequest, RestResponse, RestRoute } from './rest-route.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 
 const JSON_TYPE = 'application/json'
@@ -32,8 +32,8 @@ export type RestApp = FastifyInstance
 
 export interface RestAppOptions {
   readonly routes: readonly RestRoute[]
-  /** Null until the herder is ready; every path returns 404 until then. */
-  readonly herder: () => Herder | null
+  /** The herder for a request's path parameters. Null, which gives a 404, until it is ready. */
+  readonly herder: (params: RestRequest['params']) => Herder | null
   /** Calls `proceed` when the server may handle a request that arrived on `socket`. */
   readonly admit: (socket: Socket, proceed: () => void) => void
   readonly requestTimeoutMs: number
@@ -72,7 +72,7 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
     if (auth !== null && !auth.allows(request.method, path, headerOf(request, 'authorization'))) {
       return await reply.code(401).type('text/plain').send('User cannot access the resource.')
     }
-    if (herder() === null) return sendBare(reply, 404)
+    if (herder(paramsOf(request)) === null) return sendBare(reply, 404)
     return undefined
   })
   app.addHook('onSend', (_, reply, payload, done) => {
@@ -133,7 +133,8 @@ async function handleRequest(
   const type = headerOf(request, 'content-type')
   if (route.consumesJson !== false && type !== null && !isJson(type)) return sendBare(reply, 415)
   if (!acceptsJson(headerOf(request, 'accept'))) return sendBare(reply, 406)
-  const herder = options.herder()
+  const params = paramsOf(request)
+  const herder = options.herder(params)
   if (herder === null) return sendBare(reply, 404)
   const rawBody = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
   const query = queryOf(request)
@@ -141,7 +142,7 @@ async function handleRequest(
     try {
       return await route.handle({
         herder,
-        params: request.params as Readonly<Record<string, string>>,
+        params,
         query,
         body: new JsonBody(rawBody.toString()),
         rawBody,
@@ -233,6 +234,10 @@ function acceptsJson(accept: string | null): boolean {
 function headerOf(request: FastifyRequest, name: string): string | null {
   const value = request.headers[name]
   return Array.isArray(value) ? (value[0] ?? null) : (value ?? null)
+}
+
+function paramsOf(request: FastifyRequest): RestRequest['params'] {
+  return request.params as RestRequest['params']
 }
 
 function pathOf(request: FastifyRequest): string {

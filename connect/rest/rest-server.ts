@@ -39,6 +39,12 @@ export interface RestServerOptions {
   readonly unref?: boolean
   /** Enables the Host check, with these extra names. Default: any Host is served, as in Kafka. */
   readonly allowedHosts?: readonly string[]
+  /** Serves only the requests between workers, for several herders, instead of the public API. */
+  readonly internal?: {
+    /** Precedes every path, such as `/:source/:target`. */
+    readonly prefix: string
+    readonly herder: RestAppOptions['herder']
+  }
 }
 
 /** Kafka Connect's REST API on the `listeners` of a worker, and on its `admin.listeners`. */
@@ -67,7 +73,11 @@ export class RestServer implements RestApi {
     if (emit !== undefined) this.#log = createWorkerLogger(emit, null, null, LOGGER)
     const { config } = worker
     const hasAdmin = config.value('admin.listeners') !== null
-    const main = [...mainRoutes(worker), ...(hasAdmin ? [] : loggerRoutes)]
+    const { internal } = this.#options
+    const main =
+      internal === undefined
+        ? [...mainRoutes(worker), ...(hasAdmin ? [] : loggerRoutes)]
+        : internalRoutes.map((route) => ({ ...route, path: internal.prefix + route.path }))
     try {
       const listeners: Listener[] = []
       for (const text of config.list('listeners')) {
@@ -164,7 +174,7 @@ export class RestServer implements RestApi {
     return {
       routes,
       hosts: { bindHost: host, allowedHosts },
-      herder: () => this.#herder,
+      herder: this.#options.internal?.herder ?? (() => this.#herder),
       admit: (socket, proceed) => {
         if (this.#held === null) proceed()
         else this.#held.push({ socket, proceed })

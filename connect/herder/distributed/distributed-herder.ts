@@ -5,7 +5,7 @@ import { withNulls } from '../../config/null-values.ts'
 import type { DistributedChecks } from '../../config/validation-context.ts'
 import { ConnectError, ForwardError, REBALANCE_EXPECTED, RequestError } from '../../api/errors.ts'
 import type { TargetState } from '../../common/run-state.ts'
-import type { Metric } from '../../runtime/metrics/metric.ts'
+import type { Metric } from '../../api/metric.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
@@ -93,6 +93,11 @@ export class DistributedHerder extends AbstractHerder implements Herder {
 
   get isLeader(): boolean {
     return this.#components.writes.isLeader
+  }
+
+  /** The connector's config as last read from the config topic. Unlike `info`, it never waits. */
+  storedConfig(name: string): Properties | null {
+    return this.configs.state().connectors.get(name)?.properties ?? null
   }
 
   override metrics(): readonly Metric[] {

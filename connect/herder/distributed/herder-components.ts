@@ -36,6 +36,8 @@ export interface DistributedHerderOptions extends HerderOptions {
   readonly client: InterWorkerClient
   /** This worker's advertised REST URL, with a trailing slash. */
   readonly url: string
+  /** Called after each rebalance. */
+  readonly onRebalanced?: (() => void) | undefined
 }
 
 export interface HerderHooks {
@@ -166,7 +168,10 @@ export class HerderComponents {
       unsyncBackoffMs: worker.config.int('worker.unsync.backoff.ms'),
       maxDelayMs: worker.config.int('scheduled.rebalance.max.delay.ms'),
       sampling: samplingOf(worker),
-      onJoined: () => duties.onJoined(),
+      onJoined: () => {
+        duties.onJoined()
+        this.#options.onRebalanced?.()
+      },
       flushStatuses: () => statuses.flush(),
       lead: async () => {
         const { joined } = this.loop

@@ -1,0 +1,137 @@
+import { Command } from 'commander'
+import { readPropertiesFile, type Properties, type WorkerEvent } from '../../connect/index.ts'
+import { bundle } from '../../connectors/index.ts'
+import {
+  flowName,
+  startMirrorMaker,
+  type Flow,
+  type MirrorMaker,
+} from '../../mirror/maker/mirror-maker.ts'
+import { KafketteError } from '../../src/base/errors.ts'
+import { Redactor } from '../../src/base/redaction.ts'
+import { runUntilStopped } from '../connect/run-until-stopped.ts'
+import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
+import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { workerLogging, workerPorts } from '../connect/worker-output.ts'
+import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import type { MetricsFlags } from '../metrics-flags.ts'
+import { printError } from '../print-problem.ts'
+import { listenForShutdown } from '../shutdown.ts'
+
+/** The exit codes of Kafka's connect-mirror-maker.sh. */
+const USAGE = 1
+const STARTUP_FAILED = 2
+
+const NAME = 'connect-mirror-maker'
+const USAGE_TEXT = `usage: kafkette ${NAME} mm2.properties [--clusters ALIAS ...]`
+
+interface Flags extends LogFlags, MetricsFlags {
+  readonly clusters?: readonly string[]
+}
+
+export function connectMirrorMakerCommand(): Command {
+  const command = new Command(NAME)
+    .description('Mirror topics and group offsets between clusters with MirrorMaker 2.')
+    .usage('mm2.properties [options]')
+    .argument('[files...]', 'mm2.properties')
+    .option('--clusters <aliases...>', 'run only the flows into these clusters')
+    .addOption(logLevelOption('info'))
+    .addOption(logFormatOption())
+    .allowUnknownOption()
+  return addMetricsOptions(command).addHelpText('after', EXAMPLES).action(run)
+}
+
+const EXAMPLES = `
+Example mm2.properties:
+  clusters = primary, backup
+  primary.bootstrap.servers = localhost:9092
+  backup.bootstrap.servers = localhost:9192
+  primary->backup.enabled = true
+
+Exit codes: 0 clean shutdown, 1 usage error, 2 failed to start.`
+
+async function run(files: readonly string[], flags: Flags): Promise<void> {
+  const [file] = files
+  const problem = usageProblem(files)
+  if (file === undefined || problem !== null) {
+    if (problem !== null) printError(problem)
+    process.stderr.write(`${USAGE_TEXT}\n`)
+    process.exitCode = USAGE
+    return
+  }
+  const redactor = new Redactor()
+  logUncaughtErrors(redactor)
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
+  const metrics = new WorkerMetricsServer()
+  let maker: MirrorMaker | null = null
+  // A signal during startup exits immediately.
+  void stop.requested.then(() => (maker === null ? process.exit() : undefined))
+  try {
+    const properties = readPropertiesFile(file)
+    await metrics.listen(flags)
+    maker = await start(properties, flags, redactor)
+  } catch (error) {
+    await metrics.close()
+    if (!(error instanceof KafketteError)) throw error
+    printError(error.message)
+    stop.release()
+    process.exitCode = STARTUP_FAILED
+    return
+  }
+  metrics.attach(maker)
+  await runUntilStopped(maker, `${readyText(maker)}${metrics.readyText}`, stop.requested)
+}
+
+function usageProblem(files: readonly string[]): string | null {
+  const option = files.find((file) => file.startsWith('-'))
+  if (option !== undefined) {
+    return unknownOptionMessage(NAME, option, { file: 'mm2.properties', options: ['--clusters'] })
+  }
+  return files.length > 1 ? `expected one properties file, found ${files.length}` : null
+}
+
+function start(properties: Properties, flags: Flags, redactor: Redactor): Promise<MirrorMaker> {
+  const { logLevel, onEvent } = workerLogging(flags)
+  const log = (event: WorkerEvent, flow: Flow | null): void =>
+    onEvent(flow === null ? event : { ...event, message: `[${flowName(flow)}] ${event.message}` })
+  return startMirrorMaker({
+    properties,
+    clusters: (flags.clusters ?? [])
+      .flatMap((list) => list.split(','))
+      .filter((alias) => alias !== ''),
+    ports: (flow) =>
+      workerPorts(flags, (message) =>
+        redactor.redact(`[${flowName(flow)}] ${withAlias(message, properties, flow)}`),
+      ),
+    unreachable: 'retry',
+    bundled: bundle,
+    redactor,
+    logLevel,
+    onEvent: log,
+  })
+}
+
+/** A client's warning has only the broker's address. */
+function withAlias(message: string, properties: Properties, { source, target }: Flow): string {
+  const words = message.split(' ')
+  const alias = [source, target].find((each) =>
+    properties[`${each}.bootstrap.servers`]
+      ?.split(',')
+      .some((server) => words.includes(server.trim())),
+  )
+  return alias === undefined ? message : `cluster "${alias}": ${message}`
+}
+
+function readyText({ flows, url }: MirrorMaker): string {
+  const running = flows.filter(({ herder }) => herder !== null)
+  const groups = {
+    mirroring: running.filter(({ isEnabled }) => isEnabled),
+    'heartbeats only': running.filter(({ isEnabled }) => !isEnabled),
+    'waiting for the target': flows.filter(({ herder }) => herder === null),
+  }
+  const parts = Object.entries(groups)
+    .filter(([, members]) => members.length > 0)
+    .map(([label, members]) => `${label}: ${members.map(flowName).join(', ')}  `)
+  return parts.join('') + (url === null ? '' : `internal REST at ${url}  `)
+}

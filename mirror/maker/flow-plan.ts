@@ -1,0 +1,160 @@
+import type { Config } from '../../src/base/config-def.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import type { Properties } from '../../connect/api/plugin-types.ts'
+import { parseDistributedConfig } from '../../connect/config/worker-config.ts'
+import { internalClientSettings } from '../../connect/store/internal-clients.ts'
+import { clientSettings, type Side } from '../client-settings.ts'
+import { offsetSyncsLocation, policyOf } from '../flow.ts'
+import { HEARTBEATS_TOPIC } from '../replication-policy.ts'
+import {
+  checkpointSettings,
+  heartbeatSettings,
+  sourceSettings,
+  type CheckpointValues,
+  type HeartbeatValues,
+  type SourceValues,
+} from '../settings.ts'
+import type { FactorUse } from './cluster-probe.ts'
+import { connectorConfig, workerConfig, type ConnectorName } from './flow-configs.ts'
+import { booleanSetting, flowName, type Flow } from './flows.ts'
+
+/** What a flow needs from one of its clusters. */
+export interface ClusterNeeds {
+  readonly admin: Properties
+  readonly factors: readonly FactorUse[]
+}
+
+/** A flow's validated configs. They keep their config provider references. */
+export interface FlowPlan extends Flow {
+  readonly isEnabled: boolean
+  readonly worker: Properties
+  /** Null for a connector that the settings turn off, and whose validation would therefore fail. */
+  readonly connectors: Readonly<Record<ConnectorName, Properties | null>>
+  readonly configTopic: string
+  /** Null if the flow writes no offset syncs. */
+  readonly offsetSyncs: { readonly cluster: string; readonly topic: string } | null
+  readonly adminTimeoutMs: number
+  readonly onTarget: ClusterNeeds
+  /** Null if the flow only emits heartbeats, which needs no source cluster. */
+  readonly onSource: ClusterNeeds | null
+  readonly warnings: readonly string[]
+}
+
+interface ConnectorValues {
+  readonly source: SourceValues
+  readonly heartbeat: HeartbeatValues
+  readonly checkpoint: CheckpointValues | null
+}
+
+/** `resolved` is `properties` with the values of config providers. Throws `ConfigError`. */
+export function planFlow(properties: Properties, resolved: Properties, flow: Flow): FlowPlan {
+  const worker = workerConfig(resolved, flow)
+  const connector = connectorConfig(resolved, flow, 'MirrorSourceConnector')
+  const targetAdmin = internalClientSettings('admin', worker, 'probe')
+  const sourceAdmin = clientSettings(connector, 'source', 'admin')
+  const isEnabled = booleanSetting(connector, 'enabled', false)
+  requireServers(targetAdmin, flow.target)
+  if (isEnabled) requireServers(sourceAdmin, flow.source)
+  // The worker repeats this validation when it starts, and reports the warnings then.
+  const storage = inFlow(
+    flow,
+    () => parseDistributedConfig(worker, { emit: () => undefined }).config,
+  )
+  const values = inFlow(flow, () => readConnectors(connector, isEnabled))
+  const syncs =
+    isEnabled && values.source['emit.offset-syncs.enabled']
+      ? offsetSyncsLocation(values.source)
+      : null
+  const factors = [...storageFactors(storage), ...connectorFactors(values, syncs)]
+  const factorsOn = (side: Side): readonly FactorUse[] => factors.filter((use) => use.side === side)
+  const configOf = (name: ConnectorName): Properties => connectorConfig(properties, flow, name)
+  const isSyncIgnored =
+    values.checkpoint === null && booleanSetting(connector, 'sync.group.offsets.enabled', false)
+  return {
+    ...flow,
+    isEnabled,
+    worker: workerConfig(properties, flow),
+    connectors: {
+      MirrorSourceConnector: configOf('MirrorSourceConnector'),
+      MirrorHeartbeatConnector: configOf('MirrorHeartbeatConnector'),
+      MirrorCheckpointConnector: values.checkpoint && configOf('MirrorCheckpointConnector'),
+    },
+    configTopic: storage.string('config.storage.topic'),
+    offsetSyncs: syncs && { cluster: flow[syncs.side], topic: syncs.topic },
+    adminTimeoutMs: values.source['admin.timeout.ms'],
+    onTarget: { admin: targetAdmin, factors: factorsOn('target') },
+    onSource: isEnabled ? { admin: sourceAdmin, factors: factorsOn('source') } : null,
+    warnings: isSyncIgnored
+      ? ['sync.group.offsets.enabled has no effect while checkpoints or offset syncs are disabled']
+      : [],
+  }
+}
+
+/** Opposite flows with different `offset-syncs.topic.location` settings use the same topic. */
+export function findSharedOffsetSyncs(plans: readonly FlowPlan[]): readonly string[] {
+  const places = Map.groupBy(plans, ({ offsetSyncs }) =>
+    offsetSyncs === null ? null : `${offsetSyncs.topic} on cluster "${offsetSyncs.cluster}"`,
+  )
+  return [...places]
+    .filter(([place, users]) => place !== null && users.length > 1)
+    .map(
+      ([place, users]) =>
+        `${users.map(flowName).join(' and ')} share ${place}, so offsets are translated wrongly for topics that have the same name on both clusters. Give both flows the same offset-syncs.topic.location`,
+    )
+}
+
+function inFlow<T>(flow: Flow, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    throw new ConfigError(`${flowName(flow)}: ${error.message}`)
+  }
+}
+
+function requireServers(admin: Properties, alias: string): void {
+  if ((admin['bootstrap.servers'] ?? '').trim() !== '') return
+  throw new ConfigError(`Cluster "${alias}" has no address. Set ${alias}.bootstrap.servers.`)
+}
+
+function readConnectors(config: Properties, isEnabled: boolean): ConnectorValues {
+  const hasCheckpoints = ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'].every((name) =>
+    booleanSetting(config, name, true),
+  )
+  return {
+    source: sourceSettings.read(config),
+    heartbeat: heartbeatSettings.read(config),
+    checkpoint: hasCheckpoints || !isEnabled ? checkpointSettings.read(config) : null,
+  }
+}
+
+type PlacedFactor = FactorUse & { readonly side: Side }
+
+function storageFactors(worker: Config): readonly PlacedFactor[] {
+  return ['config', 'offset', 'status'].map((storage) => {
+    const setting = `${storage}.storage.replication.factor`
+    const topic = worker.string(`${storage}.storage.topic`)
+    return { side: 'target', setting, factor: worker.int(setting), topic }
+  })
+}
+
+function connectorFactors(
+  { source, heartbeat, checkpoint }: ConnectorValues,
+  syncs: { readonly side: Side; readonly topic: string } | null,
+): readonly PlacedFactor[] {
+  const all = { ...checkpoint, ...heartbeat, ...source }
+  const alias = source['source.cluster.alias']
+  const topics = {
+    // Any name of a topic that does not exist will do.
+    'replication.factor': source.enabled && `${alias}.replication-factor-check`,
+    'offset-syncs.topic.replication.factor': syncs?.topic ?? false,
+    'checkpoints.topic.replication.factor':
+      source.enabled && checkpoint !== null && policyOf(source).checkpointsTopic(alias),
+    'heartbeats.topic.replication.factor': heartbeat['emit.heartbeats.enabled'] && HEARTBEATS_TOPIC,
+  } as const
+  return (Object.keys(topics) as (keyof typeof topics)[]).flatMap((setting) => {
+    const topic = topics[setting]
+    const side = topic === syncs?.topic ? syncs.side : 'target'
+    return topic === false ? [] : [{ side, setting, factor: all[setting] ?? -1, topic }]
+  })
+}

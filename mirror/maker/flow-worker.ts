@@ -1,0 +1,187 @@
+import { isDeepStrictEqual } from 'node:util'
+import { messageOf } from '../../src/base/errors.ts'
+import type { ClientPorts } from '../../src/client/index.ts'
+import { ConnectError, ForwardError } from '../../connect/api/errors.ts'
+import type { Properties } from '../../connect/api/plugin-types.ts'
+import type { WorkerLogger } from '../../connect/common/worker-event.ts'
+import {
+  startDistributed,
+  type DistributedWorker,
+  type StartDistributedOptions,
+} from '../../connect/main/start-distributed.ts'
+import type { Metric } from '../../connect/api/metric.ts'
+import { sleep } from '../../connect/runtime/waiting.ts'
+import { ClusterProbe } from './cluster-probe.ts'
+import { CONNECTOR_NAMES } from './flow-configs.ts'
+import type { FlowPlan } from './flow-plan.ts'
+import { flowName, type Flow } from './flows.ts'
+import { checkFactors } from './replication-factors.ts'
+
+const RETRY_MS = 5000
+
+export type FlowHerder = DistributedWorker['herder']
+
+/** A flow on one node of a dedicated MirrorMaker cluster. */
+export interface MirrorFlow extends Flow {
+  /** False if the flow only emits heartbeats. */
+  readonly isEnabled: boolean
+  /** The config of the flow's MirrorSourceConnector, with its config provider references. */
+  readonly connectorConfig: Properties
+  /** Null while the flow waits for its target cluster, and after the node has stopped. */
+  readonly herder: FlowHerder | null
+}
+
+/** Runs the distributed worker of one flow, and writes the connector configs while it leads. */
+export class FlowWorker implements MirrorFlow {
+  readonly source: string
+  readonly target: string
+  readonly isEnabled: boolean
+  readonly connectorConfig: Properties
+  readonly plan: FlowPlan
+  readonly ports: ClientPorts
+  readonly log: WorkerLogger
+  readonly #options: Omit<StartDistributedOptions, 'workerProperties'>
+  readonly #stopping = new AbortController()
+  #worker: DistributedWorker | null = null
+  #probe: ClusterProbe | null = null
+  #wasLeader = false
+  #lateStart: Promise<void> = Promise.resolve()
+
+  constructor(
+    plan: FlowPlan,
+    options: Omit<StartDistributedOptions, 'workerProperties'>,
+    log: WorkerLogger,
+  ) {
+    this.source = plan.source
+    this.target = plan.target
+    this.isEnabled = plan.isEnabled
+    this.connectorConfig = plan.connectors.MirrorSourceConnector ?? {}
+    this.plan = plan
+    this.ports = options.ports
+    this.log = log
+    this.#options = options
+  }
+
+  get herder(): FlowHerder | null {
+    return this.#worker?.herder ?? null
+  }
+
+  /** The tag tells apart the flows' workers and connectors, which have the same names. */
+  metrics(): readonly Metric[] {
+    const flow = flowName(this)
+    return (this.herder?.metrics() ?? []).map((metric) =>
+      'source' in metric.tags ? metric : { ...metric, tags: { flow, ...metric.tags } },
+    )
+  }
+
+  /** Resolves when the worker has joined and, if it leads, has written the connector configs. */
+  async start(): Promise<void> {
+    try {
+      const worker = await startDistributed({
+        ...this.#options,
+        workerProperties: this.plan.worker,
+        onRebalanced: () => this.#onRebalanced(),
+      })
+      this.#worker = worker
+      this.#wasLeader = worker.herder.isLeader
+      if (this.#wasLeader) await this.#writeConfigs(worker.herder)
+    } catch (error) {
+      await this.#stopWorker()
+      const text = `${flowName(this)} cannot start on cluster "${this.target}": ${messageOf(error)}`
+      throw new ConnectError(text, { cause: error })
+    }
+  }
+
+  /** Starts in the background once the target cluster responds. Failures are logged and retried. */
+  startWhenReachable(): void {
+    this.#lateStart = this.#retry(async () => {
+      const probe = new ClusterProbe(this.target, this.plan.onTarget.admin, this.ports)
+      this.#probe = probe
+      try {
+        await probe.settled
+        await checkFactors([{ flow: this, probe, factors: this.plan.onTarget.factors }])
+      } finally {
+        await probe.close()
+      }
+      if (this.#stopping.signal.aborted) return
+      await this.start()
+      this.log.emit(
+        'warning',
+        'info',
+        `Cluster "${this.target}" is reachable; the flow has started`,
+      )
+    })
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#probe?.close()
+    await this.#lateStart
+    await this.#stopWorker()
+  }
+
+  /** Call this after killing the ports. */
+  kill(): void {
+    this.#stopping.abort()
+    this.#lateStart = Promise.resolve()
+    this.#worker?.killPlugins()
+    this.#worker = null
+  }
+
+  async #stopWorker(): Promise<void> {
+    const worker = this.#worker
+    await worker?.stop()
+    worker?.killPlugins()
+    this.#worker = null
+  }
+
+  #onRebalanced(): void {
+    const { herder } = this
+    // `start` handles the first rebalance.
+    if (herder === null || herder.isLeader === this.#wasLeader) return
+    this.#wasLeader = herder.isLeader
+    if (herder.isLeader) void this.#retry(() => this.#writeConfigs(herder))
+  }
+
+  async #writeConfigs(herder: FlowHerder): Promise<void> {
+    // Concurrent writes usually share one rebalance.
+    const writes = CONNECTOR_NAMES.map(async (name) => {
+      const wanted = this.plan.connectors[name]
+      if (isDeepStrictEqual(herder.storedConfig(name), wanted)) return
+      try {
+        if (wanted === null) await herder.remove(name)
+        else await herder.put(name, wanted, { replaces: true, target: null })
+      } catch (error) {
+        // Another node has become the leader, and writes its own configs.
+        if (error instanceof ForwardError) return
+        throw new ConnectError(`Cannot configure ${name}: ${validationErrorsOf(error)}`, {
+          cause: error,
+        })
+      }
+    })
+    await Promise.all(writes)
+  }
+
+  async #retry(attempt: () => Promise<void>): Promise<void> {
+    const { signal } = this.#stopping
+    let reported = ''
+    while (!signal.aborted) {
+      try {
+        return await attempt()
+      } catch (error) {
+        const message = messageOf(error)
+        if (message !== reported && !this.#stopping.signal.aborted) {
+          this.log.emit('warning', 'error', `${message} (retrying every ${RETRY_MS / 1000} s)`)
+        }
+        reported = message
+      }
+      await sleep(this.ports.clock, RETRY_MS, signal)
+    }
+  }
+}
+
+/** Drops the first and last line of a validation failure. The last refers to the REST API. */
+function validationErrorsOf(error: unknown): string {
+  const lines = messageOf(error).split('\n')
+  return lines.length > 2 ? lines.slice(1, -1).join('; ') : messageOf(error)
+}
