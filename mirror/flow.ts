@@ -66,6 +66,13 @@ export function checkpointIntervalMs(values: CheckpointValues): number | null {
   return intervalMs(values['emit.checkpoints.enabled'], values['emit.checkpoints.interval.seconds'])
 }
 
+export function groupSyncIntervalMs(values: CheckpointValues): number | null {
+  return intervalMs(
+    values['sync.group.offsets.enabled'],
+    values['sync.group.offsets.interval.seconds'],
+  )
+}
+
 /** Deals the items out in turn, to at most `maxTasks` tasks. */
 export function spread<T>(items: readonly T[], maxTasks: number): readonly (readonly T[])[] {
   return [...Map.groupBy(items, (_, index) => index % maxTasks).values()]

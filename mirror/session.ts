@@ -2,8 +2,9 @@ import type { ConnectorContext, Properties } from '../connect/api/plugin-types.t
 import { settlesWithin, sleep } from '../connect/runtime/waiting.ts'
 import { setBounded } from '../src/base/bounded-map.ts'
 import { ConnectionError, isError, messageOf, TimeoutError } from '../src/base/errors.ts'
-import { isRetriableError } from '../src/client/index.ts'
+import { isRetriableError, type ClientPorts } from '../src/client/index.ts'
 import type { Clock } from '../src/ports/clock.ts'
+import type { Network } from '../src/ports/network.ts'
 import { NodeClock } from '../src/real/node-clock.ts'
 import { NodeNetwork } from '../src/real/node-network.ts'
 import { NodeRandom } from '../src/real/node-random.ts'
@@ -15,6 +16,11 @@ const START_WAIT_MS = 3000
 const RETRY_MS = 5000
 const REPEAT_WARNING_MS = 600_000
 const MAX_WARNINGS = 1000
+
+/** A worker's ports. The fixture adds a network that it can cut without affecting the target. */
+export interface MirrorPorts extends ClientPorts {
+  readonly sourceNetwork?: Network
+}
 
 type Context = Pick<ConnectorContext, 'ports' | 'warn'>
 
@@ -29,7 +35,7 @@ export class Session {
   readonly #warnedAtMs = new Map<string, number>()
 
   constructor(properties: Properties, values: CommonValues, context: Context) {
-    const ports = context.ports ?? {
+    const ports: MirrorPorts = context.ports ?? {
       clock: new NodeClock(),
       network: new NodeNetwork(),
       random: new NodeRandom(),
@@ -42,7 +48,11 @@ export class Session {
     }
     this.#context = context
     this.clock = ports.clock.steady
-    this.source = new ClusterClients({ ...options, side: 'source' })
+    this.source = new ClusterClients({
+      ...options,
+      side: 'source',
+      ports: { ...ports, network: ports.sourceNetwork ?? ports.network },
+    })
     this.target = new ClusterClients({ ...options, side: 'target' })
   }
 

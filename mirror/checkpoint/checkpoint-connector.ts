@@ -18,31 +18,20 @@ export class MirrorCheckpointConnector extends SessionUser implements TaskPlanne
       return context.warn('sync.group.offsets.enabled has no effect without checkpoints')
     }
     const session = this.openSession(properties, values, context)
-    const groups = new SourceGroups(session.source, values)
-    const find = async (): Promise<readonly string[]> => {
-      const found = await groups.find()
-      // The task config is a comma-separated list, which Java's tasks also trim.
-      const isListable = (group: string): boolean => !group.includes(',') && group === group.trim()
-      for (const group of found.filter((each) => !isListable(each))) {
-        session.warn(
-          `Group "${group}" gets no checkpoints, because its ID has a comma or surrounding spaces`,
-        )
-      }
-      return found.filter(isListable)
-    }
+    const groups = new SourceGroups(session.source, values, (message) => session.warn(message))
     this.#properties = properties
     await session.start(context, async () => {
       const topic = policyOf(values).checkpointsTopic(session.source.alias)
       const setting = 'checkpoints.topic.replication.factor'
       await session.target.ensureInternalTopic(topic, values[setting], setting)
-      this.#groups = await find()
+      this.#groups = await groups.find()
       const refreshMs = intervalMs(
         values['refresh.groups.enabled'],
         values['refresh.groups.interval.seconds'],
       )
       session.repeat(refreshMs, refreshMs, async () => {
         const before = this.#groups.join(',')
-        this.#groups = await find()
+        this.#groups = await groups.find()
         if (this.#groups.join(',') !== before) context.requestTaskReconfiguration()
       })
     })

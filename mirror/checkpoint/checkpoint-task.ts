@@ -8,7 +8,7 @@ import { metricsOf, type Metric } from '../../connect/api/metric.ts'
 import { sleep, unlessAborted } from '../../connect/runtime/waiting.ts'
 import { present } from '../../src/base/assert.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import { checkpointIntervalMs, intervalMs } from '../flow.ts'
+import { checkpointIntervalMs, groupSyncIntervalMs } from '../flow.ts'
 import { forEach } from '../for-each.ts'
 import { internalRecord } from '../internal-record.ts'
 import { LatencyStat } from '../latency-stat.ts'
@@ -61,10 +61,7 @@ export class MirrorCheckpointTask extends SessionUser implements SourceTask {
       signal: context.signal,
       intervalMs: checkpointIntervalMs(values) ?? Infinity,
     }
-    const syncMs = intervalMs(
-      values['sync.group.offsets.enabled'],
-      values['sync.group.offsets.interval.seconds'],
-    )
+    const syncMs = groupSyncIntervalMs(values)
     session.repeat(syncMs, syncMs, () =>
       forEach([...this.#groups], async ([group, progress]) => {
         const { readAtMs } = progress

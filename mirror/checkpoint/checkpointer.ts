@@ -28,7 +28,9 @@ export class Checkpointer {
     this.#values = values
     this.#groups = groups
     this.#policy = policyOf(values)
-    this.#sourceGroups = new SourceGroups(session.source, values)
+    this.#sourceGroups = new SourceGroups(session.source, values, (message) =>
+      session.warn(message),
+    )
     this.topic = this.#policy.checkpointsTopic(session.source.alias)
   }
 

@@ -7,10 +7,12 @@ import type { CheckpointValues } from '../settings.ts'
 /** Reads the consumer groups of the source cluster through a flow's filters. */
 export class SourceGroups {
   readonly #source: ClusterClients
+  readonly #warn: (message: string) => void
   readonly #isGroupSelected: (group: string) => boolean
   readonly #isTopicSelected: (topic: string) => boolean
 
-  constructor(source: ClusterClients, values: CheckpointValues) {
+  constructor(source: ClusterClients, values: CheckpointValues, warn: (message: string) => void) {
+    this.#warn = warn
     this.#source = source
     this.#isGroupSelected = nameFilter(values.groups, values['groups.exclude'])
     this.#isTopicSelected = nameFilter(values.topics, values['topics.exclude'])
@@ -26,7 +28,13 @@ export class SourceGroups {
       .filter(this.#isGroupSelected)
     const found = new Set<string>()
     await forEach(candidates, async (group) => {
-      if ((await this.offsets(group)).length > 0) found.add(group)
+      if ((await this.offsets(group)).length === 0) return
+      // A task config lists its groups with commas, and Java's tasks trim each of them.
+      if (!group.includes(',') && group === group.trim()) found.add(group)
+      else
+        this.#warn(
+          `Group "${group}" gets no checkpoints, because its ID has a comma or surrounding spaces`,
+        )
     })
     return [...found].sort()
   }

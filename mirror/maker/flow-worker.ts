@@ -29,6 +29,12 @@ export interface MirrorFlow extends Flow {
   readonly connectorConfig: Properties
   /** Null while the flow waits for its target cluster, and after the node has stopped. */
   readonly herder: FlowHerder | null
+  /** The names of the connectors that the flow runs. */
+  readonly connectors: readonly string[]
+  /** Stops only this flow. */
+  stop(): Promise<void>
+  /** Call this after killing the flow's ports. */
+  kill(): void
 }
 
 /** Runs the distributed worker of one flow, and writes the connector configs while it leads. */
@@ -60,6 +66,10 @@ export class FlowWorker implements MirrorFlow {
     this.ports = options.ports
     this.log = log
     this.#options = options
+  }
+
+  get connectors(): readonly string[] {
+    return CONNECTOR_NAMES.filter((name) => this.plan.connectors[name] !== null)
   }
 
   get herder(): FlowHerder | null {

@@ -71,6 +71,8 @@ export class MirroredPartition implements TopicPartition {
 
   /** `unread` is the distance from the position to the last fetched high watermark. */
   metrics(unread: number | null, nowMs: number): Readonly<Record<string, number>> {
+    const replicated = this.#inFlight === 0 ? this.position : this.#acknowledgedOffset + 1
+    const { settledOffset = -1, upstreamOffset = -1 } = this.syncState ?? {}
     return {
       'record-count': this.#records.total,
       'record-rate': this.#records.perSecond(nowMs),
@@ -78,7 +80,8 @@ export class MirroredPartition implements TopicPartition {
       'byte-rate': this.#bytes.perSecond(nowMs),
       ...this.#age.values('record-age-ms', nowMs),
       ...this.#latency.values('replication-latency-ms', nowMs),
-      'replicated-offset': this.#inFlight === 0 ? this.position : this.#acknowledgedOffset + 1,
+      'replicated-offset': replicated,
+      'synced-offset': settledOffset === upstreamOffset ? replicated : settledOffset + 1,
       'replication-offset-lag': (unread ?? Number.NaN) + this.#inFlight,
     }
   }

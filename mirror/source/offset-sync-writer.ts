@@ -14,6 +14,8 @@ export interface SyncState extends TopicPartition {
   downstreamOffset: number
   /** The downstream offset of the last sync, or -1 before the first one. */
   syncedOffset: number
+  /** The upstream offset of the last sync that is no longer in flight, or -1. */
+  settledOffset: number
 }
 
 /** Decides which replicated records get an offset sync, and limits the syncs in flight. */
@@ -33,13 +35,15 @@ export class OffsetSyncWriter {
     this.#send = send
   }
 
-  /** The syncs that are in flight, or will be sent at the next `flush`. */
-  get unacknowledged(): number {
-    return this.#inFlight + this.#pending.size + this.#states.filter(isDelayed).length
-  }
-
   track({ topic, partition }: TopicPartition): SyncState {
-    const state = { topic, partition, upstreamOffset: -1, downstreamOffset: -1, syncedOffset: -1 }
+    const state = {
+      topic,
+      partition,
+      upstreamOffset: -1,
+      downstreamOffset: -1,
+      syncedOffset: -1,
+      settledOffset: -1,
+    }
     this.#states.push(state)
     return state
   }
@@ -83,6 +87,7 @@ export class OffsetSyncWriter {
       this.#inFlight += 1
       this.#send(sync, () => {
         this.#inFlight -= 1
+        state.settledOffset = sync.upstreamOffset
         this.#drain()
         if (this.#inFlight === 0) this.#onIdle?.()
       })

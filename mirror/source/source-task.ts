@@ -61,7 +61,9 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
       this.#bySourcePartition.set(partition.sourcePartition, partition)
       // The stored offset is that of the last copied record. Without one, auto.offset.reset applies.
       const stored = Number(context.offset(partition.sourcePartition)?.['offset'] ?? -1)
-      if (stored >= 0) consumer.seek(each, stored + 1)
+      if (stored < 0) continue
+      partition.position = stored + 1
+      consumer.seek(each, partition.position)
     }
     context.signal.addEventListener('abort', () => consumer.wakeup())
     this.#started = {
@@ -117,23 +119,16 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
 
   metrics(): readonly Metric[] {
     if (this.#started === null) return []
-    const { session, consumer, syncs, context } = this.#started
+    const { session, consumer } = this.#started
     const flow = { source: session.source.alias, target: session.target.alias }
     const nowMs = session.clock.wallMs()
-    return [
-      ...metricsOf(
+    return [...this.#byKey.values()].flatMap((each) =>
+      metricsOf(
         'MirrorSourceConnector',
-        { ...flow, task: String(context.task) },
-        { 'pending-offset-syncs': syncs?.unacknowledged ?? 0 },
+        { ...flow, topic: each.remoteTopic, partition: String(each.partition) },
+        each.metrics(consumer.currentLag(each), nowMs),
       ),
-      ...[...this.#byKey.values()].flatMap((each) =>
-        metricsOf(
-          'MirrorSourceConnector',
-          { ...flow, topic: each.remoteTopic, partition: String(each.partition) },
-          each.metrics(consumer.currentLag(each), nowMs),
-        ),
-      ),
-    ]
+    )
   }
 
   override async stop(): Promise<void> {
