@@ -16,9 +16,10 @@ COPY --chmod=755 docker/*.sh /opt/kafkette/
 RUN mkdir -p /opt/kafka/bin \
     && for tool in acls broker-api-versions client-metrics cluster configs console-consumer \
         console-producer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
-        features get-offsets groups leader-election log-dirs metadata-quorum producer-perf-test \
-        reassign-partitions share-groups storage topics \
-        transactions; do ln -s /opt/kafkette/kafka-tool.sh "/opt/kafka/bin/kafka-$tool.sh"; done
+        features get-offsets groups leader-election log-dirs metadata-quorum mirror-maker \
+        producer-perf-test reassign-partitions share-groups storage topics \
+        transactions; do ln -s /opt/kafkette/kafka-tool.sh "/opt/kafka/bin/kafka-$tool.sh"; done \
+    && ln -s /opt/kafkette/kafka-tool.sh /opt/kafka/bin/connect-mirror-maker.sh
 USER node
 WORKDIR /home/node
 # Brokers from 9092 on, and the control API: POST http://localhost:8080/brokers/1/kill

@@ -31,8 +31,6 @@ export interface FlowPlan extends Flow {
   /** Null for a connector that the settings turn off, and whose validation would therefore fail. */
   readonly connectors: Readonly<Record<ConnectorName, Properties | null>>
   readonly configTopic: string
-  /** Null if the flow writes no offset syncs. */
-  readonly offsetSyncs: { readonly cluster: string; readonly topic: string } | null
   readonly adminTimeoutMs: number
   readonly onTarget: ClusterNeeds
   /** Null if the flow only emits heartbeats, which needs no source cluster. */
@@ -80,7 +78,6 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
       MirrorCheckpointConnector: values.checkpoint && configOf('MirrorCheckpointConnector'),
     },
     configTopic: storage.string('config.storage.topic'),
-    offsetSyncs: syncs && { cluster: flow[syncs.side], topic: syncs.topic },
     adminTimeoutMs: values.source['admin.timeout.ms'],
     onTarget: { admin: targetAdmin, factors: factorsOn('target') },
     onSource: isEnabled ? { admin: sourceAdmin, factors: factorsOn('source') } : null,
@@ -88,19 +85,6 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
       ? ['sync.group.offsets.enabled has no effect while checkpoints or offset syncs are disabled']
       : [],
   }
-}
-
-/** Opposite flows with different `offset-syncs.topic.location` settings use the same topic. */
-export function findSharedOffsetSyncs(plans: readonly FlowPlan[]): readonly string[] {
-  const places = Map.groupBy(plans, ({ offsetSyncs }) =>
-    offsetSyncs === null ? null : `${offsetSyncs.topic} on cluster "${offsetSyncs.cluster}"`,
-  )
-  return [...places]
-    .filter(([place, users]) => place !== null && users.length > 1)
-    .map(
-      ([place, users]) =>
-        `${users.map(flowName).join(' and ')} share ${place}, so offsets are translated wrongly for topics that have the same name on both clusters. Give both flows the same offset-syncs.topic.location`,
-    )
 }
 
 function inFlow<T>(flow: Flow, read: () => T): T {

@@ -9,7 +9,8 @@ import type { LoadedPlugins } from '../../connect/main/plugin-path.ts'
 import { prepareWorker } from '../../connect/main/prepare-worker.ts'
 import { mirrorPlugins } from '../plugins.ts'
 import { checkClusters, type UnreachablePolicy } from './cluster-checks.ts'
-import { findSharedOffsetSyncs, planFlow } from './flow-plan.ts'
+import { findFlowConflicts } from './flow-conflicts.ts'
+import { planFlow } from './flow-plan.ts'
 import { FlowWorker, type MirrorFlow } from './flow-worker.ts'
 import { selectFlows, type Flow } from './flows.ts'
 import { InternalRest } from './internal-rest.ts'
@@ -85,7 +86,7 @@ async function startNode(options: MirrorMakerOptions, redactor: Redactor): Promi
   for (const { kind, message } of findUnusedSettings(resolved)) log.emit(kind, 'warn', message)
   const rest = new InternalRest(resolved, options.unref ?? false)
   const plans = selected.map((flow) => planFlow(properties, resolved, flow))
-  for (const message of findSharedOffsetSyncs(plans)) log.emit('warning', 'warn', message)
+  for (const message of findFlowConflicts(resolved)) log.emit('warning', 'warn', message)
   const flows = plans.map((plan) => {
     const flow = { source: plan.source, target: plan.target }
     const flowLog = createWorkerLogger(emitterOf(flow), null)

@@ -1,7 +1,7 @@
 // Apache ignores a key of mm2.properties silently if it is misspelled or at the wrong level.
 import { isProviderSetting } from '../../src/base/config-references.ts'
 import { nearestName } from '../../src/base/nearest-name.ts'
-import { listedNames } from '../../src/base/setting-support.ts'
+import { listedNames, settingRowOf } from '../../src/base/setting-support.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { WorkerEvent } from '../../connect/common/worker-event.ts'
@@ -85,6 +85,7 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
     const inFlow = parseFlowKey(key, aliases)
     if (inFlow !== null) return checkFlowKey(key, inFlow.name, inFlow.flow) ?? []
     const alias = leadingAlias(key, aliases)
+    if (isUnsupportedSecuritySetting(key.slice(alias === null ? 0 : alias.length + 1))) return []
     if (alias === null || TOP.has(key)) return checkTopKey(key, example, properties) ?? []
     const flow = flows.find((each) => isEnabled(each) && [each.source, each.target].includes(alias))
     return checkClusterKey(key, alias, flow ?? example) ?? []
@@ -117,9 +118,8 @@ function checkTopKey(key: string, example: Flow, properties: Properties): Unused
     return ignored(`${key} has no effect: every flow runs the same three connectors`)
   }
   if (CLUSTER.has(key)) {
-    const isForSource = !WORKER.has(key) && clientConfigDefs.consumer.keys.has(key)
-    const alias = isForSource || key.startsWith('consumer.') ? example.source : example.target
-    const name = `${alias}.${isForSource ? 'consumer.' : ''}${key}`
+    const scoped = clientScoped(key)
+    const name = `${scoped.startsWith('consumer.') ? example.source : example.target}.${scoped}`
     return ignored(`${key} has no effect at the top level. Set it for a cluster, as in ${name}`)
   }
   if (isFlowSetting(key)) {
@@ -140,6 +140,10 @@ function checkTopKey(key: string, example: Flow, properties: Properties): Unused
 
 function checkClusterKey(key: string, alias: string, example: Flow): UnusedSetting | null {
   const name = key.slice(alias.length + 1)
+  if (clientScoped(name) !== name) {
+    const text = `${key} does not apply to mirrored records. Name the client, as in ${alias}.${clientScoped(name)}`
+    return ignored(text)
+  }
   if (CLUSTER.has(name) || WORKER_FAMILY.test(name) || isProviderSetting(name)) return null
   if (isRestSetting(name) || name === INTERNAL_REST) return atTopLevel(key, name)
   if (FLOW.has(name)) {
@@ -161,6 +165,10 @@ function checkFlowKey(key: string, name: string, flow: Flow): UnusedSetting | nu
     return ignored(`${key} has no effect. Set it for a cluster, as in ${flow.source}.${name}`)
   }
   if (isRestSetting(name) || name === INTERNAL_REST) return atTopLevel(key, name)
+  if (clientScoped(name) !== name) {
+    const scoped = clientScoped(name).replace(/^producer/, 'producer.override')
+    return ignored(`${key} has no effect. Name the client, as in ${flowName(flow)}.${scoped}`)
+  }
   if (CLUSTER.has(name) || WORKER_FAMILY.test(name)) {
     const text = `${key} has no effect: ${name} is a worker setting. Set it for the target cluster, as in ${flow.target}.${name}`
     return ignored(text)
@@ -186,6 +194,18 @@ function findForgottenFlows(
   return [...new Set(forgotten)].map((name) =>
     ignored(`The settings of ${name} have no effect without ${name}.enabled=true`),
   )
+}
+
+/** The workers and connectors report these, with the reason. */
+function isUnsupportedSecuritySetting(name: string): boolean {
+  return isConnectionSetting(name) && settingRowOf('worker', name)?.support === 'unsupported'
+}
+
+/** Adds the prefix that a setting needs if only consumers or only producers have it. */
+function clientScoped(name: string): string {
+  if (WORKER.has(name) || isConnectionSetting(name)) return name
+  const kind = CLIENT_KINDS.find((each) => clientConfigDefs[each].keys.has(name))
+  return kind === undefined ? name : `${kind}.${name}`
 }
 
 function isFlowSetting(name: string): boolean {
