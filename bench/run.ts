@@ -17,6 +17,7 @@ const SCRIPTS = {
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
   connectors: 'Change data capture against Java Debezium, and sinks against bare driver loops',
+  mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
   security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
   registry: 'Cost of the schema registry, its reload time, and the Avro converter against JSON',

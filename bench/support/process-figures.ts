@@ -10,9 +10,12 @@ const TICK_MS = 10
 const HAS_PROC = existsSync('/proc/self/status')
 
 export function residentMib(pid: number): number {
-  if (!HAS_PROC) return usageFromPs(pid).residentMib
-  const [, kib] = /^VmRSS:\s*(\d+)/m.exec(readProc(pid, 'status')) ?? []
-  return Number(kib) / KIB
+  return HAS_PROC ? statusMib(pid, 'VmRSS') : usageFromPs(pid).residentMib
+}
+
+/** The largest resident size since the process started. `ps` does not report it. */
+export function peakResidentMib(pid: number): number {
+  return statusMib(pid, 'VmHWM')
 }
 
 /** User and system CPU time since the process started. */
@@ -39,6 +42,11 @@ export function usageFromPs(pid: number): { readonly residentMib: number; readon
     /(\d+)\s+(?:(?:(\d+)-)?(\d+):)?(\d+):([\d.]+)/.exec(stdout ?? '') ?? []
   const totalMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes)
   return { residentMib: Number(kib) / KIB, cpuMs: (totalMinutes * 60 + Number(seconds)) * 1000 }
+}
+
+function statusMib(pid: number, field: string): number {
+  const [, kib] = new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readProc(pid, 'status')) ?? []
+  return Number(kib) / KIB
 }
 
 function readProc(pid: number, file: string): string {

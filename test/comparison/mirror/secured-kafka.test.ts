@@ -227,7 +227,7 @@ describe.skipIf(kafka === null)("Kafkette's MirrorMaker with a secured Apache Ka
     const login = jaasLine(MECHANISM, 'username="wrong" password="not-the-secret"')
     const mirrorMaker = link.launch({ 'apache.sasl.jaas.config': login })
     const { code, stderr } = await mirrorMaker.wait(PATIENCE_MS)
-    expect(code).toBe(1)
+    expect(code).toBe(2)
     expect(stderr).toMatch(/apache.*authentication failed/i)
     expect(mirrorMaker.output).not.toContain('not-the-secret')
   })
