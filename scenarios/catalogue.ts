@@ -68,6 +68,7 @@ import { splitBrainPrevention } from './replication/split-brain-prevention.ts'
 import { staleHw } from './replication/stale-hw.ts'
 import { uncleanElection } from './replication/unclean-election.ts'
 import { zombieLeader } from './replication/zombie-leader.ts'
+import { mirrorActiveActive, mirrorFailover, mirrorWorkerLoss } from './mirror/mirror-scenarios.ts'
 import { expiredToken, revokedAcl, throttling } from './security/security-scenarios.ts'
 
 /** All scenarios. Register new ones here. */
@@ -141,6 +142,9 @@ export const SCENARIOS: readonly Scenario[] = [
   pauseStopResume,
   internalTopicTrouble,
   connectRebalanceStorm,
+  mirrorActiveActive,
+  mirrorFailover,
+  mirrorWorkerLoss,
   revokedAcl,
   expiredToken,
   throttling,

@@ -73,6 +73,19 @@ async function waitForUrl(command: { readonly output: string }) {
 }
 
 describe('a replay', () => {
+  it('shows the backup cluster of a failover, and the faults of the primary', async () => {
+    const project = await UserProject.shared()
+    const output = await project.run('kafkette scenario mirror-failover --html mirror.html')
+    expect(output).toMatch(/not yet mirrored +│ 45 /)
+    const page = await open(project, 'mirror.html')
+    await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
+    await page.keyboard.press('End')
+    await region(page, 'Events').getByText('Cluster primary and its application').waitFor()
+    await page.getByLabel('Filter').fill('primary.orders')
+    await page.getByRole('article', { name: 'primary.orders-0' }).waitFor()
+    expect(await page.getByRole('link', { name: 'Mirroring' }).count()).toBe(0)
+  })
+
   it('steps, scrubs and plays through an election and a truncation', async () => {
     const project = await UserProject.shared()
     await project.run('kafkette scenario zombie-leader --mode sim --html run.html')
