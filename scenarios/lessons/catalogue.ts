@@ -83,6 +83,12 @@ export const LESSONS: readonly Lesson[] = [
     summary: 'How the tasks of a connector move between workers',
     load: () => import('./connect.ts'),
   },
+  {
+    name: 'mirroring',
+    title: 'Mirroring and failover',
+    summary: 'Remote topics, offset translation, and the cost of losing a cluster',
+    load: () => import('./mirroring.ts'),
+  },
 ]
 
 /** Throws `ConfigError` for an unknown name. */

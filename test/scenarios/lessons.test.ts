@@ -118,6 +118,29 @@ it('repeats the schema lesson after the viewer has changed and stopped the regis
   expect(await answer()).toBe('The registry rejects it')
 })
 
+it("mirrors the viewer's records, and stops MirrorMaker when the lesson is abandoned", async () => {
+  const runner = createRunner()
+  runner.start('mirroring')
+  await act(runner)
+  runner.advance((await settled(runner)).step)
+  await k.produce('orders', ['same', 'same'])
+  await act(runner)
+  expect((await settled(runner)).result?.answer).toBe('Offset 2')
+  expect(runner.mirror?.rows.slice(0, 2)).toMatchObject([
+    { value: 'same', original: { offset: 100 }, copy: { offset: 0 } },
+    { value: 'same', original: { offset: 101 }, copy: { offset: 1 } },
+  ])
+
+  // The second attempt is abandoned while its MirrorMaker starts.
+  runner.start('mirroring')
+  await act(runner)
+  await vi.waitUntil(() => runner.state.current?.waitingFor !== null, { interval: 1 })
+  runner.start('compaction')
+  expect(await settled(runner)).toMatchObject({ phase: 'predicting', error: null })
+  expect(runner.mirror).toBeNull()
+  expect(await contents()).toEqual({ topics: ['addresses'], groups: [], faults: [] })
+})
+
 it('times out on a broken cluster, and repairs it on a restart', async () => {
   const runner = createRunner(200)
   runner.start('failover')

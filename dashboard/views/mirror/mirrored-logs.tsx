@@ -29,7 +29,9 @@ export function MirroredLogs({ mirror }: { readonly mirror: MirrorState }): JSX.
             <th scope="col" class="offset">
               Offset
             </th>
-            <th scope="col">Record on {source.alias}</th>
+            <th scope="col" class="source">
+              Record on {source.alias}
+            </th>
             <th scope="col" class="transfer">
               Link
             </th>
@@ -84,8 +86,8 @@ function LogCells({ offset, side, translated, children }: LogCellsProps): JSX.El
       <td class={`offset ${kind}`}>{formatNumber(offset)}</td>
       <td class={kind}>
         {children ?? 'end of log'}{' '}
-        {offset === translated && <Badge tone="accent">translated</Badge>}{' '}
-        {offset === side.committed && <Badge tone="accent">committed</Badge>}
+        {offset === translated && <Badge tone="accent">translated offset</Badge>}{' '}
+        {offset === side.committed && <Badge tone="accent">committed offset</Badge>}
       </td>
     </>
   )

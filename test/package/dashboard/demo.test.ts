@@ -83,6 +83,25 @@ const OUTCOMES: Record<string, Outcome[]> = {
     ['4 tasks', '#connect', 'Tasks on worker 1: 0, 1, 2, 3'],
     ['2 tasks', '#connect', /worker 1: \d, \d\n/, /worker 2: \d, \d$/],
   ],
+  'Mirroring and failover': [
+    ['primary.orders', '#mirror', 'mm2-offsets.primary.internal', 'primary.checkpoints.internal'],
+    ['Offset 0', '#mirror', 'order-4: offset 103 on primary, 3 on backup'],
+    ['Offset 4', '#mirror', 'committed offset 104', 'translates offset 104 to 4'],
+    [
+      'They are acknowledged',
+      '#mirror',
+      'order-8: acknowledged, lag 1',
+      'order-11: acknowledged, lag 4',
+    ],
+    ['Offset 4', '#mirror', 'committed offset 106', 'MirrorMaker read is offset 104'],
+    [
+      '4 orders lost, 2 processed twice',
+      '#mirror',
+      'offsets 4, 5, 6 on backup',
+      'twice: order-5, order-6\n',
+      /Never processed: order-8, order-9, order-10, order-11$/,
+    ],
+  ],
 }
 /** Between them, these lessons open every view that the lessons use. */
 const AUDITED = new Set([
@@ -91,6 +110,7 @@ const AUDITED = new Set([
   'Consumer groups',
   'Schema evolution',
   'Losing a Connect worker',
+  'Mirroring and failover',
 ])
 const SMALL = { viewport: { width: 1280, height: 720 } }
 const LARGE = { viewport: { width: 1920, height: 1080 } }
@@ -185,6 +205,23 @@ it.each(Object.entries(OUTCOMES))('teaches %s', async (title, outcomes) => {
     await expect.poll(() => new URL(page.url()).hash).toBe(view)
   }
   if (AUDITED.has(title)) await checkPage(page, `demo-${title.replaceAll(' ', '-')}`)
+})
+
+it('shows both clusters as the mirroring lesson left them', async () => {
+  const page = await openPage(`${url}/#mirror`, SMALL)
+  const card = (name: string) => page.getByRole('article', { name }).innerText()
+  expect(await card('Cluster primary')).toMatch(/down.*orders.*100.*106/s)
+  expect(await card('MirrorMaker')).toMatch(/link cut.*4 records.*104 → 4/s)
+  expect(await card('Cluster backup')).toMatch(/running.*primary\.orders.*0.*7/s)
+  const rows = await page.getByRole('row').allInnerTexts()
+  expect(rows.slice(4, 10).map((row) => row.trim().replaceAll(/\s+/g, ' '))).toEqual([
+    '103 order-4 processed mirrored → 3 order-4',
+    '104 order-5 processed mirrored → 4 order-5 reprocessed translated offset',
+    '105 order-6 processed mirrored → 5 order-6 reprocessed',
+    '106 order-7 committed offset mirrored → 6 order-7 processed',
+    '107 order-8 lost 7 end of log committed offset',
+    '108 order-9 lost',
+  ])
 })
 
 it('has marked every lesson as completed, and printed nothing else', async () => {
