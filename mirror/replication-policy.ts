@@ -47,6 +47,7 @@ export class ReplicationPolicy {
    * other clusters. Unlike Kafka, this also finds an alias that contains the separator.
    */
   cameFrom(alias: string, topic: string): boolean {
+    if (!this.#hasPrefixes(topic)) return false
     const prefix = alias + this.#options.separator
     return this.#upstreamNames(topic).some((name) => name.startsWith(prefix) && name !== prefix)
   }
