@@ -89,11 +89,16 @@ export class Fetcher {
   send(): void {
     if (this.#isClosed) return
     const positions = new Map<BrokerId, FetchPosition[]>()
+    const withBuffers = new Set<BrokerId>()
     const nowMs = this.#nowMs()
     let isStale = false
     let wakeAtMs = Infinity
     for (const state of this.#options.subscription.assigned) {
-      if (state.isPaused || state.position === null || this.#hasBuffer(state)) continue
+      if (state.isPaused || state.position === null) continue
+      if (this.#hasBuffer(state)) {
+        withBuffers.add(state.preferredReplica?.id ?? this.#leaderOf(state))
+        continue
+      }
       const leader = this.#selectReadReplica(state, nowMs)
       if (leader < 0 || !this.#options.cluster.canReach(leader)) isStale = true
       else if (!this.#busy.has(leader)) {
@@ -106,7 +111,12 @@ export class Fetcher {
           ])
       }
     }
-    for (const [leader, list] of positions) this.#fetch(leader, list)
+    for (const [leader, list] of positions) {
+      // A fetch of only idle partitions would occupy the connection for `fetch.max.wait.ms`, and
+      // the buffered partitions could not be fetched again until it returned.
+      const wouldBlock = withBuffers.has(leader) && list.every((each) => this.#isIdle(each))
+      if (!wouldBlock) this.#fetch(leader, list)
+    }
     if (isStale) {
       this.#options.updater.requestUpdate()
       wakeAtMs = Math.min(wakeAtMs, nowMs + this.#options.cluster.retryBackoff.baseMs)
@@ -323,6 +333,13 @@ export class Fetcher {
       this.#timer = null
       this.#options.onProgress()
     })
+  }
+
+  /** Whether the last response reported no records beyond the position. */
+  #isIdle({ state, offset }: FetchPosition): boolean {
+    const isCommitted = this.#options.settings.isolation === 'read_committed'
+    const end = isCommitted ? state.lastStableOffset : state.highWatermark
+    return end >= 0 && offset >= end
   }
 
   #hasBuffer(state: AssignedPartition): boolean {

@@ -137,3 +137,18 @@ describe('Consumer with client.rack (KIP-392)', () => {
     expect(fetchesOf(LEADER).length).toBeGreaterThan(1)
   })
 })
+
+describe('Consumer with a busy and an idle partition on one broker', () => {
+  it('does not make the busy partition wait for fetch.max.wait.ms', async () => {
+    const { scripted, consumer, poll } = setUp({ 'max.poll.records': '1' })
+    scripted.createTopic('idle', 1)
+    consumer.assign([T0, { topic: 'idle', partition: 0 }])
+    expect(await poll()).toEqual([])
+    scripted.fill('t', 0, ['a', 'b'])
+    expect([await poll(), await poll()]).toEqual([['a'], ['b']])
+    scripted.fill('t', 0, ['c'])
+    expect(await poll(100)).toEqual(['c'])
+    scripted.fill('idle', 0, ['d'])
+    expect(await poll(100)).toEqual(['d'])
+  })
+})
