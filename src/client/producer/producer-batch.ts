@@ -4,6 +4,7 @@ import { assembleBatch } from '../../wire/batch-header.ts'
 import {
   BATCH_HEADER_BYTES,
   readBatchHeader,
+  readRecords,
   TRANSACTIONAL_BIT,
   writeBatch,
   type RecordInput,
@@ -12,6 +13,8 @@ import type { PreparedRecord, SendDone } from './producer-record.ts'
 
 export type Codec = 0 | 1 | 2 | 3 | 4
 
+export const SEQUENCE_LIMIT = 2 ** 31
+
 /** The fields that let a broker detect a duplicate batch from an idempotent producer. */
 export interface ProducerState {
   readonly producerId: ProducerId
@@ -19,19 +22,21 @@ export interface ProducerState {
   readonly baseSequence: number
 }
 
-/** A batch of records for one partition. Exactly one of `complete` and `fail` is called. */
+/** A batch of records for one partition. Exactly one of `complete`, `fail` and `split` is called. */
 export class ProducerBatch {
   readonly topic: string
   readonly partition: number
-  /** The creation order within the partition. */
+  /** The order within the partition. The parts of a split batch add fractions. */
   readonly ordinal: number
   readonly createdAtMs: number
   /** When `delivery.timeout.ms` expires, in monotonic time. */
   readonly deadlineMs: number
   readonly #codec: Codec
   readonly #isTransactional: boolean
-  readonly #callbacks: SendDone[] = []
-  readonly #timestampsMs: TimestampMs[] = []
+  /** The distance to the next batch's ordinal. */
+  #ordinalSpan = 1
+  #callbacks: SendDone[] = []
+  #timestampsMs: TimestampMs[] = []
   /** The records, or after `serializeEarly` a batch that has no producer state yet. */
   #content: RecordInput[] | Buffer = []
   #sizeBytes = BATCH_HEADER_BYTES
@@ -143,6 +148,37 @@ export class ProducerBatch {
   fail(errorOf: (index: number) => Error): void {
     this.#markDone()
     for (const [index, done] of this.#callbacks.entries()) done(errorOf(index), null)
+  }
+
+  /** Hands the records over to two closed batches, which keep their sequence numbers. */
+  split(): readonly ProducerBatch[] {
+    assert(this.recordCount > 1, 'only a batch with several records can be split')
+    this.#markDone()
+    const records = Array.isArray(this.#content) ? this.#content : readRecords(this.#content, 0)
+    const middle = this.recordCount >> 1
+    const bytesBefore = (index: number): number =>
+      Math.floor((this.bufferedBytes * index) / this.recordCount)
+    const span = this.#ordinalSpan / 2
+    const slice = (from: number, to: number, ordinal: number): ProducerBatch => {
+      const { topic, partition, createdAtMs, deadlineMs } = this
+      const shared = { topic, partition, createdAtMs, deadlineMs, codec: this.#codec }
+      const part = new ProducerBatch({ ...shared, ordinal, isTransactional: this.#isTransactional })
+      part.#ordinalSpan = span
+      part.#content = records
+        .slice(from, to)
+        .map(({ key, value, headers, timestampMs }) => ({ key, value, headers, timestampMs }))
+      part.#callbacks = this.#callbacks.slice(from, to)
+      part.#timestampsMs = this.#timestampsMs.slice(from, to)
+      part.#sizeBytes += bytesBefore(to) - bytesBefore(from)
+      part.#isOpen = false
+      const state = this.#producerState
+      part.#producerState = state && {
+        ...state,
+        baseSequence: (state.baseSequence + from) % SEQUENCE_LIMIT,
+      }
+      return part
+    }
+    return [slice(0, middle, this.ordinal), slice(middle, this.recordCount, this.ordinal + span)]
   }
 
   #serialize(): Buffer {

@@ -1,11 +1,10 @@
 import { assert } from '../../base/assert.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import type { ProducerBatch } from './producer-batch.ts'
+import { SEQUENCE_LIMIT, type ProducerBatch } from './producer-batch.ts'
 import type { ProducerIdAndEpoch, ProducerIds } from './producer-identity.ts'
 import type { PreparedRecord } from './producer-record.ts'
 
-const SEQUENCE_LIMIT = 2 ** 31
 /** A broker retains the last five batches of each producer in a partition. */
 const MAX_IDEMPOTENT_IN_FLIGHT = 5
 /** A batch behind this many others waits for several round trips. */
@@ -38,6 +37,9 @@ export class ProducerPartition {
   #hasGap = false
   /** Whether the batches in `#retry` need a new epoch and sequence numbers because of a gap. */
   #needsNewSequences = false
+  #hasWritten = false
+  /** Lowered when the broker rejects a batch as too large. */
+  #maxBatchBytes = Infinity
 
   /** `identity` is null if the producer is not idempotent. */
   constructor(topic: string, partition: number, identity: ProducerIds | null) {
@@ -50,9 +52,17 @@ export class ProducerPartition {
     return this.#queue.length + this.#retry.length + this.#inFlight.length === 0
   }
 
+  /**
+   * Whether the first batch is in flight and might have to be split. A broker without state for the
+   * producer accepts any sequence, so a later batch would overtake it.
+   */
+  get awaitsFirstWrite(): boolean {
+    return !this.#hasWritten && this.#inFlight.some(({ recordCount }) => recordCount > 1)
+  }
+
   /** Returns false if there is no open batch with room for the record. */
   tryAppend(record: PreparedRecord, limitBytes: number): boolean {
-    return this.#queue.at(-1)?.tryAppend(record, limitBytes) === true
+    return this.#queue.at(-1)?.tryAppend(record, Math.min(limitBytes, this.#maxBatchBytes)) === true
   }
 
   /** Closes the open batch and starts a new one with the record. */
@@ -126,6 +136,7 @@ export class ProducerPartition {
 
   /** Called when a batch was written, even if it has already expired. */
   onWritten(batch: ProducerBatch): void {
+    this.#hasWritten = true
     this.#removeInFlight(batch)
   }
 
@@ -155,6 +166,13 @@ export class ProducerPartition {
     const later = this.#retry.findIndex((each) => batch.ordinal < each.ordinal)
     if (later < 0) this.#retry.push(batch)
     else this.#retry.splice(later, 0, batch)
+  }
+
+  /** Retries the halves of a batch that exceeded `max.message.bytes`, as Java's producer does. */
+  splitAndRetry(batch: ProducerBatch, atMs: number): void {
+    this.#removeInFlight(batch)
+    this.#maxBatchBytes = Math.min(this.#maxBatchBytes, batch.sizeBytes / 2)
+    for (const part of batch.split()) this.retryAt(part, atMs)
   }
 
   /** Removes a batch that failed permanently. */

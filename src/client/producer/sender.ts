@@ -193,7 +193,7 @@ export class Sender {
     if (batch === null) return false
     const leader = cluster.metadata.partition(partition.topic, partition.partition)?.leader ?? -1
     if (leader < 0 || !cluster.canReach(leader)) return true
-    if (!partition.canSendTo(leader)) return false
+    if (!partition.canSendTo(leader) || partition.awaitsFirstWrite) return false
     const load = this.#load(leader)
     if (load.inFlight >= settings.maxInFlightPerBroker || load.throttledUntilMs > nowMs)
       return false
@@ -382,6 +382,9 @@ export class Sender {
     const partition = this.#partition(batch.topic, batch.partition)
     const code = error instanceof KafkaError ? error.errorCode : ErrorCode.NETWORK_EXCEPTION
     batch.lastError = error
+    if (code === ErrorCode.MESSAGE_TOO_LARGE && batch.recordCount > 1 && !batch.isDone) {
+      return partition.splitAndRetry(batch, this.#nowMs())
+    }
     const decision = partition.decideRetry(batch, code, mayRetry)
     if (decision === 'retry' && batch.attempts <= settings.maxRetries) {
       this.#options.metrics.retriedRecords += batch.recordCount

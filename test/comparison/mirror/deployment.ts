@@ -20,7 +20,7 @@ export const DELETED_RECORDS = 20
 const MM2_PROPERTIES: Properties = {
   clusters: ALIASES.join(', '),
   'east->west.enabled': 'true',
-  'east->west.topics': 'orders.*, payments, profiles, stamped, empty, eu[.]sales, west[.].*',
+  'east->west.topics': 'orders.*, payments, profiles, stamped, small, empty, eu[.]sales, west[.].*',
   'east->west.topics.exclude': '.*-private',
   'east->west.groups.exclude': 'audit-.*',
   'east->west.tasks.max': '2',
@@ -135,6 +135,7 @@ async function fillEast(east: ClusterProbe): Promise<void> {
     { name: 'orders', partitions: 3, configs: ordersConfigs },
     { name: 'profiles', partitions: 2, configs: { 'cleanup.policy': 'compact' } },
     { name: 'stamped', configs: { 'message.timestamp.type': 'LogAppendTime' } },
+    { name: 'small', configs: { 'max.message.bytes': '1000' } },
     { name: 'empty', partitions: 4 },
     ...['payments', 'eu.sales', 'orders-private', 'logs'].map((name) => ({ name })),
   ])
@@ -148,6 +149,10 @@ async function fillEast(east: ClusterProbe): Promise<void> {
       numberedRecords(topic, 1, 3),
     ),
   ])
+  // MirrorMaker's producer puts these into batches that the remote topic rejects as too large.
+  await east.produce(
+    numberedRecords('small', 1, 370).map((each) => ({ ...each, maxBatchBytes: 900 })),
+  )
   for (const outcome of ['commit', 'abort', 'commit'] as const) {
     await east.transact(numberedRecords('payments', 1, 3), outcome)
   }

@@ -25,7 +25,7 @@ const FLOWS: readonly Flow[] = [
   { source: 'east', target: 'west' },
   { source: 'west', target: 'east' },
 ]
-const EAST_TOPICS = ['empty', 'eu.sales', 'orders', 'payments', 'profiles', 'stamped']
+const EAST_TOPICS = ['empty', 'eu.sales', 'orders', 'payments', 'profiles', 'small', 'stamped']
 /** The end offsets on west, where `billing` belongs after it has consumed everything on east. */
 const BILLING_OFFSETS = {
   'east.orders-0': 250 - DELETED_RECORDS,
@@ -175,7 +175,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
     })
 
     it.each(FLOWS)('write the same internal records for $source->$target', async (flow) => {
-      const partitions = flow.source === 'east' ? 8 : 2
+      const partitions = flow.source === 'east' ? 9 : 2
       const checkpoints = flow.source === 'east' ? 5 : 2
       await expectSame(
         (deployment) => offsetSyncs(deployment, flow),

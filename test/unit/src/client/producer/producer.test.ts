@@ -451,6 +451,38 @@ describe('Producer', () => {
     ])
   })
 
+  it.each([3, 400, 5000])(
+    'splits batches that the broker rejects as too large: %i records',
+    (count) => {
+      const { scripted, world, ended, send, answer } = setUp({ 'batch.size': '2000' })
+      scripted.dropDuplicates()
+      scripted.broker(1).on(produceApi, ({ body }, reply) => {
+        const records = body.topicData[0]!.partitionData[0]!.records!
+        if (records.length > 300) return reply(answer(ErrorCode.MESSAGE_TOO_LARGE))
+        const { errorCode = ErrorCode.NONE, baseOffset } = scripted.produce('t', 0, records)
+        reply(answer(errorCode, baseOffset))
+      })
+      const values = Array.from({ length: count }, (_, index) => `${index}`)
+      const large = 'x'.repeat(300)
+      for (const value of [...values, large, 'last']) send(value)
+      world.runFor(30_000)
+      expect(scripted.values('t', 0)).toEqual([...values, 'last'])
+      expect(ended).toEqual([
+        ...values.map((value) => `${value}@${value}`),
+        `${large} MESSAGE_TOO_LARGE`,
+        `last@${count}`,
+      ])
+    },
+  )
+
+  it('sends no second batch while the first one might still be split', () => {
+    const { scripted, world, send, requests } = setUp({ 'batch.size': '110' })
+    scripted.broker(1).on(produceApi, () => undefined)
+    for (const value of 'abcd') send(value)
+    world.runFor(100)
+    expect(requests()).toEqual(['a+b'])
+  })
+
   it('rejects records that can never be sent', () => {
     const { world, ended, send } = setUp({ 'max.request.size': '1000' })
     send('a'.repeat(1000))
