@@ -53,7 +53,7 @@ Exit codes: 0 clean shutdown, 1 usage error, 2 failed to start.`
 
 async function run(files: readonly string[], flags: Flags): Promise<void> {
   const [file] = files
-  const problem = usageProblem(files)
+  const problem = usageProblem(files, flags)
   if (file === undefined || problem !== null) {
     if (problem !== null) printError(problem)
     process.stderr.write(`${USAGE_TEXT}\n`)
@@ -83,11 +83,12 @@ async function run(files: readonly string[], flags: Flags): Promise<void> {
   await runUntilStopped(maker, `${readyText(maker)}${metrics.readyText}`, stop.requested)
 }
 
-function usageProblem(files: readonly string[]): string | null {
+function usageProblem(files: readonly string[], { clusters }: Flags): string | null {
   const option = files.find((file) => file.startsWith('-'))
   if (option !== undefined) {
     return unknownOptionMessage(NAME, option, { file: 'mm2.properties', options: ['--clusters'] })
   }
+  if (files.length === 0 && clusters !== undefined) return 'the file must come before --clusters'
   return files.length > 1 ? `expected one properties file, found ${files.length}` : null
 }
 

@@ -1,7 +1,8 @@
 import type { LegacyArguments } from '../../mirror/maker/legacy/legacy-configs.ts'
 import { startLegacyMirrorMaker } from '../../mirror/maker/legacy/legacy-mirror-maker.ts'
-import { KafketteError } from '../../src/base/errors.ts'
+import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { Redactor } from '../../src/base/redaction.ts'
+import type { Properties } from '../../src/client/index.ts'
 import { readProperties } from '../command-config.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
@@ -81,8 +82,19 @@ function readArguments(options: ParsedOptions): LegacyArguments {
     streams: positive(options, 'num.streams'),
     commitIntervalMs: positive(options, 'offset.commit.interval.ms'),
     abortsOnSendFailure: abort === 'true',
-    consumer: readProperties(options.value('consumer.config') ?? ''),
-    producer: readProperties(options.value('producer.config') ?? ''),
+    consumer: readClientFile(options, 'consumer.config'),
+    producer: readClientFile(options, 'producer.config'),
+  }
+}
+
+function readClientFile(options: ParsedOptions, name: string): Properties {
+  const path = options.value(name) ?? ''
+  try {
+    return readProperties(path)
+  } catch (error) {
+    // Like Java's exception, the error for a missing or protected file has only the path.
+    const reason = messageOf(error) === path ? `cannot read ${path}` : messageOf(error)
+    throw new OptionError(`--${name}: ${reason}`)
   }
 }
 

@@ -66,8 +66,6 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
   const factors = [...storageFactors(storage), ...connectorFactors(values, syncs)]
   const factorsOn = (side: Side): readonly FactorUse[] => factors.filter((use) => use.side === side)
   const configOf = (name: ConnectorName): Properties => connectorConfig(properties, flow, name)
-  const isSyncIgnored =
-    values.checkpoint === null && booleanSetting(connector, 'sync.group.offsets.enabled', false)
   return {
     ...flow,
     isEnabled,
@@ -81,9 +79,7 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
     adminTimeoutMs: values.source['admin.timeout.ms'],
     onTarget: { admin: targetAdmin, factors: factorsOn('target') },
     onSource: isEnabled ? { admin: sourceAdmin, factors: factorsOn('source') } : null,
-    warnings: isSyncIgnored
-      ? ['sync.group.offsets.enabled has no effect while checkpoints or offset syncs are disabled']
-      : [],
+    warnings: isEnabled ? findWarnings(values, connector) : [],
   }
 }
 
@@ -110,6 +106,26 @@ function readConnectors(config: Properties, isEnabled: boolean): ConnectorValues
     heartbeat: heartbeatSettings.read(config),
     checkpoint: hasCheckpoints || !isEnabled ? checkpointSettings.read(config) : null,
   }
+}
+
+function findWarnings(
+  { source, checkpoint }: ConnectorValues,
+  config: Properties,
+): readonly string[] {
+  const warnings = (['topics', 'topics.exclude'] as const).flatMap((name) =>
+    source[name]
+      .filter((pattern) => /^["']|["']$|\s/.test(pattern) && !pattern.startsWith('(?'))
+      .map(
+        (pattern) =>
+          `${name} has the pattern [${pattern}], but no topic name contains quotes or spaces. Separate patterns with commas, and put comments on their own lines`,
+      ),
+  )
+  if (checkpoint === null && booleanSetting(config, 'sync.group.offsets.enabled', false)) {
+    warnings.push(
+      'sync.group.offsets.enabled has no effect while checkpoints or offset syncs are disabled',
+    )
+  }
+  return warnings
 }
 
 type PlacedFactor = FactorUse & { readonly side: Side }

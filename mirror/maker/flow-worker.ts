@@ -95,6 +95,7 @@ export class FlowWorker implements MirrorFlow {
       this.#worker = worker
       this.#wasLeader = worker.herder.isLeader
       if (this.#wasLeader) await this.#writeConfigs(worker.herder)
+      else this.#warnIfOverruled(worker.herder)
     } catch (error) {
       await this.#stopWorker()
       const text = `${flowName(this)} cannot start on cluster "${this.target}": ${messageOf(error)}`
@@ -151,6 +152,16 @@ export class FlowWorker implements MirrorFlow {
     if (herder === null || herder.isLeader === this.#wasLeader) return
     this.#wasLeader = herder.isLeader
     if (herder.isLeader) void this.#retry(() => this.#writeConfigs(herder))
+  }
+
+  #warnIfOverruled(herder: FlowHerder): void {
+    const stored = herder.storedConfig('MirrorSourceConnector')
+    if (stored === null) return
+    const names = Object.keys({ ...stored, ...this.connectorConfig })
+    const different = names.filter((name) => stored[name] !== this.connectorConfig[name])
+    if (different.length === 0) return
+    const text = `This node is a follower, so its values of ${different.join(', ')} have no effect until a node with the same file becomes the leader`
+    this.log.emit('setting.ignored', 'warn', text)
   }
 
   async #writeConfigs(herder: FlowHerder): Promise<void> {

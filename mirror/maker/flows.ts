@@ -32,7 +32,7 @@ export function clusterAliases(properties: Properties): readonly string[] {
       '"clusters" is missing. It lists the cluster aliases, as in "clusters = primary, backup".',
     )
   }
-  const listed = clusters.split(',').map(trimValue)
+  const listed = clusters.split(',').map((alias) => alias.trim())
   const aliases = [...new Set(listed.filter((alias) => alias !== ''))]
   // An alias is part of the names of the internal topics.
   const illegal = aliases.find((alias) => !/^[\w.-]+$/.test(alias))

@@ -108,9 +108,9 @@ describe('one node', () => {
       'A->B.topic': 'x',
     })
     await node.text(/^error: \[A->B\] MirrorSourceConnector-0: .*max\.request\.size/m, 'stderr')
-    await node.text(
-      /^warning: unknown setting "A->B.topic" \(did you mean "A->B.topics"\?\)/m,
-      'stderr',
+    await node.stop()
+    expect((await node.end()).stderr).toContain(
+      'warning: unknown setting "A->B.topic" (did you mean "A->B.topics"?)\n',
     )
   })
 
@@ -144,7 +144,8 @@ it('two nodes mirror exactly once, also after the leader is killed', async () =>
   }
   await using leader = startNode(shared)
   const [, url] = await leader.text(/internal REST at (\S+)/)
-  await using follower = startNode(shared)
+  await using follower = startNode({ ...shared, groups: 'billing' })
+  await follower.text(/is a follower, so its values of groups have no effect/, 'stderr')
   await leader.text(/PUT \/A\/B\/connectors\/MirrorSourceConnector\/fence\S* HTTP\S+ 204/)
   expect((await fetch(`${url}connectors`)).status).toBe(404)
   expect(
@@ -158,6 +159,7 @@ it('two nodes mirror exactly once, also after the leader is killed', async () =>
   leader.kill()
   for (const topic of topics) await a.produce(topic, ['2'])
   for (const topic of topics) expect(await valuesUntil(b, `A.${topic}`, '2')).toEqual(['1', '2'])
+  expect((await configRecords(b, 'connector-MirrorSourceConnector')).at(-1)).toContain('billing')
   await follower.stop()
   expect((await follower.end()).code).toBe(0)
 })

@@ -1,9 +1,12 @@
 // Runs every command of the installed CLI against an installed `kafkette server`. The steps run in
 // order and build on each other. Options and output formats are tested in test/cli.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Admin } from '@platformatic/kafka'
 import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { COMMANDS } from '../../cli/commands.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
+import { ROOT } from '../../tools/build/manifest.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -143,9 +146,51 @@ describe('kafkette schema-registry', () => {
   })
 })
 
+describe('the MirrorMaker commands', () => {
+  let target: string
+
+  beforeAll(async () => {
+    const port = await findFreePort()
+    target = `127.0.0.1:${port}`
+    const page = readFileSync(join(ROOT, 'docs/reference/mirror-maker.md'), 'utf8')
+    const [, example = ''] = /```properties\n([^`]+)/.exec(page) ?? []
+    project.write(
+      'mm2.properties',
+      example.replace('localhost:9092', address).replace('localhost:9192', target),
+    )
+    project.write(
+      'source.properties',
+      `bootstrap.servers=${address}\ngroup.id=mirror\nauto.offset.reset=earliest`,
+    )
+    project.write('target.properties', `bootstrap.servers=${target}`)
+    const cluster = project.start(`kafkette start --brokers 1 --port ${port} --data-dir backup`)
+    await vi.waitFor(() => expect(cluster.output).toContain('ready'), PATIENCE_MS)
+    return () => cluster[Symbol.asyncDispose]()
+  })
+
+  it.each([
+    ['connect-mirror-maker', 'mm2.properties', 'primary.orders'],
+    [
+      'mirror-maker',
+      '--consumer.config source.properties --producer.config target.properties --include orders',
+      'orders',
+    ],
+  ])('kafkette %s copies a topic', async (command, args, topic) => {
+    await using mirror = project.start(`kafkette ${command} ${args}`)
+    await vi.waitFor(() => expect(mirror.output).toContain('ready'), PATIENCE_MS)
+    const output = await project.run(
+      `kafkette console-consumer --bootstrap-server ${target} --topic ${topic} \\
+        --partition 0 --from-beginning --max-messages 1`,
+    )
+    expect(output).toMatch(/^a lamp$/m)
+  })
+})
+
 it('every command has a test', () => {
   const tested = [
     'schema-registry',
+    'connect-mirror-maker',
+    'mirror-maker',
     // Other files in this folder run these commands.
     'demo',
     'lag-monitor',

@@ -1,7 +1,7 @@
 // Translates the arguments of MirrorMaker 1 into a standalone worker and a MirrorSourceConnector.
-import { ConfigError } from '../../../src/base/errors.ts'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
-import { clientConfigDefs } from '../../../src/client/index.ts'
+import { clientConfigDefs, parseClientConfig } from '../../../src/client/index.ts'
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { IDENTITY_POLICY, PACKAGE } from '../../settings.ts'
 import { BYTE_ARRAY_CONVERTERS, isConnectionSetting, pick } from '../flow-configs.ts'
@@ -108,20 +108,21 @@ function usable(kind: ClientKind, given: Properties, warnings: string[]): Proper
   if ((given['bootstrap.servers'] ?? '').trim() === '') {
     throw new ConfigError(`${flag} lacks bootstrap.servers`)
   }
-  const def = clientConfigDefs[kind]
-  return pick(given, (name) => {
+  const { keys } = clientConfigDefs[kind]
+  const settings = pick(given, (name) => {
     if (REPLACED.test(name)) return false
     const reason = INEFFECTIVE[kind].find(([names]) => names.test(name))?.[1]
     if (reason !== undefined) warnings.push(`${flag}: ${name} has no effect: ${reason}`)
-    else if (!def.keys.has(name)) {
-      warnings.push(`${flag}: unknown setting "${name}"${didYouMean(name, def.keys.keys())}`)
-    } else {
-      const problem = def.problemWith(name, given[name] ?? '')
-      if (problem === null) return true
-      throw new ConfigError(`${flag}: ${problem}`)
-    }
+    else if (keys.has(name)) return true
+    else warnings.push(`${flag}: unknown setting "${name}"${didYouMean(name, keys.keys())}`)
     return false
   })
+  try {
+    parseClientConfig(kind, settings)
+  } catch (error) {
+    throw new ConfigError(`${flag}: ${messageOf(error)}`)
+  }
+  return settings
 }
 
 function adminSettings(client: Properties): Properties {

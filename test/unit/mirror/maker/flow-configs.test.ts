@@ -164,6 +164,10 @@ describe('the plan of a flow', () => {
     expect(warnings).toEqual([expect.stringMatching(/^sync.group.offsets.enabled has no effect/)])
   })
 
+  it.each(['"orders"', 'orders # comment', 'orders refunds'])('warns about topics=%s', (topics) => {
+    expect(plan({ topics }).warnings).toEqual([expect.stringContaining(`pattern [${topics}]`)])
+  })
+
   it('checks the offset syncs topic on the cluster that has it', () => {
     expect(plan({}).onSource?.factors).toMatchObject([{ topic: 'mm2-offset-syncs.B.internal' }])
     const { onSource, onTarget } = plan({ 'offset-syncs.topic.location': 'target' })

@@ -58,6 +58,7 @@ it('warns about settings that have no effect', () => {
 
 it.each<[Partial<LegacyArguments>, string | RegExp]>([
   [{ consumer: { 'bootstrap.servers': 'a:9092' } }, '--consumer.config lacks group.id'],
+  [{ producer: { ...PRODUCER, acks: 'most' } }, /^--producer.config: .*acks/],
   [{ producer: {} }, '--producer.config lacks bootstrap.servers'],
   [{ producer: { 'bootstrap.servers': 'a:9092' } }, 'mirrored into itself'],
   [{ producer: { ...PRODUCER, 'linger.ms': 'long' } }, /^--producer.config: .*linger.ms/],
