@@ -61,12 +61,14 @@ export class ZombieFencer {
     })
     const state = this.#requireSource(name)
     if (!state.isFencingPending) return
-    const round = this.#rounds.get(name) ?? this.#run(name, state)
-    this.#rounds.set(name, round)
+    // A round for older task configs is going to fail, so the new tasks must not wait for it.
+    const key = `${state.taskGeneration}:${name}`
+    const round = this.#rounds.get(key) ?? this.#run(name, state)
+    this.#rounds.set(key, round)
     try {
       await round
     } finally {
-      if (this.#rounds.get(name) === round) this.#rounds.delete(name)
+      if (this.#rounds.get(key) === round) this.#rounds.delete(key)
     }
   }
 
