@@ -20,7 +20,7 @@ export function playFailover(startOffsets: StartOffsets = 'translated'): Play {
   return async (story, viewer) => {
     story.feed = viewer?.begin('mirror-failover').feed ?? null
     await using primary = await OrderSite.start('primary')
-    await using backup = await OrderSite.start('backup')
+    await using backup = await OrderSite.start('backup', { isStandby: true })
     await using _watch = await viewer?.watchCluster(backup.k, story)
     await primary.send(EXPIRED)
     await primary.expireOrders()

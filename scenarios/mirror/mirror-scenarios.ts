@@ -32,8 +32,7 @@ export const mirrorFailover = programScenario('mirror-failover', {
   section: 'G',
   number: 67,
   summary: 'The primary cluster is lost with unmirrored records, and a group moves to the backup',
-  lesson:
-    'A failover loses the replication lag, and repeats the records after the last checkpoint.',
+  lesson: 'A failover loses the unmirrored records, and repeats those after the last checkpoint.',
   load: async () => (await failover()).playFailover(),
   twins: [
     {

@@ -21,8 +21,8 @@ export function playWorkerLoss({ exactlyOnce = true } = {}): Play {
   return async (story, viewer) => {
     story.feed = viewer?.begin('mirror-worker-loss').feed ?? null
     await using primary = await OrderSite.start('primary')
-    await using backup = await OrderSite.start('backup')
-    await using archive = await OrderSite.start('archive')
+    await using backup = await OrderSite.start('backup', { isStandby: true })
+    await using archive = await OrderSite.start('archive', { isStandby: true })
     await using _watch = await viewer?.watchCluster(backup.k, story)
     await using toBackup = await linkTo(primary, backup, false)
     await using toArchive = await linkTo(primary, archive, exactlyOnce)

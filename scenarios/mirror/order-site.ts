@@ -25,8 +25,10 @@ export class OrderSite implements AsyncDisposable {
     this.app = new AppClient(k, `${alias}-app`)
   }
 
-  static async start(alias: string): Promise<OrderSite> {
-    const topics = { [TOPIC]: { partitions: PARTITIONS.length } }
+  /** A standby cluster receives only mirrored orders, so it has no topic of its own. */
+  static async start(alias: string, { isStandby = false } = {}): Promise<OrderSite> {
+    const topics = isStandby ? undefined : { [TOPIC]: { partitions: PARTITIONS.length } }
+    // Allows the short session timeout of the workers in mirror-worker-loss.
     const properties = { 'group.min.session.timeout.ms': 1000 }
     return new OrderSite(alias, await startCluster({ topics, properties, leaks: 'ignore' }))
   }

@@ -81,8 +81,8 @@ describe('a replay', () => {
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
     await page.keyboard.press('End')
     await region(page, 'Events').getByText('Cluster primary and its application').waitFor()
-    await page.getByLabel('Filter').fill('primary.orders')
     await page.getByRole('article', { name: 'primary.orders-0' }).waitFor()
+    expect(await page.getByRole('article', { name: '.internal' }).count()).toBe(0)
     expect(await page.getByRole('link', { name: 'Mirroring' }).count()).toBe(0)
   })
 
