@@ -14,8 +14,8 @@ const VIEW = ['mirror'] as const
 const DELETED_RECORDS = 100
 /** Lets the viewer see the lag grow. */
 const SEND_INTERVAL_MS = 250
-/** The demo has no authorizer, so each ACL sync would add a rejected request to the event feed. */
-const MIRROR_PROPERTIES = { 'sync.topic.acls.enabled': false }
+/** If the viewer kills a broker, the search for groups waits this long for it. */
+const MIRROR_PROPERTIES = { 'admin.timeout.ms': 3000 }
 
 const ACKNOWLEDGED = 'They are acknowledged'
 const REJECTED = 'They are rejected'
