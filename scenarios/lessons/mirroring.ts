@@ -14,8 +14,6 @@ const VIEW = ['mirror'] as const
 const DELETED_RECORDS = 100
 /** Lets the viewer see the lag grow. */
 const SEND_INTERVAL_MS = 250
-/** If the viewer kills a broker, the search for groups waits this long for it. */
-const MIRROR_PROPERTIES = { 'admin.timeout.ms': 3000 }
 
 const ACKNOWLEDGED = 'They are acknowledged'
 const REJECTED = 'They are rejected'
@@ -52,10 +50,7 @@ function nameRound(setup: Setup): Round {
       "By default, a remote topic has the source cluster's alias as a prefix. The prefix separates copies from local records, and prevents a loop when two clusters mirror each other.",
     act: async () => {
       watch.link = await stage.own('MirrorMaker', () =>
-        linkClusters(
-          { primary: stage.k, backup },
-          { topics: [TOPIC], groups: [GROUP], properties: MIRROR_PROPERTIES },
-        ),
+        linkClusters({ primary: stage.k, backup }, { topics: [TOPIC], groups: [GROUP] }),
       )
       await catchUp(setup)
       const others = (await backup.admin.listTopics())

@@ -96,20 +96,14 @@ export class AdminAcls {
       const isKnown = (binding: AclBinding): boolean => known.has(aclKey(binding))
       return created.every(isKnown) && !deleted.some(isKnown)
     }
-    const brokers = await this.#channel.findBrokers()
-    await Promise.all(
-      brokers.map((broker) =>
-        this.#channel.request({
-          what: `wait for broker ${broker} to apply ACL changes`,
-          to: broker,
-          api: describeAclsApi,
-          body: () => toWireFilter(ANY_ACL),
-          check: (response) =>
-            firstError([response]) ??
-            (isApplied(response) ? null : new KafkaError(ErrorCode.REQUEST_TIMED_OUT)),
-        }),
-      ),
-    )
+    await this.#channel.requestAll({
+      what: `wait for the brokers to apply ACL changes`,
+      api: describeAclsApi,
+      body: () => toWireFilter(ANY_ACL),
+      check: (response) =>
+        firstError([response]) ??
+        (isApplied(response) ? null : new KafkaError(ErrorCode.REQUEST_TIMED_OUT)),
+    })
   }
 }
 

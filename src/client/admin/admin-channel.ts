@@ -1,3 +1,4 @@
+import { hasErrorCode, KafketteError } from '../../base/errors.ts'
 import type { Config, UnknownName } from '../../base/config-def.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { metadataApi } from '../../wire/messages/03-metadata.ts'
@@ -32,6 +33,8 @@ export interface AdminRequest<Req, Res> {
   readonly check?: (response: Res, coordinator: Coordinator | null) => Error | null
   /** The timeout for all attempts together. Default: `default.api.timeout.ms`. */
   readonly timeoutMs?: number
+  /** Rejects with BROKER_GONE, instead of waiting for a broker that has left the metadata. */
+  readonly needsLiveBroker?: boolean
 }
 
 export interface AdminResponse<Res> {
@@ -86,10 +89,13 @@ export class AdminChannel {
         attempt: (_remainingMs, finishAttempt) => {
           if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
             const why = `broker ${request.to} is not in the cluster's metadata`
+            if (request.needsLiveBroker === true)
+              return finishAttempt(new KafketteError('BROKER_GONE', why), null)
             this.cluster.emit('client.retrying', { what, why })
             this.updater.requestUpdate()
           }
           const onResponse = (error: Error | null, response: Res | null, version: number): void => {
+            if (error !== null && request.needsLiveBroker === true) this.updater.requestUpdate()
             if (error !== null || response === null) return finishAttempt(error, null)
             const responseError = request.check?.(response, coordinator) ?? null
             const result = { body: response, version, coordinator: coordinator?.nodeId ?? null }
@@ -101,6 +107,25 @@ export class AdminChannel {
         },
       }),
     )
+  }
+
+  /** Sends a request to every live broker, and starts again if one of them leaves the cluster. */
+  async requestAll<Req, Res>(
+    request: Omit<AdminRequest<Req, Res>, 'to'>,
+  ): Promise<readonly { readonly broker: BrokerId; readonly body: Res }[]> {
+    for (;;) {
+      const brokers = await this.findBrokers()
+      try {
+        return await Promise.all(
+          brokers.map(async (broker) => {
+            const { body } = await this.request({ ...request, to: broker, needsLiveBroker: true })
+            return { broker, body }
+          }),
+        )
+      } catch (error) {
+        if (!hasErrorCode(error, 'BROKER_GONE')) throw error
+      }
+    }
   }
 
   close(): void {

@@ -60,18 +60,12 @@ export class AdminGroups {
 
   /** Lists the groups on all brokers, sorted by group ID. */
   async list(): Promise<readonly GroupListing[]> {
-    const brokers = await this.#channel.findBrokers()
-    const responses = await Promise.all(
-      brokers.map((broker) =>
-        this.#channel.request({
-          what: 'list groups',
-          to: broker,
-          api: listGroupsApi,
-          body: () => ({}),
-          check: (response) => firstError([response]),
-        }),
-      ),
-    )
+    const responses = await this.#channel.requestAll({
+      what: 'list groups',
+      api: listGroupsApi,
+      body: () => ({}),
+      check: (response) => firstError([response]),
+    })
     return responses
       .flatMap(({ body }) => body.groups)
       .map((group) => ({

@@ -114,21 +114,15 @@ export class AdminQuotas {
    * a change shortly after the controller responds.
    */
   async untilBrokersKnowUsers(users: readonly string[], credentials: number): Promise<void> {
-    const brokers = await this.#channel.findBrokers()
-    await Promise.all(
-      brokers.map((broker) =>
-        this.#channel.request({
-          what: `wait for broker ${broker} to load the credentials of ${users.join(', ')}`,
-          to: broker,
-          api: describeUserScramCredentialsApi,
-          body: () => ({ users: users.map((name) => ({ name })) }),
-          check: ({ results }) =>
-            results.every(({ credentialInfos }) => credentialInfos.length >= credentials)
-              ? null
-              : new KafkaError(ErrorCode.REQUEST_TIMED_OUT),
-        }),
-      ),
-    )
+    await this.#channel.requestAll({
+      what: `wait for the brokers to load the credentials of ${users.join(', ')}`,
+      api: describeUserScramCredentialsApi,
+      body: () => ({ users: users.map((name) => ({ name })) }),
+      check: ({ results }) =>
+        results.every(({ credentialInfos }) => credentialInfos.length >= credentials)
+          ? null
+          : new KafkaError(ErrorCode.REQUEST_TIMED_OUT),
+    })
   }
 
   async alterScram(

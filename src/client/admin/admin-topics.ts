@@ -99,27 +99,21 @@ export class AdminTopics {
   ): Promise<void> {
     if (topics.length === 0) return
     const expected = new Map(topics.map(({ name, id }) => [name, id]))
-    const brokers = await this.#channel.findBrokers()
-    await Promise.all(
-      brokers.map((broker) =>
-        this.#channel.request({
-          what: `wait for broker ${broker} to update its metadata for ${[...expected.keys()].join(', ')}`,
-          to: broker,
-          api: metadataApi,
-          limits: { min: FIRST_VERSION_WITHOUT_CREATION },
-          body: () => ({
-            topics: topics.map(({ name }) => ({ name })),
-            allowAutoTopicCreation: false,
-          }),
-          check: (response) =>
-            firstError(
-              response.topics.flatMap((topic) =>
-                staleMetadataErrors(topic, expected.get(topic.name ?? '') ?? null),
-              ),
-            ),
-        }),
-      ),
-    )
+    await this.#channel.requestAll({
+      what: `wait for the brokers to update their metadata for ${[...expected.keys()].join(', ')}`,
+      api: metadataApi,
+      limits: { min: FIRST_VERSION_WITHOUT_CREATION },
+      body: () => ({
+        topics: topics.map(({ name }) => ({ name })),
+        allowAutoTopicCreation: false,
+      }),
+      check: (response) =>
+        firstError(
+          response.topics.flatMap((topic) =>
+            staleMetadataErrors(topic, expected.get(topic.name ?? '') ?? null),
+          ),
+        ),
+    })
   }
 
   /** Rejects with the first error. The other topics still get their partitions. */

@@ -80,31 +80,26 @@ export class AdminTransactions {
         : durationMs >= 0
           ? FIRST_VERSION_WITH_DURATION
           : 0
-    const brokers = await this.#channel.findBrokers()
-    const listings = await Promise.all(
-      brokers.map(async (broker) => {
-        const { body } = await this.#channel.request({
-          what: 'list transactions',
-          to: broker,
-          api: listTransactionsApi,
-          limits: { min },
-          body: () => ({
-            stateFilters: [],
-            producerIdFilters: [...producerIds],
-            ...(durationMs >= 0 ? { durationFilter: durationMs } : {}),
-            ...(pattern === null ? {} : { transactionalIdPattern: pattern }),
-          }),
-          check: (response) => firstError([response]),
-        })
-        return body.transactionStates.map((each) => ({
-          transactionalId: each.transactionalId,
-          coordinator: broker,
-          producerId: each.producerId,
-          state: each.transactionState,
-        }))
+    const responses = await this.#channel.requestAll({
+      what: 'list transactions',
+      api: listTransactionsApi,
+      limits: { min },
+      body: () => ({
+        stateFilters: [],
+        producerIdFilters: [...producerIds],
+        ...(durationMs >= 0 ? { durationFilter: durationMs } : {}),
+        ...(pattern === null ? {} : { transactionalIdPattern: pattern }),
       }),
+      check: (response) => firstError([response]),
+    })
+    return responses.flatMap(({ body, broker }) =>
+      body.transactionStates.map((each) => ({
+        transactionalId: each.transactionalId,
+        coordinator: broker,
+        producerId: each.producerId,
+        state: each.transactionState,
+      })),
     )
-    return listings.flat()
   }
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown. */
