@@ -80,7 +80,7 @@ async function run(files: readonly string[], flags: Flags): Promise<void> {
     return
   }
   metrics.attach(maker)
-  await runUntilStopped(maker, `${readyText(maker)}${metrics.readyText}`, stop.requested)
+  await runUntilStopped(maker, `${readyText(maker)}${metrics.readyText}`, stop.requested, 'mirror')
 }
 
 function usageProblem(files: readonly string[], { clusters }: Flags): string | null {

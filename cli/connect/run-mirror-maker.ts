@@ -50,7 +50,7 @@ export async function runMirrorMaker(options: ParsedOptions): Promise<number> {
     })
     isReady = true
     const requested = Promise.race([stop.requested, failure.promise])
-    return await runUntilStopped(worker, `mirroring: ${given.include}  `, requested)
+    return await runUntilStopped(worker, `mirroring: ${given.include}  `, requested, 'mirror')
   } catch (error) {
     if (!(error instanceof KafketteError)) throw error
     printError(error.message)

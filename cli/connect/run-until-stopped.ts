@@ -6,11 +6,12 @@ export async function runUntilStopped(
   worker: { stop(): Promise<void> },
   readyText: string,
   requested: Promise<string>,
+  role: 'worker' | 'mirror' = 'worker',
 ): Promise<never> {
   process.stdout.write(
     `${colors.green('ready')}  ${readyText}${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
-  keepHeapSmall('worker')
+  keepHeapSmall(role)
   const reason = await requested
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()

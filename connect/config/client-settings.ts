@@ -8,6 +8,8 @@ import type { WorkerConfig } from './worker-config.ts'
 
 const INT_MAX = '2147483647'
 const LONG_MAX = '9223372036854775807'
+/** MirrorMaker reads up to 1 MiB of a partition at once, and Kafka's 16 KiB would slow it down. */
+const MIRROR_BATCH_BYTES = '131072'
 /** Connect's clients always handle raw bytes, so these settings are ignored. */
 const SERDE_SETTINGS = new Set([
   'key.serializer',
@@ -38,8 +40,13 @@ function producerSettings(
     ...(isIdempotent(configured) ? {} : { 'max.in.flight.requests.per.connection': '1' }),
     'delivery.timeout.ms': INT_MAX,
     'max.block.ms': LONG_MAX,
+    ...(copiesBytes(connector) && { 'batch.size': MIRROR_BATCH_BYTES }),
     ...configured,
   })
+}
+
+function copiesBytes({ plugin }: ConnectorConfig): boolean {
+  return plugin.kind === 'source' && plugin.copiesBytes === true
 }
 
 /** Any `acks` other than `all` also disables idempotence. */
