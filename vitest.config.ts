@@ -56,7 +56,9 @@ export default defineConfig(({ mode }) => ({
     maxWorkers: 3,
     // For `npm run test:coverage`. Code that runs only in child processes is not counted.
     coverage: {
-      include: ['{src,broker,connect,connectors,mirror,registry,monitor,checker,fixture,cli}/**/*.ts'],
+      include: [
+        '{src,broker,connect,connectors,mirror,registry,monitor,checker,fixture,cli}/**/*.ts',
+      ],
       exclude: ['src/wire/{messages,records}/**'],
       reporter: ['text-summary', 'html'],
     },

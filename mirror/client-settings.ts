@@ -9,11 +9,6 @@ export type ClientKind = 'admin' | 'consumer' | 'producer'
 const NOT_FOR_CLIENTS =
   /^(?:consumer\.poll\.timeout\.ms|admin\.timeout\.ms|\w+\.override\..*|.*\.(?:de)?serializer)$/
 
-/** Whether `source.cluster.NAME` and `target.cluster.NAME` apply to the clients. */
-export function isConnectionSetting(name: string): boolean {
-  return clientConfigDefs.admin.keys.has(name)
-}
-
 /**
  * Resolves the settings of one of a connector's own clients. For a source consumer, in order of
  * rising precedence: `source.cluster.NAME`, `consumer.NAME`, `source.consumer.NAME`.
@@ -25,7 +20,7 @@ export function clientSettings(properties: Properties, side: Side, kind: ClientK
     ...withPrefix(properties, `${side}.${kind}.`),
   })
   const settings = Object.fromEntries([
-    ...connection.filter(([name]) => isConnectionSetting(name)),
+    ...connection.filter(([name]) => clientConfigDefs.admin.keys.has(name)),
     ...own.filter(([name]) => !NOT_FOR_CLIENTS.test(`${kind}.${name}`)),
   ])
   if (kind !== 'consumer') return settings

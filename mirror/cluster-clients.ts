@@ -35,6 +35,9 @@ export class ClusterClients {
   /** Such as `cluster "primary"`. */
   readonly name: string
   readonly ports: ClientPorts
+  /** `admin.timeout.ms` */
+  readonly timeoutMs: number
+  readonly warn: (message: string) => void
   readonly #options: ClusterClientsOptions
   readonly #clients: Closable[] = []
   readonly #connections = new Set<string>()
@@ -46,6 +49,8 @@ export class ClusterClients {
   constructor(options: ClusterClientsOptions) {
     const { ports, side, values } = options
     this.#options = options
+    this.timeoutMs = values['admin.timeout.ms']
+    this.warn = options.warn
     this.alias = values[`${side}.cluster.alias`]
     this.name = `cluster "${this.alias}"`
     this.ports = {
@@ -60,7 +65,7 @@ export class ClusterClients {
   }
 
   get admin(): Admin {
-    const timeout = { 'default.api.timeout.ms': String(this.#options.values['admin.timeout.ms']) }
+    const timeout = { 'default.api.timeout.ms': String(this.timeoutMs) }
     return (this.#admin ??= this.#open(
       () => new Admin({ ...timeout, ...this.settings('admin', 'admin') }, this.ports),
     ))

@@ -16,6 +16,7 @@ import {
 
 /** The range of offsets that a flow can read from a source partition. */
 export interface SourceRange extends TopicPartition {
+  readonly topicId: string
   readonly remoteTopic: string
   readonly start: number
   readonly end: number
@@ -38,12 +39,9 @@ export class FlowInspector {
         : null
     this.#checkpoints = values !== null && checkpointIntervalMs(values) !== null ? values : null
     this.#isolation = readsCommitted(properties) ? 'read_committed' : 'read_uncommitted'
-    const own = {
-      ...properties,
-      name: 'inspector',
-      'consumer.default.api.timeout.ms': String(timeoutMs),
-    }
-    this.#session = new Session(own, this.#values, { warn: () => undefined })
+    this.#session = new Session({ ...properties, name: 'inspector' }, this.#values, {
+      warn: () => undefined,
+    })
   }
 
   get syncsGroupOffsets(): boolean {
@@ -58,8 +56,8 @@ export class FlowInspector {
     return source.call('list the offsets', async (admin) => {
       const partitions = (await admin.describeAllTopics())
         .filter(({ name }) => isReplicated(name) && !policy.isHeartbeats(name))
-        .flatMap(({ name, partitions: all }) =>
-          all.map(({ partition }) => ({ topic: name, partition })),
+        .flatMap(({ name, id, partitions: all }) =>
+          all.map(({ partition }) => ({ topic: name, topicId: id, partition })),
         )
       const starts = await offsetsOf(admin, partitions, OffsetSpec.EARLIEST, this.#isolation)
       const ends = await offsetsOf(admin, partitions, OffsetSpec.LATEST, this.#isolation)
@@ -89,7 +87,7 @@ export class FlowInspector {
   /** The source's groups that get checkpoints. */
   async groups(): Promise<readonly string[]> {
     if (this.#checkpoints === null) return []
-    return await new SourceGroups(this.#session.source, this.#checkpoints, () => undefined).find()
+    return await new SourceGroups(this.#session.source, this.#checkpoints).find()
   }
 
   /** Reads only the target cluster, like Java's `RemoteClusterUtils.translateOffsets`. */
@@ -97,7 +95,7 @@ export class FlowInspector {
     if (this.#checkpoints === null) return []
     const { source, target } = this.#session
     const topic = policyOf(this.#values).checkpointsTopic(source.alias)
-    return (await readCheckpoints(target, topic, new Set([group]), () => undefined)).of(group)
+    return (await readCheckpoints(target, topic, new Set([group]))).of(group)
   }
 
   commit(

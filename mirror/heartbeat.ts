@@ -24,7 +24,7 @@ export class MirrorHeartbeatConnector extends SessionUser implements TaskPlanner
     await session.start(context, async () => {
       const setting = 'heartbeats.topic.replication.factor'
       await session.target.ensureInternalTopic(HEARTBEATS_TOPIC, values[setting], setting)
-      await session.close()
+      await session.target.close()
       this.#taskConfigs = heartbeatIntervalMs(values) === null ? [] : [properties]
     })
   }

@@ -209,7 +209,7 @@ const SHARED: Pick<SettingsDefinition<SettingTable>, 'families' | 'ineffective' 
     ...['', 'source.', 'target.'].map(
       (side) => `${side}admin.* ${side}consumer.* ${side}producer.*`,
     ),
-    'security.protocol ssl.* sasl.* task.index task.assigned.*',
+    'security.protocol ssl.* sasl.* task.index task.assigned.* task.recreated.topics',
   ],
   ineffective: [
     {
@@ -331,7 +331,16 @@ function clientProblem(properties: Properties, side: Side, alias: string): Setti
       })
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      return { name, message: `Invalid ${kind} setting for cluster "${alias}": ${error.message}` }
+      const { message } = error
+      const culprit = Object.keys(properties).findLast((each) => {
+        const [, setting] =
+          new RegExp(`^(?:${side}\\.cluster|(?:${side}\\.)?${kind})\\.(.+)`).exec(each) ?? []
+        return setting !== undefined && message.includes(setting)
+      })
+      return {
+        name: culprit ?? name,
+        message: `Invalid ${kind} setting for cluster "${alias}": ${error.message}`,
+      }
     }
   }
   return null

@@ -200,6 +200,7 @@ const EDGES = [
   'src/real',
   'monitor/http',
   'registry',
+  'mirror/maker',
   'connectors',
   'fixture',
   'cli',

@@ -18,7 +18,7 @@ export class MirrorCheckpointConnector extends SessionUser implements TaskPlanne
       return context.warn('sync.group.offsets.enabled has no effect without checkpoints')
     }
     const session = this.openSession(properties, values, context)
-    const groups = new SourceGroups(session.source, values, (message) => session.warn(message))
+    const groups = new SourceGroups(session.source, values)
     this.#properties = properties
     await session.start(context, async () => {
       const topic = policyOf(values).checkpointsTopic(session.source.alias)

@@ -1,5 +1,6 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Checkpoint } from '../records.ts'
+import type { OffsetSyncStore } from './offset-sync-store.ts'
 
 /** A group's committed offset on the source, under the name of the remote topic. */
 export type CommittedOffset = Omit<Checkpoint, 'downstreamOffset'>
@@ -20,13 +21,20 @@ export class CheckpointStore {
 
   /**
    * Stores and returns a new checkpoint, or returns null if the last one still holds. A checkpoint
-   * moves back only when the group does, although a translation can when syncs are dropped.
+   * moves back only if it would skip records, although a translation can when syncs are dropped.
    */
-  advance(committed: CommittedOffset, translated: number | null): Checkpoint | null {
+  advance(
+    committed: CommittedOffset,
+    source: TopicPartition,
+    syncs: OffsetSyncStore,
+  ): Checkpoint | null {
     const last = this.#last(committed.group, committed)
-    const isRewound = last !== undefined && committed.upstreamOffset < last.upstreamOffset
+    const translated = syncs.translate(source, committed.upstreamOffset)
+    const isRewound =
+      last !== undefined &&
+      (committed.upstreamOffset < last.upstreamOffset || syncs.disproves(source, last))
     if (!isRewound && (translated ?? -1) <= (last?.downstreamOffset ?? -1)) return null
-    // If the group went back beyond the oldest sync, only the start of the topic skips nothing.
+    // If the group is before the oldest sync, only the start of the topic skips nothing.
     const checkpoint = { ...committed, downstreamOffset: translated ?? 0 }
     this.add(checkpoint)
     return checkpoint

@@ -28,9 +28,7 @@ export class Checkpointer {
     this.#values = values
     this.#groups = groups
     this.#policy = policyOf(values)
-    this.#sourceGroups = new SourceGroups(session.source, values, (message) =>
-      session.warn(message),
-    )
+    this.#sourceGroups = new SourceGroups(session.source, values)
     this.topic = this.#policy.checkpointsTopic(session.source.alias)
   }
 
@@ -48,9 +46,7 @@ export class Checkpointer {
       const { partition, offset: upstreamOffset } = committed
       const topic = this.#policy.remoteTopic(alias, committed.topic)
       const offset = { group, topic, partition, upstreamOffset, metadata: committed.metadata ?? '' }
-      return (
-        this.#checkpoints?.advance(offset, this.#syncs.translate(committed, upstreamOffset)) ?? []
-      )
+      return this.#checkpoints?.advance(offset, committed, this.#syncs) ?? []
     })
   }
 
@@ -61,9 +57,7 @@ export class Checkpointer {
   async #readCheckpoints(): Promise<CheckpointStore> {
     const session = this.#session
     try {
-      return await readCheckpoints(session.target, this.topic, new Set(this.#groups), (message) =>
-        session.warn(message),
-      )
+      return await readCheckpoints(session.target, this.topic, new Set(this.#groups))
     } catch (error) {
       if (!hasErrorCode((error as Error).cause, 'TOPIC_AUTHORIZATION_FAILED')) throw error
       session.warn(
@@ -77,18 +71,9 @@ export class Checkpointer {
     const session = this.#session
     const { side, topic } = offsetSyncsLocation(this.#values)
     const syncs = new OffsetSyncStore()
-    const log = openInternalLog(
-      session[side],
-      topic,
-      (message) => session.warn(message),
-      (record) => syncs.add(decodeOffsetSync(record)),
+    const log = await openInternalLog(session[side], topic, (record) =>
+      syncs.add(decodeOffsetSync(record)),
     )
-    try {
-      await session[side].call(`read topic "${topic}"`, () => log.start())
-    } catch (error) {
-      await log.stop()
-      throw error
-    }
     this.#syncs = syncs
     return log
   }

@@ -4,23 +4,35 @@ import type { ConsumerRecord } from '../../src/client/index.ts'
 import { KafkaTopicLog } from '../../src/client/topic-log/topic-log.ts'
 import type { ClusterClients } from '../cluster-clients.ts'
 
-/** Follows one of MirrorMaker's internal topics. `apply` may throw `WireError` to skip a record. */
-export function openInternalLog(
+/**
+ * Reads one of MirrorMaker's internal topics to its end, and keeps following it. `apply` may throw
+ * `WireError` to skip a record. Rejects if reading is denied, or stalls for `admin.timeout.ms`.
+ */
+export async function openInternalLog(
   cluster: ClusterClients,
   topic: string,
-  warn: (message: string) => void,
   apply: (record: ConsumerRecord) => void,
-): KafkaTopicLog {
+): Promise<KafkaTopicLog> {
+  const { warn } = cluster
+  const failed = Promise.withResolvers<never>()
+  let isOpen = false
   // A group is of no use here, and would need its own ACL.
   const { 'group.id': _group, ...consumer } = cluster.settings('consumer', `${topic}-consumer`)
   const log = new KafkaTopicLog({
     topic,
     ports: cluster.ports,
     admin: cluster.admin,
-    consumer: { ...consumer, 'auto.offset.reset': 'earliest' },
+    consumer: {
+      'default.api.timeout.ms': String(cluster.timeoutMs),
+      ...consumer,
+      'auto.offset.reset': 'earliest',
+    },
     producer: null,
     Failure: ConnectError,
-    onProblem: (message) => warn(`On ${cluster.name}: ${message}`),
+    onProblem: (message, error) => {
+      if (isOpen) warn(`On ${cluster.name}: ${message}`)
+      else failed.reject(error)
+    },
     onRecord: (record) => {
       try {
         apply(record)
@@ -33,5 +45,12 @@ export function openInternalLog(
     },
   })
   cluster.closeWith({ close: () => log.stop() })
+  try {
+    await cluster.call(`read topic "${topic}"`, () => Promise.race([log.start(), failed.promise]))
+  } catch (error) {
+    void log.stop()
+    throw error
+  }
+  isOpen = true
   return log
 }

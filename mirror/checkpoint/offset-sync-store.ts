@@ -52,6 +52,14 @@ export class OffsetSyncStore {
     if (downstream === undefined) return null
     return syncs?.upstream[index] === offset ? downstream : downstream + 1
   }
+
+  /** Whether resuming at the checkpoint would skip a record, as after the remote topic was recreated. */
+  disproves({ topic, partition }: TopicPartition, checkpoint: OffsetSync): boolean {
+    const syncs = this.#partitions.get(topicPartitionKey(topic, partition))
+    const index =
+      syncs?.upstream.findIndex((upstream) => upstream >= checkpoint.upstreamOffset) ?? -1
+    return (syncs?.downstream[index] ?? Infinity) < checkpoint.downstreamOffset
+  }
 }
 
 /**

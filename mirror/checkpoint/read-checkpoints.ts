@@ -8,17 +8,12 @@ export async function readCheckpoints(
   target: ClusterClients,
   topic: string,
   groups: ReadonlySet<string>,
-  warn: (message: string) => void,
 ): Promise<CheckpointStore> {
   const store = new CheckpointStore()
-  const log = openInternalLog(target, topic, warn, (record) => {
+  const log = await openInternalLog(target, topic, (record) => {
     const checkpoint = decodeCheckpoint(record)
     if (groups.has(checkpoint.group)) store.add(checkpoint)
   })
-  try {
-    await target.call(`read topic "${topic}"`, () => log.start())
-  } finally {
-    await log.stop()
-  }
+  await log.stop()
   return store
 }

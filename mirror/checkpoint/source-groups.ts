@@ -1,3 +1,4 @@
+import { hasErrorCode } from '../../src/base/errors.ts'
 import type { OffsetAndMetadata } from '../../src/client/index.ts'
 import type { ClusterClients } from '../cluster-clients.ts'
 import { nameFilter } from '../flow.ts'
@@ -7,12 +8,10 @@ import type { CheckpointValues } from '../settings.ts'
 /** Reads the consumer groups of the source cluster through a flow's filters. */
 export class SourceGroups {
   readonly #source: ClusterClients
-  readonly #warn: (message: string) => void
   readonly #isGroupSelected: (group: string) => boolean
   readonly #isTopicSelected: (topic: string) => boolean
 
-  constructor(source: ClusterClients, values: CheckpointValues, warn: (message: string) => void) {
-    this.#warn = warn
+  constructor(source: ClusterClients, values: CheckpointValues) {
     this.#source = source
     this.#isGroupSelected = nameFilter(values.groups, values['groups.exclude'])
     this.#isTopicSelected = nameFilter(values.topics, values['topics.exclude'])
@@ -28,11 +27,19 @@ export class SourceGroups {
       .filter(this.#isGroupSelected)
     const found = new Set<string>()
     await forEach(candidates, async (group) => {
-      if ((await this.offsets(group)).length === 0) return
+      const offsets = await this.offsets(group).catch((error: unknown) => {
+        // A principal that may describe the cluster lists every group.
+        if (!hasErrorCode((error as Error).cause, 'GROUP_AUTHORIZATION_FAILED')) throw error
+        this.#source.warn(
+          `Group "${group}" gets no checkpoints, because ${this.#source.name} denies DESCRIBE on it`,
+        )
+        return []
+      })
+      if (offsets.length === 0) return
       // A task config lists its groups with commas, and Java's tasks trim each of them.
       if (!group.includes(',') && group === group.trim()) found.add(group)
       else
-        this.#warn(
+        this.#source.warn(
           `Group "${group}" gets no checkpoints, because its ID has a comma or surrounding spaces`,
         )
     })

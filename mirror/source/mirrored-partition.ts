@@ -18,6 +18,10 @@ export class MirroredPartition implements TopicPartition {
   syncState: SyncState | null = null
   /** The next offset to read, or -1 until it is known. */
   position = -1
+  /** The ID of the source topic that `position` belongs to, or null until it is known. */
+  topicId: string | null = null
+  /** Only the stored offsets of a recreated topic carry its ID, so that the others match Kafka's. */
+  isRecreated = false
   #inFlight = 0
   #acknowledgedOffset = -1
   readonly #records = new SampledStat(SAMPLING)
@@ -42,7 +46,7 @@ export class MirroredPartition implements TopicPartition {
     this.#age.record(nowMs - timestampMs, nowMs)
     return {
       sourcePartition: this.sourcePartition,
-      sourceOffset: { offset },
+      sourceOffset: this.isRecreated ? { offset, topicId: this.topicId } : { offset },
       topic: this.remoteTopic,
       kafkaPartition: this.partition,
       keySchema: BYTES,
@@ -70,7 +74,7 @@ export class MirroredPartition implements TopicPartition {
   }
 
   /** `unread` is the distance from the position to the last fetched high watermark. */
-  metrics(unread: number | null, nowMs: number): Readonly<Record<string, number>> {
+  metrics(unread: number | null, nowMs: number): Readonly<Record<string, number | string>> {
     const replicated = this.#inFlight === 0 ? this.position : this.#acknowledgedOffset + 1
     const { settledOffset = -1, upstreamOffset = -1 } = this.syncState ?? {}
     return {
@@ -80,6 +84,7 @@ export class MirroredPartition implements TopicPartition {
       'byte-rate': this.#bytes.perSecond(nowMs),
       ...this.#age.values('record-age-ms', nowMs),
       ...this.#latency.values('replication-latency-ms', nowMs),
+      'source-topic-id': this.topicId ?? '',
       'replicated-offset': replicated,
       'synced-offset': settledOffset === upstreamOffset ? replicated : settledOffset + 1,
       'replication-offset-lag': (unread ?? Number.NaN) + this.#inFlight,

@@ -39,9 +39,11 @@ export class MirrorSourceConnector extends SessionUser implements TaskPlanner {
     const partitions = [...(this.#topics?.partitionCounts ?? [])].flatMap(([topic, length]) =>
       Array.from({ length }, (_, partition) => topicPartitionKey(topic, partition)),
     )
+    const recreated = [...(this.#topics?.recreated ?? [])].join(',')
     return spread(partitions, maxTasks).map((assigned, index) => ({
       ...this.#properties,
       'task.assigned.partitions': assigned.join(','),
+      ...(recreated !== '' && { 'task.recreated.topics': recreated }),
       'task.index': String(index),
     }))
   }
@@ -58,10 +60,11 @@ function schedule(
     values['refresh.topics.enabled'],
     values['refresh.topics.interval.seconds'],
   )
+  const describe = (): string => JSON.stringify([...topics.partitionCounts, ...topics.recreated])
   session.repeat(isIncomplete ? 0 : refreshMs, refreshMs, async () => {
-    const before = JSON.stringify([...topics.partitionCounts])
+    const before = describe()
     const problem = await topics.refresh()
-    if (JSON.stringify([...topics.partitionCounts]) !== before) context.requestTaskReconfiguration()
+    if (describe() !== before) context.requestTaskReconfiguration()
     if (problem !== null) throw problem
   })
   const configsMs = intervalMs(

@@ -49,6 +49,7 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
     const syncs = values['emit.offset-syncs.enabled'] ? openSyncWriter(session, values) : null
     const policy = policyOf(values)
     const assigned = (properties['task.assigned.partitions'] ?? '').split(',').map(parsePartition)
+    const recreated = new Set(properties['task.recreated.topics']?.split(','))
     consumer.assign(assigned)
     for (const each of assigned) {
       const partition = new MirroredPartition(
@@ -59,11 +60,12 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
       partition.syncState = syncs?.track(each) ?? null
       this.#byKey.set(topicPartitionKey(each.topic, each.partition), partition)
       this.#bySourcePartition.set(partition.sourcePartition, partition)
-      // The stored offset is that of the last copied record. Without one, auto.offset.reset applies.
-      const stored = Number(context.offset(partition.sourcePartition)?.['offset'] ?? -1)
-      if (stored < 0) continue
-      partition.position = stored + 1
-      consumer.seek(each, partition.position)
+      resume(
+        consumer,
+        partition,
+        context.offset(partition.sourcePartition),
+        recreated.has(each.topic),
+      )
     }
     context.signal.addEventListener('abort', () => consumer.wakeup())
     this.#started = {
@@ -85,15 +87,27 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
       return await onPollError(started, error)
     }
     const nowMs = session.clock.wallMs()
-    const converted = records.map((record) =>
-      present(
-        this.#byKey.get(topicPartitionKey(record.topic, record.partition)),
-        'an assigned partition',
-      ).convert(record, nowMs),
-    )
-    if (records.length === 0 || nowMs - this.#refreshedAtMs >= POSITION_REFRESH_MS) {
-      // A position also moves past transaction markers and deleted records.
-      for (const each of this.#byKey.values()) each.position = consumer.knownPosition(each) ?? -1
+    const isRefreshDue = records.length === 0 || nowMs - this.#refreshedAtMs >= POSITION_REFRESH_MS
+    const converted: SourceRecord[] = []
+    const rewound = new Set<MirroredPartition>()
+    let partition: MirroredPartition | undefined
+    for (const record of records) {
+      if (partition?.partition !== record.partition || partition.topic !== record.topic) {
+        partition = present(
+          this.#byKey.get(topicPartitionKey(record.topic, record.partition)),
+          'an assigned partition',
+        )
+        if (rewindIfRecreated(started, partition)) rewound.add(partition)
+      }
+      if (rewound.size === 0 || !rewound.has(partition))
+        converted.push(partition.convert(record, nowMs))
+    }
+    if (isRefreshDue) {
+      for (const each of this.#byKey.values()) {
+        rewindIfRecreated(started, each)
+        // A position also moves past transaction markers and deleted records.
+        each.position = consumer.knownPosition(each) ?? -1
+      }
       this.#refreshedAtMs = nowMs
     }
     return converted.length === 0 ? null : converted
@@ -137,6 +151,37 @@ export class MirrorSourceTask extends SessionUser implements SourceTask {
     if (session && syncs) await settlesWithin(session.clock, FINAL_SYNC_MS, syncs.whenIdle())
     await super.stop()
   }
+}
+
+/** `stored` has the offset of the last copied record. Without it, `auto.offset.reset` applies. */
+function resume(
+  consumer: Consumer,
+  partition: MirroredPartition,
+  stored: SourceMap | null,
+  isRecreated: boolean,
+): void {
+  const offset = Number(stored?.['offset'] ?? -1)
+  const topicId = stored?.['topicId']
+  if (typeof topicId === 'string') partition.topicId = topicId
+  partition.isRecreated = isRecreated || partition.topicId !== null
+  if (isRecreated && partition.topicId === null) return consumer.seekToBeginning([partition])
+  if (offset < 0) return
+  partition.position = offset + 1
+  consumer.seek(partition, partition.position)
+}
+
+/** Returns true if the position belonged to a deleted topic, and would have skipped records. */
+function rewindIfRecreated({ session, consumer }: Started, partition: MirroredPartition): boolean {
+  const before = partition.topicId
+  partition.topicId = consumer.knownTopicId(partition.topic) ?? before
+  if (before === null || before === partition.topicId) return false
+  session.warn(
+    `Topic "${partition.topic}" was recreated on ${session.source.name}, so it is mirrored from its beginning`,
+  )
+  partition.isRecreated = true
+  partition.position = -1
+  consumer.seekToBeginning([partition])
+  return true
 }
 
 /** As in Kafka, the task keeps polling: a missing ACL or topic can be fixed while it runs. */

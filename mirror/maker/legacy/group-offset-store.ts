@@ -18,6 +18,8 @@ export class GroupOffsetStore implements OffsetStore {
   readonly #groupId: string
   /** By `topic-partition`. */
   #committed: ReadonlyMap<string, { readonly offset: number }> = new Map()
+  /** The IDs that offsets of recreated topics carry, for which a group has no room. */
+  readonly #topicIds = new Map<string, SourceMap[string]>()
 
   constructor(admin: Admin, groupId: string) {
     this.#admin = admin
@@ -56,8 +58,10 @@ export class GroupOffsetStore implements OffsetStore {
   }
 
   read(_connector: string, { topic, partition }: SourceMap): SourceMap | null {
-    const found = this.#committed.get(`${String(topic)}-${String(partition)}`)
-    return found === undefined ? null : { offset: found.offset - 1 }
+    const key = `${String(topic)}-${String(partition)}`
+    const found = this.#committed.get(key)
+    if (found === undefined) return null
+    return { offset: found.offset - 1, topicId: this.#topicIds.get(key) ?? null }
   }
 
   /** Only the REST API lists partitions, and this worker has none. */
@@ -78,6 +82,12 @@ export class GroupOffsetStore implements OffsetStore {
           ],
     )
     if (positions.length > 0) await this.#commit(positions)
+    for (const {
+      partition: { topic, partition },
+      offset,
+    } of offsets) {
+      this.#topicIds.set(`${String(topic)}-${String(partition)}`, offset?.topicId ?? null)
+    }
   }
 
   close(): Promise<void> {

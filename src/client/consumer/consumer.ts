@@ -131,6 +131,11 @@ export class Consumer {
     return this.#core.subscription.require(partition).position
   }
 
+  /** Returns the topic's ID from the cached metadata, or null if the topic is not there. */
+  knownTopicId(topic: string): string | null {
+    return this.#core.cluster.metadata.topic(topic)?.id ?? null
+  }
+
   /** Returns the last fetched high watermark minus the position, or null if either is unknown. */
   currentLag(partition: TopicPartition): number | null {
     const { position, highWatermark } = this.#core.subscription.require(partition)

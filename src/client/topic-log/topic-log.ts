@@ -68,7 +68,7 @@ export interface KafkaTopicLogOptions {
   readonly Failure: new (message: string, options?: { readonly cause?: unknown }) => Error
   readonly onRecord: (record: ConsumerRecord) => void
   /** Reports a background error. Reading continues. */
-  readonly onProblem: (message: string) => void
+  readonly onProblem: (message: string, error: unknown) => void
 }
 
 interface Waiter {
@@ -193,6 +193,7 @@ export class KafkaTopicLog implements TopicLog {
         if (this.#isStopped) return
         this.#options.onProblem(
           `Failed to read ${this.#options.topic}, retrying: ${messageOf(error)}`,
+          error,
         )
         await this.#pause()
         continue

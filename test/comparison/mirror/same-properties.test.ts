@@ -309,7 +309,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
         await advanceBilling(deployment)
         const history = await checkpointHistory(deployment.west, 'east')
         for (const [name, offsets] of Object.entries(history)) {
-          expect(offsets, name).toEqual(offsets.toSorted((a, b) => a - b))
+          expect({ name, offsets }).toEqual({ name, offsets: offsets.toSorted((a, b) => a - b) })
         }
         expect(history['billing east.orders-0']).toContain(BILLING_OFFSETS['east.orders-0'])
         expect(history['slow east.orders-0']?.at(-1)).toBeLessThanOrEqual(

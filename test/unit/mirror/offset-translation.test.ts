@@ -85,10 +85,7 @@ class Flow {
 
   checkpoint() {
     const offset = { ...PARTITION, group: 'g', metadata: '', upstreamOffset: this.committed }
-    const checkpoint = this.#checkpointStore.advance(
-      offset,
-      this.#store.translate(PARTITION, this.committed),
-    )
+    const checkpoint = this.#checkpointStore.advance(offset, PARTITION, this.#store)
     if (checkpoint !== null) this.checkpoints.push(checkpoint)
   }
 }

@@ -139,6 +139,11 @@ it('rejects a checkpoint connector that cannot work, unless it is disabled', () 
   expect(checkpointSettings.problems({ ...properties, enabled: 'false' })).toEqual([])
 })
 
+it('reports an invalid client setting under its own name', () => {
+  const name = 'source.consumer.max.poll.records'
+  expect(sourceSettings.problems({ ...FLOW, [name]: '0' })).toMatchObject([{ name }])
+})
+
 it('deals partitions out to at most as many tasks as there are partitions', () => {
   expect(spread([1, 2, 3], 2)).toEqual([[1, 3], [2]])
   expect(spread([1], 5)).toEqual([[1]])

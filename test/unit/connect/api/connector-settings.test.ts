@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import {
-  choiceSetting,
-  ConnectorSettings,
-} from '../../../../connect/api/connector-settings.ts'
+import { choiceSetting, ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
 import { DRIVER_VERSIONS } from '../../../../connectors/common/drivers.ts'
 import { bundledPlugins } from '../../../../connectors/index.ts'
 import { manifest } from '../../../../tools/build/manifest.ts'
