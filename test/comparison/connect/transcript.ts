@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startDistributed, startStandalone } from '../../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../../connect/rest/index.ts'
+import { mirrorPlugins } from '../../../mirror/plugins.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
@@ -41,10 +42,16 @@ export function startOurWorker(kind: WorkerKind, properties: Record<string, stri
   const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
   const rest = new RestServer()
   if (kind === 'standalone') {
-    return startStandalone({ workerProperties, connectors: [], ports, rest })
+    return startStandalone({
+      workerProperties,
+      connectors: [],
+      plugins: mirrorPlugins,
+      ports,
+      rest,
+    })
   }
   const client = new HttpInterWorkerClient(workerProperties)
-  return startDistributed({ workerProperties, ports, rest, client })
+  return startDistributed({ workerProperties, plugins: mirrorPlugins, ports, rest, client })
 }
 
 export function javaWorkerStarter(kafka: ApacheKafka): StartWorker {
