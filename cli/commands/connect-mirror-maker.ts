@@ -12,9 +12,10 @@ import { Redactor } from '../../src/base/redaction.ts'
 import { runUntilStopped } from '../connect/run-until-stopped.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
-import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { addWorkerOptions } from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
-import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown } from '../shutdown.ts'
@@ -36,10 +37,7 @@ export function connectMirrorMakerCommand(): Command {
     .usage('mm2.properties [options]')
     .argument('[files...]', 'mm2.properties')
     .option('--clusters <aliases...>', 'run only the flows into these clusters')
-    .addOption(logLevelOption('info'))
-    .addOption(logFormatOption())
-    .allowUnknownOption()
-  return addMetricsOptions(command).addHelpText('after', EXAMPLES).action(run)
+  return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
 const EXAMPLES = `

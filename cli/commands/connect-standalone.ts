@@ -12,9 +12,10 @@ import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { runUntilStopped } from '../connect/run-until-stopped.ts'
 import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
-import { addMetricsOptions, WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { addWorkerOptions } from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
-import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { printError } from '../print-problem.ts'
 import { listenForShutdown, type StopRequest } from '../shutdown.ts'
@@ -32,10 +33,7 @@ export function connectStandaloneCommand(): Command {
   const command = new Command('connect-standalone')
     .description('Run a Kafka Connect worker and its connectors in standalone mode.')
     .argument('[files...]', 'worker.properties, then one properties or JSON file per connector')
-    .addOption(logLevelOption('info'))
-    .addOption(logFormatOption())
-    .allowUnknownOption()
-  return addMetricsOptions(command).addHelpText('after', EXAMPLES).action(run)
+  return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
 const EXAMPLES = `

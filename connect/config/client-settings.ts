@@ -2,7 +2,7 @@ import { withPrefix } from '../../src/base/with-prefix.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { Properties } from '../api/plugin-types.ts'
-import type { ConnectorConfig } from './connector-config.ts'
+import { copiesBytes, type ConnectorConfig } from './connector-config.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
 import type { WorkerConfig } from './worker-config.ts'
 
@@ -43,10 +43,6 @@ function producerSettings(
     ...(copiesBytes(connector) && { 'batch.size': MIRROR_BATCH_BYTES }),
     ...configured,
   })
-}
-
-function copiesBytes({ plugin }: ConnectorConfig): boolean {
-  return plugin.kind === 'source' && plugin.copiesBytes === true
 }
 
 /** Any `acks` other than `all` also disables idempotence. */

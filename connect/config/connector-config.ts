@@ -45,6 +45,11 @@ export interface ConnectorConfig {
   readonly topicsPattern: JavaPattern | null
 }
 
+/** Whether the connector is one of MirrorMaker's, which copy records without converting them. */
+export function copiesBytes({ plugin }: ConnectorConfig): boolean {
+  return plugin.kind === 'source' && plugin.copiesBytes === true
+}
+
 /** Validates common and plugin settings. Throws a `ConfigError` that names the connector. */
 export function parseConnectorConfig(
   properties: Properties,

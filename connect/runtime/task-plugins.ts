@@ -11,7 +11,7 @@ import type {
   Transform,
   TransformContext,
 } from '../api/plugin-types.ts'
-import type { ConnectorConfig } from '../config/connector-config.ts'
+import { copiesBytes, type ConnectorConfig } from '../config/connector-config.ts'
 import { withConverterDefaults } from '../config/converter-defaults.ts'
 import { convertsHeaders, noHeadersMessage, versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
@@ -22,7 +22,7 @@ type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
 const QUIET: ConverterContext = { warn: () => undefined }
 
-const BYTE_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
+export const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 
 /** The converters and transforms of a task. Tasks do not share instances. */
 export interface TaskPlugins {
@@ -57,10 +57,11 @@ export function createTaskPlugins(
  */
 function byteConverters(
   worker: WorkerConfig,
-  { plugin, properties }: ConnectorConfig,
+  connector: ConnectorConfig,
   context: ConverterContext,
 ): Properties {
-  if (plugin.kind !== 'source' || plugin.copiesBytes !== true) return {}
+  if (!copiesBytes(connector)) return {}
+  const { properties } = connector
   const names = ['key.converter', 'value.converter', 'header.converter'].filter(
     (name) =>
       (properties[name] ?? '').trim() === '' &&
@@ -68,10 +69,10 @@ function byteConverters(
   )
   if (names.length > 0) {
     context.warn(
-      `This connector copies bytes, so it ignores the worker's ${names.join(', ')}. Apache Kafka would not; to get the same records there, set each to ${BYTE_CONVERTER} in the connector`,
+      `This connector copies bytes, so it ignores the worker's ${names.join(', ')}. Apache Kafka would not; to get the same records there, set each to ${BYTE_ARRAY_CONVERTER} in the connector`,
     )
   }
-  return Object.fromEntries(names.map((name) => [name, BYTE_CONVERTER]))
+  return Object.fromEntries(names.map((name) => [name, BYTE_ARRAY_CONVERTER]))
 }
 
 /** Instantiates the default converters, so that a bad class or version fails worker startup. */

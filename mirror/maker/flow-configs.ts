@@ -3,6 +3,7 @@
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
+import { BYTE_ARRAY_CONVERTER } from '../../connect/runtime/task-plugins.ts'
 import { checkpointSettings, heartbeatSettings, PACKAGE, sourceSettings } from '../settings.ts'
 import { flowName, type Flow } from './flows.ts'
 
@@ -31,7 +32,6 @@ export const WORKER_PREFIXES = [
   'config.providers',
 ]
 const CONNECTOR_PREFIXES = ['config.providers', 'replication.policy']
-const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 export const BYTE_ARRAY_CONVERTERS = {
   'key.converter': BYTE_ARRAY_CONVERTER,
   'value.converter': BYTE_ARRAY_CONVERTER,

@@ -10,6 +10,16 @@ export function withPrefix(
   )
 }
 
+/** The properties with `prefix` before each name. */
+export function addPrefix<Value>(
+  prefix: string,
+  properties: Readonly<Record<string, Value>>,
+): Readonly<Record<string, Value>> {
+  return Object.fromEntries(
+    Object.entries(properties).map(([name, value]) => [prefix + name, value]),
+  )
+}
+
 /** The prefix of the broker configs that apply to one listener only (KIP-103). */
 export function listenerPrefix(listener: string): string {
   return `listener.name.${listener.toLowerCase()}.`

@@ -1,3 +1,4 @@
+import { addPrefix } from '../../../src/base/with-prefix.ts'
 import { startStandalone, type Properties, type StandaloneWorker } from '../../../connect/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type { LineOperation, TaskFailureOperation } from '../../../checker/history/operation.ts'
@@ -211,8 +212,8 @@ class ConnectLife implements Life {
       'offset.flush.timeout.ms': '2000',
       'offset.storage.file.filename': 'not used',
       ...CLIENT_SETTINGS,
-      ...prefixed('producer.', { ...CLIENT_SETTINGS, ...PRODUCER_SETTINGS }),
-      ...prefixed('consumer.', { ...CLIENT_SETTINGS, ...CONSUMER_SETTINGS }),
+      ...addPrefix('producer.', { ...CLIENT_SETTINGS, ...PRODUCER_SETTINGS }),
+      ...addPrefix('consumer.', { ...CLIENT_SETTINGS, ...CONSUMER_SETTINGS }),
     }
   }
 
@@ -261,10 +262,4 @@ function partsOf(worker: StandaloneWorker): readonly Part[] {
       reason: each.reason ?? '',
     })),
   ])
-}
-
-function prefixed(prefix: string, properties: Properties): Properties {
-  return Object.fromEntries(
-    Object.entries(properties).map(([name, value]) => [`${prefix}${name}`, value]),
-  )
 }

@@ -1,3 +1,4 @@
+import { addPrefix } from '../../../src/base/with-prefix.ts'
 import type { Properties } from '../../../connect/index.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { ConnectGroupPlan } from '../../../checker/plan/workload-plan.ts'
@@ -41,15 +42,15 @@ export function connectGroupSettings(
     ...internalTopic('status.storage', name, replicas),
     'offset.storage.partitions': '2',
     'status.storage.partitions': '1',
-    ...prefixed('producer.', { ...CLIENT_SETTINGS, 'batch.size': '512' }),
-    ...prefixed('consumer.', {
+    ...addPrefix('producer.', { ...CLIENT_SETTINGS, 'batch.size': '512' }),
+    ...addPrefix('consumer.', {
       ...CLIENT_SETTINGS,
       'session.timeout.ms': '6000',
       'heartbeat.interval.ms': '1000',
       'auto.offset.reset': 'earliest',
       ...(exactlyOnce && { 'isolation.level': 'read_committed' }),
     }),
-    ...prefixed('admin.', CLIENT_SETTINGS),
+    ...addPrefix('admin.', CLIENT_SETTINGS),
   }
 }
 
@@ -64,10 +65,4 @@ function internalTopic(prefix: string, group: string, replicas: number): Propert
 
 function serverOf({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-}
-
-function prefixed(prefix: string, properties: Properties): Properties {
-  return Object.fromEntries(
-    Object.entries(properties).map(([name, value]) => [`${prefix}${name}`, value]),
-  )
 }

@@ -1,11 +1,9 @@
 import { hasErrorCode, messageOf } from '../../../src/base/errors.ts'
-import type { TopicPartition } from '../../../src/base/topic-partition.ts'
-import type { Admin } from '../../../src/client/index.ts'
+import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
+import { OffsetSpec, type Admin } from '../../../src/client/index.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
 import type { OffsetStore, SourceOffset } from '../../../connect/index.ts'
-
-const LATEST = -1
 
 type Position = TopicPartition & { readonly offset: number }
 
@@ -49,16 +47,16 @@ export class GroupOffsetStore implements OffsetStore {
     const names = (await this.#admin.listTopics()).map(({ name }) => name).filter(isMirrored)
     const missing = (await this.#admin.describeTopics(names))
       .flatMap(({ name: topic, partitions }) =>
-        partitions.map((_, partition) => ({ topic, partition, timestampMs: LATEST })),
+        partitions.map((_, partition) => ({ topic, partition, timestampMs: OffsetSpec.LATEST })),
       )
-      .filter(({ topic, partition }) => !this.#committed.has(`${topic}-${partition}`))
+      .filter(({ topic, partition }) => !this.#committed.has(topicPartitionKey(topic, partition)))
     if (missing.length === 0) return
     const ends = await this.#admin.listOffsets(missing, { isolation })
     await this.#commit([...ends.values()])
   }
 
   read(_connector: string, { topic, partition }: SourceMap): SourceMap | null {
-    const key = `${String(topic)}-${String(partition)}`
+    const key = topicPartitionKey(String(topic), Number(partition))
     const found = this.#committed.get(key)
     if (found === undefined) return null
     return { offset: found.offset - 1, topicId: this.#topicIds.get(key) ?? null }
@@ -86,7 +84,10 @@ export class GroupOffsetStore implements OffsetStore {
       partition: { topic, partition },
       offset,
     } of offsets) {
-      this.#topicIds.set(`${String(topic)}-${String(partition)}`, offset?.topicId ?? null)
+      this.#topicIds.set(
+        topicPartitionKey(String(topic), Number(partition)),
+        offset?.topicId ?? null,
+      )
     }
   }
 

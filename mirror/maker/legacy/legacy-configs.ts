@@ -1,4 +1,5 @@
 // Translates the arguments of MirrorMaker 1 into a standalone worker and a MirrorSourceConnector.
+import { addPrefix } from '../../../src/base/with-prefix.ts'
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { didYouMean } from '../../../src/base/nearest-name.ts'
 import { clientConfigDefs, parseClientConfig } from '../../../src/client/index.ts'
@@ -71,7 +72,7 @@ export function legacyConfigs(given: LegacyArguments): LegacyConfigs {
   const maxAgeMs = clientConfigDefs.consumer.parse(consumer).long('metadata.max.age.ms')
   const worker = {
     ...targetAdmin,
-    ...prefixed('producer.', producer),
+    ...addPrefix('producer.', producer),
     ...BYTE_ARRAY_CONVERTERS,
     'offset.flush.interval.ms': String(given.commitIntervalMs),
     // The setting is required, but the consumer group stores the offsets.
@@ -93,9 +94,9 @@ export function legacyConfigs(given: LegacyArguments): LegacyConfigs {
     'emit.offset-syncs.enabled': 'false',
     'heartbeats.replication.enabled': 'false',
     ...(!given.abortsOnSendFailure && { 'errors.tolerance': 'all', 'errors.log.enable': 'true' }),
-    ...prefixed('source.cluster.', sourceAdmin),
-    ...prefixed('target.cluster.', targetAdmin),
-    ...prefixed('source.consumer.', consumer),
+    ...addPrefix('source.cluster.', sourceAdmin),
+    ...addPrefix('target.cluster.', targetAdmin),
+    ...addPrefix('source.consumer.', consumer),
     // The end offsets are committed at startup, so only later partitions have no offset.
     ...(startsAtEnd && { 'source.consumer.auto.offset.reset': 'earliest' }),
   }
@@ -127,10 +128,4 @@ function usable(kind: ClientKind, given: Properties, warnings: string[]): Proper
 
 function adminSettings(client: Properties): Properties {
   return pick(client, isConnectionSetting)
-}
-
-function prefixed(prefix: string, properties: Properties): Properties {
-  return Object.fromEntries(
-    Object.entries(properties).map(([name, value]) => [prefix + name, value]),
-  )
 }
