@@ -1,0 +1,29 @@
+import { inspect } from 'node:util'
+
+/** `the number 5` or `an instance of Map`, for error messages. */
+export function describeValue(value: unknown): string {
+  if (value === null || value === undefined) return String(value)
+  if (typeof value === 'function') return 'a function'
+  if (typeof value !== 'object') {
+    return `the ${typeof value} ${inspect(value, { maxStringLength: 40 })}`
+  }
+  if (Array.isArray(value)) return 'an array'
+  const className: unknown = value.constructor?.name
+  const isPlain = typeof className !== 'string' || className === 'Object' || className === ''
+  return isPlain ? 'an object' : `an instance of ${className}`
+}
+
+/** The error for a value that `serde` cannot serialize. */
+export function wrongType(serde: string, expected: string, value: unknown): TypeError {
+  return new TypeError(
+    `${serde} expects ${expected}, but found ${describeValue(value)}; ` +
+      'pass a keySerde or valueSerde that matches the data',
+  )
+}
+
+/** The error for bytes that `serde` cannot deserialize. */
+export function wrongBytes(serde: string, expected: string, found: string): RangeError {
+  return new RangeError(
+    `${serde} expects ${expected}, but found ${found}; use the serde that wrote the data`,
+  )
+}
