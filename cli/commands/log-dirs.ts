@@ -1,7 +1,7 @@
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Admin, LogDirDescription } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
-import { namesInHashOrder, partitionsInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder, partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { parseInteger } from '../java-values.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'

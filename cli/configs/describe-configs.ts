@@ -4,7 +4,7 @@ import {
   type Admin,
   type DescribedConfig,
 } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName } from '../tool-errors.ts'
 import { checkTopicName } from '../topic-filter.ts'

@@ -4,7 +4,7 @@ import type {
   QuotaEntityType,
   QuotaFilter,
 } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { javaDouble, parseDouble } from '../../src/base/java-double.ts'

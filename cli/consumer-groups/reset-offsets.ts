@@ -4,7 +4,7 @@ import type { Admin } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import { withPlainMessage, printGroupError, withJavaClass } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { parseDateTime, parseDuration } from '../offsets/java-time.ts'
 import {

@@ -1,6 +1,6 @@
 import { TimeoutError } from '../../src/base/errors.ts'
 import type { Admin, GroupListing } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { ToolError } from '../tool-errors.ts'
 import { withJavaClass } from './group-action.ts'
 

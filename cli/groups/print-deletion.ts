@@ -1,4 +1,4 @@
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { printGroupError } from './group-action.ts'
 

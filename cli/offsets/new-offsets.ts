@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { columns, widthOf } from '../columns.ts'
-import { partitionsInHashOrder } from '../java-hash-map.ts'
+import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 
 export interface NewOffset extends TopicPartition {

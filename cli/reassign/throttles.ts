@@ -6,7 +6,7 @@ import {
   type Reassignment,
   type ResourceAlteration,
 } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName } from '../tool-errors.ts'
 import { keyOf, type AssignedReplicas } from './reassignment-file.ts'

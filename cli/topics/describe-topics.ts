@@ -10,7 +10,7 @@ import {
   type Reassignment,
   type TopicDescription,
 } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { parseUuid } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'

@@ -5,7 +5,7 @@ import type {
   Reassignment,
   TopicDescription,
 } from '../../src/client/index.ts'
-import { namesInHashOrder } from '../java-hash-map.ts'
+import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 
 /** The config source DEFAULT_CONFIG. */
 export const DEFAULT_SOURCE = 5

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { namesInHashOrder, partitionsInHashOrder } from '../../../cli/java-hash-map.ts'
+import { namesInHashOrder, partitionsInHashOrder } from '../../../../src/base/java-hash-map.ts'
 
 // The orders below were printed by tools of Apache Kafka 4.3.1.
 describe('the order of a HashMap', () => {

@@ -1,5 +1,5 @@
-import { javaHash } from '../src/base/java-hash.ts'
-import type { TopicPartition } from '../src/base/topic-partition.ts'
+import { javaHash } from './java-hash.ts'
+import type { TopicPartition } from './topic-partition.ts'
 
 const DEFAULT_CAPACITY = 16
 const LOAD_FACTOR = 0.75
