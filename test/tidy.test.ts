@@ -13,7 +13,7 @@ const TEST_LIMIT = 800
 const LAYERS = [
   ['src'],
   ['broker', 'connect', 'registry', 'monitor', 'checker'],
-  ['mirror'],
+  ['mirror', 'streams'],
   ['connectors'],
   ['fixture'],
   ['chaos', 'dashboard'],
@@ -139,6 +139,15 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'connectors/index.ts': ['connectors', 'connect/api', 'mirror/plugins.ts'],
   mirror: [...CONNECT, 'src/real'],
+  streams: [...CORE, 'src/client', 'src/real'],
+  // A separate entry point, so that `kafkette/streams` needs only the client.
+  'streams/registry': [
+    'src/base',
+    'src/real',
+    'streams/api',
+    'registry/client',
+    'registry/formats',
+  ],
   'connectors/testing.ts': ['connectors', 'connect/testing/index.ts'],
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
@@ -165,8 +174,15 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   chaos: CHAOS,
   'chaos/state': [...CORE, 'broker', 'checker'],
   'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
-  scenarios: ['src', 'checker', 'fixture', 'chaos'],
-  'scenarios/lessons': ['src', 'fixture', 'scenarios', 'registry/client', 'registry/formats'],
+  scenarios: ['src', 'checker', 'fixture', 'chaos', 'streams'],
+  'scenarios/lessons': [
+    'src',
+    'fixture',
+    'scenarios',
+    'streams',
+    'registry/client',
+    'registry/formats',
+  ],
   // Only dump-log decodes bytes itself; the other tools use the client.
   cli: [
     'src/base',
@@ -177,6 +193,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'monitor',
     'registry',
     'mirror',
+    'streams',
     'connectors',
     'bench',
     'scenarios',
@@ -189,6 +206,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/plugin-api.ts',
     'connectors/testing.ts',
     'scenarios/index.ts',
+    'streams/index.ts',
   ],
 }
 
@@ -201,6 +219,7 @@ const EDGES = [
   'monitor/http',
   'registry',
   'mirror/maker',
+  'streams',
   'connectors',
   'fixture',
   'cli',

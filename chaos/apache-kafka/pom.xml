@@ -35,6 +35,12 @@
       <artifactId>connect-mirror</artifactId>
       <version>4.3.1</version>
     </dependency>
+    <!-- Kafka Streams and its TopologyTestDriver, for the comparison with ours. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams-test-utils</artifactId>
+      <version>4.3.1</version>
+    </dependency>
     <!-- Warnings of the brokers go to standard error, where the launcher keeps them for its messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -8,6 +8,7 @@ const SOURCES = [
   'connect',
   'connectors',
   'mirror',
+  'streams',
   'registry',
   'monitor',
   'checker',

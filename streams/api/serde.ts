@@ -1,0 +1,55 @@
+/** How a task uses a serde on one topic. */
+export interface SerdeUse {
+  readonly topic: string
+  readonly isKey: boolean
+  /** False if the task only deserializes. */
+  readonly isWriter: boolean
+}
+
+/** Converts keys or values to bytes and back. Null keys and values never reach a serde. */
+export interface Serde<T> {
+  /** For a state store, `topic` is the changelog topic. */
+  serialize(value: T, topic: string): Buffer
+  deserialize(bytes: Buffer, topic: string): T
+  /**
+   * Does asynchronous work, such as registering a schema, each time a task that uses this serde is
+   * opened. A serde that wraps another must pass the call on.
+   */
+  prepare?(use: SerdeUse): Promise<void>
+  /** The part of a serialized key that selects the partition. Default: the whole key. */
+  partitionKey?(bytes: Buffer): Buffer
+}
+
+/**
+ * Thrown by `deserialize` when it needs data that must be fetched, such as an unknown schema. The
+ * task pauses, and deserializes the input record again once `ready` resolves.
+ */
+export class SerdeNotReady extends Error {
+  readonly ready: Promise<unknown>
+
+  constructor(message: string, ready: Promise<unknown>) {
+    super(message)
+    this.ready = ready
+  }
+}
+
+export function serializeOrNull<T>(serde: Serde<T>, value: T | null, topic: string): Buffer | null {
+  return value === null || value === undefined ? null : serde.serialize(value, topic)
+}
+
+export function deserializeOrNull<T>(
+  serde: Serde<T>,
+  bytes: Buffer | null,
+  topic: string,
+): T | null {
+  return bytes === null ? null : serde.deserialize(bytes, topic)
+}
+
+export async function prepareSerdes(
+  serdes: { readonly keySerde: Serde<unknown>; readonly valueSerde: Serde<unknown> },
+  topic: string,
+  isWriter: boolean,
+): Promise<void> {
+  await serdes.keySerde.prepare?.({ topic, isKey: true, isWriter })
+  await serdes.valueSerde.prepare?.({ topic, isKey: false, isWriter })
+}

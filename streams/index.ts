@@ -1,0 +1,62 @@
+// The public API of `kafkette/streams`.
+export { RecordError, StreamsError, TopologyError } from './api/errors.ts'
+export type {
+  ExceptionHandler,
+  ExceptionHandlerResponse,
+  ExceptionHandlers,
+  FailedRecord,
+  RecordErrorCode,
+  SkippedRecord,
+} from './api/errors.ts'
+export type {
+  Cancellable,
+  Processor,
+  ProcessorContext,
+  ProcessorSupplier,
+  PunctuationType,
+  Punctuator,
+  StreamPartitioner,
+  TimestampExtractor,
+  TopicNameExtractor,
+} from './api/processor.ts'
+export type {
+  Header,
+  KeyValue,
+  RecordMetadata,
+  StreamsRecord,
+  Window,
+  Windowed,
+} from './api/record.ts'
+export { SerdeNotReady, type Serde, type SerdeUse } from './api/serde.ts'
+export type { StoreBuilder } from './api/store-builder.ts'
+export type {
+  KeyValueStore,
+  ReadOnlyKeyValueStore,
+  ReadOnlySessionStore,
+  ReadOnlyWindowStore,
+  ScanOptions,
+  SessionStore,
+  TimestampedKeyValueStore,
+  TimestampedWindowStore,
+  ValueAndTimestamp,
+  WindowStore,
+} from './api/stores.ts'
+export { Topology } from './topology/topology.ts'
+export type { Consumed, GlobalStoreOptions, Produced } from './topology/topology.ts'
+export type { OffsetReset } from './topology/topology-graph.ts'
+export { Serdes } from './serdes/serdes.ts'
+export type { StructuredSerdeOptions } from './serdes/structured-serdes.ts'
+export { WindowedSerdes } from './serdes/windowed-serdes.ts'
+export type { NodeDescription, SubtopologyDescription } from './topology/node-description.ts'
+export type { TopologyDescription } from './topology/topology-description.ts'
+export type {
+  TestInputTopic,
+  TestInputTopicOptions,
+  TestOutputTopic,
+  TestRecord,
+  TestTopicOptions,
+} from './testing/test-topics.ts'
+export {
+  TopologyTestDriver,
+  type TopologyTestDriverOptions,
+} from './testing/topology-test-driver.ts'
