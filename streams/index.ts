@@ -60,3 +60,25 @@ export {
   TopologyTestDriver,
   type TopologyTestDriverOptions,
 } from './testing/topology-test-driver.ts'
+export { KafkaStreams } from './runtime/kafka-streams.ts'
+export { QueryableStoreTypes, type QueryableStoreType } from './runtime/queryable-store-types.ts'
+export type {
+  CommitEvent,
+  LocalTask,
+  RestoredEvent,
+  StreamsEvents,
+  StreamsMetrics,
+  StreamsState,
+} from './runtime/streams-events.ts'
+export type {
+  KafkaStreamsOptions,
+  ProcessingGuarantee,
+  StreamsLogger,
+} from './runtime/streams-options.ts'
+export { Stores } from './state/stores.ts'
+export type {
+  SessionStoreOptions,
+  StoreOptions,
+  StoreType,
+  WindowStoreOptions,
+} from './state/stores.ts'

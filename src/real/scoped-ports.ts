@@ -1,9 +1,9 @@
 import { KafketteError } from '../base/errors.ts'
 import type { Lifetime } from '../base/lifetime.ts'
-import type { Clock, Timer } from '../ports/clock.ts'
 import type { NodePorts } from '../ports/ports.ts'
 import type { Store } from '../ports/store.ts'
 import { PausableLifetime } from './pausable-lifetime.ts'
+import { ScopedClock } from './scoped-clock.ts'
 import { ScopedDisk } from './scoped-disk.ts'
 import { ScopedNetwork } from './scoped-network.ts'
 import { setImmediate } from './system-timers.ts'
@@ -74,53 +74,6 @@ export class ScopedPorts {
     this.#clock.end()
     this.#network.end()
     for (const disk of this.#disks) disk.end()
-  }
-}
-
-class ScopedClock implements Clock {
-  readonly steady: ScopedClock
-  readonly #inner: Clock
-  readonly #lifetime: Lifetime
-  readonly #timers = new Set<Timer>()
-
-  constructor(inner: Clock, lifetime: Lifetime) {
-    this.#inner = inner
-    this.#lifetime = lifetime
-    this.steady = inner.steady === inner ? this : new ScopedClock(inner.steady, lifetime)
-  }
-
-  monoMs(): number {
-    return this.#inner.monoMs()
-  }
-
-  clientWallMs(): number {
-    return this.#inner.clientWallMs?.() ?? this.wallMs()
-  }
-
-  wallMs(): number {
-    return this.#inner.wallMs()
-  }
-
-  after(delayMs: number, tag: string, fn: () => void): Timer {
-    if (!this.#lifetime.isAlive) return { tag }
-    const timer = this.#inner.after(delayMs, tag, () => {
-      // On resume, an earlier queued callback may cancel a timer that fired during the pause.
-      this.#lifetime.run(() => {
-        if (this.#timers.delete(timer)) fn()
-      })
-    })
-    this.#timers.add(timer)
-    return timer
-  }
-
-  cancel(timer: Timer): void {
-    if (this.#timers.delete(timer)) this.#inner.cancel(timer)
-  }
-
-  end(): void {
-    for (const timer of this.#timers) this.#inner.cancel(timer)
-    this.#timers.clear()
-    if (this.steady !== this) this.steady.end()
   }
 }
 

@@ -12,7 +12,7 @@ import { ClassicConsumerGroup } from './classic-consumer-group.ts'
 import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
 import { ConsumerPositions } from './consumer-positions.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
-import { Fetcher } from './fetcher.ts'
+import { Fetcher, fetcherSettingsOf } from './fetcher.ts'
 import type { OffsetAndMetadata } from './group-offsets.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
 import {
@@ -395,16 +395,7 @@ export class ConsumerCore {
       updater,
       subscription,
       metrics: this.metrics,
-      settings: {
-        isolation: this.#isolation(),
-        minBytes: config.int('fetch.min.bytes'),
-        maxBytes: config.int('fetch.max.bytes'),
-        maxWaitMs: config.int('fetch.max.wait.ms'),
-        partitionMaxBytes: config.int('max.partition.fetch.bytes'),
-        checksCrcs: config.boolean('check.crcs'),
-        rackId: config.string('client.rack'),
-        preferredReplicaMs: config.long('metadata.max.age.ms'),
-      },
+      settings: fetcherSettingsOf(config),
       onProgress: () => this.#step(),
       onOutOfRange: (state, error) => this.#positions.onOutOfRange(state, error),
       onError: (error) => this.#onError(error),

@@ -15,6 +15,8 @@ export interface Subscription {
   readonly topics: readonly string[]
   readonly ownedPartitions: readonly TopicPartition[]
   readonly generation: number
+  /** Input for a custom assignor. */
+  readonly userData?: Buffer
 }
 
 /** Encodes the latest version, prefixed with the version number. */
@@ -23,6 +25,7 @@ export function encodeSubscription(subscription: Subscription): Buffer {
     topics: [...subscription.topics].sort(),
     ownedPartitions: partitionsByTopic(subscription.ownedPartitions),
     generationId: subscription.generation,
+    userData: subscription.userData ?? null,
   })
 }
 
@@ -33,6 +36,7 @@ export function decodeSubscription(bytes: Buffer): Subscription {
     topics: body.topics,
     ownedPartitions: flatten(body.ownedPartitions),
     generation: body.generationId,
+    ...(body.userData !== null && { userData: body.userData }),
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Config } from '../../base/config-def.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
@@ -35,6 +36,24 @@ export interface FetcherSettings {
   readonly rackId: string
   /** How long a preferred read replica stays valid (`metadata.max.age.ms`). */
   readonly preferredReplicaMs: number
+  /**
+   * Replaces `maxWaitMs` while some partition cannot be fetched, so that a long poll does not delay
+   * its next fetch. Without it, idle partitions are not fetched while others have buffered data.
+   */
+  readonly partialWaitMs?: number
+}
+
+export function fetcherSettingsOf(config: Config): FetcherSettings {
+  return {
+    isolation: config.string('isolation.level') as IsolationLevel,
+    minBytes: config.int('fetch.min.bytes'),
+    maxBytes: config.int('fetch.max.bytes'),
+    maxWaitMs: config.int('fetch.max.wait.ms'),
+    partitionMaxBytes: config.int('max.partition.fetch.bytes'),
+    checksCrcs: config.boolean('check.crcs'),
+    rackId: config.string('client.rack'),
+    preferredReplicaMs: config.long('metadata.max.age.ms'),
+  }
 }
 
 export interface FetcherOptions {
@@ -86,6 +105,15 @@ export class Fetcher {
     return taken
   }
 
+  /** Like `take`, for one partition. Returns null if it has no buffered data. */
+  takePartition(state: AssignedPartition, limit: number): readonly ConsumerRecord[] | null {
+    const data = this.#buffered.find((each) => this.#owners.get(each) === state)
+    if (data === undefined) return null
+    const taken: ConsumerRecord[] = []
+    this.#takeFrom(data, state, limit, taken)
+    return taken
+  }
+
   send(): void {
     if (this.#isClosed) return
     const positions = new Map<BrokerId, FetchPosition[]>()
@@ -111,11 +139,14 @@ export class Fetcher {
           ])
       }
     }
+    const { maxWaitMs, partialWaitMs } = this.#options.settings
+    const isPartial = withBuffers.size > 0 || isStale || wakeAtMs < Infinity
+    const waitMs = isPartial ? Math.min(maxWaitMs, partialWaitMs ?? Infinity) : maxWaitMs
     for (const [leader, list] of positions) {
       // A fetch of only idle partitions would occupy the connection for `fetch.max.wait.ms`, and
       // the buffered partitions could not be fetched again until it returned.
       const wouldBlock = withBuffers.has(leader) && list.every((each) => this.#isIdle(each))
-      if (!wouldBlock) this.#fetch(leader, list)
+      if (!wouldBlock || partialWaitMs !== undefined) this.#fetch(leader, list, waitMs)
     }
     if (isStale) {
       this.#options.updater.requestUpdate()
@@ -163,7 +194,7 @@ export class Fetcher {
     return true
   }
 
-  #fetch(leader: BrokerId, positions: readonly FetchPosition[]): void {
+  #fetch(leader: BrokerId, positions: readonly FetchPosition[], maxWaitMs: number): void {
     const { cluster, settings } = this.#options
     const sentAtMs = this.#nowMs()
     this.#busy.add(leader)
@@ -173,7 +204,7 @@ export class Fetcher {
       api: fetchApi,
       timeoutMs: Math.max(cluster.requestTimeoutMs, settings.maxWaitMs + 1000),
       limits: hasIds ? {} : { max: LAST_VERSION_WITH_NAMES },
-      body: () => this.#body(session, positions),
+      body: () => this.#body(session, positions, maxWaitMs),
     }
     cluster.request(leader, 'fetch', call, (error, response) => {
       this.#busy.delete(leader)
@@ -198,7 +229,11 @@ export class Fetcher {
     return session
   }
 
-  #body(session: FetchSessionClient, positions: readonly FetchPosition[]): Input<FetchRequest> {
+  #body(
+    session: FetchSessionClient,
+    positions: readonly FetchPosition[],
+    maxWaitMs: number,
+  ): Input<FetchRequest> {
     const { settings, cluster } = this.#options
     const targets = positions.map(({ state: { topic, partition }, offset }) => ({
       topic,
@@ -211,7 +246,7 @@ export class Fetcher {
       partitionMaxBytes: settings.partitionMaxBytes,
     }))
     return {
-      maxWaitMs: settings.maxWaitMs,
+      maxWaitMs,
       minBytes: settings.minBytes,
       maxBytes: settings.maxBytes,
       isolationLevel: settings.isolation === 'read_committed' ? 1 : 0,

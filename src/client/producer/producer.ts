@@ -177,6 +177,11 @@ export class Producer {
     return asPromise((done) => this.#updater.whenTopic(topic, minPartitions, timeoutMs, done))
   }
 
+  /** Returns a topic's cached metadata without sending a request. */
+  knownTopic(topic: string): TopicMetadata | null {
+    return this.#cluster.metadata.topic(topic)
+  }
+
   /** Stops refreshing a topic's metadata. The next `send` or `partitionsFor` looks it up again. */
   forgetTopic(topic: string): void {
     this.#updater.untrack([topic])

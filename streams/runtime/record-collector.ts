@@ -1,0 +1,208 @@
+import { hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
+import type { ConsumerGroupMetadata } from '../../src/client/consumer/group-offsets.ts'
+import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
+import { Producer } from '../../src/client/producer/producer.ts'
+import { RecordError, skipOrThrow } from '../api/errors.ts'
+import type { OutputRecord } from '../task/task-environment.ts'
+import type { InstanceContext } from './instance-context.ts'
+import type { StoreLog } from './local-state.ts'
+import { isRecoverable } from './recovery.ts'
+
+/** `buffer.memory` counts only bytes, but a small record takes far more heap than bytes. */
+const MAX_PENDING_RECORDS = 20_000
+
+interface WaitingRecord {
+  readonly record: OutputRecord
+  readonly changelog: StoreLog | undefined
+}
+
+/**
+ * Sends the output of all tasks with one producer. After a failure it drops every record and cannot
+ * be flushed, so no offset is committed past a record that was not written.
+ */
+export class RecordCollector {
+  /** False until the transactional ID is initialized. */
+  isReady = true
+  readonly #context: InstanceContext
+  readonly #producer: Producer
+  /** Processing cannot block, so records wait here for topic metadata or buffer space. */
+  #backlog: WaitingRecord[] = []
+  #pendingCount = 0
+  #isDrainScheduled = false
+  #isFetchingMetadata = false
+  #isInTransaction = false
+  #failure: Error | null = null
+  #isClosed = false
+  #onDrained: (() => void) | null = null
+
+  constructor(context: InstanceContext) {
+    this.#context = context
+    this.#producer = new Producer(context.clientProperties('producer.'), context.ports)
+    if (context.config.isExactlyOnce) void this.#initTransactions()
+  }
+
+  /** Whether processing must wait. The instance is woken when there is room again. */
+  get isFull(): boolean {
+    return this.#backlog.length > 0 || this.#pendingCount >= MAX_PENDING_RECORDS
+  }
+
+  /** Fetches metadata ahead of the first record. A failure is reported when a record needs it. */
+  prefetch(topics: Iterable<string>): void {
+    for (const topic of topics) this.#producer.partitionsFor(topic).catch(() => undefined)
+  }
+
+  /** Advances the `offset` of `changelog` once the record is written. Reports failures later. */
+  send(record: OutputRecord, changelog: StoreLog | undefined): void {
+    if (this.#failure !== null || this.#isClosed) return
+    if (this.#backlog.length === 0 && this.#trySend(record, changelog)) return
+    this.#backlog.push({ record, changelog })
+  }
+
+  /** Resolves when every record is written or skipped. */
+  async flush(): Promise<void> {
+    if (this.#backlog.length > 0) await new Promise<void>((resolve) => (this.#onDrained = resolve))
+    if (this.#pendingCount > 0) await this.#producer.flush()
+    if (this.#failure !== null) throw this.#failure
+  }
+
+  async commitTransaction(
+    offsets: readonly OffsetAndMetadata[],
+    group: ConsumerGroupMetadata,
+  ): Promise<void> {
+    this.#beginTransaction()
+    await this.#producer.sendOffsetsToTransaction(offsets, group)
+    await this.#producer.commitTransaction()
+    this.#isInTransaction = false
+  }
+
+  /** Drops the unsent records, and tries for `timeoutMs` to abort an open transaction. */
+  async close(timeoutMs: number): Promise<void> {
+    this.#isClosed = true
+    this.#backlog = []
+    const producer = this.#producer
+    // `close` waits for this abort. Otherwise it would send the unsent records first.
+    if (this.#isInTransaction) producer.abortTransaction().catch(() => undefined)
+    await producer.close({ timeoutMs: this.#isInTransaction ? timeoutMs : 0 })
+  }
+
+  async #initTransactions(): Promise<void> {
+    this.isReady = false
+    try {
+      await this.#producer.initTransactions()
+      this.isReady = true
+      this.#context.wake()
+    } catch (error) {
+      this.#fail(error as Error)
+    }
+  }
+
+  #beginTransaction(): void {
+    if (this.#isInTransaction || !this.#context.config.isExactlyOnce) return
+    this.#producer.beginTransaction()
+    this.#isInTransaction = true
+  }
+
+  /** Returns false if the record has to wait. */
+  #trySend(record: OutputRecord, changelog: StoreLog | undefined): boolean {
+    const producer = this.#producer
+    if (producer.isBlocked) return false
+    const topic = producer.knownTopic(record.topic)
+    if (topic === null) {
+      void this.#fetchMetadata(record.topic)
+      return false
+    }
+    let routed = record
+    try {
+      if (record.partitioner !== null) {
+        routed = { ...record, partition: record.partitioner(topic.partitions.length) }
+      }
+      this.#beginTransaction()
+    } catch (error) {
+      this.#onSendError(record, error)
+      return true
+    }
+    this.#pendingCount += 1
+    producer.produce(routed, (error, metadata) => {
+      this.#pendingCount -= 1
+      if (metadata === null) this.#onSendError(record, error)
+      else {
+        this.#context.reporter.metrics.producedRecords += 1
+        if (changelog !== undefined && metadata.offset >= 0) changelog.offset = metadata.offset + 1
+      }
+      if (this.#backlog.length > 0) this.#scheduleDrain()
+      else if (this.#pendingCount === MAX_PENDING_RECORDS - 1) this.#context.wake()
+    })
+    return true
+  }
+
+  async #fetchMetadata(topic: string): Promise<void> {
+    if (this.#isFetchingMetadata) return
+    this.#isFetchingMetadata = true
+    try {
+      await this.#producer.partitionsFor(topic)
+    } catch (error) {
+      const isMissing =
+        error instanceof TimeoutError && hasErrorCode(error.cause, 'UNKNOWN_TOPIC_OR_PARTITION')
+      const cause = isMissing ? new Error(`the topic does not exist. ${error.message}`) : error
+      const failed = this.#backlog.filter(({ record }) => record.topic === topic)
+      this.#backlog = this.#backlog.filter(({ record }) => record.topic !== topic)
+      for (const { record } of failed) this.#onSendError(record, cause)
+    }
+    this.#isFetchingMetadata = false
+    this.#drain()
+  }
+
+  /** The producer frees its buffer only after the callbacks of a batch. */
+  #scheduleDrain(): void {
+    if (this.#isDrainScheduled) return
+    this.#isDrainScheduled = true
+    this.#context.clock.after(0, 'streams.drain', () => {
+      this.#isDrainScheduled = false
+      this.#drain()
+    })
+  }
+
+  #drain(): void {
+    let sent = 0
+    for (const { record, changelog } of this.#backlog) {
+      if (this.#failure !== null || !this.#trySend(record, changelog)) break
+      sent += 1
+    }
+    this.#backlog.splice(0, sent)
+    if (this.#backlog.length > 0) return
+    this.#onDrained?.()
+    this.#context.wake()
+  }
+
+  #onSendError(record: OutputRecord, cause: unknown): void {
+    if (this.#failure !== null || this.#isClosed) return
+    if (isRecoverable(cause)) return this.#fail(cause as Error)
+    const { config, reporter, plan } = this.#context
+    const { topic, storeName, origin } = record
+    const errorOf = (action: string): RecordError =>
+      new RecordError('PRODUCTION', action, origin, cause)
+    if (storeName !== null) {
+      return this.#fail(errorOf(`write the changelog of store "${storeName}" to topic ${topic}`))
+    }
+    const action = `send a record to ${plan.repartitionTopics.has(topic) ? 'repartition ' : ''}topic ${topic}`
+    try {
+      const handler = config.options.productionExceptionHandler
+      const skipped = skipOrThrow(handler, errorOf(action), record)
+      const state = this.#producer.transactions?.state
+      if (state === 'ABORTABLE_ERROR' || state === 'FATAL_ERROR') {
+        throw errorOf(`${action}, which cannot be skipped because it failed the transaction`)
+      }
+      reporter.onSkipped(skipped)
+    } catch (error) {
+      this.#fail(error as Error)
+    }
+  }
+
+  #fail(error: Error): void {
+    if (this.#isClosed) return
+    this.#failure ??= error
+    this.#backlog = []
+    this.#onDrained?.()
+    this.#context.fail(error)
+  }
+}

@@ -1,0 +1,246 @@
+import { present } from '../../src/base/assert.ts'
+import { hasErrorCode, messageOf } from '../../src/base/errors.ts'
+import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import type { AdminChannel } from '../../src/client/admin/admin-channel.ts'
+import {
+  decodeAssignment,
+  decodeSubscription,
+  encodeAssignment,
+  encodeSubscription,
+} from '../../src/client/consumer/consumer-protocol.ts'
+import {
+  GroupMember,
+  type AssignmentInput,
+  type JoinResult,
+} from '../../src/client/consumer/group-member.ts'
+import {
+  GroupOffsets,
+  type ConsumerGroupMetadata,
+  type OffsetAndMetadata,
+} from '../../src/client/consumer/group-offsets.ts'
+import type { Cluster } from '../../src/client/network/cluster.ts'
+import { Coordinator, CoordinatorType } from '../../src/client/network/coordinator.ts'
+import { asPromise, withRetries } from '../../src/client/retry.ts'
+import { leaveGroupApi } from '../../src/wire/messages/13-leave-group.ts'
+import { StreamsError } from '../api/errors.ts'
+import type { InstanceContext } from './instance-context.ts'
+import { TasksInvalidError } from './recovery.ts'
+import { assignTasks, type AssignorMember } from './task-assignor.ts'
+import { allTasks } from './task-specs.ts'
+import type { TopicLayout } from './topic-layout.ts'
+
+/** Differs from Java's `stream`, whose user data has another format. */
+const ASSIGNOR_NAME = 'kafkette-streams'
+/** The first LeaveGroup version with a list of members. */
+const FIRST_VERSION_WITH_MEMBERS = 3
+const LEAVE_TIMEOUT_MS = 1000
+
+/** The user data of a subscription, as JSON. */
+export type TaskClaims = Pick<AssignorMember, 'owned' | 'localState'>
+
+export interface JoinRequest {
+  readonly topics: readonly string[]
+  readonly claims: TaskClaims
+  /** Only the leader waits for it. */
+  readonly layout: Promise<TopicLayout>
+}
+
+export interface GroupAssignment {
+  readonly partitions: readonly TopicPartition[]
+  /** False if this member missed a generation, in which another may have run its tasks. */
+  readonly isContinuous: boolean
+}
+
+/**
+ * Membership in the application's classic group. The protocol is eager: every member commits and
+ * pauses before it joins, so a task can move in a single rebalance.
+ */
+export class StreamsGroup {
+  needsRejoin = true
+  readonly #context: InstanceContext
+  readonly #cluster: Cluster
+  readonly #admin: AdminChannel
+  readonly #member: GroupMember
+  readonly #offsets: GroupOffsets
+  readonly #groupInstanceId: string | null
+  #request: JoinRequest | null = null
+  #rejectJoin: ((error: Error) => void) | null = null
+  #assigned: ConsumerGroupMetadata | null = null
+
+  constructor(context: InstanceContext, cluster: Cluster, admin: AdminChannel) {
+    const { config } = cluster
+    const { applicationId } = context.config
+    const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, applicationId)
+    this.#context = context
+    this.#cluster = cluster
+    this.#admin = admin
+    this.#offsets = new GroupOffsets(cluster, coordinator)
+    this.#groupInstanceId = config.nullableString('group.instance.id')
+    this.#member = new GroupMember({
+      cluster,
+      coordinator,
+      protocolType: 'consumer',
+      groupInstanceId: this.#groupInstanceId,
+      sessionTimeoutMs: config.int('session.timeout.ms'),
+      rebalanceTimeoutMs: config.int('max.poll.interval.ms'),
+      heartbeatIntervalMs: config.int('heartbeat.interval.ms'),
+      handler: {
+        protocols: () => [{ name: ASSIGNOR_NAME, metadata: this.#subscription() }],
+        assign: (round, done) =>
+          void this.#assign(round).then(
+            (assignments) => done(null, assignments),
+            (error: Error) => done(error, null),
+          ),
+        onRejoinNeeded: () => this.requestRejoin(),
+        onLost: (error) => this.#onLost(error),
+      },
+    })
+  }
+
+  /**
+   * The generation that assigned the tasks. Commits never use the member's current identity, which
+   * after a lost membership is that of a standalone consumer, and would not be fenced.
+   */
+  get metadata(): ConsumerGroupMetadata {
+    return present(this.#assigned, 'an assignment')
+  }
+
+  requestRejoin(): void {
+    this.needsRejoin = true
+    this.#context.wake()
+  }
+
+  /** Spares the group the session timeout of the process that last used the state directory. */
+  async removeCrashedMember(): Promise<void> {
+    const { crashedMemberId } = this.#context.directory
+    if (crashedMemberId !== null) await this.#remove(crashedMemberId, 'the instance crashed')
+  }
+
+  async join(request: JoinRequest): Promise<GroupAssignment> {
+    this.#request = request
+    const joined = await asPromise<JoinResult>((done) => {
+      this.#rejectJoin = (error) => done(error, null)
+      this.#member.join(done)
+    }).catch((error: unknown) => {
+      throw this.#explain(error)
+    })
+    const { generation, memberId } = joined
+    const previous = this.#assigned
+    const groupInstanceId = this.#groupInstanceId
+    const groupId = this.#context.config.applicationId
+    this.#assigned = { groupId, generation, memberId, groupInstanceId }
+    if (groupInstanceId === null && previous?.memberId !== memberId) {
+      this.#context.directory.saveMemberId(memberId)
+    }
+    return {
+      partitions: decodeAssignment(joined.assignment),
+      isContinuous: previous?.memberId === memberId && generation <= previous.generation + 1,
+    }
+  }
+
+  /** Waits for transactions that have offsets for these partitions. Keyed by `topic-partition`. */
+  committed(
+    partitions: readonly TopicPartition[],
+  ): Promise<ReadonlyMap<string, OffsetAndMetadata>> {
+    return this.#retry('fetch the committed offsets', (done) =>
+      this.#offsets.fetch(partitions, done),
+    )
+  }
+
+  async commit(offsets: readonly OffsetAndMetadata[]): Promise<void> {
+    await this.#retry<true>('commit offsets', (done) =>
+      this.#offsets.commit(offsets, this.metadata, (error) => done(error, true)),
+    )
+  }
+
+  /** As in Java, a static member stays in the group until its session expires. */
+  async leave(): Promise<void> {
+    const { memberId } = this.#member
+    this.#member.close()
+    if (memberId === '' || this.#groupInstanceId !== null) return
+    if (await this.#remove(memberId, 'the instance is shutting down')) {
+      this.#context.directory.saveMemberId('')
+    }
+  }
+
+  /** Uses the admin client, because a pending JoinGroup blocks the member's own connection. */
+  async #remove(memberId: string, reason: string): Promise<boolean> {
+    const groupId = this.#context.config.applicationId
+    try {
+      await this.#admin.request({
+        what: 'leave the group',
+        to: { group: groupId },
+        api: leaveGroupApi,
+        timeoutMs: LEAVE_TIMEOUT_MS,
+        body: (version) =>
+          version >= FIRST_VERSION_WITH_MEMBERS
+            ? { groupId, members: [{ memberId, groupInstanceId: null, reason }] }
+            : { groupId, memberId },
+        check: ({ errorCode }, coordinator) => coordinator?.check(errorCode) ?? null,
+      })
+      return true
+    } catch {
+      // The coordinator removes the member when its session expires.
+      return false
+    }
+  }
+
+  #subscription(): Buffer {
+    const { topics, claims } = present(this.#request, 'a join request')
+    const generation = this.#assigned?.generation ?? -1
+    const userData = Buffer.from(JSON.stringify(claims))
+    return encodeSubscription({ topics, ownedPartitions: [], generation, userData })
+  }
+
+  async #assign(round: AssignmentInput): Promise<ReadonlyMap<string, Buffer>> {
+    const tasks = allTasks(await present(this.#request, 'a join request').layout)
+    const members = round.members.map(({ memberId, metadata }): AssignorMember => {
+      const { generation, userData } = decodeSubscription(metadata)
+      const claims = JSON.parse(userData?.toString() ?? '{}') as Partial<TaskClaims>
+      return { owned: [], localState: {}, ...claims, memberId, generation }
+    })
+    const assignment = assignTasks(
+      tasks.map(({ id, subtopology }) => ({ id, subtopology: subtopology.id })),
+      members,
+    )
+    const partitions = new Map(tasks.map((task) => [task.id, task.partitions]))
+    return new Map(
+      [...assignment].map(([memberId, ids]) => [
+        memberId,
+        encodeAssignment(ids.flatMap((id) => partitions.get(id) ?? [])),
+      ]),
+    )
+  }
+
+  #onLost(cause: Error): void {
+    const error = hasErrorCode(cause, 'FENCED_INSTANCE_ID')
+      ? cause
+      : new TasksInvalidError(`This instance was removed from the group: ${cause.message}`)
+    this.#rejectJoin?.(error)
+    this.#context.fail(error)
+  }
+
+  #explain(cause: unknown): unknown {
+    if (!hasErrorCode(cause, 'INCONSISTENT_GROUP_PROTOCOL', 'GROUP_ID_NOT_FOUND')) return cause
+    const message =
+      `Group "${this.#context.config.applicationId}" is used by other clients, such as consumers or Java Streams instances, ` +
+      `which cannot share a group with this library; stop them or use another applicationId (${messageOf(cause)})`
+    return new StreamsError('INCOMPATIBLE_GROUP', message, { cause })
+  }
+
+  #retry<T>(
+    what: string,
+    attempt: (done: (error: Error | null, value: T | null) => void) => void,
+  ): Promise<T> {
+    const cluster = this.#cluster
+    return asPromise((done) =>
+      withRetries<T>({
+        what,
+        ...cluster.retryDefaults,
+        timeoutMs: cluster.config.int('default.api.timeout.ms'),
+        attempt: (_remainingMs, finishAttempt) => attempt(finishAttempt),
+        done,
+      }),
+    )
+  }
+}

@@ -1,0 +1,259 @@
+import { present } from '../../src/base/assert.ts'
+import { messageOf } from '../../src/base/errors.ts'
+import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
+import { monotonicMs } from '../../src/real/system-timers.ts'
+import { StreamsError } from '../api/errors.ts'
+import type { TaskEnvironment } from '../task/task-environment.ts'
+import { ActiveTask, fingerprintOf } from './active-task.ts'
+import type { InstanceContext } from './instance-context.ts'
+import { checkpointedOffsetSum, lookUpStoreLogs } from './local-state.ts'
+import type { PartitionReader } from './partition-reader.ts'
+import { RecordCollector } from './record-collector.ts'
+import { findStartOffsets } from './source-offsets.ts'
+import { StateRestorer } from './state-restorer.ts'
+import type { StreamsGroup, TaskClaims } from './streams-group.ts'
+import type { TaskSpec } from './task-specs.ts'
+import type { ApplicationTopics } from './topic-admin.ts'
+
+/** Opens, restores, runs, commits and closes the tasks of an instance. */
+export class TaskManager {
+  readonly restorer: StateRestorer
+  collector: RecordCollector
+  readonly #context: InstanceContext
+  readonly #environment: TaskEnvironment
+  readonly #reader: PartitionReader
+  readonly #group: StreamsGroup
+  #tasks: ActiveTask[] = []
+  /** The assigned tasks whose offsets are being looked up. */
+  #opening: readonly TaskSpec[] = []
+  #nextTurn = 0
+  /** Since when each task directory has had no task, in monotonic time. */
+  readonly #abandonedAtMs = new Map<string, number>()
+
+  constructor(
+    context: InstanceContext,
+    environment: TaskEnvironment,
+    reader: PartitionReader,
+    group: StreamsGroup,
+  ) {
+    this.#context = context
+    this.#environment = environment
+    this.#reader = reader
+    this.#group = group
+    this.restorer = new StateRestorer(context)
+    this.collector = new RecordCollector(context)
+  }
+
+  get tasks(): readonly ActiveTask[] {
+    return this.#tasks
+  }
+
+  get isOpening(): boolean {
+    return this.#opening.length > 0
+  }
+
+  get isAllRunning(): boolean {
+    return !this.isOpening && this.#tasks.every(({ isRunning }) => isRunning)
+  }
+
+  get isCommitRequested(): boolean {
+    return this.#tasks.some(({ task }) => task.isCommitRequested)
+  }
+
+  /** The next monotonic time at which `process` has something to do without new records. */
+  get nextDueMs(): number {
+    const { clock } = this.#context
+    const wallToMonoMs = clock.monoMs() - clock.wallMs()
+    let dueMs = Infinity
+    if (this.collector.isFull) return dueMs
+    for (const { task, feed } of this.#tasks) {
+      dueMs = Math.min(dueMs, feed.idleUntilMs, task.nextWallClockPunctuationMs + wallToMonoMs)
+    }
+    return dueMs
+  }
+
+  /** Abandons the tasks that are being opened, and describes the others to the assignor. */
+  prepareRebalance(): TaskClaims {
+    const { directory } = this.#context
+    const open = this.#tasks.map(({ spec }) => spec.id)
+    const owned = [...open, ...this.#opening.map(({ id }) => id)]
+    this.#opening = []
+    const onDisk = directory.taskIds().filter((id) => !open.includes(id))
+    const sums = onDisk.map((id) => [
+      id,
+      checkpointedOffsetSum(present(directory.pathOf(id), 'a task directory')),
+    ])
+    return { owned, localState: Object.fromEntries(sums) as TaskClaims['localState'] }
+  }
+
+  /** Closes the tasks that were not assigned again, and opens the new ones in the background. */
+  assign(specs: readonly TaskSpec[], topics: ApplicationTopics, isContinuous: boolean): void {
+    const fingerprints = new Map(specs.map((spec) => [spec.id, fingerprintOf(spec, topics)]))
+    for (const task of this.#tasks) {
+      const isKept = isContinuous && fingerprints.get(task.spec.id) === task.fingerprint
+      if (!isKept) this.#close(task, true)
+    }
+    const opening = specs.filter(({ id }) => !this.#tasks.some(({ spec }) => spec.id === id))
+    this.#opening = opening
+    if (opening.length === 0) return
+    this.#open(opening, topics).catch((error: unknown) => {
+      if (this.#opening === opening) this.#context.fail(error)
+    })
+  }
+
+  /** Starts the tasks that are restored. */
+  startRestored(): void {
+    if (!this.collector.isReady) return
+    for (const task of this.#tasks) {
+      if (!task.isRunning && task.isPrepared && !this.restorer.isRestoring(task)) task.start()
+    }
+  }
+
+  /** Gives the tasks turns until the monotonic time `deadlineMs`. Returns whether there is more. */
+  process(deadlineMs: number): boolean {
+    const tasks = this.#tasks.filter(({ isRunning }) => isRunning)
+    const { reporter, clock } = this.#context
+    if (this.collector.isFull) return false
+    for (const task of tasks) task.punctuate(clock.wallMs())
+    for (let idleTurns = 0; idleTurns < tasks.length && this.#context.isAlive;) {
+      if (this.collector.isFull) return false
+      this.#nextTurn = (this.#nextTurn + 1) % tasks.length
+      const task = present(tasks[this.#nextTurn], 'the next task')
+      if (!task.feed.poll()) {
+        idleTurns += 1
+        continue
+      }
+      idleTurns = 0
+      const count = task.process(deadlineMs)
+      reporter.metrics.processedRecords += count
+      if (task.task.isCommitRequested || monotonicMs() >= deadlineMs) return true
+    }
+    return false
+  }
+
+  /** Flushes the caches and the producer, and commits the offsets. No task may run meanwhile. */
+  async commit(): Promise<void> {
+    const { config, reporter } = this.#context
+    const tasks = this.#tasks.filter(({ needsCommit }) => needsCommit)
+    if (tasks.length === 0) return
+    for (const { task } of tasks) task.flush()
+    const offsetsByTask = new Map(tasks.map((task) => [task, task.offsetsToCommit()]))
+    const all = [...offsetsByTask.values()].flat()
+    await this.collector.flush()
+    if (config.isExactlyOnce) await this.collector.commitTransaction(all, this.#group.metadata)
+    else await this.#group.commit(all)
+    for (const [task, offsets] of offsetsByTask) task.onCommitted(offsets)
+    this.checkpoint()
+    reporter.metrics.commits += 1
+    const offsets = all.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+    reporter.notify('commit', { offsets })
+  }
+
+  /** Writes the checkpoints that are due, and returns when the next one is. */
+  checkpoint(): number {
+    let nextMs = Infinity
+    for (const task of this.#tasks) {
+      if (monotonicMs() >= task.checkpointDueMs) task.state.checkpoint()
+      nextMs = Math.min(nextMs, task.checkpointDueMs)
+    }
+    return nextMs
+  }
+
+  purgeableOffsets(): readonly OffsetAndMetadata[] {
+    const { repartitionTopics } = this.#context.plan
+    return this.#tasks
+      .flatMap((task) => task.committedOffsets())
+      .filter(({ topic, offset }) => repartitionTopics.has(topic) && offset > 0)
+  }
+
+  /** Deletes the directories that have had no task for `state.cleanup.delay.ms`. */
+  removeAbandonedState(): void {
+    const { directory, config, reporter } = this.#context
+    const nowMs = monotonicMs()
+    for (const id of directory.taskIds()) {
+      if (this.#tasks.some(({ spec }) => spec.id === id)) continue
+      const sinceMs = this.#abandonedAtMs.get(id) ?? nowMs
+      this.#abandonedAtMs.set(id, sinceMs)
+      if (nowMs - sinceMs < config.integer('state.cleanup.delay.ms')) continue
+      try {
+        directory.removeTask(id)
+      } catch (error) {
+        reporter.warn(`Failed to delete the state directory of task ${id}: ${messageOf(error)}`)
+      }
+    }
+  }
+
+  /** Discards all uncommitted work. The new producer aborts the transaction of the old one. */
+  discard(): void {
+    void this.collector.close(0)
+    this.closeAll(true)
+    this.collector = new RecordCollector(this.#context)
+  }
+
+  /** Call it after the collector is closed. */
+  closeAll(mayCheckpoint: boolean): void {
+    this.#opening = []
+    for (const task of this.#tasks) this.#close(task, mayCheckpoint)
+  }
+
+  #close(task: ActiveTask, mayCheckpoint: boolean): void {
+    const { id } = task.spec
+    this.#tasks = this.#tasks.filter((each) => each !== task)
+    this.#abandonedAtMs.set(id, monotonicMs())
+    this.restorer.remove(task)
+    try {
+      task.close(mayCheckpoint)
+    } catch (error) {
+      this.#context.reporter.error(`Failed to close task ${id}: ${messageOf(error)}`)
+    }
+  }
+
+  async #open(specs: readonly TaskSpec[], topics: ApplicationTopics): Promise<void> {
+    const context = this.#context
+    const reader = this.#reader
+    const partitions = specs.flatMap((spec) => spec.partitions)
+    const stores = specs.flatMap(({ subtopology, partition }) =>
+      subtopology.stores.filter(({ isLogged }) => isLogged).map((store) => ({ store, partition })),
+    )
+    // Once the offsets are stable, the changelogs hold every record that they account for.
+    const committed = await this.#group.committed(partitions)
+    const [starts, logs] = await Promise.all([
+      findStartOffsets(context, reader, partitions, committed),
+      lookUpStoreLogs(reader, topics, stores, 'read_uncommitted'),
+    ])
+    for (const spec of specs) {
+      if (this.#opening !== specs) return
+      const task = new ActiveTask({
+        context,
+        environment: this.#environment,
+        reader,
+        collector: this.collector,
+        spec,
+        topics,
+        offsets: spec.partitions.map(({ topic, partition }) =>
+          present(starts.get(topicPartitionKey(topic, partition)), 'a start offset'),
+        ),
+        changelogs: logs.filter(
+          (log) => log.partition === spec.partition && spec.subtopology.stores.includes(log.store),
+        ),
+      })
+      this.#tasks.push(task)
+      this.restorer.add(task)
+      void this.#prepareSerdes(task)
+    }
+    this.#opening = []
+  }
+
+  async #prepareSerdes(task: ActiveTask): Promise<void> {
+    try {
+      await task.task.prepareSerdes()
+      task.isPrepared = true
+      this.#context.wake()
+    } catch (cause) {
+      const message = `Failed to prepare the serdes of task ${task.spec.id}: ${messageOf(cause)}`
+      if (this.#tasks.includes(task))
+        this.#context.fail(new StreamsError('SERDE', message, { cause }))
+    }
+  }
+}
