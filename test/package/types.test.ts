@@ -9,6 +9,8 @@ import { startConnector } from 'kafkette/connect/testing'
 import type {} from 'kafkette/jest'
 import { useCluster } from 'kafkette/node-test'
 import { defineScenario } from 'kafkette/scenario'
+import { Serdes, StreamsBuilder } from 'kafkette/streams'
+import { registrySerde } from 'kafkette/streams/registry'
 
 export async function typesOnly(): Promise<Cluster[]> {
   // @ts-expect-error
@@ -17,6 +19,10 @@ export async function typesOnly(): Promise<Cluster[]> {
   await startConnector(new Struct(structSchema({})))
   // @ts-expect-error
   defineScenario({ faults: [{ fault: 'kil' }], expect: [] })
+  // @ts-expect-error
+  new StreamsBuilder().stream('in').to('out', { valueSerde: Serdes.long() })
+  // @ts-expect-error
+  registrySerde({ url: 8081 })
   // @ts-expect-error
   k.noSuchMethod()
   return [k, await useCluster()]
