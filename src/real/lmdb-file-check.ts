@@ -8,6 +8,7 @@ const MAGIC = 0xbeefc0de
 const FORMAT_VERSION = 2
 const META_PAGES = 2
 const MAX_TREE_DEPTH = 32
+const MAX_PAGE_BYTES = 64 * 1024
 /** Far above any real store. LMDB crashes if it cannot map the size that the header asks for. */
 const MAX_MAP_BYTES = 2 ** 36
 const INTEGER_KEYS = 0x08
@@ -31,8 +32,14 @@ const TREE = { flags: 4, depth: 6, entries: 32, root: 40 } as const
 const NODE = { valueBytes: 0, flags: 4, keyBytes: 6, key: 8 } as const
 const OVERFLOW = { firstPage: 0, pageCount: 16 } as const
 
+/** A file's content, which need not be in memory. A Buffer is one. */
+export interface FileBytes {
+  readonly length: number
+  subarray(start: number, end: number): Buffer
+}
+
 /** Throws `CorruptionError` if the structure is corrupt. Keys and values have no checksums. */
-export function checkLmdbFile(file: Buffer): void {
+export function checkLmdbFile(file: FileBytes): void {
   if (endianness() !== 'LE' || !process.arch.endsWith('64')) return
   try {
     new LmdbFile(file).check()
@@ -43,14 +50,14 @@ export function checkLmdbFile(file: Buffer): void {
 }
 
 class LmdbFile {
-  readonly #file: Buffer
+  readonly #file: FileBytes
   readonly #pageBytes: number
   readonly #meta: Buffer
   readonly #usedPages = new Set<number>()
 
-  constructor(file: Buffer) {
+  constructor(file: FileBytes) {
     this.#file = file
-    this.#pageBytes = file.readUInt32LE(META.pageBytes)
+    this.#pageBytes = file.subarray(0, META.transaction).readUInt32LE(META.pageBytes)
     const [first, second] = [this.#metaPage(0), this.#metaPage(1)]
     this.#meta =
       uint64(first, META.transaction) >= uint64(second, META.transaction) ? first : second
@@ -60,12 +67,15 @@ class LmdbFile {
   }
 
   check(): void {
-    this.#treeValues(META.mainTree)
-    for (const list of this.#treeValues(META.freeTree)) this.#checkFreeList(list)
+    this.#checkTree(META.mainTree, null)
+    const freeLists: Buffer[] = []
+    this.#checkTree(META.freeTree, freeLists)
+    for (const list of freeLists) this.#checkFreeList(list)
   }
 
   #metaPage(number: number): Buffer {
-    const page = this.#file.subarray(number * this.#pageBytes)
+    verify(this.#pageBytes <= MAX_PAGE_BYTES, 'its header is invalid')
+    const page = this.#file.subarray(number * this.#pageBytes, (number + 1) * this.#pageBytes)
     verify(
       this.#pageBytes > META.transaction &&
         page.length >= this.#pageBytes &&
@@ -82,17 +92,17 @@ class LmdbFile {
     return page
   }
 
-  #treeValues(offset: number): readonly Buffer[] {
+  /** Adds the tree's values to `values`, if it is given. */
+  #checkTree(offset: number, values: Buffer[] | null): void {
     const tree = this.#meta.subarray(offset)
     const depth = tree.readUInt16LE(TREE.depth)
     verify(depth <= MAX_TREE_DEPTH, 'its header is invalid')
     const isEmpty = tree.readBigInt64LE(TREE.root) === -1n
-    const values = isEmpty ? [] : this.#values(uint64(tree, TREE.root), depth)
-    verify(values.length === uint64(tree, TREE.entries), 'entries are missing')
-    return values
+    const count = isEmpty ? 0 : this.#countValues(uint64(tree, TREE.root), depth, values)
+    verify(count === uint64(tree, TREE.entries), 'entries are missing')
   }
 
-  #values(number: number, depth: number): readonly Buffer[] {
+  #countValues(number: number, depth: number, values: Buffer[] | null): number {
     const page = this.#pages(number, 1, depth > 1 ? PageType.branch : PageType.leaf)
     const body = page.subarray(PAGE.body)
     const problem = `page ${number} is invalid`
@@ -101,18 +111,19 @@ class LmdbFile {
     const starts = Array.from({ length: lower / 2 }, (_, index) => body.readUInt16LE(2 * index))
     starts.sort((a, b) => a - b)
     verify(starts[0] === upper, problem)
-    return starts.flatMap((start, index) => {
+    return starts.reduce((count, start, index) => {
       const node = body.subarray(start, starts[index + 1])
       const valueStart = NODE.key + node.readUInt16LE(NODE.keyBytes)
       verify(valueStart <= node.length, problem)
       // A branch node starts with the 48-bit number of its child page.
-      if (depth > 1) return this.#values(node.readUIntLE(0, 6), depth - 1)
+      if (depth > 1) return count + this.#countValues(node.readUIntLE(0, 6), depth - 1, values)
       const [flags, length] = [node.readUInt16LE(NODE.flags), node.readUInt32LE(NODE.valueBytes)]
       const inline = node.subarray(valueStart)
       const value = flags === VALUE_IN_OVERFLOW_PAGES ? this.#overflow(inline) : inline
       verify(flags <= VALUE_IN_OVERFLOW_PAGES && length <= value.length, problem)
-      return [value.subarray(0, length)]
-    })
+      values?.push(value.subarray(0, length))
+      return count + 1
+    }, 0)
   }
 
   #overflow(reference: Buffer): Buffer {

@@ -1,20 +1,11 @@
-import { appendFileSync, mkdirSync, readFileSync, statSync, truncateSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { serialize } from 'node:v8'
 import { open, type RootDatabase } from 'lmdb'
 import { assert } from '../base/assert.ts'
 import { CorruptionError, KafketteError, messageOf } from '../base/errors.ts'
 import { clonePlainData } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
-import { checkLmdbFile } from './lmdb-file-check.ts'
+import { prepareLmdbFiles, reserveLmdbSpace } from './lmdb-files.ts'
 import { setImmediate } from './system-timers.ts'
-
-const LOCK_FILE_BYTES = 16 * 1024
-/** Two header pages at the page size of Apple silicon. */
-const NEW_FILE_BYTES = 32 * 1024
-const SPARE_PAGES = 8
-/** Allows for node headers and half-empty pages. */
-const STORED_BYTES_PER_BYTE = 4
 
 const OPTIONS = {
   noSubdir: true,
@@ -45,7 +36,7 @@ export class LmdbStore implements Store {
   /** Opens or creates the file, which must not be open elsewhere. Throws `KafketteError` STORE. */
   static open(path: string): LmdbStore {
     try {
-      prepareFiles(path)
+      prepareLmdbFiles(path)
       return new LmdbStore(path)
     } catch (error) {
       const reason =
@@ -131,7 +122,7 @@ export class LmdbStore implements Store {
     const database = this.#database
     const changes = [...this.#changedKeys].map((key) => [key, this.#values.get(key)] as const)
     this.#changedKeys.clear()
-    this.#reserveSpace(serialize(changes).length)
+    reserveLmdbSpace(this.#path, database.getStats(), serialize(changes).length, Infinity)
     const writes: Promise<unknown>[] = []
     const batch = database.batch(() => {
       for (const [key, value] of changes) {
@@ -145,16 +136,6 @@ export class LmdbStore implements Store {
       database.batch(() => undefined),
     )
     await Promise.all(writes.map((write) => write.catch((error: unknown) => this.#fail(error))))
-  }
-
-  /**
-   * Grows the file enough for a commit that copies every page. A full disk then fails here instead
-   * of in lmdb, whose native code can overrun a buffer while it formats a write error.
-   */
-  #reserveSpace(changedBytes: number): void {
-    const stats = this.#database.getStats() as { lastPageNumber: number; pageSize: number }
-    const newPages = Math.ceil((STORED_BYTES_PER_BYTE * changedBytes) / stats.pageSize)
-    growFile(this.#path, (2 * stats.lastPageNumber + newPages + SPARE_PAGES) * stats.pageSize)
   }
 
   #fail(error: unknown): void {
@@ -173,22 +154,4 @@ export class LmdbStore implements Store {
   #assertOpen(key: string): void {
     assert(this.#closing === null, `cannot change ${key} in a closed store`)
   }
-}
-
-/** lmdb crashes when it fails to open a file, so this checks access, content and free space. */
-function prepareFiles(path: string): void {
-  mkdirSync(dirname(path), { recursive: true })
-  const content = readFileSync(path, { flag: 'a+' })
-  if (content.length > 0) checkLmdbFile(content)
-  const lockFile = `${path}-lock`
-  appendFileSync(lockFile, '')
-  growFile(lockFile, LOCK_FILE_BYTES + (content.length === 0 ? NEW_FILE_BYTES : 0))
-  // LMDB initializes only an empty file, so the lock file takes its space and gives it back.
-  if (content.length === 0) truncateSync(lockFile, LOCK_FILE_BYTES)
-}
-
-/** Writes zeros, because a sparse file would not reserve the space. */
-function growFile(path: string, bytes: number): void {
-  const missing = bytes - statSync(path).size
-  if (missing > 0) appendFileSync(path, Buffer.alloc(missing))
 }

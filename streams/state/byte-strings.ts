@@ -1,0 +1,58 @@
+// Stores hold keys and values as byte strings: JavaScript strings with one character per byte. They
+// are immutable, compare in Kafka's unsigned byte order, can be Map keys, and never keep a fetched
+// batch alive as a Buffer slice would.
+
+export const INT64_BYTES = 8
+
+export function toByteString(bytes: Buffer): string {
+  return bytes.toString('latin1')
+}
+
+export function toBuffer(bytes: string): Buffer {
+  return Buffer.from(bytes, 'latin1')
+}
+
+export function encodeInt32(value: number): string {
+  return String.fromCharCode(value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255)
+}
+
+export function decodeInt32(bytes: string, position: number): number {
+  return (
+    (bytes.charCodeAt(position) << 24) |
+    (bytes.charCodeAt(position + 1) << 16) |
+    (bytes.charCodeAt(position + 2) << 8) |
+    bytes.charCodeAt(position + 3)
+  )
+}
+
+/** Big-endian, so that non-negative values sort in numeric order. `value` is a safe integer. */
+export function encodeInt64(value: number): string {
+  const high = Math.floor(value / 2 ** 32)
+  return String.fromCharCode(
+    high >>> 24,
+    (high >>> 16) & 255,
+    (high >>> 8) & 255,
+    high & 255,
+    value >>> 24,
+    (value >>> 16) & 255,
+    (value >>> 8) & 255,
+    value & 255,
+  )
+}
+
+export function decodeInt64(bytes: string, position: number): number {
+  return decodeInt32(bytes, position) * 2 ** 32 + (decodeInt32(bytes, position + 4) >>> 0)
+}
+
+/** The smallest key that is greater than `key`. */
+export function keyAfter(key: string): string {
+  return `${key}\0`
+}
+
+/** The smallest key that is greater than every key with this prefix, or null if there is none. */
+export function keyAfterPrefix(prefix: string): string | null {
+  let end = prefix.length
+  while (end > 0 && prefix.charCodeAt(end - 1) === 255) end -= 1
+  if (end === 0) return null
+  return prefix.slice(0, end - 1) + String.fromCharCode(prefix.charCodeAt(end - 1) + 1)
+}
