@@ -1,7 +1,8 @@
 import { ConnectError, DataError, RetriableConnectError } from '../../connect/api/errors.ts'
+import { isTransientError } from '../../registry/client/registry-client.ts'
 import { RegistryError } from '../../registry/client/registry-types.ts'
 import { InvalidSchemaError } from '../../registry/formats/schema-format.ts'
-import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+import { messageOf } from '../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type { CommonSettings } from './converter-settings.ts'
 
@@ -19,7 +20,7 @@ export async function callRegistry<Result>(
     try {
       return await call()
     } catch (error) {
-      if (!isTransient(error) || retries >= settings['max.retries'] || signal.aborted) {
+      if (!isTransientError(error) || retries >= settings['max.retries'] || signal.aborted) {
         throw connectErrorOf(action, error)
       }
     }
@@ -28,16 +29,10 @@ export async function callRegistry<Result>(
   }
 }
 
-function isTransient(error: unknown): boolean {
-  if (error instanceof RegistryError)
-    return [408, 429].includes(error.status) || error.status >= 500
-  return error instanceof ConnectionError || error instanceof TimeoutError
-}
-
 function connectErrorOf(action: string, error: unknown): ConnectError {
   const isResponse = error instanceof RegistryError
   const message = `Failed to ${action}: ${messageOf(error)}${isResponse ? ` (error code ${error.errorCode})` : ''}`
-  if (isTransient(error)) return new RetriableConnectError(message)
+  if (isTransientError(error)) return new RetriableConnectError(message)
   const isData = isResponse
     ? DATA_STATUSES.has(error.status)
     : error instanceof InvalidSchemaError || error instanceof DataError

@@ -1,6 +1,7 @@
 import { parseSchema } from '../formats/load-format.ts'
 import { resolveReferences } from '../formats/references.ts'
 import type { ParsedSchema } from '../formats/schema-format.ts'
+import { ConnectionError, TimeoutError } from '../../src/base/errors.ts'
 import { exchange, type ExchangeOptions, type HttpResponse } from '../../src/real/http-exchange.ts'
 import {
   REGISTRY_PEER,
@@ -91,6 +92,13 @@ export class RegistryClient {
     }
     throw failure
   }
+}
+
+/** Whether a request that failed with this error may succeed if it is retried. */
+export function isTransientError(error: unknown): boolean {
+  if (error instanceof RegistryError)
+    return [408, 429].includes(error.status) || error.status >= 500
+  return error instanceof ConnectionError || error instanceof TimeoutError
 }
 
 export function subjectPath(subject: string): string {
