@@ -17,8 +17,9 @@ RUN mkdir -p /opt/kafka/bin \
     && for tool in acls broker-api-versions client-metrics cluster configs console-consumer \
         console-producer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
         features get-offsets groups leader-election log-dirs metadata-quorum mirror-maker \
-        producer-perf-test reassign-partitions share-groups storage topics \
-        transactions; do ln -s /opt/kafkette/kafka-tool.sh "/opt/kafka/bin/kafka-$tool.sh"; done \
+        producer-perf-test reassign-partitions share-groups storage streams-groups topics \
+        streams-application-reset transactions; \
+        do ln -s /opt/kafkette/kafka-tool.sh "/opt/kafka/bin/kafka-$tool.sh"; done \
     && ln -s /opt/kafkette/kafka-tool.sh /opt/kafka/bin/connect-mirror-maker.sh
 USER node
 WORKDIR /home/node

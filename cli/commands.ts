@@ -39,6 +39,10 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'consumer-groups': async () =>
       (await import('./commands/consumer-groups.ts')).consumerGroupsCommand(),
     'share-groups': async () => (await import('./commands/share-groups.ts')).shareGroupsCommand(),
+    'streams-groups': async () =>
+      (await import('./commands/streams-groups.ts')).streamsGroupsCommand(),
+    'streams-application-reset': async () =>
+      (await import('./commands/streams-application-reset.ts')).streamsApplicationResetCommand(),
     groups: async () => (await import('./commands/groups.ts')).groupsCommand(),
     transactions: async () => (await import('./commands/transactions.ts')).transactionsCommand(),
   },

@@ -50,7 +50,8 @@ export async function checkTopics(
   if (missing !== undefined) await withJavaClass(Promise.reject(missing))
 }
 
-async function offsetsOf(
+/** The offset is -1 for a partition without a record at or after the time. */
+export async function offsetsOf(
   admin: Admin,
   partitions: readonly TopicPartition[],
   timestampMs: number,

@@ -77,6 +77,11 @@ export class InstanceContext {
     if (failure !== null) throw failure
   }
 
+  /** One recovery handles every recoverable failure so far. */
+  clearRecoverableFailure(): void {
+    if (isRecoverable(this.#failure)) this.#failure = null
+  }
+
   /** Waits for `wake` or for the monotonic time `untilMs`, and always lets the event loop run. */
   sleep(untilMs: number): Promise<void> {
     const { clock } = this

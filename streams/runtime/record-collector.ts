@@ -10,6 +10,7 @@ import { isRecoverable } from './recovery.ts'
 
 /** `buffer.memory` counts only bytes, but a small record takes far more heap than bytes. */
 const MAX_PENDING_RECORDS = 20_000
+const METADATA_WARNING_MS = 2000
 
 interface WaitingRecord {
   readonly record: OutputRecord
@@ -138,6 +139,10 @@ export class RecordCollector {
   async #fetchMetadata(topic: string): Promise<void> {
     if (this.#isFetchingMetadata) return
     this.#isFetchingMetadata = true
+    const { clock, reporter } = this.#context
+    const warning = clock.after(METADATA_WARNING_MS, 'streams.metadata', () =>
+      reporter.warn(`Processing is waiting for topic ${topic}; create it if it does not exist`),
+    )
     try {
       await this.#producer.partitionsFor(topic)
     } catch (error) {
@@ -148,6 +153,7 @@ export class RecordCollector {
       this.#backlog = this.#backlog.filter(({ record }) => record.topic !== topic)
       for (const { record } of failed) this.#onSendError(record, cause)
     }
+    clock.cancel(warning)
     this.#isFetchingMetadata = false
     this.#drain()
   }
@@ -177,14 +183,14 @@ export class RecordCollector {
   #onSendError(record: OutputRecord, cause: unknown): void {
     if (this.#failure !== null || this.#isClosed) return
     if (isRecoverable(cause)) return this.#fail(cause as Error)
-    const { config, reporter, plan } = this.#context
+    const { config, reporter } = this.#context
     const { topic, storeName, origin } = record
     const errorOf = (action: string): RecordError =>
       new RecordError('PRODUCTION', action, origin, cause)
     if (storeName !== null) {
       return this.#fail(errorOf(`write the changelog of store "${storeName}" to topic ${topic}`))
     }
-    const action = `send a record to ${plan.repartitionTopics.has(topic) ? 'repartition ' : ''}topic ${topic}`
+    const action = `send a record to topic ${topic}`
     try {
       const handler = config.options.productionExceptionHandler
       const skipped = skipOrThrow(handler, errorOf(action), record)

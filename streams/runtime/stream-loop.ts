@@ -253,6 +253,7 @@ export class StreamLoop {
     reporter.warn(`Discarding uncommitted work and rejoining the group: ${messageOf(error)}`)
     reporter.metrics.recoveries += 1
     this.#setRunning(false)
+    this.#context.clearRecoverableFailure()
     this.manager.discard()
     this.#commitAtMs = Infinity
     this.#failures += 1

@@ -36,6 +36,12 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
   ],
   ['consumer-groups', '$B --describe --group shipping', /shipping +orders +0 +2 +2 +0/],
   ['share-groups', '$B --list --state', /GROUP +STATE/],
+  ['streams-groups', '$B --list --state', /GROUP +STATE/],
+  [
+    'streams-application-reset',
+    '$B --application-id app --input-topics orders --dry-run',
+    /Topic: orders Partition: 0/,
+  ],
   ['groups', '$B --list', /shipping +Classic/],
   ['transactions', '$B describe-producers --topic orders --partition 0', /ProducerId/],
   ['reassign-partitions', '$B --list', /No partition reassignments found/],
