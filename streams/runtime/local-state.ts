@@ -1,6 +1,6 @@
 import { present } from '../../src/base/assert.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import { openTaskStorage, readCheckpoint } from '../state/lmdb-storage.ts'
+import { openTaskStorage } from '../state/lmdb-storage.ts'
 import { memoryStorage, type TaskStorage } from '../state/task-storage.ts'
 import type { PlannedStore } from '../topology/topology-plan.ts'
 import type { InstanceContext } from './instance-context.ts'
@@ -8,7 +8,8 @@ import type { PartitionReader } from './partition-reader.ts'
 import type { IsolationLevel } from '../../src/client/consumer/offset-lookup.ts'
 import type { ApplicationTopics } from './topic-admin.ts'
 
-const CHECKPOINT_INTERVAL_MS = 1000
+/** A checkpoint waits for fsync, which is too slow for every transaction. */
+const CHECKPOINT_INTERVAL_MS = 5000
 
 /** The partition that a store is restored from: its changelog, or a global store's topic. */
 export interface StoreLog extends TopicPartition {
@@ -39,13 +40,6 @@ export async function lookUpStoreLogs(
     endOffset: endOf(log),
     offset: startOf(log),
   }))
-}
-
-/** How far the stores in a task's directory have been restored or written, in total. */
-export function checkpointedOffsetSum(path: string): number {
-  return readCheckpoint(path)
-    .values()
-    .reduce((sum, offset) => sum + offset, 0)
 }
 
 /**

@@ -280,7 +280,7 @@ export class StreamLoop {
     if (nowMs >= this.#cleanupAtMs) {
       const intervalMs = Math.min(config.integer('state.cleanup.delay.ms'), MAX_CLEANUP_INTERVAL_MS)
       this.#cleanupAtMs = nowMs + Math.max(intervalMs, MIN_CHORE_INTERVAL_MS)
-      this.manager.removeAbandonedState()
+      this.manager.idleDirectories.removeExpired()
     }
     return Math.min(this.#purgeAtMs, this.#cleanupAtMs)
   }

@@ -2,12 +2,13 @@ import { present } from '../../src/base/assert.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
-import { monotonicMs } from '../../src/real/system-timers.ts'
+import { monotonicMs, nextTurn } from '../../src/real/system-timers.ts'
 import { StreamsError } from '../api/errors.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
 import { ActiveTask, fingerprintOf } from './active-task.ts'
+import { IdleDirectories } from './idle-directories.ts'
 import type { InstanceContext } from './instance-context.ts'
-import { checkpointedOffsetSum, lookUpStoreLogs } from './local-state.ts'
+import { lookUpStoreLogs } from './local-state.ts'
 import type { PartitionReader } from './partition-reader.ts'
 import { RecordCollector } from './record-collector.ts'
 import { findStartOffsets } from './source-offsets.ts'
@@ -16,9 +17,13 @@ import type { StreamsGroup, TaskClaims } from './streams-group.ts'
 import type { TaskSpec } from './task-specs.ts'
 import type { ApplicationTopics } from './topic-admin.ts'
 
+/** Opening a large store verifies its file, and heartbeats must go on in between. */
+const MAX_OPENING_MS = 250
+
 /** Opens, restores, runs, commits and closes the tasks of an instance. */
 export class TaskManager {
   readonly restorer: StateRestorer
+  readonly idleDirectories: IdleDirectories
   collector: RecordCollector
   readonly #context: InstanceContext
   readonly #environment: TaskEnvironment
@@ -28,8 +33,6 @@ export class TaskManager {
   /** The assigned tasks whose offsets are being looked up. */
   #opening: readonly TaskSpec[] = []
   #nextTurn = 0
-  /** Since when each task directory has had no task, in monotonic time. */
-  readonly #abandonedAtMs = new Map<string, number>()
 
   constructor(
     context: InstanceContext,
@@ -41,6 +44,7 @@ export class TaskManager {
     this.#environment = environment
     this.#reader = reader
     this.#group = group
+    this.idleDirectories = new IdleDirectories(context)
     this.restorer = new StateRestorer(context)
     this.collector = new RecordCollector(context)
   }
@@ -75,16 +79,9 @@ export class TaskManager {
 
   /** Abandons the tasks that are being opened, and describes the others to the assignor. */
   prepareRebalance(): TaskClaims {
-    const { directory } = this.#context
-    const open = this.#tasks.map(({ spec }) => spec.id)
-    const owned = [...open, ...this.#opening.map(({ id }) => id)]
+    const owned = [...this.#tasks.map(({ spec }) => spec), ...this.#opening].map(({ id }) => id)
     this.#opening = []
-    const onDisk = directory.taskIds().filter((id) => !open.includes(id))
-    const sums = onDisk.map((id) => [
-      id,
-      checkpointedOffsetSum(present(directory.pathOf(id), 'a task directory')),
-    ])
-    return { owned, localState: Object.fromEntries(sums) as TaskClaims['localState'] }
+    return { owned, localState: this.idleDirectories.offsetSums() }
   }
 
   /** Closes the tasks that were not assigned again, and opens the new ones in the background. */
@@ -167,23 +164,6 @@ export class TaskManager {
       .filter(({ topic, offset }) => repartitionTopics.has(topic) && offset > 0)
   }
 
-  /** Deletes the directories that have had no task for `state.cleanup.delay.ms`. */
-  removeAbandonedState(): void {
-    const { directory, config, reporter } = this.#context
-    const nowMs = monotonicMs()
-    for (const id of directory.taskIds()) {
-      if (this.#tasks.some(({ spec }) => spec.id === id)) continue
-      const sinceMs = this.#abandonedAtMs.get(id) ?? nowMs
-      this.#abandonedAtMs.set(id, sinceMs)
-      if (nowMs - sinceMs < config.integer('state.cleanup.delay.ms')) continue
-      try {
-        directory.removeTask(id)
-      } catch (error) {
-        reporter.warn(`Failed to delete the state directory of task ${id}: ${messageOf(error)}`)
-      }
-    }
-  }
-
   /** Discards all uncommitted work. The new producer aborts the transaction of the old one. */
   discard(): void {
     void this.collector.close(0)
@@ -200,12 +180,14 @@ export class TaskManager {
   #close(task: ActiveTask, mayCheckpoint: boolean): void {
     const { id } = task.spec
     this.#tasks = this.#tasks.filter((each) => each !== task)
-    this.#abandonedAtMs.set(id, monotonicMs())
     this.restorer.remove(task)
     try {
       task.close(mayCheckpoint)
     } catch (error) {
       this.#context.reporter.error(`Failed to close task ${id}: ${messageOf(error)}`)
+    }
+    if (task.spec.subtopology.stores.some(({ builder }) => builder.isPersistent)) {
+      this.idleDirectories.onClosed(id, task.state.storage.checkpointed)
     }
   }
 
@@ -222,8 +204,14 @@ export class TaskManager {
       findStartOffsets(context, reader, partitions, committed),
       lookUpStoreLogs(reader, topics, stores, 'read_uncommitted'),
     ])
+    let yieldAtMs = monotonicMs() + MAX_OPENING_MS
     for (const spec of specs) {
+      if (monotonicMs() >= yieldAtMs) {
+        await nextTurn()
+        yieldAtMs = monotonicMs() + MAX_OPENING_MS
+      }
       if (this.#opening !== specs) return
+      this.idleDirectories.onOpened(spec.id)
       const task = new ActiveTask({
         context,
         environment: this.#environment,
