@@ -82,3 +82,20 @@ export type {
   StoreType,
   WindowStoreOptions,
 } from './state/stores.ts'
+export type {
+  BranchedKStream,
+  GlobalKTable,
+  KGroupedStream,
+  KGroupedTable,
+  KStream,
+  KTable,
+  NullIn,
+  Operand,
+  SessionWindowedKStream,
+  TimeWindowedKStream,
+  WindowedKStream,
+} from './dsl/api/operators.ts'
+export type * from './dsl/api/options.ts'
+export * from './dsl/api/suppressed.ts'
+export * from './dsl/api/windows.ts'
+export { StreamsBuilder } from './dsl/streams-builder.ts'

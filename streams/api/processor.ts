@@ -40,10 +40,15 @@ export interface OperatorContext<KOut = unknown, VOut = unknown> extends Process
 > {
   readonly partition: number
   readonly current: CurrentRecord
+  /** The least wall-clock time between two scans for closed windows or unmatched join records. */
+  readonly emitIntervalMs: number
   /** Committed with the task's offsets, and restored with the largest value for each name. */
   readonly metadata: Map<string, number>
-  /** Reports the current record as dropped. `reason` is a clause such as "its key is null". */
-  dropRecord(reason: string): void
+  /**
+   * Reports the current record as dropped, or `subject` if something else is lost while the record
+   * is processed. `reason` is a clause such as "its key is null".
+   */
+  dropRecord(reason: string, subject?: string): void
   /** Returns false, and never calls `listener`, if the store has no cache. */
   onCacheFlush(storeName: string, listener: CacheListener): boolean
   /** One object per task and key, for processors that share state that is not in a store. */

@@ -24,6 +24,8 @@ import type { TaskState } from './task-state.ts'
 
 type AnyRecord = StreamsRecord<unknown, unknown>
 
+const DEFAULT_EMIT_INTERVAL_MS = 1000
+
 export interface TaskNode {
   readonly name: string
   process(record: AnyRecord): void
@@ -36,6 +38,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   readonly taskId: string
   readonly partition: number
   readonly current: CurrentRecord
+  readonly emitIntervalMs: number
   readonly metadata: Map<string, number>
   readonly children: TaskNode[] = []
   readonly #node: ProcessorNode
@@ -49,6 +52,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
     this.taskId = task.id
     this.partition = task.partition
     this.current = task.current
+    this.emitIntervalMs = task.environment.emitIntervalMs ?? DEFAULT_EMIT_INTERVAL_MS
     this.metadata = task.metadata
     this.#node = node
     this.#task = task
@@ -139,8 +143,8 @@ export class RunningProcessor implements TaskNode, OperatorContext {
     return this.#task.environment.wallMs()
   }
 
-  dropRecord(reason: string): void {
-    this.#task.dropRecord(reason)
+  dropRecord(reason: string, subject?: string): void {
+    this.#task.dropRecord(reason, subject)
   }
 
   onCacheFlush(storeName: string, listener: CacheListener): boolean {

@@ -30,7 +30,7 @@ export class TaskState {
     this.send = send
   }
 
-  dropRecord(reason: string): void {
+  dropRecord(reason: string, subject?: string): void {
     const { origin } = this.current
     const record =
       origin === null
@@ -40,7 +40,7 @@ export class TaskState {
       record === null ? 'a record from a punctuator' : `the record ${describeOrigin(record)}`
     this.environment.onSkipped({
       record,
-      message: `Dropped ${what} because ${reason}`,
+      message: `Dropped ${subject === undefined ? what : `${subject} at ${what}`} because ${reason}`,
       error: null,
     })
   }
