@@ -17,6 +17,7 @@ const SUITES = [
   ['connect-pipeline', `npx vitest run ${TIMEOUT}`, /Tests +1 passed/],
   ['sqlite-avro', 'node copy.mjs', /warehouse:[^]*'crème brûlée' +│ 650[^]*'a lamp' +│ null/],
   ['connector-package', `npx vitest run ${TIMEOUT}`, /Tests +3 passed/],
+  ['streams', 'node --test', / pass 3$/m],
 ] as const
 
 it.each(SUITES)('examples/%s passes', async (name, command, summary) => {
