@@ -70,6 +70,7 @@ import { uncleanElection } from './replication/unclean-election.ts'
 import { zombieLeader } from './replication/zombie-leader.ts'
 import { mirrorActiveActive, mirrorFailover, mirrorWorkerLoss } from './mirror/mirror-scenarios.ts'
 import { expiredToken, revokedAcl, throttling } from './security/security-scenarios.ts'
+import { streamsInstanceLoss } from './streams/streams-scenarios.ts'
 
 /** All scenarios. Register new ones here. */
 export const SCENARIOS: readonly Scenario[] = [
@@ -145,6 +146,7 @@ export const SCENARIOS: readonly Scenario[] = [
   mirrorActiveActive,
   mirrorFailover,
   mirrorWorkerLoss,
+  streamsInstanceLoss,
   revokedAcl,
   expiredToken,
   throttling,

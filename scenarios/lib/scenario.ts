@@ -46,7 +46,7 @@ export const SECTIONS = {
   D: 'Producers and transactions',
   E: 'Consumers and groups',
   F: 'Connect',
-  G: 'Mirroring and whole system',
+  G: 'Mirroring, Streams and whole system',
   H: 'Security and quotas',
 } as const
 
