@@ -12,6 +12,7 @@ import { MirrorView } from './views/mirror/mirror-view.tsx'
 import { RequestsView } from './views/requests-view.tsx'
 import { TopicsView } from './views/topics/topics-view.tsx'
 import { TransactionsView } from './views/transactions-view.tsx'
+import { WindowsView } from './views/windows/windows-view.tsx'
 
 interface View {
   readonly name: ViewName
@@ -30,6 +31,7 @@ const VIEWS: readonly View[] = [
   { name: 'groups', title: 'Groups', Component: GroupsView },
   { name: 'transactions', title: 'Transactions', Component: TransactionsView },
   { name: 'connect', title: 'Connect', Component: ConnectView, needsServer: true },
+  { name: 'windows', title: 'Windows', Component: WindowsView, needsLessons: true },
   { name: 'mirror', title: 'Mirroring', Component: MirrorView, needsLessons: true },
   { name: 'requests', title: 'Requests', Component: RequestsView, needsServer: true },
 ]

@@ -6,6 +6,7 @@ export type ViewName =
   | 'groups'
   | 'transactions'
   | 'connect'
+  | 'windows'
   | 'mirror'
   | 'requests'
 

@@ -84,6 +84,12 @@ export const LESSONS: readonly Lesson[] = [
     load: () => import('./connect.ts'),
   },
   {
+    name: 'windows',
+    title: 'Windows and commits',
+    summary: 'Why Kafka Streams emits intermediate results, and what suppress changes',
+    load: () => import('./windows.ts'),
+  },
+  {
     name: 'mirroring',
     title: 'Mirroring and failover',
     summary: 'Remote topics, offset translation, and the cost of losing a cluster',

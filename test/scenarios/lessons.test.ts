@@ -141,6 +141,17 @@ it("mirrors the viewer's records, and stops MirrorMaker when the lesson is aband
   expect(await contents()).toEqual({ topics: ['addresses'], groups: [], faults: [] })
 })
 
+it('stops the Streams application when the lesson is abandoned', async () => {
+  const runner = createRunner()
+  runner.start('windows')
+  await act(runner)
+  await eventually(() => expect(runner.windowRuns[0]?.windows[0]?.results[0]?.count).toBe(1))
+  runner.start('compaction')
+  expect(await settled(runner)).toMatchObject({ phase: 'predicting', error: null })
+  expect(runner.windowRuns).toEqual([])
+  expect(await contents()).toEqual({ topics: ['addresses'], groups: [], faults: [] })
+})
+
 it('times out on a broken cluster, and repairs it on a restart', async () => {
   const runner = createRunner(200)
   runner.start('failover')

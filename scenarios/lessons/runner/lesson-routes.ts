@@ -9,6 +9,9 @@ export function lessonRoutes(runner: LessonRunner): readonly Route[] {
     route('GET /mirror', "The current lesson's two clusters.", {}, () => ({
       mirror: runner.mirror,
     })),
+    route('GET /windows', "The current lesson's windowed counts.", {}, () => ({
+      runs: runner.windowRuns,
+    })),
     route(
       'POST /lessons/start',
       'Starts or restarts a lesson.',

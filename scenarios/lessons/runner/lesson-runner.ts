@@ -3,6 +3,7 @@ import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts
 import type { FaultState } from '../../../fixture/dashboard/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../../fixture/dashboard/model/lesson-state.ts'
 import type { MirrorState } from '../../../fixture/dashboard/model/mirror-state.ts'
+import type { WindowRun } from '../../../fixture/dashboard/model/windows-state.ts'
 import { ConfigError, messageOf, TimeoutError } from '../../../src/base/errors.ts'
 import { findLesson, summaryOf } from '../catalogue.ts'
 import { cleanUp } from './cleanup.ts'
@@ -63,6 +64,11 @@ export class LessonRunner {
   /** Null unless the current lesson has a second cluster. */
   get mirror(): MirrorState | null {
     return this.#attempt?.stage.mirror?.state() ?? null
+  }
+
+  /** Empty unless the current lesson has run a windowed count. */
+  get windowRuns(): readonly WindowRun[] {
+    return this.#attempt?.stage.windowRuns.map((run) => run.state()) ?? []
   }
 
   /** Starts or restarts a lesson. Throws `ConfigError` for an unknown name. */

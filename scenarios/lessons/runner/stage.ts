@@ -3,6 +3,7 @@ import type { Cluster } from '../../../fixture/cluster.ts'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
 import type { LogState, PartitionState } from '../../../fixture/dashboard/model/frame.ts'
 import type { MirrorState } from '../../../fixture/dashboard/model/mirror-state.ts'
+import type { WindowRun } from '../../../fixture/dashboard/model/windows-state.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
 import { AppClient } from '../../lib/app-client.ts'
 import { until } from '../../lib/until.ts'
@@ -30,6 +31,8 @@ interface TopicShape {
 export class Stage {
   /** Supplies the Mirroring view, if the lesson has a second cluster. */
   mirror: { state(): MirrorState } | null = null
+  /** Supplies the Windows view, oldest run first. */
+  readonly windowRuns: { state(): WindowRun }[] = []
   readonly #k: Cluster
   readonly #source: ClusterSource
   readonly #onWait: (what: string | null) => void

@@ -83,6 +83,12 @@ const OUTCOMES: Record<string, Outcome[]> = {
     ['4 tasks', '#connect', 'Tasks on worker 1: 0, 1, 2, 3'],
     ['2 tasks', '#connect', /worker 1: \d, \d\n/, /worker 2: \d, \d$/],
   ],
+  'Windows and commits': [
+    ['One per click', '#windows', '0–1 s: 1, 2, 3, 4, 5, 6, 7, 8, 9, 10\n', 'has 20 records'],
+    ['One per commit', '#windows', /0–1 s: (\d, )*10\n/, /1–2 s: (\d, )*10\n/],
+    ['No, some are still intermediate', '#windows', /s: \d, 10\n/],
+    ['After the next click', '#windows', '0–1 s: 10\n', '1–2 s: 10\n', 's: none', 'has 2 records'],
+  ],
   'Mirroring and failover': [
     ['primary.orders', '#mirror', 'mm2-offsets.primary.internal', 'primary.checkpoints.internal'],
     ['Offset 0', '#mirror', 'order-4: offset 103 on primary, 3 on backup'],
@@ -110,6 +116,7 @@ const AUDITED = new Set([
   'Consumer groups',
   'Schema evolution',
   'Losing a Connect worker',
+  'Windows and commits',
   'Mirroring and failover',
 ])
 const SMALL = { viewport: { width: 1280, height: 720 } }
@@ -142,6 +149,18 @@ async function predict(page: Page, choice: string) {
   await panel(page).getByRole('radio', { name: choice, exact: true }).check()
   await panel(page).getByRole('form').getByRole('button').dblclick()
   return panel(page).locator('.outcome, .problem').first().innerText()
+}
+
+async function checkWindowsView(page: Page) {
+  const chart = (title: string) => page.getByRole('article', { name: title }).getByRole('img')
+  const suppressed = chart('Cache and suppress')
+  await expect
+    .poll(() => suppressed.getAttribute('aria-label'))
+    .toMatch(/emitted 10\..* emitted 10\..* 1 input record, emitted nothing\./)
+  expect(await suppressed.locator('.intermediate').count()).toBe(0)
+  expect(await chart('No cache').locator('.input').count()).toBe(20)
+  expect(await chart('No cache').locator('.intermediate').count()).toBe(18)
+  expect(await chart('No cache').locator('.final').allTextContents()).toEqual(['10', '10'])
 }
 
 it('is usable with the keyboard, and marks a wrong prediction', async () => {
@@ -204,6 +223,7 @@ it.each(Object.entries(OUTCOMES))('teaches %s', async (title, outcomes) => {
     expect(await panel(page).locator('.problem').count()).toBe(0)
     await expect.poll(() => new URL(page.url()).hash).toBe(view)
   }
+  if (title === 'Windows and commits') await checkWindowsView(page)
   if (AUDITED.has(title)) await checkPage(page, `demo-${title.replaceAll(' ', '-')}`)
 })
 

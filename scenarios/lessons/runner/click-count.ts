@@ -1,0 +1,154 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { CountedWindow, WindowRun } from '../../../fixture/dashboard/model/windows-state.ts'
+import {
+  KafkaStreams,
+  StreamsBuilder,
+  Suppressed,
+  TimeWindows,
+  type Topology,
+} from '../../../streams/index.ts'
+import type { Stage } from './stage.ts'
+
+const WINDOW_MS = 1000
+const PAGE = 'home'
+/** The demo prints nothing. A fatal error fails the round instead. */
+const SILENT = { warn: () => undefined, error: () => undefined }
+
+export interface ClickCountOptions {
+  /** The suffix of the application ID and of the topic names. */
+  readonly name: string
+  readonly title: string
+  readonly commitIntervalMs: number
+  readonly isCached?: boolean
+  readonly isSuppressed?: boolean
+}
+
+interface Emitted {
+  readonly windowStartMs: number
+  readonly atMs: number
+  readonly count: number
+}
+
+/** Runs a Kafka Streams application that counts clicks per window, and records what it does. */
+export class ClickCount {
+  readonly #stage: Stage
+  readonly #options: ClickCountOptions
+  readonly #applicationId: string
+  readonly #input: string
+  readonly #output: string
+  readonly #commitsMs: number[] = []
+  readonly #emitted: Emitted[] = []
+  /** Includes the clicks that are still to be sent. */
+  readonly #plannedMs: number[] = []
+  #sentCount = 0
+  /** The timestamp at which the first window starts. */
+  readonly #originMs = Math.floor(Date.now() / WINDOW_MS) * WINDOW_MS
+  #startedMs: number | null = null
+  #endedMs: number | null = null
+
+  constructor(stage: Stage, options: ClickCountOptions) {
+    this.#stage = stage
+    this.#options = options
+    this.#applicationId = `click-count-${options.name}`
+    this.#input = `clicks-${options.name}`
+    this.#output = `counts-${options.name}`
+  }
+
+  get elapsedMs(): number {
+    const nowMs = this.#endedMs ?? performance.now()
+    return Math.round(nowMs - (this.#startedMs ?? nowMs))
+  }
+
+  state(): WindowRun {
+    const sent = Map.groupBy(this.#plannedMs.slice(0, this.#sentCount), windowStartOf)
+    return {
+      title: this.#options.title,
+      elapsedMs: this.elapsedMs,
+      commitsMs: this.#commitsMs,
+      windows: [...sent].map(([startMs, inputsMs]) => this.#describeWindow(startMs, inputsMs)),
+    }
+  }
+
+  /** Runs the application until `work` has finished. Rejects if the application fails. */
+  async run(work: () => Promise<void>): Promise<void> {
+    const stage = this.#stage
+    await Promise.all([stage.createTopic(this.#input), stage.createTopic(this.#output)])
+    const streams = new KafkaStreams(this.#topology(), {
+      applicationId: this.#applicationId,
+      bootstrapServers: stage.k.bootstrapServers,
+      clientId: 'counter',
+      commitIntervalMs: this.#options.commitIntervalMs,
+      logger: SILENT,
+    })
+    // A clean shutdown would wait for brokers that the viewer may have broken.
+    const abandon = (): void => {
+      this.#endedMs ??= performance.now()
+      streams.kill()
+    }
+    stage.signal.addEventListener('abort', abandon, { once: true })
+    await stage.during('the application to start', () => stage.change(streams.start()))
+    this.#startedMs = performance.now()
+    streams.on('commit', () => {
+      if (this.#endedMs === null) this.#commitsMs.push(this.elapsedMs)
+    })
+    await Promise.race([work(), streams.closed])
+    this.#endedMs ??= performance.now()
+    await stage.during('the application to close', () => streams.close())
+    stage.signal.removeEventListener('abort', abandon)
+  }
+
+  /** Sends each click when the run reaches its time, and waits until the last one is committed. */
+  async send(timesMs: readonly number[]): Promise<void> {
+    const stage = this.#stage
+    this.#plannedMs.push(...timesMs)
+    await stage.during('the clicks to be sent', async () => {
+      for (const timeMs of timesMs) {
+        await pause(Math.max(0, timeMs - this.elapsedMs))
+        this.#sentCount += 1
+        const click = { key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }
+        await stage.k.produce(this.#input, [click])
+      }
+    })
+    await stage.caughtUp(this.#applicationId, this.#input)
+  }
+
+  /** The number of records in the output topic. */
+  async countOutput(): Promise<number> {
+    return (await this.#stage.k.read(this.#output)).length
+  }
+
+  #topology(): Topology {
+    const { isCached = true, isSuppressed = false } = this.#options
+    const builder = new StreamsBuilder()
+    const counts = builder
+      .stream(this.#input)
+      .groupByKey()
+      .windowedBy(TimeWindows.of({ sizeMs: WINDOW_MS }))
+      .count({ materialized: { name: 'counts', storeType: 'inMemory', caching: isCached } })
+    const results = isSuppressed ? counts.suppress(Suppressed.untilWindowCloses()) : counts
+    results
+      .toStream()
+      .peek(({ window }, count) => {
+        const windowStartMs = window.startMs - this.#originMs
+        this.#emitted.push({ windowStartMs, atMs: this.elapsedMs, count: Number(count) })
+      })
+      .map(({ key, window }, count) => [
+        `${key}@${new Date(window.startMs).toISOString()}`,
+        String(count),
+      ])
+      .to(this.#output)
+    return builder.build()
+  }
+
+  #describeWindow(startMs: number, inputsMs: readonly number[]): CountedWindow {
+    const total = this.#plannedMs.filter((timeMs) => windowStartOf(timeMs) === startMs).length
+    const results = this.#emitted
+      .filter(({ windowStartMs }) => windowStartMs === startMs)
+      .map(({ atMs, count }) => ({ atMs, count, isFinal: count >= total }))
+    return { startMs, endMs: startMs + WINDOW_MS, inputsMs, results }
+  }
+}
+
+function windowStartOf(timeMs: number): number {
+  return timeMs - (timeMs % WINDOW_MS)
+}
