@@ -4,6 +4,22 @@
 
 export const INT64_BYTES = 8
 
+/** Reusable argument lists for `String.fromCharCode`, by length. */
+const CODE_LISTS = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => 0))
+
+/**
+ * Like `+`, for a result that is hashed or read again at once. V8 would create a rope, and
+ * flattening a short rope takes several times as long as this copy.
+ */
+export function concatBytes(first: string, second: string): string {
+  const codes = CODE_LISTS[first.length + second.length]
+  if (codes === undefined) return first + second
+  let end = 0
+  for (let index = 0; index < first.length; index += 1) codes[end++] = first.charCodeAt(index)
+  for (let index = 0; index < second.length; index += 1) codes[end++] = second.charCodeAt(index)
+  return String.fromCharCode(...codes)
+}
+
 export function toByteString(bytes: Buffer): string {
   return bytes.toString('latin1')
 }

@@ -14,6 +14,7 @@ const LENGTH_BYTES = 4
 const DELETE_BATCH_KEYS = 4096
 /** The leaf page of a key, a sibling that it splits into or merges with, and their parents. */
 const COPIED_PAGES_PER_KEY = 4
+const FREE_LIST_PAGES = 256
 
 /** Writes byte strings straight into lmdb's key buffer. */
 const KEY_ENCODER = {
@@ -38,6 +39,15 @@ export interface LmdbChanges {
   readonly deletedRanges: readonly BoundedRange[]
 }
 
+/** Loads the native module ahead of the first store. */
+export function preloadLmdb(): void {
+  try {
+    lmdb()
+  } catch {
+    // Opening a store reports the failure.
+  }
+}
+
 function isLong(key: string): boolean {
   return key.length > MAX_PLAIN_KEY_BYTES
 }
@@ -55,6 +65,15 @@ function storedValueOf(key: string, value: string): string {
   if (!isLong(key)) return value
   const tail = key.slice(MAX_PLAIN_KEY_BYTES)
   return encodeInt32(tail.length) + tail + value
+}
+
+/** lmdb returns a shared Buffer whose `length` it overrides, or a view of its map for large values. */
+function copyValue(bytes: Uint8Array): string {
+  const { length } = bytes
+  const buffer = Buffer.isBuffer(bytes)
+    ? bytes
+    : Buffer.from(bytes.buffer, bytes.byteOffset, length)
+  return buffer.toString('latin1', 0, length)
 }
 
 function entryOf(storedKey: string, storedValue: string): ByteEntry {
@@ -91,10 +110,9 @@ export class LmdbFile {
 
   get(key: string): string | null {
     const storedKey = storedKeyOf(key)
-    // The result is a shared buffer whose `length` is overridden, and is valid until the next read.
     const bytes = this.#database.getBinaryFast(storedKey)
     if (bytes === undefined) return null
-    const value = Buffer.prototype.toString.call(bytes, 'latin1', 0, bytes.length) as string
+    const value = copyValue(bytes)
     return isLong(key) ? entryOf(storedKey, value).value : value
   }
 
@@ -118,7 +136,7 @@ export class LmdbFile {
       }
       head = isLong(key) ? headOf(key) : null
       needsSort ||= head !== null
-      const entry = entryOf(key, Buffer.prototype.toString.call(value, 'latin1') as string)
+      const entry = entryOf(key, copyValue(value))
       if (entry.key >= from && entry.key < to) entries.push(entry)
     }
     if (needsSort) entries.sort((a, b) => (a.key < b.key === isReverse ? 1 : -1))
@@ -135,8 +153,11 @@ export class LmdbFile {
     const database = this.#database
     let changedBytes = 0
     for (const { key, value } of writes) changedBytes += key.length + (value?.length ?? 0) + 8
-    const copiedPages = deletedRanges.length > 0 ? Infinity : COPIED_PAGES_PER_KEY * writes.length
-    reserveLmdbSpace(this.#path, database.getStats(), changedBytes, copiedPages)
+    const stats = database.getStats() as { treeLeafPageCount: number; treeBranchPageCount: number }
+    const touchedPages = deletedRanges.length > 0 ? Infinity : COPIED_PAGES_PER_KEY * writes.length
+    const treePages = stats.treeLeafPageCount + stats.treeBranchPageCount
+    const copiedPages = Math.min(touchedPages, treePages) + FREE_LIST_PAGES
+    reserveLmdbSpace(this.#path, stats, changedBytes, copiedPages)
     database.transactionSync(() => {
       for (const range of deletedRanges) this.#deleteRange(range)
       for (const { key, value } of writes) {

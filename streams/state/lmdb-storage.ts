@@ -60,10 +60,11 @@ class BufferedStore implements BackingStore, StoreEntry {
   }
 
   put(key: string, value: string | null): void {
+    const file = this.#shared.file()
     const previous = this.#buffer.get(key)
     let addedBytes = previous === undefined ? 0 : -bufferedBytes(key, previous)
     // Scans have to skip tombstones, so a key that never reached the file gets none.
-    if (value === null && this.#shared.file().get(this.#prefix + key) === null) {
+    if (value === null && file.get(this.#prefix + key) === null) {
       this.#buffer.delete(key)
     } else {
       this.#buffer.set(key, value)

@@ -12,6 +12,8 @@ class CacheEntry {
   readonly index: OrderedMap<CacheEntry> | null
   readonly key: string
   value: string | null = null
+  /** For a dirty entry, the inner store's value if it is known. It saves a read at the flush. */
+  oldValue: string | null | undefined = undefined
   sizeBytes = 0
   isDirty = false
   // The record that wrote the value. Its position is copied because it refers to a fetched batch.
@@ -82,7 +84,7 @@ export interface CachedStoreOptions {
   readonly name: string
   readonly cache: RecordCache
   readonly current: CurrentRecord
-  /** Whether a value that was read from the inner store is cached too. */
+  /** False if the inner store's values can expire. Only writes are cached then, as in Java. */
   readonly cachesReads: boolean
 }
 
@@ -97,6 +99,8 @@ export class CachedStore implements ByteStore {
   readonly #index = new OrderedMap<CacheEntry>()
   readonly #dirty = new CacheEntry()
   #dirtyCount = 0
+  /** The last key that `get` did not find, until the next write. */
+  #missingKey: string | null = null
   #isWritingBack = false
 
   constructor(inner: ByteStore, { name, cache, current, cachesReads }: CachedStoreOptions) {
@@ -115,7 +119,8 @@ export class CachedStore implements ByteStore {
       return entry.value
     }
     const value = this.#inner.get(key)
-    if (value !== null && this.#cachesReads) {
+    if (value === null) this.#missingKey = key
+    else if (this.#cachesReads) {
       const added = this.#add(key)
       this.#setValue(added, value, 0)
       added.moveToEndOf(this.#cache.clean)
@@ -125,7 +130,11 @@ export class CachedStore implements ByteStore {
   }
 
   put(key: string, value: string | null): void {
-    const entry = this.#index.get(key) ?? this.#add(key)
+    const isMissing = key === this.#missingKey
+    this.#missingKey = null
+    const cached = isMissing ? undefined : this.#index.get(key)
+    const entry = cached ?? this.#add(key)
+    if (!entry.isDirty && this.#cachesReads) entry.oldValue = isMissing ? null : cached?.value
     const { origin, timestampMs, headers } = this.#current
     entry.topic = origin === null ? null : origin.topic
     entry.partition = origin === null ? 0 : origin.partition
@@ -174,6 +183,7 @@ export class CachedStore implements ByteStore {
 
   /** Drops the cached value of a key that was written to the inner store directly. */
   invalidate(key: string): void {
+    this.#missingKey = null
     const entry = this.#index.get(key)
     if (entry === undefined) return
     if (entry.isDirty) this.#dirtyCount -= 1
@@ -201,7 +211,8 @@ export class CachedStore implements ByteStore {
   }
 
   #setValue(entry: CacheEntry, value: string | null, headerBytes: number): void {
-    const sizeBytes = ENTRY_OVERHEAD_BYTES + entry.key.length + (value?.length ?? 0) + headerBytes
+    const valueBytes = (value?.length ?? 0) + (entry.oldValue?.length ?? 0)
+    const sizeBytes = ENTRY_OVERHEAD_BYTES + entry.key.length + valueBytes + headerBytes
     this.#cache.sizeBytes += sizeBytes - entry.sizeBytes
     entry.sizeBytes = sizeBytes
     entry.value = value
@@ -227,17 +238,20 @@ export class CachedStore implements ByteStore {
   }
 
   #writeEntry(entry: CacheEntry): void {
-    const { key, value, topic, partition, offset } = entry
+    const { key, value, oldValue: knownOldValue, topic, partition, offset } = entry
     const current = this.#current
     current.origin = topic === null ? null : { topic, partition, offset }
     current.timestampMs = entry.timestampMs
     current.headers = entry.headers
     entry.isDirty = false
+    entry.oldValue = undefined
+    entry.headers = NO_HEADERS
+    this.#setValue(entry, value, 0)
     this.#dirtyCount -= 1
     if (value === null) this.#cache.remove(entry)
     else entry.moveToEndOf(this.#cache.clean)
     if (this.listener === null) return this.#inner.put(key, value)
-    const oldValue = this.#inner.get(key)
+    const oldValue = knownOldValue === undefined ? this.#inner.get(key) : knownOldValue
     // As in Java, a key that was added and deleted between two flushes leaves no trace.
     if (value === null && oldValue === null) return
     this.#inner.put(key, value)

@@ -7,7 +7,7 @@ import {
   type ByteStore,
   type Page,
 } from './byte-store.ts'
-import { encodeInt64, INT64_BYTES } from './byte-strings.ts'
+import { concatBytes, encodeInt64, INT64_BYTES } from './byte-strings.ts'
 import type { WindowedKeys } from './windowed-keys.ts'
 
 const MIN_SEGMENT_MS = 60_000
@@ -49,14 +49,14 @@ export class SegmentedStore implements ByteStore {
   get(key: string): string | null {
     const timeMs = this.#keys.timeMs(key)
     if (timeMs < this.#firstVisibleMs() || timeMs > this.#streamTimeMs) return null
-    return this.#backing.get(encodeInt64(this.#segmentOf(timeMs)) + key)
+    return this.#backing.get(this.#storedKey(key, timeMs))
   }
 
   put(key: string, value: string | null): void {
     if (this.isExpired(key)) return
     const timeMs = this.#keys.timeMs(key)
     if (timeMs > this.#streamTimeMs) this.#advance(timeMs)
-    this.#backing.put(encodeInt64(this.#segmentOf(timeMs)) + key, value)
+    this.#backing.put(this.#storedKey(key, timeMs), value)
   }
 
   /** Whether `put` drops this key. */
@@ -87,6 +87,10 @@ export class SegmentedStore implements ByteStore {
 
   count(): number {
     return this.#backing.count()
+  }
+
+  #storedKey(key: string, timeMs: number): string {
+    return concatBytes(encodeInt64(this.#segmentOf(timeMs)), key)
   }
 
   #advance(timeMs: number): void {

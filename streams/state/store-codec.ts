@@ -2,7 +2,14 @@ import type { Serde } from '../api/serde.ts'
 import type { ValueAndTimestamp } from '../api/stores.ts'
 import { LONG_SERDE, STRING_SERDE } from '../serdes/primitive-serdes.ts'
 import { describeValue } from '../serdes/value-checks.ts'
-import { decodeInt64, encodeInt64, INT64_BYTES, toBuffer, toByteString } from './byte-strings.ts'
+import {
+  concatBytes,
+  decodeInt64,
+  encodeInt64,
+  INT64_BYTES,
+  toBuffer,
+  toByteString,
+} from './byte-strings.ts'
 
 /** V8 may represent a longer string as a slice that keeps a much larger string alive. */
 const MAX_UNSLICED_LENGTH = 12
@@ -54,6 +61,8 @@ export class EntryCodec {
   readonly #keys: StoreCodec
   readonly #values: StoreCodec
   readonly #isTimestamped: boolean
+  #lastKey: string | null = null
+  #lastKeyBytes = ''
 
   constructor(name: string, keys: StoreCodec, values: StoreCodec, isTimestamped: boolean) {
     this.#name = name
@@ -63,8 +72,16 @@ export class EntryCodec {
   }
 
   encodeKey(key: unknown): string {
-    if (key !== null && key !== undefined) return this.#keys.encode(key)
-    throw new TypeError(`A key of store "${this.#name}" cannot be ${String(key)}`)
+    if (key === null || key === undefined) {
+      throw new TypeError(`A key of store "${this.#name}" cannot be ${String(key)}`)
+    }
+    if (typeof key !== 'string') return this.#keys.encode(key)
+    // A put usually follows a get of the same key.
+    if (key !== this.#lastKey) {
+      this.#lastKeyBytes = this.#keys.encode(key)
+      this.#lastKey = key
+    }
+    return this.#lastKeyBytes
   }
 
   decodeKey(bytes: string): unknown {
@@ -82,7 +99,7 @@ export class EntryCodec {
       )
     }
     if (plain === null || plain === undefined) return null
-    return encodeInt64(timestampMs) + this.#values.encode(plain)
+    return concatBytes(encodeInt64(timestampMs), this.#values.encode(plain))
   }
 
   decodeValue(bytes: string | null): unknown {

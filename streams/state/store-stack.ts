@@ -133,7 +133,6 @@ export class StoreStack {
     this.codec = new EntryCodec(name, keys, values, isTimestamped)
     this.attributes = backing.attributes
     this.logged = new LoggedStore(backing, spec, context, retention)
-    // A cached window outlives its retention, so only writes are cached there, as in Java.
     this.#cached =
       spec.isCached && cache !== null
         ? new CachedStore(this.logged, { name, cache, current, cachesReads: retention === null })

@@ -5,9 +5,16 @@ import { scanBytes } from './byte-store.ts'
 import { decodeInt32, encodeInt32, encodeInt64 } from './byte-strings.ts'
 import { isReverseScan } from './scan-options.ts'
 import { StoreStack, type StoreSpec } from './store-stack.ts'
-import { isWindowTime, keyPrefix, timeRange, WINDOW_KEYS, type TimeRange } from './windowed-keys.ts'
+import {
+  isWindowTime,
+  keyPrefix,
+  timeRange,
+  WINDOW_KEYS,
+  WindowKeyBuilder,
+  type TimeRange,
+} from './windowed-keys.ts'
 
-const NO_SEQUENCE = encodeInt32(0)
+const SEQUENCE_BYTES = 4
 const MAX_SEQUENCE = 0x7fff_ffff
 
 export interface WindowSpec {
@@ -30,6 +37,7 @@ function decodeWindowed(stack: StoreStack, key: string, sizeMs: number): Windowe
 class SerializingWindowStore implements WindowStore<unknown, unknown> {
   readonly #stack: StoreStack
   readonly #windows: WindowSpec
+  readonly #keys = new WindowKeyBuilder()
 
   constructor(stack: StoreStack, windows: WindowSpec) {
     this.#stack = stack
@@ -44,7 +52,7 @@ class SerializingWindowStore implements WindowStore<unknown, unknown> {
       const [last] = this.fetch(key, windowStartMs, windowStartMs, { reverse: true })
       return last?.value ?? null
     }
-    return codec.decodeValue(bytes.get(this.#keyOf(key, windowStartMs) + NO_SEQUENCE))
+    return codec.decodeValue(bytes.get(this.#keys.build(codec.encodeKey(key), windowStartMs)))
   }
 
   put(key: unknown, value: unknown, windowStartMs: number): void {
@@ -52,14 +60,17 @@ class SerializingWindowStore implements WindowStore<unknown, unknown> {
       throw new RangeError(`A window must start at a non-negative integer, not ${windowStartMs}`)
     }
     const { bytes, codec, logged, attributes } = this.#stack
-    const window = this.#keyOf(key, windowStartMs)
+    const keyBytes = codec.encodeKey(key)
     const encoded = codec.encodeValue(value)
-    if (!this.#windows.retainDuplicates) return bytes.put(window + NO_SEQUENCE, encoded)
+    if (!this.#windows.retainDuplicates) {
+      return bytes.put(this.#keys.build(keyBytes, windowStartMs), encoded)
+    }
     const sequence = ((attributes['sequence'] ?? 0) + 1) & MAX_SEQUENCE
     attributes['sequence'] = sequence
+    const local = keyPrefix(keyBytes) + encodeInt64(windowStartMs) + encodeInt32(sequence)
     // Duplicates cannot be deleted, but Java logs the tombstone all the same.
-    if (encoded === null) logged.log(window + encodeInt32(sequence), null)
-    else bytes.put(window + encodeInt32(sequence), encoded)
+    if (encoded === null) logged.log(local, null)
+    else bytes.put(local, encoded)
   }
 
   fetch(key: unknown, fromMs: number, toMs: number, options?: ScanOptions): Entries {
@@ -73,10 +84,6 @@ class SerializingWindowStore implements WindowStore<unknown, unknown> {
 
   all(): Entries {
     return this.fetchAll(0, Infinity)
-  }
-
-  #keyOf(key: unknown, startMs: number): string {
-    return keyPrefix(this.#stack.codec.encodeKey(key)) + encodeInt64(startMs)
   }
 
   *#scan(range: TimeRange): Entries {
@@ -107,7 +114,7 @@ export function openWindowStore(
     // Java numbers duplicates from 1 again after a restart, and can overwrite a restored one.
     onRestored(key) {
       if (!retainDuplicates) return
-      const sequence = decodeInt32(key, key.length - NO_SEQUENCE.length)
+      const sequence = decodeInt32(key, key.length - SEQUENCE_BYTES)
       attributes['sequence'] = Math.max(attributes['sequence'] ?? 0, sequence)
     },
   })

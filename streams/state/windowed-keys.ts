@@ -3,14 +3,36 @@
 // local store escapes the key's zero bytes and ends it with two zeros.
 import { describeValue } from '../serdes/value-checks.ts'
 import type { ByteRange } from './byte-store.ts'
-import { decodeInt64, encodeInt64 } from './byte-strings.ts'
+import { concatBytes, decodeInt64, encodeInt32, encodeInt64 } from './byte-strings.ts'
 
 const KEY_END = '\0\0'
 const ESCAPED_ZERO = '\0\xff'
 
+function escapeKey(key: string): string {
+  return key.includes('\0') ? key.replaceAll('\0', ESCAPED_ZERO) : key
+}
+
 /** The start of every local key that belongs to `key`. */
 export function keyPrefix(key: string): string {
-  return (key.includes('\0') ? key.replaceAll('\0', ESCAPED_ZERO) : key) + KEY_END
+  return escapeKey(key) + KEY_END
+}
+
+/** Builds the local keys of windows without duplicates. Successive calls mostly repeat their input. */
+export class WindowKeyBuilder {
+  #startMs = -1
+  #suffix = ''
+  #key: string | null = null
+  #local = ''
+
+  build(key: string, startMs: number): string {
+    if (startMs !== this.#startMs) {
+      this.#suffix = concatBytes(KEY_END + encodeInt64(startMs), encodeInt32(0))
+      this.#startMs = startMs
+    } else if (key === this.#key) return this.#local
+    this.#key = key
+    this.#local = concatBytes(escapeKey(key), this.#suffix)
+    return this.#local
+  }
 }
 
 export class WindowedKeys {
