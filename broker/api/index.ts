@@ -83,6 +83,8 @@ import { readShareGroupStateHandler } from './84-read-share-group-state.ts'
 import { writeShareGroupStateHandler } from './85-write-share-group-state.ts'
 import { deleteShareGroupStateHandler } from './86-delete-share-group-state.ts'
 import { readShareGroupStateSummaryHandler } from './87-read-share-group-state-summary.ts'
+import { streamsGroupHeartbeatHandler } from './88-streams-group-heartbeat.ts'
+import { streamsGroupDescribeHandler } from './89-streams-group-describe.ts'
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
@@ -173,6 +175,8 @@ const HANDLERS = [
   writeShareGroupStateHandler,
   deleteShareGroupStateHandler,
   readShareGroupStateSummaryHandler,
+  streamsGroupHeartbeatHandler,
+  streamsGroupDescribeHandler,
   describeShareGroupOffsetsHandler,
   alterShareGroupOffsetsHandler,
   deleteShareGroupOffsetsHandler,

@@ -10,6 +10,7 @@ import type { BrokerConfigSources } from '../config/config.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { Raft } from '../controller/quorum/raft.ts'
 import type { GroupCoordinator } from '../group/group-coordinator.ts'
+import type { InternalTopic } from '../group/streams/topology.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { NodeQuotas } from '../quota/node-quotas.ts'
 import type { RequestQuota } from '../quota/request-quota.ts'
@@ -102,6 +103,15 @@ export interface TopicCreation {
   /** Creates a topic with the broker's defaults, or an internal topic with its own settings. */
   requestTopic(name: string): void
   requestOffsetsTopic(): void
+  /**
+   * Creates the internal topics of a streams group with the client's principal. Returns the error
+   * messages of the topics whose creation failed in the last `backoffMs`, which are not retried.
+   */
+  requestStreamsTopics(
+    context: RequestContext,
+    topics: readonly InternalTopic[],
+    backoffMs: number,
+  ): ReadonlyMap<string, string>
 }
 
 export interface RequestContext {

@@ -128,7 +128,11 @@ function validateGroup(config: Config, values: Values): ConfigProblem | null {
       return invalidConfig(`${name} must be less than or equal to ${high}`)
     }
   }
-  return null
+  const [session, heartbeat] = ['streams.session.timeout.ms', 'streams.heartbeat.interval.ms']
+  const effective = (name: string): number =>
+    Number(values.get(name) ?? config.int(`group.${name}`))
+  if (effective(session) > effective(heartbeat)) return null
+  return invalidConfig(`${session} must be greater than ${heartbeat}`)
 }
 
 /** The broker config that bounds a group config, or null. */

@@ -26,6 +26,8 @@ export interface GroupConfig {
   readonly shareMaxSize: number
   /** group.share.initialize.retry.interval.ms */
   readonly shareInitializeRetryMs: number
+  /** group.streams.max.size */
+  readonly streamsMaxSize: number
   /** offset.metadata.max.bytes */
   readonly offsetMetadataMaxBytes: number
   /** offsets.retention.minutes */
@@ -51,6 +53,7 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   consumerRegexRefreshIntervalMs: 600_000,
   shareMaxSize: 200,
   shareInitializeRetryMs: 30_000,
+  streamsMaxSize: 2_147_483_647,
   offsetMetadataMaxBytes: 4_096,
   offsetsRetentionMs: 10_080 * MINUTE_MS,
   offsetsRetentionCheckIntervalMs: 600_000,
@@ -60,7 +63,14 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
 
 /** Throws `ConfigError` if the settings are inconsistent. */
 export function groupConfigFrom(config: Config): GroupConfig {
-  for (const kind of ['consumer', 'share']) checkBounds(config, kind)
+  for (const kind of ['consumer', 'share', 'streams']) checkBounds(config, kind)
+  const [standbys, limit] = [
+    'group.streams.num.standby.replicas',
+    'group.streams.max.standby.replicas',
+  ]
+  if (config.int(standbys) > config.int(limit)) {
+    throw new ConfigError(`${standbys} must be less than or equal to ${limit}`)
+  }
   const unknown = config
     .list('group.consumer.assignors')
     .find((name) => !CONSUMER_ASSIGNORS.includes(name))
@@ -81,6 +91,7 @@ export function groupConfigFrom(config: Config): GroupConfig {
     consumerRegexRefreshIntervalMs: config.int('group.consumer.regex.refresh.interval.ms'),
     shareMaxSize: config.int('group.share.max.size'),
     shareInitializeRetryMs: config.int('group.share.initialize.retry.interval.ms'),
+    streamsMaxSize: config.int('group.streams.max.size'),
     offsetMetadataMaxBytes: config.int('offset.metadata.max.bytes'),
     offsetsRetentionMs: config.int('offsets.retention.minutes') * MINUTE_MS,
     offsetsRetentionCheckIntervalMs: config.long('offsets.retention.check.interval.ms'),

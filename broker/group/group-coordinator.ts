@@ -48,6 +48,7 @@ import type {
   ConsumerGroupDescribeResponse,
   DescribedGroup as DescribedConsumerGroup,
 } from '../../src/wire/messages/69-consumer-group-describe.ts'
+import type { DescribedGroup as DescribedStreamsGroup } from '../../src/wire/messages/89-streams-group-describe.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { coordinatorError } from '../coordinator/append-error.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
@@ -58,6 +59,7 @@ import { gather } from '../coordinator/gather.ts'
 import { describeConsumerGroup } from './consumer/consumer-group-view.ts'
 import type { ConsumerHeartbeat } from './consumer/consumer-groups.ts'
 import { validateHeartbeat } from './consumer/heartbeat-request.ts'
+import type { Group } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { GroupSetting } from './group-settings.ts'
 import { GroupShard, type TopicChanges } from './group-shard.ts'
@@ -65,6 +67,7 @@ import { describeGroup, describeUnknown, listGroups, undescribed } from './group
 import {
   mergeFetchResponses,
   splitCommit,
+  splitDelete,
   splitFetch,
   splitTransactionalCommit,
   type GroupFetch,
@@ -75,7 +78,10 @@ import { joinErrorWith, syncError } from './rebalance.ts'
 import { ShareGroupRequests } from './share/share-group-requests.ts'
 import { ShareOffsetRequests } from './share/share-offset-requests.ts'
 import type { ShareStates } from './share/share-states-port.ts'
-import { hasPartition, type TopicDirectory } from './topic-directory.ts'
+import { describeStreamsGroup } from './streams/streams-group-view.ts'
+import type { StreamsHeartbeat, StreamsHeartbeatResult } from './streams/streams-heartbeat.ts'
+import { validateStreamsHeartbeat } from './streams/streams-request.ts'
+import type { TopicDirectory } from './topic-directory.ts'
 
 /** First JoinGroup version with a rebalance timeout. Older versions use the session timeout. */
 const REBALANCE_TIMEOUT_VERSION = 1
@@ -222,20 +228,32 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     respond: Respond<ConsumerGroupDescribeResponse>,
   ): void {
     const { topics, config } = this.#options
-    const put = gather<Input<DescribedConsumerGroup>>(groupIds.length, (groups) =>
-      respond({ groups }),
+    this.#describeEach<Input<DescribedConsumerGroup>>(
+      groupIds,
+      (groupId, group) => describeConsumerGroup(groupId, group, topics, config.consumerAssignors),
+      (groups) => respond({ groups }),
     )
-    for (const [index, groupId] of groupIds.entries()) {
-      this.#request<Input<DescribedConsumerGroup>>(groupId, {
-        run: (shard) => {
-          const group = shard.groups.get(groupId)
-          const response = describeConsumerGroup(groupId, group, topics, config.consumerAssignors)
-          return { records: [], response }
-        },
-        onError: (errorCode) => ({ groupId, errorCode }),
-        respond: (described) => put(index, described),
-      })
-    }
+  }
+
+  streamsGroupHeartbeat(
+    heartbeat: StreamsHeartbeat,
+    respond: (result: StreamsHeartbeatResult) => void,
+  ): void {
+    const validationError = validateStreamsHeartbeat(heartbeat.request)
+    if (validationError !== null) return respond({ response: validationError })
+    this.#request<StreamsHeartbeatResult>(heartbeat.request.groupId, {
+      run: (shard) => shard.streams.heartbeat(heartbeat),
+      onError: (errorCode) => ({ response: { errorCode, errorMessage: errorMessage(errorCode) } }),
+      respond,
+    })
+  }
+
+  /** The caller fills in `authorizedOperations`. */
+  streamsGroupDescribe(
+    groupIds: readonly string[],
+    respond: Respond<readonly DescribedStreamsGroup[]>,
+  ): void {
+    this.#describeEach(groupIds, describeStreamsGroup, respond)
   }
 
   syncGroup(version: number, request: SyncGroupRequest, respond: Respond<SyncGroupResponse>): void {
@@ -473,29 +491,27 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     request: OffsetDeleteRequest,
     respond: Respond<OffsetDeleteResponse>,
   ): void {
-    const { topics } = this.#options
-    const known = request.topics.flatMap(({ name, partitions }) => {
-      const existing = partitions.filter(({ partitionIndex }) =>
-        hasPartition(topics, name, partitionIndex),
-      )
-      return existing.length === 0 ? [] : [{ name, partitions: existing }]
-    })
-    const rejected = request.topics.flatMap(({ name, partitions }) => {
-      const missing = partitions.filter(
-        ({ partitionIndex }) => !hasPartition(topics, name, partitionIndex),
-      )
-      return missing.length === 0 ? [] : [{ name, partitions: missing.map(unknownPartition) }]
-    })
+    const { known, toResponse } = splitDelete(request, this.#options.topics)
     this.#request<CommitResult>(request.groupId, {
       run: (shard) => shard.offsets.delete({ ...request, topics: known }),
       onError: (error) => ({ error, topics: [] }),
-      respond: ({ error, topics: deleted }) =>
-        respond(
-          error === ErrorCode.NONE
-            ? { topics: mergeTopics(rejected, deleted) }
-            : { errorCode: error },
-        ),
+      respond: (result) => respond(toResponse(result)),
     })
+  }
+
+  #describeEach<Described>(
+    groupIds: readonly string[],
+    describe: (groupId: string, group: Group | undefined) => Described,
+    done: (groups: readonly (Described | { groupId: string; errorCode: ErrorCode })[]) => void,
+  ): void {
+    const put = gather(groupIds.length, done)
+    for (const [index, groupId] of groupIds.entries()) {
+      this.#request<Parameters<typeof put>[1]>(groupId, {
+        run: (shard) => ({ records: [], response: describe(groupId, shard.groups.get(groupId)) }),
+        onError: (errorCode) => ({ groupId, errorCode }),
+        respond: (described) => put(index, described),
+      })
+    }
   }
 
   #request<Res>(groupId: string, request: GroupRequest<Res>): void {
@@ -540,21 +556,4 @@ function verificationError(error: ErrorCode): ErrorCode {
 function transactionalError(error: ErrorCode, version: number): ErrorCode {
   const isLoading = error === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   return isLoading && version < TXN_LOADING_VERSION ? ErrorCode.COORDINATOR_NOT_AVAILABLE : error
-}
-
-function unknownPartition({ partitionIndex }: { readonly partitionIndex: number }) {
-  return { partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
-}
-
-/** Kafka lists rejected partitions first and adds the other results to their topics. */
-function mergeTopics(
-  rejected: CommitResult['topics'],
-  deleted: CommitResult['topics'],
-): CommitResult['topics'] {
-  if (rejected.length === 0) return deleted
-  const topics = [...rejected, ...deleted]
-  return [...Map.groupBy(topics, ({ name }) => name)].map(([name, entries]) => ({
-    name,
-    partitions: entries.flatMap(({ partitions }) => partitions),
-  }))
 }

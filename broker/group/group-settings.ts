@@ -14,6 +14,10 @@ export function groupSettings(
   return (groupId, name) => {
     const own = overridesOf(groupId).get(name)
     if (own === undefined) return config.int(`group.${name}`)
+    if (name === 'streams.initial.rebalance.delay.ms') return Number(own)
+    if (name === 'streams.num.standby.replicas') {
+      return Math.min(Number(own), config.int('group.streams.max.standby.replicas'))
+    }
     const dot = name.indexOf('.')
     const [kind, rest] = [name.slice(0, dot), name.slice(dot + 1)]
     const low = config.int(`group.${kind}.min.${rest}`)

@@ -29,6 +29,7 @@ import { Rebalance, syncError } from './rebalance.ts'
 import { decodeGroupRecord } from './records.ts'
 import type { CoordinatorContext, ShardContext } from './shard-context.ts'
 import { ShareGroups } from './share/share-groups.ts'
+import { StreamsGroups } from './streams/streams-groups.ts'
 
 const EXPIRY_TIMER = 'group-expiry'
 
@@ -57,6 +58,7 @@ export class GroupShard implements CoordinatorShard {
   readonly offsets: OffsetHandler
   readonly consumer: ConsumerGroups
   readonly shares: ShareGroups
+  readonly streams: StreamsGroups
   readonly #membership: MembershipHandler
   readonly #ports: ShardPorts
   readonly #config: GroupConfig
@@ -88,7 +90,8 @@ export class GroupShard implements CoordinatorShard {
     const context: ShardContext = { ...shared, ...ports, groups: this.groups }
     this.consumer = new ConsumerGroups(context, rebalance)
     this.shares = new ShareGroups(context)
-    this.#kinds = [this.consumer, this.shares]
+    this.streams = new StreamsGroups(context)
+    this.#kinds = [this.consumer, this.shares, this.streams]
     for (const kind of this.#kinds) {
       for (const [type, replay] of kind.replays) this.#replays.set(type, replay)
     }
@@ -143,10 +146,11 @@ export class GroupShard implements CoordinatorShard {
   join(join: Join, reply: Reply<JoinGroupResponse>): Outcome<JoinGroupResponse> {
     const group = this.groups.get(join.request.groupId)
     if (group === undefined || group instanceof ClassicGroup) return this.#joins.handle(join, reply)
+    if (group.isEmpty && group.type !== 'share') {
+      return this.#joins.handle(join, reply, group.tombstones())
+    }
     if (group instanceof ConsumerGroup) {
-      return group.isEmpty
-        ? this.#joins.handle(join, reply, group.tombstones())
-        : this.consumer.withStateEvent(group.groupId, this.consumer.classic.join(group, join))
+      return this.consumer.withStateEvent(group.groupId, this.consumer.classic.join(group, join))
     }
     reply.fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     return NO_OUTCOME

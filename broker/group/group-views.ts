@@ -60,8 +60,10 @@ export function listGroups(
   groups: Iterable<Group>,
   { statesFilter, typesFilter }: Pick<ListGroupsRequest, 'statesFilter' | 'typesFilter'>,
 ): ListedGroup[] {
+  // Kafka matches the streams group state NotReady only in this spelling.
+  const states = statesFilter.map((state) => state.replace(/^not_ready$/i, 'NotReady'))
   return [...groups]
-    .filter(({ state, type }) => isWanted(statesFilter, state) && isWanted(typesFilter, type))
+    .filter(({ state, type }) => isWanted(states, state) && isWanted(typesFilter, type))
     .map((group) => ({
       groupId: group.groupId,
       protocolType: group.protocolType ?? '',

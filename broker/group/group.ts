@@ -3,7 +3,7 @@ import type { CoordinatorRecord, Outcome } from '../coordinator/outcome.ts'
 import type { CommittedOffset } from './offset-store.ts'
 
 /** The type names that ListGroups returns. */
-export type GroupType = 'classic' | 'consumer' | 'share'
+export type GroupType = 'classic' | 'consumer' | 'share' | 'streams'
 
 /** The sender of an offset commit. */
 export interface Committer {
@@ -23,6 +23,7 @@ export interface OffsetReader {
 }
 
 export interface CommittedPartition {
+  readonly topic: string
   readonly topicId: string | null
   readonly partition: number
 }

@@ -14,9 +14,13 @@ import type {
   OffsetFetchResponseTopics,
 } from '../../src/wire/messages/09-offset-fetch.ts'
 import type { TxnOffsetCommitRequest } from '../../src/wire/messages/28-txn-offset-commit.ts'
+import type {
+  OffsetDeleteRequest,
+  OffsetDeleteResponse,
+} from '../../src/wire/messages/47-offset-delete.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { Commit, CommitResult, CommitTopic, FetchedTopic, OffsetQuery } from './offsets.ts'
-import type { TopicDirectory } from './topic-directory.ts'
+import { hasPartition, type TopicDirectory } from './topic-directory.ts'
 
 /** First OffsetCommit and OffsetFetch version with topic IDs (KIP-848). */
 const TOPIC_ID_VERSION = 10
@@ -85,6 +89,32 @@ export function splitTransactionalCommit(
 ): SplitCommit {
   const likeVersion = version >= TXN_TOPIC_ID_VERSION ? TOPIC_ID_VERSION : 0
   return splitCommit(likeVersion, { ...request, retentionTimeMs: -1 }, directory)
+}
+
+interface SplitDelete {
+  /** The requested partitions that exist. */
+  readonly known: OffsetDeleteRequest['topics']
+  /** Builds the response from the shard's result and the errors of unknown partitions. */
+  readonly toResponse: (result: CommitResult) => Input<OffsetDeleteResponse>
+}
+
+export function splitDelete(request: OffsetDeleteRequest, directory: TopicDirectory): SplitDelete {
+  const select = (exists: boolean): OffsetDeleteRequest['topics'] =>
+    request.topics.flatMap(({ name, partitions }) => {
+      const selected = partitions.filter(
+        ({ partitionIndex }) => hasPartition(directory, name, partitionIndex) === exists,
+      )
+      return selected.length === 0 ? [] : [{ name, partitions: selected }]
+    })
+  const rejected = select(false).map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(unknownPartition),
+  }))
+  return {
+    known: select(true),
+    toResponse: ({ error, topics }) =>
+      error === ErrorCode.NONE ? { topics: mergeTopics(rejected, topics) } : { errorCode: error },
+  }
 }
 
 /** One group of an OffsetFetch request, with functions that build its response. */
@@ -218,5 +248,22 @@ function failedPartitions(
     committedLeaderEpoch: -1,
     metadata: '',
     errorCode,
+  }))
+}
+
+function unknownPartition({ partitionIndex }: { readonly partitionIndex: number }) {
+  return { partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
+}
+
+/** Kafka lists rejected partitions first and adds the other results to their topics. */
+function mergeTopics(
+  rejected: CommitResult['topics'],
+  deleted: CommitResult['topics'],
+): CommitResult['topics'] {
+  if (rejected.length === 0) return deleted
+  const topics = [...rejected, ...deleted]
+  return [...Map.groupBy(topics, ({ name }) => name)].map(([name, entries]) => ({
+    name,
+    partitions: entries.flatMap(({ partitions }) => partitions),
   }))
 }

@@ -302,8 +302,8 @@ function validateCommit(group: Group | null, commit: Commit, isTransactional: bo
 }
 
 function* committedPartitions({ topics }: Commit): Iterable<CommittedPartition> {
-  for (const { topicId, partitions } of topics) {
-    for (const { partitionIndex } of partitions) yield { topicId, partition: partitionIndex }
+  for (const { name: topic, topicId, partitions } of topics) {
+    for (const { partitionIndex: partition } of partitions) yield { topic, topicId, partition }
   }
 }
 

@@ -64,7 +64,7 @@ export interface ReplicaStatus {
 
 export interface GroupStatus {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer' | 'share'
+  readonly type: 'classic' | 'consumer' | 'share' | 'streams'
   readonly state: string
   readonly generation: number
   readonly members: number

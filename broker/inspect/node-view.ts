@@ -79,7 +79,7 @@ export interface GroupShardView extends ShardView {
 
 export interface GroupView {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer' | 'share'
+  readonly type: 'classic' | 'consumer' | 'share' | 'streams'
   readonly state: string
   readonly generation: number
   readonly leader: string | null

@@ -12,6 +12,8 @@ export const TRANSACTION_VERSION = 'transaction.version'
 export const GROUP_VERSION = 'group.version'
 /** Level 1 enables share groups (KIP-932). */
 export const SHARE_VERSION = 'share.version'
+/** Level 1 enables streams groups (KIP-1071). */
+export const STREAMS_VERSION = 'streams.version'
 /** Level 1 enables eligible leader replicas (KIP-966). */
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
 /** The other initial levels: Kafka 4.3's defaults for the features that Kafkette supports. */
@@ -20,6 +22,7 @@ export const NEW_CLUSTER_FEATURES: ReadonlyMap<string, number> = new Map([
   [TRANSACTION_VERSION, 2],
   [GROUP_VERSION, 1],
   [SHARE_VERSION, 1],
+  [STREAMS_VERSION, 1],
 ])
 /**
  * The levels that a new cluster finalizes. Kafka's storage tool also formats a directory with
@@ -44,4 +47,5 @@ export const SUPPORTED_FEATURES = [
   { name: TRANSACTION_VERSION, minSupportedVersion: 0, maxSupportedVersion: 2 },
   { name: GROUP_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },
   { name: SHARE_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },
+  { name: STREAMS_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },
 ] as const

@@ -1,6 +1,7 @@
+import { setBounded } from '../../src/base/bounded-map.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import type { EventSink } from '../../src/ports/events.ts'
-import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
+import { ErrorCode, errorMessage, errorName } from '../../src/wire/error-codes.ts'
 import {
   createTopicsApi,
   type CreateTopicsRequest,
@@ -11,7 +12,9 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '../metadata/topic-name.ts'
-import type { ControllerSender, TopicCreation } from '../api/request-context.ts'
+import type { ControllerSender, RequestContext, TopicCreation } from '../api/request-context.ts'
+import { forwardToController } from '../api/shared/forwarding.ts'
+import type { InternalTopic } from '../group/streams/topology.ts'
 
 export interface AutoTopicCreationOptions {
   readonly config: Config
@@ -25,11 +28,14 @@ type Topic = NonNullable<Input<CreateTopicsRequest>['topics']>[number]
 const CREATE_TOPICS_VERSION = 7
 /** Beyond this many creations in flight, a request is ignored until the client retries. */
 const MAX_IN_FLIGHT = 1000
+const MAX_FAILURES = 1000
 
 /** Creates internal and auto-created topics on demand (auto.create.topics.enable, KIP-590). */
 export class AutoTopicCreation implements TopicCreation {
   readonly #options: AutoTopicCreationOptions
   readonly #inFlight = new Set<string>()
+  /** The last failure to create each internal topic of a streams group. */
+  readonly #failures = new Map<string, { readonly message: string; readonly untilMs: number }>()
 
   constructor(options: AutoTopicCreationOptions) {
     this.#options = options
@@ -53,10 +59,66 @@ export class AutoTopicCreation implements TopicCreation {
     this.#create(offsetsTopic(this.#options.config))
   }
 
+  requestStreamsTopics(
+    context: RequestContext,
+    topics: readonly InternalTopic[],
+    backoffMs: number,
+  ): ReadonlyMap<string, string> {
+    const nowMs = context.services.clock.monoMs()
+    const failures = new Map<string, string>()
+    const due: InternalTopic[] = []
+    for (const topic of topics) {
+      const failure = this.#failures.get(topic.name)
+      if (failure !== undefined && nowMs < failure.untilMs)
+        failures.set(topic.name, failure.message)
+      else if (this.#begin(topic.name)) due.push(topic)
+    }
+    if (due.length > 0) this.#createForClient(context, due, backoffMs)
+    return failures
+  }
+
+  /** The controller authorizes the creation again, and applies the client's mutation quota. */
+  #createForClient(
+    context: RequestContext,
+    due: readonly InternalTopic[],
+    backoffMs: number,
+  ): void {
+    const timeoutMs = this.#options.config.int('request.timeout.ms')
+    forwardToController({
+      api: createTopicsApi,
+      context: { ...context, apiVersion: CREATE_TOPICS_VERSION },
+      request: { topics: due.map(streamsTopic), timeoutMs, validateOnly: false },
+      timeoutMs,
+      failure: (errorCode) => ({ topics: due.map(({ name }) => ({ name, errorCode })) }),
+      respond: (response) => {
+        for (const { name } of due) this.#inFlight.delete(name)
+        const results = response === 'close' ? [] : (response?.topics ?? [])
+        const untilMs = context.services.clock.monoMs() + backoffMs
+        for (const { name = '', errorCode = ErrorCode.NONE, errorMessage: text } of results) {
+          if (exists(errorCode)) continue
+          const message = text ?? errorMessage(errorCode)
+          setBounded(this.#failures, name, { message, untilMs }, MAX_FAILURES)
+          this.#emitFailure(name, errorName(errorCode))
+        }
+      },
+    })
+  }
+
+  /** Returns false if the topic cannot be requested now. */
+  #begin(name: string): boolean {
+    if (this.#inFlight.has(name) || this.#inFlight.size >= MAX_IN_FLIGHT) return false
+    this.#inFlight.add(name)
+    return true
+  }
+
+  #emitFailure(topic: string, reason: string): void {
+    const { events, liveBrokers } = this.#options
+    events.emit('topic.creation-refused', { topic, reason, liveBrokers: liveBrokers() })
+  }
+
   #create(topic: Topic): void {
     const name = topic.name ?? ''
-    if (this.#inFlight.has(name) || this.#inFlight.size >= MAX_IN_FLIGHT) return
-    this.#inFlight.add(name)
+    if (!this.#begin(name)) return
     const timeoutMs = this.#options.config.int('request.timeout.ms')
     const body = { topics: [topic], timeoutMs, validateOnly: false }
     this.#options.channel.send(
@@ -66,20 +128,25 @@ export class AutoTopicCreation implements TopicCreation {
       timeoutMs,
       (error, response) => {
         this.#inFlight.delete(name)
-        const code = response?.topics[0]?.errorCode
-        if (
-          error === null &&
-          (code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS)
-        ) {
-          return
-        }
-        this.#options.events.emit('topic.creation-refused', {
-          topic: name,
-          reason: error?.message ?? errorName(code ?? ErrorCode.UNKNOWN_SERVER_ERROR),
-          liveBrokers: this.#options.liveBrokers(),
-        })
+        const code = response?.topics[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
+        if (error === null && exists(code)) return
+        this.#emitFailure(name, error?.message ?? errorName(code))
       },
     )
+  }
+}
+
+function exists(code: number): boolean {
+  return code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS
+}
+
+function streamsTopic(topic: InternalTopic): CreateTopicsRequest['topics'][number] {
+  return {
+    name: topic.name,
+    numPartitions: topic.partitions,
+    replicationFactor: topic.replicationFactor === 0 ? -1 : topic.replicationFactor,
+    assignments: [],
+    configs: topic.topicConfigs.map(({ key, value }) => ({ name: key, value })),
   }
 }
 

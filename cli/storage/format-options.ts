@@ -86,11 +86,10 @@ export function chosenFeatures(
       )
     } else if (Number(wanted) > highestLevelOf(feature)) {
       const highest = highestLevelOf(feature)
-      const limit = highest === 0 ? 'only' : 'the highest is'
       throw formatError(
-        `${feature}=${wanted} is not supported by this version, ${limit} ${feature}=${highest}.`,
+        `${feature}=${wanted} is not supported by this version, the highest is ${feature}=${highest}.`,
       )
-    } else if (highestLevelOf(feature) > 0) levels.set(feature, Number(wanted))
+    } else levels.set(feature, Number(wanted))
   }
   return new Map([...levels].filter(([, featureLevel]) => featureLevel > 0))
 }

@@ -54,7 +54,13 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       group.share.min.heartbeat.interval.ms group.share.min.partition.max.record.locks
       group.share.min.record.lock.duration.ms group.share.min.session.timeout.ms
       group.share.partition.max.record.locks group.share.record.lock.duration.ms
-      group.share.session.timeout.ms inter.broker.listener.name internal.metadata.log.segment.bytes
+      group.share.session.timeout.ms group.streams.assignment.interval.ms
+      group.streams.heartbeat.interval.ms group.streams.initial.rebalance.delay.ms
+      group.streams.max.assignment.interval.ms group.streams.max.heartbeat.interval.ms
+      group.streams.max.session.timeout.ms group.streams.max.size group.streams.max.standby.replicas
+      group.streams.min.assignment.interval.ms group.streams.min.heartbeat.interval.ms
+      group.streams.min.session.timeout.ms group.streams.num.standby.replicas
+      group.streams.session.timeout.ms inter.broker.listener.name internal.metadata.log.segment.bytes
       kafkette.log.levels kafkette.log.slice.bytes kafkette.protocol.version
       kafkette.provided.settings kafkette.quota.exempt.client.ids kafkette.quota.exempt.listeners
       leader.imbalance.check.interval.seconds leader.replication.throttled.rate
@@ -138,7 +144,9 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       consumer.assignment.interval.ms consumer.heartbeat.interval.ms consumer.session.timeout.ms
       share.assignment.interval.ms share.auto.offset.reset share.delivery.count.limit
       share.heartbeat.interval.ms share.isolation.level share.partition.max.record.locks
-      share.record.lock.duration.ms share.renew.acknowledge.enable share.session.timeout.ms`,
+      share.record.lock.duration.ms share.renew.acknowledge.enable share.session.timeout.ms
+      streams.assignment.interval.ms streams.heartbeat.interval.ms
+      streams.initial.rebalance.delay.ms streams.num.standby.replicas streams.session.timeout.ms`,
   },
   {
     scopes: ['worker'],
@@ -185,13 +193,15 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       log.cleaner.threads num.io.threads num.network.threads num.recovery.threads.per.data.dir
       num.replica.alter.log.dirs.threads num.replica.fetchers queued.max.requests
       share.coordinator.threads group.consumer.assignor.offload.enable
-      group.share.assignor.offload.enable`,
+      group.share.assignor.offload.enable group.streams.assignor.offload.enable`,
   },
   {
     scopes: ['group'],
     support: 'not applicable',
     reason: 'Assignors run on the event loop.',
-    names: 'consumer.assignor.offload.enable share.assignor.offload.enable',
+    names: `
+      consumer.assignor.offload.enable share.assignor.offload.enable
+      streams.assignor.offload.enable`,
   },
   {
     scopes: ['broker'],
@@ -311,7 +321,9 @@ export const SETTING_TABLE: readonly SettingRow[] = [
     scopes: ['broker'],
     support: 'unsupported',
     reason: 'Java plugins cannot be loaded; the built-in implementation is used.',
-    names: 'client.quota.callback.class group.share.assignors group.share.persister.class.name',
+    names: `
+      client.quota.callback.class group.share.assignors group.share.persister.class.name
+      group.streams.assignors group.streams.topology.description.plugin.class`,
   },
   {
     scopes: ['broker', 'worker'],
@@ -340,14 +352,21 @@ export const SETTING_TABLE: readonly SettingRow[] = [
   {
     scopes: ['broker'],
     support: 'unsupported',
-    reason: 'Streams groups (KIP-1071) are not implemented.',
-    names: 'group.streams.*',
+    reason:
+      'As in Kafka 4.3, streams groups have one assignor, without warm-up tasks or rack awareness.',
+    names: `
+      group.streams.acceptable.recovery.lag group.streams.max.warmup.replicas
+      group.streams.min.task.offset.interval.ms group.streams.num.warmup.replicas
+      group.streams.rack.aware.assignment.tags group.streams.task.offset.interval.ms`,
   },
   {
     scopes: ['group'],
     support: 'unsupported',
-    reason: 'Streams groups (KIP-1071) are not implemented.',
-    names: 'streams.*',
+    reason:
+      'As in Kafka 4.3, streams groups have one assignor, without warm-up tasks or rack awareness.',
+    names: `
+      streams.acceptable.recovery.lag streams.assignor.name streams.num.warmup.replicas
+      streams.rack.aware.assignment.tags streams.task.offset.interval.ms`,
   },
   {
     scopes: ['broker', 'topic', 'group'],

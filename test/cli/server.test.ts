@@ -365,8 +365,8 @@ describe('kafkette storage', () => {
       'transaction.version=3 is not supported by this version, the highest is transaction.version=2.',
     ],
     [
-      ['--feature', 'streams.version=1'],
-      'streams.version=1 is not supported by this version, only streams.version=0.',
+      ['--feature', 'streams.version=2'],
+      'streams.version=2 is not supported by this version, the highest is streams.version=1.',
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
     [['--add-scram', 'x'], 'Failed to find equals sign in SCRAM argument [hidden]'],

@@ -4,15 +4,20 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { runFeatures } from '../../cli/commands/features.ts'
 import { OffsetFile } from '../../connect/main/offset-file.ts'
 import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
 import { parseSchedule } from '../../checker/plan/plan-file.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { LmdbStore } from '../../src/real/lmdb-store.ts'
+import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
 import { listTransactionsApi } from '../../src/wire/messages/66-list-transactions.ts'
+import { countingTopology, StreamsThread } from '../support/broker/streams-thread.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
 import { ask } from '../support/client/raw-client.ts'
+import { sendHeartbeat, untilActive } from '../support/client/streams-heartbeats.ts'
+import { runWith } from '../support/process/tool-run.ts'
 
 const SAMPLE = join(import.meta.dirname, '0.1.0')
 /** Retention is off, because the sample only gets older. */
@@ -73,6 +78,16 @@ describe('data stored by version 0.1.0', () => {
     expect(await offsets('billing')).toEqual({ 0: '1', 1: '-1' })
     await admin.disconnect()
     expect(await k.produce('payments', ['new'])).toMatchObject([{ offset: 4 }])
+  })
+
+  it('serves streams groups once streams.version is raised', async () => {
+    await using k = await startCluster(OPTIONS)
+    const topology = countingTopology('app', 'orders')
+    const thread = new StreamsThread('m', { groupId: 'app', topology })
+    expect((await sendHeartbeat(k.admin, thread)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+    const upgrade = `--bootstrap-server ${k.bootstrapServers} upgrade --feature streams.version=1`
+    expect(await runWith(runFeatures, upgrade)).toMatchObject({ code: 0 })
+    await untilActive(k.admin, thread, 4)
   })
 
   it("resumes a connector from Connect's internal topics", async () => {

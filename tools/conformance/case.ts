@@ -29,8 +29,8 @@ export interface Step {
   readonly body: Body
   /** Maps a `$NAME` for later bodies to a path in the response, such as `topics.0.name`. */
   readonly capture?: Readonly<Record<string, string>>
-  /** Repeats the request until the field at the path has this value. */
-  readonly until?: readonly [path: string, value: BodyValue]
+  /** Repeats the request until the field at the path has this value, or matches it. */
+  readonly until?: readonly [path: string, value: BodyValue | RegExp]
 }
 
 export type ListenerName = 'broker' | 'controller'

@@ -11,7 +11,9 @@ export const PROPERTIES = {
   // Abort timed-out transactions promptly.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
   'group.initial.rebalance.delay.ms': '0',
+  'group.streams.initial.rebalance.delay.ms': '0',
   // Longer than any case, so that a second member's assignment does not depend on timing.
   'group.consumer.assignment.interval.ms': '15000',
   'group.share.assignment.interval.ms': '15000',
+  'group.streams.assignment.interval.ms': '15000',
 }

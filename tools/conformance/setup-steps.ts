@@ -68,7 +68,9 @@ async function sendUntil(
     const outcome = await send()
     if (until === undefined || outcome.kind !== 'answer') return outcome
     const [path, wanted] = until
-    if (valueAt(outcome.body, path) === wanted) return outcome
+    const found = valueAt(outcome.body, path)
+    const isMatch = wanted instanceof RegExp && typeof found === 'string' && wanted.test(found)
+    if (isMatch || found === wanted) return outcome
     if (attempt === MAX_ATTEMPTS) {
       throw new TimeoutError(`${name}: ${path} did not become ${JSON.stringify(wanted)}`)
     }

@@ -54,6 +54,7 @@ const NO_MESSAGE: ReadonlySet<string> = new Set([
   'ShareAcknowledge',
   'ShareFetch',
   'ShareGroupHeartbeat',
+  'StreamsGroupHeartbeat',
 ])
 
 const NULL_PROTOCOL_VERSION = 7

@@ -13,6 +13,8 @@ import type {
 import { deleteGroupsApi } from '../../../src/wire/messages/42-delete-groups.ts'
 import { consumerGroupDescribeApi } from '../../../src/wire/messages/69-consumer-group-describe.ts'
 import { shareGroupDescribeApi } from '../../../src/wire/messages/77-share-group-describe.ts'
+import { streamsGroupDescribeApi } from '../../../src/wire/messages/89-streams-group-describe.ts'
+import { namedTopicsOf } from '../../group/streams/topology.ts'
 import type { Authorization, RequestContext } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
 import { denialResponse } from './denial-response.ts'
@@ -121,4 +123,17 @@ export const consumerGroupDescribeRule = allOf(
 export const shareGroupDescribeRule = allOf(
   perEntry(shareGroupDescribeApi, { ...description, from: 'groupIds' }),
   filtering(ASSIGNED_TOPICS, (context, response) => hideAssignments(context, response)),
+)
+
+export const streamsGroupDescribeRule = allOf(
+  perEntry(streamsGroupDescribeApi, { ...description, from: 'groupIds' }),
+  filtering('DESCRIBE on each topic of the topology', (context, { groups = [] }) => ({
+    groups: groups.map((group) => {
+      const names = namedTopicsOf(group.topology?.subtopologies ?? [])
+      if (names.every((name) => authorize(context, 'DESCRIBE', 'TOPIC', name))) return group
+      const errorMessage =
+        'The described group uses topics that the client is not authorized to describe.'
+      return { groupId: group.groupId, errorCode: DENIED.TOPIC, errorMessage }
+    }),
+  })),
 )

@@ -16,10 +16,10 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import type { MemberRemover } from './member-remover.ts'
-import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
+import { senderOf, staticMemberOf } from './member-lookup.ts'
 import type { MemberUpdate, MemberUpdater, Subscribed } from './member-update.ts'
 import { mayDowngrade } from './migration.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError, unknownMember } from '../modern/group-error.ts'
 
 /** First version in which a new member must rejoin with its assigned ID (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4

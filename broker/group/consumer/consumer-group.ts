@@ -2,20 +2,15 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { CommittedPartition, Committer, OffsetReader } from '../group.ts'
 import type { CommittedOffset } from '../offset-store.ts'
-import { ModernGroup } from '../modern/modern-group.ts'
 import {
-  isReconciledTo,
-  regexOf,
-  type ConsumerMember,
-  type OwnedPartitions,
-} from './consumer-member.ts'
+  isMemberlessCommit,
+  MEMBER_EPOCH_VERSION,
+  ModernGroup,
+  PARTITION_TARGETS,
+} from '../modern/modern-group.ts'
+import { regexOf, type ConsumerMember, type OwnedPartitions } from './consumer-member.ts'
 import { consumerGroupTombstones } from './consumer-records.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
-
-/** The minimum OffsetCommit version for consumer-protocol members. */
-const MEMBER_EPOCH_VERSION = 9
-
-export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
 
 /**
  * A group that uses the consumer protocol (KIP-848). A partition has one owner at a time: the new
@@ -36,12 +31,12 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   /** The log has a pre-4.1 partition metadata record, which the next metadata refresh deletes. */
   hasOldMetadataRecord = false
 
-  get state(): ConsumerGroupState {
-    if (this.isEmpty) return 'Empty'
-    if (this.groupEpoch > this.assignmentEpoch) return 'Assigning'
-    const members = [...this.members.values()]
-    const isStable = members.every((member) => isReconciledTo(member, this.assignmentEpoch))
-    return isStable ? 'Stable' : 'Reconciling'
+  constructor(groupId: string) {
+    super(groupId, PARTITION_TARGETS)
+  }
+
+  get state(): string {
+    return this.reconciliationState
   }
 
   get regexes(): ReadonlyMap<string, ResolvedRegex> {
@@ -155,13 +150,9 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
    * The epoch must be the current member epoch. Because a commit can race with a heartbeat, an
    * older epoch is accepted for partitions that the member has owned since that epoch.
    */
-  validateOffsetCommit(
-    { version, generation, memberId, groupInstanceId, isTransactional }: Committer,
-    partitions: Iterable<CommittedPartition>,
-  ): ErrorCode {
-    if (generation < 0 && this.isEmpty) return ErrorCode.NONE
-    const isAnonymous = generation === -1 && memberId === '' && groupInstanceId === null
-    if (isTransactional && isAnonymous) return ErrorCode.NONE
+  validateOffsetCommit(committer: Committer, partitions: Iterable<CommittedPartition>): ErrorCode {
+    if (isMemberlessCommit(this, committer)) return ErrorCode.NONE
+    const { version, generation, memberId, isTransactional } = committer
     const member = this.members.get(memberId)
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
     if (!isTransactional && member.classic === null && version < MEMBER_EPOCH_VERSION) {

@@ -14,23 +14,23 @@ import type { Rebalance } from '../rebalance.ts'
 import { ConsumerGroup } from './consumer-group.ts'
 import {
   isSameOwned,
-  JOIN_EPOCH,
-  LEAVE_EPOCH,
   NOTHING_OWNED,
-  STATIC_LEAVE_EPOCH,
   type ConsumerMember,
   type OwnedPartitions,
 } from './consumer-member.ts'
 import { currentRecord } from './consumer-records.ts'
 import { consumerReplays } from './consumer-replay.ts'
 import { ClassicMembers } from './classic-members.ts'
-import { ConsumerTimers, type MemberDeadline } from './consumer-timers.ts'
+import { ConsumerTimers } from './consumer-timers.ts'
 import { MemberRemover } from './member-remover.ts'
 import { validateUpgrade, toConsumerGroup, fullGroupRecords } from './migration.ts'
-import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
+import { senderOf, staticMemberOf } from './member-lookup.ts'
 import { MemberUpdater } from './member-update.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError, groupIsFull, groupNotFound, unknownMember } from '../modern/group-error.ts'
 import { RegexResolver, type TopicFilter } from './regex-resolver.ts'
+import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
+import { GroupEvents } from '../modern/group-events.ts'
+import type { MemberDeadline } from '../modern/member-timers.ts'
 
 export interface ConsumerHeartbeat {
   readonly clientId: string
@@ -52,13 +52,12 @@ export class ConsumerGroups implements GroupKind {
   readonly #updater: MemberUpdater
   readonly #remover: MemberRemover
   readonly #rebalance: Rebalance
-  /** The last state emitted for each group. */
-  readonly #emittedStates = new Map<string, string>()
-  #isLoaded = false
+  readonly #events: GroupEvents
 
   constructor(context: ShardContext, rebalance: Rebalance) {
     this.#context = context
     this.#rebalance = rebalance
+    this.#events = new GroupEvents(context, 'consumer')
     this.#timers = new ConsumerTimers(context.timers, context.settingOf, (groupId, memberId, why) =>
       this.#expire(groupId, memberId, why),
     )
@@ -72,11 +71,11 @@ export class ConsumerGroups implements GroupKind {
       remover: this.#remover,
       newMemberId: () => this.#newMemberId(),
     })
-    this.replays = consumerReplays(context.groups, (groupId) => this.#emitDeleted(groupId))
+    this.replays = consumerReplays(context.groups, (groupId) => this.#events.emitDeleted(groupId))
   }
 
   onLoaded(): Outcome<never> {
-    this.#isLoaded = true
+    this.#events.onLoaded()
     this.#regexes.onNewTopics()
     for (const group of this.#context.groups.values()) {
       if (!(group instanceof ConsumerGroup)) continue
@@ -103,19 +102,13 @@ export class ConsumerGroups implements GroupKind {
       return this.withStateEvent(groupId, { onAppended, ...outcome })
     }
     const { errorCode, errorMessage } = outcome
-    const fields = { group: groupId, request: 'consumer-heartbeat', errorCode }
-    this.#context.events.emit('group.request-refused', fields)
+    this.#events.emitRejectedHeartbeat(groupId, outcome)
     return { records: [], response: { errorCode, errorMessage } }
   }
 
   /** Adds a step to the outcome that emits the group's new state after the append. */
   withStateEvent<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
-    if (outcome.records.length === 0) return outcome
-    const onAppended = (): void => {
-      outcome.onAppended?.()
-      this.#emitState(groupId)
-    }
-    return { ...outcome, onAppended }
+    return this.#events.withState(groupId, outcome)
   }
 
   #heartbeat({
@@ -162,11 +155,11 @@ export class ConsumerGroups implements GroupKind {
     const group = this.#context.groups.get(groupId)
     if (group instanceof ConsumerGroup) return group
     if (group === undefined && !isJoining) {
-      return notFound(`Consumer group ${groupId} not found.`)
+      return groupNotFound(`Consumer group ${groupId} not found.`)
     }
     if (group === undefined) return new ConsumerGroup(groupId)
     if (!isJoining || !(group instanceof ClassicGroup)) {
-      return notFound(`Group ${groupId} is not a consumer group.`)
+      return groupNotFound(`Group ${groupId} is not a consumer group.`)
     }
     return group.isEmpty ? replaceEmptyGroup(group, records) : this.#upgrade(group, records)
   }
@@ -194,9 +187,9 @@ export class ConsumerGroups implements GroupKind {
   #leave(request: ConsumerGroupHeartbeatRequest): Outcome<HeartbeatResponse> | GroupError {
     const { groupId, memberId, memberEpoch, instanceId } = request
     const group = this.#context.groups.get(groupId)
-    if (group === undefined) return notFound(`Group ${groupId} not found.`)
+    if (group === undefined) return groupNotFound(`Group ${groupId} not found.`)
     if (!(group instanceof ConsumerGroup)) {
-      return notFound(`Group ${groupId} is not a consumer group.`)
+      return groupNotFound(`Group ${groupId} is not a consumer group.`)
     }
     const member =
       instanceId === null
@@ -230,31 +223,12 @@ export class ConsumerGroups implements GroupKind {
   #validateSize(group: ConsumerGroup, memberId: string): GroupError | null {
     const { consumerMaxSize } = this.#context.config
     if (group.members.size < consumerMaxSize || group.members.has(memberId)) return null
-    const message = `The consumer group has reached its maximum capacity of ${consumerMaxSize} members.`
-    return new GroupError(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
+    return groupIsFull('consumer', consumerMaxSize)
   }
 
   /** Only v0 clients need a generated ID. The format is Kafka's. */
   #newMemberId(): string {
     return randomUuid((count) => this.#context.random.bytes(count))
-  }
-
-  /** Deletions that are replayed during loading emit no events. */
-  #emitDeleted(groupId: string): void {
-    this.#emittedStates.delete(groupId)
-    if (!this.#isLoaded) return
-    const fields = { group: groupId, state: 'Dead', generation: 0, members: 0 }
-    this.#context.events.emit('group.state-changed', fields)
-  }
-
-  #emitState(groupId: string): void {
-    const group = this.#context.groups.get(groupId)
-    if (!(group instanceof ConsumerGroup) || this.#emittedStates.get(groupId) === group.state)
-      return
-    const { state, generation, members } = group
-    this.#emittedStates.set(groupId, state)
-    const fields = { group: groupId, state, generation, members: members.size }
-    this.#context.events.emit('group.state-changed', fields)
   }
 }
 
@@ -262,10 +236,6 @@ export class ConsumerGroups implements GroupKind {
 function replaceEmptyGroup(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup {
   records.push(...group.tombstones())
   return new ConsumerGroup(group.groupId)
-}
-
-function notFound(message: string): GroupError {
-  return new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, message)
 }
 
 /** Fields that the request omits keep their previous values. */

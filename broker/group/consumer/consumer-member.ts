@@ -2,11 +2,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { ClassicMemberMetadata } from '../../../src/wire/records/group-coordinator.ts'
 import { isSameSet, type Assignment } from '../modern/assignment.ts'
 import type { ModernMember } from '../modern/modern-group.ts'
-
-/** Special member epochs: join, leave, and a static member's temporary leave. */
-export const JOIN_EPOCH = 0
-export const LEAVE_EPOCH = -1
-export const STATIC_LEAVE_EPOCH = -2
+import { JOIN_EPOCH } from '../modern/heartbeat-fields.ts'
 
 /** Partitions by topic ID, each with the assignment epoch at which the member got it. */
 export type OwnedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>
@@ -16,6 +12,7 @@ export const NOTHING_OWNED: OwnedPartitions = new Map()
 /** An immutable member of a consumer group. */
 export interface ConsumerMember extends ModernMember {
   readonly instanceId: string | null
+  readonly subscribedTopicNames: ReadonlySet<string>
   readonly rebalanceTimeoutMs: number
   /** Both null and '' mean no regex. The record stores the value that the member sent. */
   readonly subscribedTopicRegex: string | null
@@ -50,10 +47,6 @@ export function newMember(memberId: string): ConsumerMember {
 export function regexOf(member: ConsumerMember | undefined): string | null {
   const regex = member?.subscribedTopicRegex ?? ''
   return regex === '' ? null : regex
-}
-
-export function isReconciledTo(member: ModernMember, assignmentEpoch: number): boolean {
-  return member.state === 'stable' && member.memberEpoch === assignmentEpoch
 }
 
 /** Compares the fields of the member metadata record. */

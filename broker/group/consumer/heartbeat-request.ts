@@ -1,7 +1,12 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../../src/wire/messages/68-consumer-group-heartbeat.ts'
-import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError } from '../modern/group-error.ts'
+import {
+  JOIN_EPOCH,
+  LEAVE_EPOCH,
+  STATIC_LEAVE_EPOCH,
+  validateIds,
+} from '../modern/heartbeat-fields.ts'
 
 /** First version in which clients generate their member ID (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
@@ -13,7 +18,9 @@ export function validateHeartbeat(
   assignors: readonly string[],
 ): GroupError | null {
   const { memberEpoch, serverAssignor } = request
-  const problem = validateIds(version, request) ?? validateEpochFields(request)
+  const needsMemberId =
+    version >= OWN_MEMBER_ID_VERSION || memberEpoch > JOIN_EPOCH || memberEpoch === LEAVE_EPOCH
+  const problem = validateIds(request, needsMemberId) ?? validateEpochFields(request)
   if (problem !== null) return new GroupError(ErrorCode.INVALID_REQUEST, problem)
   if (memberEpoch < STATIC_LEAVE_EPOCH) {
     return new GroupError(ErrorCode.INVALID_REQUEST, 'MemberEpoch is invalid.')
@@ -24,16 +31,6 @@ export function validateHeartbeat(
     ErrorCode.UNSUPPORTED_ASSIGNOR,
     `ServerAssignor ${serverAssignor} is not supported. ${supported}`,
   )
-}
-
-function validateIds(version: number, request: ConsumerGroupHeartbeatRequest): string | null {
-  const { memberId, memberEpoch, groupId, instanceId, rackId } = request
-  const isIdNeeded =
-    version >= OWN_MEMBER_ID_VERSION || memberEpoch > JOIN_EPOCH || memberEpoch === LEAVE_EPOCH
-  if (isIdNeeded && isBlank(memberId)) return "MemberId can't be empty."
-  if (isBlank(groupId)) return "GroupId can't be empty."
-  if (isBlank(instanceId)) return "InstanceId can't be empty."
-  return isBlank(rackId) ? "RackId can't be empty." : null
 }
 
 function validateEpochFields(request: ConsumerGroupHeartbeatRequest): string | null {
@@ -50,8 +47,4 @@ function validateEpochFields(request: ConsumerGroupHeartbeatRequest): string | n
   return request.subscribedTopicNames === null && request.subscribedTopicRegex === null
     ? 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
     : null
-}
-
-function isBlank(text: string | null): boolean {
-  return text !== null && text.trim() === ''
 }

@@ -2,20 +2,15 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
-import {
-  JOIN_EPOCH,
-  newMember,
-  STATIC_LEAVE_EPOCH,
-  type ConsumerMember,
-  type OwnedPartitions,
-} from './consumer-member.ts'
+import { newMember, type ConsumerMember, type OwnedPartitions } from './consumer-member.ts'
 import {
   currentRecord,
   memberRecord,
   memberTombstones,
   targetMemberRecord,
 } from './consumer-records.ts'
-import { GroupError } from './group-error.ts'
+import { fencedEpoch, GroupError, unknownMember } from '../modern/group-error.ts'
+import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
 
 export interface Sender {
   readonly memberId: string
@@ -38,11 +33,6 @@ export function senderOf(
   const member = group.members.get(memberId)
   if (member !== undefined) return validateEpoch(member, sender) ?? member
   return isJoining ? newMember(memberId) : unknownMember(group, memberId)
-}
-
-export function unknownMember({ groupId }: ConsumerGroup, memberId: string): GroupError {
-  const message = `Member ${memberId} is not a member of group ${groupId}.`
-  return new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, message)
 }
 
 /** Looks up a static member and checks that it has this member ID. */
@@ -112,12 +102,7 @@ function validateEpoch(
 ): GroupError | null {
   if (epoch === null || epoch === JOIN_EPOCH || epoch === memberEpoch) return null
   if (epoch === previousMemberEpoch && epoch < memberEpoch && isWithin(owned, assigned)) return null
-  const relation = epoch > memberEpoch ? 'greater' : 'smaller'
-  return new GroupError(
-    ErrorCode.FENCED_MEMBER_EPOCH,
-    `The consumer group member has a ${relation} member epoch (${epoch}) than the one known by the group ` +
-      `coordinator (${memberEpoch}). The member must abandon all its partitions and rejoin.`,
-  )
+  return fencedEpoch('consumer', epoch, memberEpoch)
 }
 
 function isWithin(owned: readonly TopicPartitions[] | null, assigned: OwnedPartitions): boolean {

@@ -8,13 +8,7 @@ import { isSameSet, type Assignment, type TopicPartitions } from '../modern/assi
 import type { Assignor } from '../modern/assignor.ts'
 import { changedTargets, computeTarget, idsOf } from '../modern/target-assignment.ts'
 import { topicsOfMembers, type ConsumerGroup } from './consumer-group.ts'
-import {
-  hasSameMetadata,
-  isReconciledTo,
-  isSameOwned,
-  regexOf,
-  type ConsumerMember,
-} from './consumer-member.ts'
+import { hasSameMetadata, isSameOwned, regexOf, type ConsumerMember } from './consumer-member.ts'
 import {
   currentRecord,
   groupEpochRecord,
@@ -25,8 +19,9 @@ import {
 } from './consumer-records.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { reconcile } from './reconcile.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError } from '../modern/group-error.ts'
 import type { RegexResolver, TopicFilter } from './regex-resolver.ts'
+import { isReconciledTo, isSameProgress } from '../modern/modern-group.ts'
 
 const ASSIGNORS: readonly Assignor[] = [uniformAssignor, rangeAssignor]
 
@@ -195,9 +190,7 @@ export function preferredAssignor(
 
 function isSamePosition(a: ConsumerMember, b: ConsumerMember): boolean {
   return (
-    a.memberEpoch === b.memberEpoch &&
-    a.previousMemberEpoch === b.previousMemberEpoch &&
-    a.state === b.state &&
+    isSameProgress(a, b) &&
     isSameOwned(a.assigned, b.assigned) &&
     isSameOwned(a.revoking, b.revoking)
   )

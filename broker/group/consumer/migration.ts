@@ -20,7 +20,7 @@ import {
   targetMemberRecord,
   targetRecord,
 } from './consumer-records.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError } from '../modern/group-error.ts'
 
 export interface DowngradedMember {
   readonly member: ConsumerMember

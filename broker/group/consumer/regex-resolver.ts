@@ -7,7 +7,7 @@ import { isSameSet } from '../modern/assignment.ts'
 import { ConsumerGroup, topicsOfMembers } from './consumer-group.ts'
 import { regexOf, type ConsumerMember } from './consumer-member.ts'
 import { groupEpochRecord, regexRecord, regexTombstone } from './consumer-records.ts'
-import { GroupError } from './group-error.ts'
+import { GroupError } from '../modern/group-error.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
 
 const MIN_REFRESH_INTERVAL_MS = 10_000

@@ -7,7 +7,7 @@ import { NO_ASSIGNMENT, topicPartitionsOf, type Assignment } from './assignment.
 /** A member's progress towards its target assignment. */
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
 
-/** The fields common to consumer and share group members. Members are immutable. */
+/** The fields common to consumer, share and streams group members. Members are immutable. */
 export interface ModernMember {
   readonly memberId: string
   readonly memberEpoch: number
@@ -16,21 +16,39 @@ export interface ModernMember {
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  readonly subscribedTopicNames: ReadonlySet<string>
 }
+
+/** The operations that a group needs on the type of its target assignments. */
+export interface TargetFormat<Target> {
+  /** The target of a member that has none yet. */
+  readonly none: Target
+  /** Canonical text, for comparison with a replay of the log. */
+  text(target: Target): string
+}
+
+export const PARTITION_TARGETS: TargetFormat<Assignment> = {
+  none: NO_ASSIGNMENT,
+  text: assignmentText,
+}
+
+/** The minimum OffsetCommit version for members that have a member epoch. */
+export const MEMBER_EPOCH_VERSION = 9
 
 const FIRST_EPOCH = 1
 /** The assignment epoch after the target assignment is deleted. */
 const NO_EPOCH = -1
 
 /**
- * A group with server-side assignment (KIP-848, KIP-932). The group epoch increases when members,
- * subscriptions or topics change. The assignment epoch catches up when the assignor runs, and each
- * member epoch catches up when that member is reconciled.
+ * A group with server-side assignment (KIP-848, KIP-932, KIP-1071). The group epoch increases when
+ * members, subscriptions or topics change. The assignment epoch catches up when the assignor runs,
+ * and each member epoch catches up when that member is reconciled.
  *
  * Everything except the refresh state is persistent and changes only through replay.
  */
-export abstract class ModernGroup<Member extends ModernMember> implements Group {
+export abstract class ModernGroup<
+  Member extends ModernMember,
+  Target = Assignment,
+> implements Group {
   abstract readonly type: GroupType
   abstract readonly state: string
   abstract readonly protocolType: string
@@ -42,11 +60,13 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
   /** The time when the target was computed, or 0 if unknown. */
   assignmentTimestampMs = 0
   readonly #members = new Map<string, Member>()
-  readonly #target = new Map<string, Assignment>()
+  readonly #target = new Map<string, Target>()
+  readonly #format: TargetFormat<Target>
   /** The group epoch of the last metadata refresh; null if a refresh is needed. */
   #refreshedEpoch: number | null = null
 
-  constructor(groupId: string) {
+  constructor(groupId: string, format: TargetFormat<Target>) {
+    this.#format = format
     this.groupId = groupId
   }
 
@@ -66,13 +86,22 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
     return this.groupEpoch
   }
 
+  /** The state of a group whose members converge on the target assignment step by step. */
+  protected get reconciliationState(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
+    if (this.isEmpty) return 'Empty'
+    if (this.groupEpoch > this.assignmentEpoch) return 'Assigning'
+    const members = [...this.members.values()]
+    const isStable = members.every((member) => isReconciledTo(member, this.assignmentEpoch))
+    return isStable ? 'Stable' : 'Reconciling'
+  }
+
   /** The target assignment by member ID. */
-  get target(): ReadonlyMap<string, Assignment> {
+  get target(): ReadonlyMap<string, Target> {
     return this.#target
   }
 
-  targetOf(memberId: string): Assignment {
-    return this.#target.get(memberId) ?? NO_ASSIGNMENT
+  targetOf(memberId: string): Target {
+    return this.#target.get(memberId) ?? this.#format.none
   }
 
   /** True after loading, after a topic change, or if the last refresh's record was not written. */
@@ -104,7 +133,7 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
     this.#members.delete(memberId)
   }
 
-  putTarget(memberId: string, assignment: Assignment): void {
+  putTarget(memberId: string, assignment: Target): void {
     this.#target.set(memberId, assignment)
   }
 
@@ -141,13 +170,39 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
     return [
       `${type} group ${name} epoch ${groupEpoch} hash ${metadataHash} ${target}`,
       ...sortedEntries(this.#target).map(
-        ([id, assignment]) => `target ${name} ${JSON.stringify(id)} ${assignmentText(assignment)}`,
+        ([id, assignment]) =>
+          `target ${name} ${JSON.stringify(id)} ${this.#format.text(assignment)}`,
       ),
       ...sortedEntries(this.#members).map(
         ([id, member]) => `member ${name} ${JSON.stringify(id)} ${this.memberText(member)}`,
       ),
     ]
   }
+}
+
+export function isReconciledTo(member: ModernMember, assignmentEpoch: number): boolean {
+  return member.state === 'stable' && member.memberEpoch === assignmentEpoch
+}
+
+export function isSameProgress(a: ModernMember, b: ModernMember): boolean {
+  return (
+    a.memberEpoch === b.memberEpoch &&
+    a.previousMemberEpoch === b.previousMemberEpoch &&
+    a.state === b.state
+  )
+}
+
+/** Reads a stored state. A code that is not in `codes` is `unknown`. */
+export function memberStateOf(codes: ReadonlyMap<MemberState, number>, value: number): MemberState {
+  for (const [state, code] of codes) if (code === value) return state
+  return 'unknown'
+}
+
+/** An administrator may commit for an empty group, and a transaction need not name a member. */
+export function isMemberlessCommit(group: Group, committer: Committer): boolean {
+  const { generation, memberId, groupInstanceId, isTransactional } = committer
+  if (generation < 0 && group.isEmpty) return true
+  return isTransactional && generation === -1 && memberId === '' && groupInstanceId === null
 }
 
 export function assignmentText(assignment: Assignment): string {

@@ -1,7 +1,12 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { Assignment } from '../modern/assignment.ts'
-import { assignmentText, ModernGroup, type ModernMember } from '../modern/modern-group.ts'
+import {
+  assignmentText,
+  ModernGroup,
+  PARTITION_TARGETS,
+  type ModernMember,
+} from '../modern/modern-group.ts'
 import { recordOf } from '../records.ts'
 import {
   statePartitionsValue,
@@ -19,6 +24,7 @@ import {
 
 /** Partitions are shared, so a member reaches its target assignment without revocation. */
 export interface ShareMember extends ModernMember {
+  readonly subscribedTopicNames: ReadonlySet<string>
   readonly assigned: Assignment
 }
 
@@ -29,6 +35,10 @@ export class ShareGroup extends ModernGroup<ShareMember> {
   readonly type = 'share'
   readonly protocolType = 'share'
   statePartitions: StatePartitionMetadata = NO_STATE_PARTITIONS
+
+  constructor(groupId: string) {
+    super(groupId, PARTITION_TARGETS)
+  }
 
   get state(): string {
     return this.isEmpty ? 'Empty' : 'Stable'

@@ -27,8 +27,8 @@ export interface CoordinatorEvents {
   /** A coordinator skipped a record of an unknown type. */
   'coordinator.record-skipped': { partition: number; offset: number; recordType: number }
   /**
-   * A group entered a state such as `Stable`; `generation` is the group epoch of a consumer or
-   * share group.
+   * A group entered a state such as `Stable`; `generation` is the group epoch of a consumer,
+   * share or streams group.
    */
   'group.state-changed': { group: string; state: string; generation: number; members: number }
   /** A classic group started to rebalance from generation `generation`. */
@@ -45,7 +45,7 @@ export interface CoordinatorEvents {
   'group.assignment-lost': { group: string; errorCode: number }
   /** Members of a classic group were removed because they did not send SyncGroup in time. */
   'group.sync-missing': { group: string; members: readonly string[] }
-  /** A member timed out; for a consumer group, `reason` names the timeout. */
+  /** A member timed out; for a consumer or streams group, `reason` names the timeout. */
   'group.member-expired': {
     group: string
     member: string
@@ -54,8 +54,8 @@ export interface CoordinatorEvents {
   /** A static member rejoined a classic group with a new member ID. */
   'group.static-member-replaced': { group: string; member: string }
   /**
-   * The coordinator rejected a `join`, `sync`, `heartbeat`, `consumer-heartbeat`, `commit` or
-   * `txn-commit` request.
+   * The coordinator rejected a `join`, `sync`, `heartbeat`, `consumer-heartbeat`,
+   * `streams-heartbeat`, `commit` or `txn-commit` request.
    */
   'group.request-refused': { group: string; request: string; errorCode: number }
   /** The transaction coordinator stored a transaction's state. */

@@ -27,7 +27,7 @@ const staying: Body = {
 }
 
 /** Creates a consumer group with one member that owns all of `data`. */
-const CONSUMER_JOINED: Step = {
+export const CONSUMER_JOINED: Step = {
   key: 68,
   version: 1,
   body: joining,
@@ -42,8 +42,8 @@ const STATIC_PAUSED: Step = {
   version: 1,
   body: { ...staying, instanceId: 'static', memberEpoch: -2 },
 }
-const CONSUMER_LEFT: Step = { key: 68, version: 1, body: { ...staying, memberEpoch: -1 } }
-const CLASSIC_JOINED: Step = {
+export const CONSUMER_LEFT: Step = { key: 68, version: 1, body: { ...staying, memberEpoch: -1 } }
+export const CLASSIC_JOINED: Step = {
   key: 11,
   version: 1,
   body: {
@@ -57,7 +57,11 @@ const CLASSIC_JOINED: Step = {
   capture: { member: 'memberId', generation: 'generationId' },
 }
 
-const CLASSIC_LEFT: Step = { key: 13, version: 0, body: { groupId: GROUP, memberId: '$member' } }
+export const CLASSIC_LEFT: Step = {
+  key: 13,
+  version: 0,
+  body: { groupId: GROUP, memberId: '$member' },
+}
 /** An assignment of partition `data-0`, as a classic group's leader encodes it. */
 const ASSIGNMENT = Buffer.from('000000000001000464617461000000010000000000000000', 'hex')
 const syncedWith = (assignment: Buffer): Step => ({

@@ -7,6 +7,7 @@ import { edgeCasesOf } from './edge-cases.ts'
 import * as group from './group-cases.ts'
 import * as security from './security-cases.ts'
 import * as share from './share-cases.ts'
+import * as streams from './streams-cases.ts'
 import * as transaction from './transaction-cases.ts'
 import * as voter from './voter-cases.ts'
 
@@ -95,6 +96,8 @@ const CASES_BY_API: ReadonlyMap<number, readonly TestCase[]> = new Map([
   [85, share.WRITE_STATE_CASES],
   [86, share.DELETE_STATE_CASES],
   [87, share.STATE_SUMMARY_CASES],
+  [88, streams.STREAMS_HEARTBEAT_CASES],
+  [89, streams.STREAMS_DESCRIBE_CASES],
   [90, share.DESCRIBE_SHARE_OFFSETS_CASES],
   [91, share.ALTER_SHARE_OFFSETS_CASES],
   [92, share.DELETE_SHARE_OFFSETS_CASES],
@@ -104,6 +107,11 @@ const CASES_BY_API: ReadonlyMap<number, readonly TestCase[]> = new Map([
 export const CASES: ReadonlyMap<number, readonly TestCase[]> = new Map(
   [...CASES_BY_API].map(([key, testCases]) => [
     key,
-    [...testCases, ...(consumer.ON_CONSUMER_GROUPS.get(key) ?? []), ...edgeCasesOf(key)],
+    [
+      ...testCases,
+      ...(consumer.ON_CONSUMER_GROUPS.get(key) ?? []),
+      ...(streams.ON_STREAMS_GROUPS.get(key) ?? []),
+      ...edgeCasesOf(key),
+    ],
   ]),
 )

@@ -23,8 +23,20 @@ describe('the settings of a group', () => {
   )
 })
 
+it.each([
+  ['streams.num.standby.replicas', '5', 2],
+  ['streams.initial.rebalance.delay.ms', '99000', 99_000],
+  ['streams.session.timeout.ms', '10', 45_000],
+])('bounds %s=%s to %i', (name, own, value) => {
+  expect(groupSettings(brokerConfig(), () => new Map([[name, own]]))('g', name)).toBe(value)
+})
+
 describe('the settings of all groups', () => {
   it.each([
+    [
+      { 'group.streams.num.standby.replicas': '3' },
+      'group.streams.num.standby.replicas must be less than or equal to group.streams.max.standby.replicas',
+    ],
     [
       { 'group.consumer.heartbeat.interval.ms': '100' },
       'group.consumer.heartbeat.interval.ms must be greater than or equal to group.consumer.min.heartbeat.interval.ms',

@@ -95,9 +95,10 @@ describe('the bootstrap checkpoint', () => {
       ['transaction.version', 2],
       ['group.version', 1],
       ['share.version', 1],
+      ['streams.version', 1],
     ])
     const formatted = new Map([
-      ['streams.version', 1],
+      ['kraft.version', 1],
       ['transaction.version', 1],
     ])
     expect([...initialFeatures(formatted)]).toEqual([['transaction.version', 1]])

@@ -25,9 +25,9 @@ const WORKER = SHARED + sourceOf('connect/**/*.ts', 'src/client/**/*.ts')
 /** Names that the code builds: the pattern of the name, the code, and a name that must be read. */
 const BUILT_NAMES: readonly (readonly [RegExp, string, string?])[] = [
   [/^compression\.\w+\.level$/, '`compression.${type}.level`'],
-  [/^group\.((?:consumer|share)\..+)$/, '`group.${name}`', '$1'],
-  [/^group\.(consumer|share)\.min\.(.+)$/, '`group.${kind}.min.${rest}`', '$1.$2'],
-  [/^group\.(consumer|share)\.max\.(.+)$/, '`group.${kind}.max.${rest}`', '$1.$2'],
+  [/^group\.((?:consumer|share|streams)\..+)$/, '`group.${name}`', '$1'],
+  [/^group\.(consumer|share|streams)\.min\.(.+)$/, '`group.${kind}.min.${rest}`', '$1.$2'],
+  [/^group\.(consumer|share|streams)\.max\.(.+)$/, '`group.${kind}.max.${rest}`', '$1.$2'],
   [/^((?:\w+\.)*quota)\.window\.num$/, '`${prefix}.window.num`', '$1'],
   [/^((?:\w+\.)*quota)\.window\.size\.seconds$/, '`${prefix}.window.size.seconds`', '$1'],
   [/^(leader|follower)\.replication\.throttled\.rate$/, '}.replication.throttled.rate`'],

@@ -4,6 +4,7 @@ import { CLUSTER_ROWS } from './cluster-rows.ts'
 import { DATA_ROWS, SECRET_TOPIC_ROWS } from './data-rows.ts'
 import { GROUP_ROWS } from './group-rows.ts'
 import { SHARE_ROWS } from './share-rows.ts'
+import { STREAMS_ROWS } from './streams-rows.ts'
 import { TOPIC_ROWS } from './topic-rows.ts'
 import { TRANSACTION_ROWS } from './transaction-rows.ts'
 
@@ -13,6 +14,7 @@ export const ROWS: readonly Row[] = [
   ...TOPIC_ROWS,
   ...GROUP_ROWS,
   ...SHARE_ROWS,
+  ...STREAMS_ROWS,
   ...TRANSACTION_ROWS,
   ...CLUSTER_ROWS,
   ...ACL_ROWS,

@@ -1,0 +1,34 @@
+import type { StreamsGroupMemberMetadataValue } from '../../../src/wire/records/group-coordinator.ts'
+import { JOIN_EPOCH } from '../modern/heartbeat-fields.ts'
+import type { ModernMember } from '../modern/modern-group.ts'
+import { NO_TASKS, type Tasks } from './tasks.ts'
+
+/**
+ * An immutable member of a streams group, which is one stream thread. The threads of an application
+ * instance share a process ID. `clientTags` is sorted by key.
+ */
+export interface StreamsMember extends ModernMember, Readonly<StreamsGroupMemberMetadataValue> {
+  readonly assigned: Tasks
+  /** Tasks pending revocation, which the member still owns. */
+  readonly revoking: Tasks
+}
+
+export function newMember(memberId: string): StreamsMember {
+  return {
+    memberId,
+    memberEpoch: JOIN_EPOCH,
+    previousMemberEpoch: JOIN_EPOCH,
+    state: 'stable',
+    instanceId: null,
+    rackId: null,
+    clientId: '',
+    clientHost: '',
+    rebalanceTimeoutMs: -1,
+    topologyEpoch: -1,
+    processId: '',
+    userEndpoint: null,
+    clientTags: [],
+    assigned: NO_TASKS,
+    revoking: NO_TASKS,
+  }
+}

@@ -1,0 +1,48 @@
+// Apache Kafka wrote the log in the vector when it received the same requests.
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { TARGET } from '../../../../../broker/group/streams/streams-records.ts'
+import { coordinatorKeyType } from '../../../../../src/wire/coordinator-record.ts'
+import { deleteGroupsApi } from '../../../../../src/wire/messages/42-delete-groups.ts'
+import {
+  batchSizeBytes,
+  readRecords,
+  type DecodedRecord,
+} from '../../../../../src/wire/record-batch.ts'
+import { knownTopic } from '../../../../support/broker/group-world.ts'
+import { StreamsWorld, thread } from '../../../../support/broker/streams-world.ts'
+
+const VECTOR = new URL('../../../../vectors/streams-group-log.json', import.meta.url)
+/** The version and the assignment epoch. The assignment timestamp follows. */
+const TARGET_PREFIX_BYTES = 6
+
+function hexOf({ key, value }: DecodedRecord): string {
+  const isTarget = coordinatorKeyType(key!) === TARGET.key.apiKey
+  const compared = isTarget ? value?.subarray(0, TARGET_PREFIX_BYTES) : value
+  return `${key!.toString('hex')} ${compared?.toString('hex') ?? 'tombstone'}`
+}
+
+it('writes the same records as Apache Kafka, from the first join to the deletion', () => {
+  const { topicIds, log } = JSON.parse(readFileSync(VECTOR, 'utf8')) as {
+    readonly topicIds: Readonly<Record<string, string>>
+    readonly log: string
+  }
+  const world = new StreamsWorld({ properties: { 'group.streams.num.standby.replicas': '1' } })
+  world.setTopics(...Object.entries(topicIds).map(([name, id]) => knownTopic(name, id, 4)))
+  const clientTags = [{ key: 'zone', value: 'z' }]
+  const [a, b] = [thread('a', { userEndpoint: { host: 'a', port: 1 }, clientTags }), thread('b')]
+  world.settle(a, b)
+  world.beat(a, { memberEpoch: -1 })
+  world.settle(b)
+  world.beat(b, { memberEpoch: -1 })
+  world.call(deleteGroupsApi, 2, { groupsNames: ['g'] }, (groups, ...rest) =>
+    groups.deleteGroups(2, ...rest),
+  )
+
+  const bytes = Buffer.from(log, 'base64')
+  const expected: DecodedRecord[] = []
+  for (let at = 0; at < bytes.length; at += batchSizeBytes(bytes, at)) {
+    expected.push(...readRecords(bytes, at))
+  }
+  expect(world.log.records(0).map(hexOf)).toEqual(expected.map(hexOf))
+})
