@@ -15,6 +15,11 @@ export interface TopicAssignment {
   readonly partitions: readonly number[]
 }
 
+export interface ActiveTasks {
+  readonly subtopologyId: string
+  readonly partitions: readonly number[]
+}
+
 /**
  * The members of one group. The protocols are kept apart because a group that changes protocol
  * has records of both, and each protocol's tombstones remove only its own members.
@@ -24,9 +29,16 @@ export class GroupMembers {
   /** KIP-848 stores a member's metadata and assignment in separate records, by member ID. */
   readonly metadata = new Map<string, Member>()
   readonly assignments = new Map<string, readonly TopicAssignment[]>()
+  /** A streams group (KIP-1071) assigns tasks, whose input topics are listed by subtopology ID. */
+  readonly streams = {
+    metadata: new Map<string, Member>(),
+    tasks: new Map<string, readonly ActiveTasks[]>(),
+    inputs: new Map<string, readonly string[]>(),
+  }
 
   get isEmpty(): boolean {
-    return this.classic.length === 0 && this.metadata.size === 0 && this.assignments.size === 0
+    const maps = [this.metadata, this.assignments, ...Object.values(this.streams)]
+    return this.classic.length === 0 && maps.every(({ size }) => size === 0)
   }
 
   /** Returns the owner of each assigned partition, keyed by `topic-partition`. */
@@ -42,6 +54,14 @@ export class GroupMembers {
         const topic = topicNames.get(topicId)
         if (topic === undefined) continue
         for (const partition of partitions) owners.set(topicPartitionKey(topic, partition), member)
+      }
+    }
+    for (const [memberId, member] of this.streams.metadata) {
+      for (const { subtopologyId, partitions } of this.streams.tasks.get(memberId) ?? []) {
+        for (const topic of this.streams.inputs.get(subtopologyId) ?? []) {
+          for (const partition of partitions)
+            owners.set(topicPartitionKey(topic, partition), member)
+        }
       }
     }
     return owners

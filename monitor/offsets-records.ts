@@ -19,6 +19,12 @@ import {
   legacyOffsetCommitKey,
   offsetCommitKey,
   offsetCommitValue,
+  streamsGroupCurrentMemberAssignmentKey as tasksKey,
+  streamsGroupCurrentMemberAssignmentValue as tasksValue,
+  streamsGroupMemberMetadataKey as threadKey,
+  streamsGroupMemberMetadataValue as threadValue,
+  streamsGroupTopologyKey as topologyKey,
+  streamsGroupTopologyValue as topologyValue,
 } from '../src/wire/records/group-coordinator.ts'
 import type { ClassicMember } from './group-members.ts'
 import type { OffsetStore } from './offset-store.ts'
@@ -43,6 +49,12 @@ export function applyRecord(store: OffsetStore, record: OffsetsRecord, isBackfil
         return applyMember(store, key, record)
       case assignmentKey.apiKey:
         return applyAssignment(store, key, record)
+      case threadKey.apiKey:
+        return applyStreamsMember(store, key, record)
+      case tasksKey.apiKey:
+        return applyTasks(store, key, record)
+      case topologyKey.apiKey:
+        return applyTopology(store, key, record)
     }
   } catch (error) {
     if (!(error instanceof WireError)) throw error
@@ -106,5 +118,32 @@ function applyAssignment(store: OffsetStore, key: Buffer, record: OffsetsRecord)
     const current = decodeCoordinatorValue(assignmentValue, record.value)
     const owned = [...current.assignedPartitions, ...current.partitionsPendingRevocation]
     members?.assignments.set(memberId, owned)
+  }
+}
+
+function applyStreamsMember(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+  const { groupId, memberId } = decodeCoordinatorKey(threadKey, key)
+  const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
+  const member = record.value && decodeCoordinatorValue(threadValue, record.value)
+  if (member === null) streams?.metadata.delete(memberId)
+  else streams?.metadata.set(memberId, { clientHost: member.clientHost, clientId: member.clientId })
+}
+
+function applyTasks(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+  const { groupId, memberId } = decodeCoordinatorKey(tasksKey, key)
+  const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
+  const tasks = record.value && decodeCoordinatorValue(tasksValue, record.value)
+  if (tasks === null) streams?.tasks.delete(memberId)
+  else streams?.tasks.set(memberId, [...tasks.activeTasks, ...tasks.activeTasksPendingRevocation])
+}
+
+function applyTopology(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
+  const { groupId } = decodeCoordinatorKey(topologyKey, key)
+  const streams = store.membersOf({ group: groupId, offsetsPartition: record.partition })?.streams
+  streams?.inputs.clear()
+  if (record.value === null) return
+  for (const each of decodeCoordinatorValue(topologyValue, record.value).subtopologies) {
+    const repartitioned = each.repartitionSourceTopics.map(({ name }) => name)
+    streams?.inputs.set(each.subtopologyId, [...each.sourceTopics, ...repartitioned])
   }
 }

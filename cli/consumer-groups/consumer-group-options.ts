@@ -117,6 +117,11 @@ function checkReset(options: ParsedOptions, io: ToolIo): void {
     throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
   }
   if (!options.has('dry-run') && !options.has('execute')) io.err(NOT_EXECUTED)
+  checkResetScenarios(options)
+}
+
+/** Requires a group selection, and at most one way to choose the new offsets. */
+export function checkResetScenarios(options: ParsedOptions): void {
   checkScope(options, 'reset-offsets')
   for (const name of RESET_SCENARIOS) {
     forbidTogether(

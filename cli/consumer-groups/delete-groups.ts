@@ -4,7 +4,7 @@ import { columns, widthOf } from '../columns.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { printDeletion } from '../groups/print-deletion.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { parseTopicArguments } from '../offsets/topic-arguments.ts'
+import { parseTopicArguments, type TopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
 import { groupIds } from './describe-groups.ts'
@@ -39,13 +39,18 @@ export async function deleteGroups(
 
 type Failure = Parameters<typeof causeText>[0]
 
-export async function deleteOffsets(
+export function deleteOffsets(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
+  const selected = parseTopicArguments(options.values('topic'))
+  return deleteGroupOffsets(admin, options.value('group') ?? '', selected, io)
+}
+
+/** Deletes committed offsets, and prints the result for each partition. */
+export async function deleteGroupOffsets(
   admin: Admin,
-  options: ParsedOptions,
+  groupId: string,
+  { partitions, topics }: TopicArguments,
   io: ToolIo,
 ): Promise<void> {
-  const groupId = options.value('group') ?? ''
-  const { partitions, topics } = parseTopicArguments(options.values('topic'))
   const outcomes = new Map<string, TopicPartition & { readonly error: Failure | null }>()
   const record = ({ topic, partition }: TopicPartition, error: Failure | null): void => {
     outcomes.set(topicPartitionKey(topic, partition), { topic, partition, error })
@@ -103,7 +108,7 @@ function printGroupResult(groupId: string, error: Failure | null, io: ToolIo): v
 }
 
 /** Returns the Kafka error or timeout, or null on success. */
-async function failureOf(response: Promise<unknown>): Promise<Failure | null> {
+export async function failureOf(response: Promise<unknown>): Promise<Failure | null> {
   try {
     await response
     return null

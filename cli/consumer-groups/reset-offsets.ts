@@ -52,6 +52,14 @@ export async function resetOffsets(
     const offsets = isInactive ? await resetGroup(admin, groupId, options, io) : []
     resets.push(groupReset(groupId, offsets))
   }
+  printResets(resets, options, io)
+}
+
+export function printResets(
+  resets: readonly GroupReset[],
+  options: ParsedOptions,
+  io: ToolIo,
+): void {
   if (options.has('export')) io.out(exportPlan(resets, options.values('group').length === 1))
   else printNewOffsets(resets, io)
 }
@@ -73,7 +81,13 @@ async function resetGroup(
   io: ToolIo,
 ): Promise<readonly NewOffset[]> {
   const partitions = await partitionsToReset(admin, groupId, options)
-  const offsets = await newOffsets({ admin, options, io, groupId, partitions })
+  return resetPartitions({ admin, options, io, groupId, partitions })
+}
+
+/** Returns the offsets that the options select, and commits them if `--execute` is given. */
+export async function resetPartitions(scope: Scope): Promise<readonly NewOffset[]> {
+  const { admin, options, groupId } = scope
+  const offsets = await newOffsets(scope)
   const isExecuted = options.has('execute') && !options.has('dry-run')
   if (isExecuted && offsets.length > 0)
     await withPlainMessage(admin.groups.alterOffsets(groupId, offsets))

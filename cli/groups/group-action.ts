@@ -14,10 +14,10 @@ const WRAPPED = /^(?:java\.(?:nio|io|text|util\.concurrent)|com\.fasterxml)\./
 
 /**
  * Runs an action of a group tool and returns its exit code. Like Kafka's tools, it prints a failure
- * on standard output and still returns 0. A `UsageError` is rethrown.
+ * on standard output, and only the streams tool then returns 1. A `UsageError` is rethrown.
  */
 export async function groupAction(
-  kind: 'consumer' | 'share',
+  kind: 'consumer' | 'share' | 'streams',
   options: ParsedOptions,
   io: ToolIo,
   action: (admin: Admin) => Promise<number>,
@@ -29,7 +29,7 @@ export async function groupAction(
     if (error instanceof UsageError || !(error instanceof KafketteError)) throw error
     printGroupError(`Executing ${kind} group command failed due to ${failureText(error)}`, io)
     explain(error, io)
-    return 0
+    return kind === 'streams' ? 1 : 0
   }
 }
 

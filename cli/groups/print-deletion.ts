@@ -4,7 +4,7 @@ import { printGroupError } from './group-action.ts'
 
 /** `outcomes` maps each group ID to its error message, or to null if it was deleted. */
 export function printDeletion(
-  kind: 'consumer' | 'share',
+  kind: 'consumer' | 'share' | 'streams',
   outcomes: ReadonlyMap<string, string | null>,
   io: ToolIo,
 ): void {
@@ -24,5 +24,7 @@ export function printDeletion(
   }
   if (deleted === '') return
   io.out('')
-  io.out(`These ${kind} groups were deleted successfully: ${deleted}`)
+  io.out(
+    `These ${kind} groups were deleted successfully: ${deleted}${kind === 'streams' ? '.' : ''}`,
+  )
 }

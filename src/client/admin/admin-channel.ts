@@ -11,6 +11,7 @@ import { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
 import { asPromise, withRetries } from '../retry.ts'
+import type { ClusterNode } from '../network/metadata.ts'
 
 /** In Metadata v0, an empty topic list requests all topics. */
 const FIRST_VERSION_WITHOUT_TOPICS = 1
@@ -64,6 +65,12 @@ export class AdminChannel {
     this.unknownProperties = unknownNames
     this.cluster = new Cluster(config, ports)
     this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
+  }
+
+  /** The coordinator that sent a response. Its ID is -1 if the metadata no longer lists it. */
+  coordinatorOf({ coordinator }: AdminResponse<unknown>): ClusterNode {
+    const node = this.cluster.metadata.nodes.get(coordinator ?? -1)
+    return node ?? { id: -1, host: '', port: -1, rack: null }
   }
 
   get timeoutMs(): number {

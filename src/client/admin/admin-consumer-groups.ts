@@ -6,7 +6,7 @@ import {
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse,
 } from '../../wire/messages/69-consumer-group-describe.ts'
-import type { AdminResponse, AdminChannel } from './admin-channel.ts'
+import type { AdminChannel } from './admin-channel.ts'
 import { AdminGroups } from './admin-groups.ts'
 import { AdminRecords } from './admin-records.ts'
 import { AdminTopics } from './admin-topics.ts'
@@ -138,7 +138,7 @@ export class AdminConsumerGroups {
       groupId,
       state: group.groupState,
       assignor: group.assignorName,
-      coordinator: this.#coordinatorOf(result),
+      coordinator: this.#channel.coordinatorOf(result),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -182,7 +182,7 @@ export class AdminConsumerGroups {
       groupId,
       state: group.groupState,
       assignor: group.protocolData,
-      coordinator: this.#coordinatorOf(result),
+      coordinator: this.#channel.coordinatorOf(result),
       epoch: null,
       assignmentEpoch: null,
       members: group.members.map((member) => ({
@@ -196,11 +196,6 @@ export class AdminConsumerGroups {
         isUpgraded: null,
       })),
     }
-  }
-
-  #coordinatorOf({ coordinator }: AdminResponse<unknown>): ClusterNode {
-    const node = this.#channel.cluster.metadata.nodes.get(coordinator ?? -1)
-    return node ?? { id: -1, host: '', port: -1, rack: null }
   }
 }
 

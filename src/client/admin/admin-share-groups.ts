@@ -44,7 +44,7 @@ export class AdminShareGroups {
 
   /** Rejects with GROUP_ID_NOT_FOUND if the group is not a share group. */
   async describe(groupId: string): Promise<ShareGroupDescription> {
-    const { body, coordinator } = await this.#channel.request({
+    const response = await this.#channel.request({
       what: `describe share group "${groupId}"`,
       to: { group: groupId },
       api: shareGroupDescribeApi,
@@ -52,13 +52,12 @@ export class AdminShareGroups {
       check: ({ groups: [group] }, groupCoordinator) =>
         groupCoordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
     })
-    const [group] = body.groups
+    const [group] = response.body.groups
     if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
-    const node = this.#channel.cluster.metadata.nodes.get(coordinator ?? -1)
     return {
       groupId,
       state: group.groupState,
-      coordinator: node ?? { id: -1, host: '', port: -1, rack: null },
+      coordinator: this.#channel.coordinatorOf(response),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({

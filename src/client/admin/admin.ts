@@ -24,6 +24,7 @@ import { AdminQuotas } from './admin-quotas.ts'
 import { AdminReassignments } from './admin-reassignments.ts'
 import { AdminRecords } from './admin-records.ts'
 import { AdminShareGroups } from './admin-share-groups.ts'
+import { AdminStreamsGroups } from './admin-streams-groups.ts'
 import { AdminTopics } from './admin-topics.ts'
 import { AdminTransactions } from './admin-transactions.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
@@ -89,6 +90,7 @@ export class Admin {
   readonly groups: AdminGroups
   readonly consumerGroups: AdminConsumerGroups
   readonly shareGroups: AdminShareGroups
+  readonly streamsGroups: AdminStreamsGroups
   readonly configs: AdminConfigs
   readonly configResources: AdminConfigResources
   readonly topics: AdminTopics
@@ -117,6 +119,7 @@ export class Admin {
     this.groups = new AdminGroups(this.#channel)
     this.consumerGroups = new AdminConsumerGroups(this.#channel)
     this.shareGroups = new AdminShareGroups(this.#channel)
+    this.streamsGroups = new AdminStreamsGroups(this.#channel)
     this.configs = new AdminConfigs(this.#channel)
     this.configResources = new AdminConfigResources(this.#channel)
     this.topics = new AdminTopics(this.#channel)

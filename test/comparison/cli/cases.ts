@@ -550,6 +550,29 @@ export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
     '--validate-regex a.*',
     ...PATTERNS.map((pattern) => `--validate-regex ${pattern}`),
   ],
+  'streams-groups': [
+    '--list',
+    '{s}',
+    '{s} --list',
+    '{s} --list --state stable,empty',
+    '{s} --list --state nope',
+    '{s} --describe --group none',
+    '{s} --describe --group classic',
+    ...['', '--members', '--state'].flatMap((view) => [
+      `{s} --describe --group running ${view}`,
+      `{s} --describe --group running ${view} --verbose`,
+    ]),
+    '{s} --describe --group stopped-{n} --state',
+    '{s} --reset-offsets --group running --all-input-topics --to-latest',
+    '{s} --reset-offsets --group running --all-input-topics --to-latest --execute',
+    '{s} --reset-offsets --group stopped-{n} --input-topic counted --to-latest --dry-run',
+    '{s} --reset-offsets --group stopped-{n} --input-topic counted:0 --shift-by 1 --execute',
+    '{s} --reset-offsets --group stopped-{n} --all-input-topics --to-current --dry-run --export',
+    '{s} --delete-offsets --group running --input-topic counted',
+    '{s} --delete-offsets --group stopped-{n} --all-input-topics',
+    '{s} --delete --group running --group classic',
+    '{s} --delete --group stopped-{n} --delete-all-internal-topics',
+  ],
 }
 
 const t = (topic: string, more: object): object => ({ topic, partition: 0, ...more })

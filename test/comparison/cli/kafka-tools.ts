@@ -25,6 +25,7 @@ export const KAFKA_TOOLS = {
   transactions: `${TOOLS}.TransactionsCommand`,
   'consumer-groups': `${TOOLS}.consumer.group.ConsumerGroupCommand`,
   'share-groups': `${TOOLS}.consumer.group.ShareGroupCommand`,
+  'streams-groups': `${TOOLS}.streams.StreamsGroupCommand`,
 } as const
 
 export type ToolName = keyof typeof KAFKA_TOOLS

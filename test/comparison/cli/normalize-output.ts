@@ -10,6 +10,7 @@ import type { ToolName } from './kafka-tools.ts'
  * - APIs that our client knows and this Kafka release does not;
  * - the order of ACLs and their resources, and the error for a prompt without input;
  * - the order of lists that are merged from several brokers' responses;
+ * - the column padding of streams-groups;
  * - IDs, timestamps and metadata log offsets, which differ between runs.
  */
 export function normalizeOutput(
@@ -27,6 +28,8 @@ export function normalizeOutput(
       .replaceAll(/(TopicId: )\S{22}/g, '$1ID')
       .trimEnd()
     if (tool === 'acls') return acls(plain)
+    if (tool === 'streams-groups' && !isList)
+      return plain.replaceAll(/ +$/gm, '').replaceAll(/ +/g, ' ')
     if (isArgparse) return argparse(plain, tool)
     return isList ? plain.split('\n').sort().join('\n') : plain
   }

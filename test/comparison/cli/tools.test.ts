@@ -21,6 +21,7 @@ import { logDirsTool } from '../../../cli/commands/log-dirs.ts'
 import { runMetadataQuorum } from '../../../cli/commands/metadata-quorum.ts'
 import { reassignPartitionsTool } from '../../../cli/commands/reassign-partitions.ts'
 import { shareGroupsTool } from '../../../cli/commands/share-groups.ts'
+import { streamsGroupsTool } from '../../../cli/commands/streams-groups.ts'
 import { topicsTool } from '../../../cli/commands/topics.ts'
 import { runTransactions } from '../../../cli/commands/transactions.ts'
 import * as acl from '../../../src/base/acl.ts'
@@ -39,6 +40,7 @@ import { findKafka } from '../find-kafka.ts'
 import { isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
 import { LiveGroups } from './live-groups.ts'
 import { normalizeOutput } from './normalize-output.ts'
+import { createStreamsGroups } from './streams-groups.ts'
 
 const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> = {
   acls: (line) =>
@@ -61,6 +63,7 @@ const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> =
   'broker-api-versions': (line) => runLine(brokerApiVersionsTool, line),
   transactions: (line) => runWith(runTransactions, line),
   'share-groups': (line) => runPlainLine(shareGroupsTool, line),
+  'streams-groups': (line) => runPlainLine(streamsGroupsTool, line),
   'consumer-groups': (line) => runPlainLine(consumerGroupsTool, line),
 }
 /** The names have the same length, so that table columns line up. */
@@ -72,6 +75,8 @@ const PROPERTIES = {
   'transaction.partition.verification.enable': 'false',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
 }
 
 const runtime = await findKafka()
@@ -198,6 +203,9 @@ describe.skipIf(runtime === null || tools.length === 0)(
     })
 
     describe.each(tools)('%s', (tool) => {
+      // These groups and their topics would appear in the lists of the tools that run earlier.
+      if (tool === 'streams-groups') beforeAll(() => createStreamsGroups(watcher!.admin(), NAMES))
+
       it.each(CASES[tool])('%s', async (line) => {
         const [theirs, ours] = NAMES
         const kafka = await kafkaTools!.run(tool, lineFor(line, theirs))

@@ -1,20 +1,19 @@
-import type { Admin } from '../../src/client/index.ts'
+import type { GroupListing } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { parseNames, stateName } from '../groups/group-names.ts'
+import { parseNames, stateName } from './group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { findShareGroups } from './share-group-names.ts'
 
-const STATES = ['Dead', 'Empty', 'Stable']
-
-export async function listShareGroups(
-  admin: Admin,
+/** Prints the group IDs, or a table with `--state`, whose value must be among `valid`. */
+export async function listWithStates(
+  find: () => Promise<readonly GroupListing[]>,
+  valid: readonly string[],
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
   const wanted = options.value('state') ?? ''
-  const states = wanted === '' ? null : parseNames('state', wanted, STATES)
-  const groups = await findShareGroups(admin)
+  const states = wanted === '' ? null : parseNames('state', wanted, valid)
+  const groups = await find()
   const shown = groups.filter(({ state }) => states === null || states.has(stateName(state)))
   if (!options.has('state')) {
     for (const { groupId } of shown) io.out(groupId)

@@ -1,0 +1,114 @@
+import type { TopicPartition } from '../../base/topic-partition.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import {
+  streamsGroupDescribeApi,
+  type Assignment,
+  type Subtopology,
+} from '../../wire/messages/89-streams-group-describe.ts'
+import type { AdminChannel } from './admin-channel.ts'
+import type {
+  ConsumerGroupDescription,
+  ConsumerMemberDescription,
+} from './admin-consumer-groups.ts'
+import { AdminTopics } from './admin-topics.ts'
+import { KafkaError } from '../kafka-error.ts'
+
+/** A member's active, standby and warm-up tasks, as partitions by subtopology. */
+export type StreamsAssignment = Assignment
+
+/** A stream thread. `partitions` and `targetPartitions` are the inputs of its active tasks. */
+export interface StreamsMemberDescription extends ConsumerMemberDescription {
+  /** Shared by the threads of one application instance. */
+  readonly processId: string
+  /** The instance's `application.server`, or null if it has none. */
+  readonly endpoint: { readonly host: string; readonly port: number } | null
+  readonly tasks: StreamsAssignment
+  readonly targetTasks: StreamsAssignment
+}
+
+export interface StreamsGroupDescription extends ConsumerGroupDescription {
+  readonly topologyEpoch: number
+  /** The partition counts of internal topics are 0 until the coordinator has decided them. */
+  readonly subtopologies: readonly Subtopology[]
+  readonly members: readonly StreamsMemberDescription[]
+}
+
+/**
+ * Describes streams groups (KIP-1071). They store offsets like consumer groups, so `admin.groups`
+ * lists, alters and deletes their offsets, and deletes the groups.
+ */
+export class AdminStreamsGroups {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /**
+   * Rejects with GROUP_ID_NOT_FOUND if the group is not a streams group, and with
+   * UNSUPPORTED_VERSION if the cluster does not have streams groups enabled.
+   */
+  async describe(groupId: string): Promise<StreamsGroupDescription> {
+    const response = await this.#channel.request({
+      what: `describe streams group "${groupId}"`,
+      to: { group: groupId },
+      api: streamsGroupDescribeApi,
+      body: () => ({ groupIds: [groupId] }),
+      check: ({ groups: [first] }, coordinator) =>
+        coordinator?.check(first?.errorCode ?? ErrorCode.NONE, first?.errorMessage) ?? null,
+    })
+    const [group] = response.body.groups
+    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
+    const subtopologies = group.topology?.subtopologies ?? []
+    const inputs = await this.#inputPartitions(group.members.length > 0 ? subtopologies : [])
+    const partitionsOf = ({ activeTasks }: Assignment): readonly TopicPartition[] =>
+      activeTasks.flatMap(({ subtopologyId, partitions }) =>
+        (inputs.get(subtopologyId) ?? []).filter(({ partition }) => partitions.includes(partition)),
+      )
+    return {
+      groupId,
+      state: group.groupState,
+      assignor: group.assignorName ?? '',
+      coordinator: this.#channel.coordinatorOf(response),
+      epoch: group.groupEpoch,
+      assignmentEpoch: group.assignmentEpoch,
+      topologyEpoch: group.topology?.epoch ?? -1,
+      subtopologies,
+      members: group.members.map((member) => ({
+        memberId: member.memberId,
+        processId: member.processId,
+        groupInstanceId: member.instanceId,
+        endpoint: member.userEndpoint,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        epoch: member.memberEpoch,
+        isUpgraded: !member.isClassic,
+        tasks: member.assignment,
+        targetTasks: member.targetAssignment,
+        partitions: partitionsOf(member.assignment),
+        targetPartitions: partitionsOf(member.targetAssignment),
+      })),
+    }
+  }
+
+  /** The existing partitions of each subtopology's inputs, which can differ in size. */
+  async #inputPartitions(
+    subtopologies: readonly Subtopology[],
+  ): Promise<ReadonlyMap<string, readonly TopicPartition[]>> {
+    const inputsOf = ({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] => [
+      ...sourceTopics,
+      ...repartitionSourceTopics.map(({ name }) => name),
+    ]
+    const names = [...new Set(subtopologies.flatMap(inputsOf))]
+    if (names.length === 0) return new Map()
+    const all = (await new AdminTopics(this.#channel).describeByMetadata(names)).flatMap(
+      ({ name: topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })),
+    )
+    return new Map(
+      subtopologies.map((each) => {
+        const own = new Set(inputsOf(each))
+        return [each.subtopologyId, all.filter(({ topic }) => own.has(topic))]
+      }),
+    )
+  }
+}
