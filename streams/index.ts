@@ -85,6 +85,7 @@ export type {
 export type {
   BranchedKStream,
   GlobalKTable,
+  Inferred,
   KGroupedStream,
   KGroupedTable,
   KStream,

@@ -8,7 +8,7 @@ const LOAD_FACTOR = 0.75
  * Sorts keys in the iteration order of Java's `HashMap`: by bucket, then by insertion. Kafka's
  * tools print some lists in this order, and our output must match line by line.
  */
-function hashMapOrder<T>(
+export function hashMapOrder<T>(
   keys: readonly T[],
   hashOf: (key: T) => number,
   initialCapacity: number = DEFAULT_CAPACITY,

@@ -32,6 +32,12 @@ export interface Operand<Kind extends string, K, V> {
 /** `null` if `T` includes null or undefined, and `never` otherwise. */
 export type NullIn<T> = T extends null | undefined ? null : never
 
+/**
+ * A type that a callback returns, as used in the options. The compiler checks the options once while
+ * the type is still unknown, and that check must accept every serde.
+ */
+export type Inferred<T> = NoInfer<unknown extends T ? never : T>
+
 /** A sequence of independent records. */
 export interface KStream<K, V> extends Operand<'KStream', K, V> {
   /** A type guard narrows the type of the value or of the key. */
@@ -90,7 +96,7 @@ export interface KStream<K, V> extends Operand<'KStream', K, V> {
   /** Always repartitions. Records with a null new key are dropped. */
   groupBy<KOut>(
     selector: (key: K, value: V) => KOut,
-    options?: Grouped<NoInfer<KOut>, V>,
+    options?: Grouped<Inferred<KOut>, V>,
   ): KGroupedStream<NonNullable<KOut>, V>
 
   /**
@@ -219,7 +225,7 @@ export interface SessionWindowedKStream<
 > extends WindowedKStream<K, V, Tombstone> {
   aggregate<A>(
     initializer: () => A,
-    aggregator: (key: K, value: V, aggregate: A) => NoInfer<A>,
+    aggregator: (key: K, value: V, aggregate: A) => NoInfer<A> | null | undefined,
     merger: (key: K, one: A, other: A) => NoInfer<A>,
     options?: AggregateOptions<K, A, Retention>,
   ): KTable<Windowed<K>, NonNullable<A>, Tombstone>
@@ -236,14 +242,14 @@ export interface KTable<K, V, Tombstone extends null = null> extends Operand<'KT
   /** An update that the predicate rejects deletes the key from the result. */
   filter<VOut extends V>(
     predicate: (key: K, value: V) => value is VOut,
-    options?: TableOptions<K, NoInfer<VOut>>,
+    options?: TableOptions<K, Inferred<VOut>>,
   ): KTable<K, VOut>
   filter(predicate: (key: K, value: V) => boolean, options?: TableOptions<K, V>): KTable<K, V>
   filterNot(predicate: (key: K, value: V) => boolean, options?: TableOptions<K, V>): KTable<K, V>
   /** The mapper never sees a tombstone. It may be called more than once for the same value. */
   mapValues<VOut>(
     mapper: (value: V, key: K) => VOut,
-    options?: TableOptions<K, NoInfer<VOut>>,
+    options?: TableOptions<K, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>, Tombstone | NullIn<VOut>>
 
   toStream<KOut>(
@@ -264,7 +270,7 @@ export interface KTable<K, V, Tombstone extends null = null> extends Operand<'KT
   /** Always repartitions. A pair with a null key or value is dropped. */
   groupBy<KOut, VOut>(
     selector: (key: K, value: V) => readonly [KOut, VOut],
-    options?: Grouped<NoInfer<KOut>, NoInfer<VOut>>,
+    options?: Grouped<Inferred<KOut>, Inferred<VOut>>,
   ): KGroupedTable<NonNullable<KOut>, NonNullable<VOut>>
 
   /** Joins each row with the row of `other` whose key it refers to. The result keeps this key. */
@@ -272,31 +278,31 @@ export interface KTable<K, V, Tombstone extends null = null> extends Operand<'KT
     other: Operand<'KTable', KOther, VOther>,
     foreignKeyExtractor: (value: V, key: K) => NoInfer<KOther> | null | undefined,
     joiner: (left: V, right: VOther, key: K) => VOut,
-    options?: TableJoined<K, NoInfer<KOther>, NoInfer<VOut>>,
+    options?: TableJoined<K, NoInfer<KOther>, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>>
   /** Joins the rows with equal keys. */
   join<VOther, VOut>(
     other: Operand<'KTable', K, VOther>,
     joiner: (left: V, right: VOther, key: K) => VOut,
-    options?: TableOptions<K, NoInfer<VOut>>,
+    options?: TableOptions<K, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>>
 
   leftJoin<KOther, VOther, VOut>(
     other: Operand<'KTable', KOther, VOther>,
     foreignKeyExtractor: (value: V, key: K) => NoInfer<KOther> | null | undefined,
     joiner: (left: V, right: VOther | null, key: K) => VOut,
-    options?: TableJoined<K, NoInfer<KOther>, NoInfer<VOut>>,
+    options?: TableJoined<K, NoInfer<KOther>, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>>
   leftJoin<VOther, VOut>(
     other: Operand<'KTable', K, VOther>,
     joiner: (left: V, right: VOther | null, key: K) => VOut,
-    options?: TableOptions<K, NoInfer<VOut>>,
+    options?: TableOptions<K, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>>
 
   outerJoin<VOther, VOut>(
     other: Operand<'KTable', K, VOther>,
     joiner: (left: V | null, right: VOther | null, key: K) => VOut,
-    options?: TableOptions<K, NoInfer<VOut>>,
+    options?: TableOptions<K, Inferred<VOut>>,
   ): KTable<K, NonNullable<VOut>>
 }
 

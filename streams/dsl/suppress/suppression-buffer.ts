@@ -1,4 +1,5 @@
 import { present } from '../../../src/base/assert.ts'
+import { hashMapOrder } from '../../../src/base/java-hash-map.ts'
 import type { Change } from '../../api/record.ts'
 import { deserializeOrNull, serializeOrNull, type Serde } from '../../api/serde.ts'
 import type { ChangelogRecord, OpenStore, StoreContext } from '../../api/store-builder.ts'
@@ -145,17 +146,10 @@ export class SuppressionBuffer implements OpenStore<SuppressionBuffer> {
     return this.#byTime.read(ALL_KEYS, 1).entries[0]?.value
   }
 
-  /** The iteration order of a Java `HashSet`, so that the changelog equals Java's. */
+  /** The iteration order of a Java `HashSet` that never shrinks, so that the changelog equals Java's. */
   #dirtyKeysInJavaOrder(): readonly string[] {
     while (this.#dirtyKeys.size > this.#hashBuckets * 0.75) this.#hashBuckets *= 2
-    const entries = Array.from(this.#dirtyKeys, (key) => {
-      let hash = 1
-      for (let index = 0; index < key.length; index += 1) {
-        hash = (Math.imul(hash, 31) + ((key.charCodeAt(index) << 24) >> 24)) | 0
-      }
-      return { key, bucket: (hash ^ (hash >>> 16)) & (this.#hashBuckets - 1) }
-    })
-    return entries.sort((one, other) => one.bucket - other.bucket).map(({ key }) => key)
+    return hashMapOrder([...this.#dirtyKeys], javaBytesHash, this.#hashBuckets)
   }
 
   #serializeKey(key: unknown): string {
@@ -165,4 +159,13 @@ export class SuppressionBuffer implements OpenStore<SuppressionBuffer> {
   #deserialize(bytes: Buffer | null): unknown {
     return deserializeOrNull(this.#serdes.valueSerde, bytes, this.#context.changelogTopic) ?? null
   }
+}
+
+/** Java's `Arrays.hashCode` of signed bytes. */
+function javaBytesHash(key: string): number {
+  let hash = 1
+  for (let index = 0; index < key.length; index += 1) {
+    hash = (Math.imul(hash, 31) + ((key.charCodeAt(index) << 24) >> 24)) | 0
+  }
+  return hash
 }

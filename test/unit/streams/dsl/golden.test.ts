@@ -106,7 +106,12 @@ const hex = (bytes: Buffer | null): Text => bytes?.toString('hex') ?? null
 function replay(golden: GoldenCase, options: TopologyTestDriverOptions): unknown[] {
   const builder = new StreamsBuilder()
   TOPOLOGIES[golden.name]?.(builder)
-  const settings = { ...options, applicationId: golden.name, cacheMaxBytes: 0 }
+  const settings = {
+    ...options,
+    applicationId: golden.name,
+    cacheMaxBytes: 0,
+    emitIntervalMs: 1000,
+  }
   const driver = new TopologyTestDriver(builder.build(), settings)
   for (const [index, [topic, key, value, timestampMs]] of golden.input.entries()) {
     if (index >= firstDelayedRecord(golden)) driver.advanceWallClockTime(1001)
