@@ -44,9 +44,9 @@ export async function resetApplication(
 
 function internalTopics(topics: Topics, options: ParsedOptions): readonly string[] {
   const prefix = `${options.value('application-id')}-`
-  const own = [...options.values('input-topics'), ...options.values('intermediate-topics')]
+  const own = new Set([...options.values('input-topics'), ...options.values('intermediate-topics')])
   const inferred = [...topics.keys()].filter(
-    (name) => name.startsWith(prefix) && INTERNAL_SUFFIX.test(name) && !own.includes(name),
+    (name) => name.startsWith(prefix) && INTERNAL_SUFFIX.test(name) && !own.has(name),
   )
   if (!options.has('internal-topics')) return inferred
   const specified = options.values('internal-topics')

@@ -1,6 +1,7 @@
 import { present } from '../../src/base/assert.ts'
+import { messageOf } from '../../src/base/errors.ts'
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
-import { TopologyError } from '../api/errors.ts'
+import { StreamsError, TopologyError } from '../api/errors.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
 import type { InstanceContext } from './instance-context.ts'
@@ -33,6 +34,16 @@ export function fingerprintOf(spec: TaskSpec, { topics }: ApplicationTopics): st
     .map((name) => `${name} ${topics.get(name)?.id}`)
     .sort()
     .join()
+}
+
+/** Rejects with `SERDE`, which is fatal even if the cause is a timeout. */
+export async function prepareSerdes(task: StreamTask): Promise<void> {
+  try {
+    await task.prepareSerdes()
+  } catch (cause) {
+    const message = `Failed to prepare the serdes of task ${task.id}: ${messageOf(cause)}`
+    throw new StreamsError('SERDE', message, { cause })
+  }
 }
 
 /** A task that is assigned to this instance, with its inputs, changelogs and local state. */

@@ -4,6 +4,7 @@ import { StreamsError, TopologyError } from '../api/errors.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
 import type { Subtopology } from '../topology/topology-plan.ts'
+import { prepareSerdes } from './active-task.ts'
 import type { InstanceContext } from './instance-context.ts'
 import { LocalState, lookUpStoreLogs, type StoreLog } from './local-state.ts'
 import { PartitionReader } from './partition-reader.ts'
@@ -76,7 +77,7 @@ export class GlobalTask {
       startOffset: log.offset,
     }))
     this.#open = { task, feed, state, inputs }
-    await task.prepareSerdes()
+    await prepareSerdes(task)
     if (this.#isClosed) return
     task.initialize()
     this.#isInitialized = true

@@ -56,6 +56,6 @@ export class IdleDirectories {
 }
 
 function idleDirectory(checkpoint: ReadonlyMap<string, number>): IdleDirectory {
-  const offsetSum = checkpoint.values().reduce((sum, offset) => sum + offset, 0)
+  const offsetSum = [...checkpoint.values()].reduce((sum, offset) => sum + offset, 0)
   return { sinceMs: monotonicMs(), offsetSum }
 }

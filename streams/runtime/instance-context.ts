@@ -31,6 +31,7 @@ export class InstanceContext {
   readonly #clock = new ScopedClock(new NodeClock(), this.#lifetime)
   readonly #network = new ScopedNetwork(new NodeNetwork(), this.#lifetime)
   #failure: Error | null = null
+  #onFailure: ((error: Error) => void) | null = null
   #isWoken = false
   #onWake: (() => void) | null = null
 
@@ -67,7 +68,17 @@ export class InstanceContext {
     const error = isError(cause) ? cause : new StreamsError('UNKNOWN', messageOf(cause))
     const isWorse = isRecoverable(this.#failure) && !isRecoverable(error)
     if (this.#failure === null || isWorse) this.#failure = error
+    this.#onFailure?.(error)
     this.wake()
+  }
+
+  /** Stops waiting for `work` at the next failure, such as a deleted topic or a lost membership. */
+  unlessFailed(work: Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#onFailure = reject
+      if (this.#failure !== null) reject(this.#failure)
+      work.then(resolve, reject)
+    })
   }
 
   /** Throws the pending failure once. */

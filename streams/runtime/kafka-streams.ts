@@ -1,6 +1,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../src/base/option-checks.ts'
+import { saveCodeCache } from '../../src/real/code-cache.ts'
 import { StreamsError } from '../api/errors.ts'
 import { queryStore } from '../state/store-queries.ts'
 import { planTopology, type PlannedStore, type TopologyPlan } from '../topology/topology-plan.ts'
@@ -15,6 +16,8 @@ import type { LocalTask, StreamsEvents, StreamsMetrics, StreamsState } from './s
 import type { KafkaStreamsOptions } from './streams-options.ts'
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
+/** By then, the code that the next start needs has been compiled. */
+const CODE_CACHE_DELAY_MS = 5000
 
 /** One instance of a Streams application. Instances with the same `applicationId` share its tasks. */
 export class KafkaStreams {
@@ -48,7 +51,8 @@ export class KafkaStreams {
 
   /**
    * Resolves when the state is `RUNNING`. Rejects with the fatal error, such as a missing source
-   * topic, or with `CLOSED` if the instance is closed first. An instance can be started only once.
+   * topic, or with `CLOSED` if the instance is closed first. As with `closed`, ignoring the promise
+   * causes no unhandled rejection. An instance can be started only once.
    */
   start(): Promise<void> {
     if (this.#state !== 'CREATED') {
@@ -171,6 +175,7 @@ export class KafkaStreams {
       this.#directory = new StateDirectory(usesDisk ? config.applicationDir : null)
       this.#context = new InstanceContext(config, this.#plan, this.#reporter, this.#directory)
       this.#loop = new StreamLoop(this.#context, (isRunning) => this.#onRunningChange(isRunning))
+      this.#context.clock.after(CODE_CACHE_DELAY_MS, 'streams.code-cache', saveCodeCache)
       this.#setState('REBALANCING')
       await this.#loop.run()
     } catch (error) {
@@ -180,6 +185,7 @@ export class KafkaStreams {
       this.#setState('PENDING_ERROR')
     }
     if (!this.#hasEnded) await this.#loop?.shutDown()
+    if (this.#error === null) saveCodeCache()
     this.#finish()
   }
 

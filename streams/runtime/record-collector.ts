@@ -4,6 +4,7 @@ import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.
 import { Producer } from '../../src/client/producer/producer.ts'
 import { RecordError, skipOrThrow } from '../api/errors.ts'
 import type { OutputRecord } from '../task/task-environment.ts'
+import type { TopologyPlan } from '../topology/topology-plan.ts'
 import type { InstanceContext } from './instance-context.ts'
 import type { StoreLog } from './local-state.ts'
 import { isRecoverable } from './recovery.ts'
@@ -40,6 +41,7 @@ export class RecordCollector {
     this.#context = context
     this.#producer = new Producer(context.clientProperties('producer.'), context.ports)
     if (context.config.isExactlyOnce) void this.#initTransactions()
+    else if (writesRecords(context.plan)) this.#producer.prefetchProducerId()
   }
 
   /** Whether processing must wait. The instance is woken when there is room again. */
@@ -211,4 +213,11 @@ export class RecordCollector {
     this.#onDrained?.()
     this.#context.fail(error)
   }
+}
+
+/** An application that only reads may lack the ACL for a producer ID. */
+function writesRecords({ subtopologies }: TopologyPlan): boolean {
+  return subtopologies.some(
+    ({ sinkTopics, stores }) => sinkTopics.length > 0 || stores.some(({ isLogged }) => isLogged),
+  )
 }

@@ -52,7 +52,8 @@ export class StateDirectory {
   }
 
   removeTask(taskId: string): void {
-    if (this.#path !== null) rmSync(join(this.#path, taskId), { recursive: true, force: true })
+    if (this.#path === null || this.#release === null) return
+    rmSync(join(this.#path, taskId), { recursive: true, force: true })
   }
 
   /** Pass '' after leaving the group. */

@@ -84,7 +84,10 @@ export class StateRestorer {
     if (this.#reader === null || !this.#context.isAlive) return false
     const records = this.#reader.take(partition, RECORDS_PER_TURN)
     const position = present(partition.position, 'the position of a changelog')
-    if (position === log.offset) return false
+    if (position === log.offset) {
+      if (partition.highWatermark !== position) return false
+      throw new TasksInvalidError(`${log.topic}-${log.partition} was truncated during restoration`)
+    }
     const { name } = log.store.builder
     restoreRecords(name, present(task.task.stores.get(name), `store ${name}`), records)
     log.offset = position

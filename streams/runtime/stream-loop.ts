@@ -17,6 +17,7 @@ import { TopicWatch } from './topic-watch.ts'
 
 /** How long the loop computes before it lets heartbeats, responses and other code run. */
 const SLICE_MS = 10
+const SLOW_COMMIT_MS = 500
 const ABORT_TIMEOUT_MS = 5000
 const FIRST_STALL_WARNING_MS = 10_000
 const STALL_WARNING_INTERVAL_MS = 60_000
@@ -72,7 +73,7 @@ export class StreamLoop {
       this.#inBackground(resetOutOfRange(context, this.#reader, partition, offset)),
     )
     this.#reader.updater.onUpdate(() => this.#checkTopics())
-    this.#group = new StreamsGroup(context, this.#reader.cluster, this.#admin.channel)
+    this.#group = new StreamsGroup(context, this.#reader.cluster, this.#admin.channel.cluster)
     this.manager = new TaskManager(context, environment, this.#reader, this.#group)
     this.global = plan.global === null ? null : new GlobalTask(context, plan.global, environment)
   }
@@ -164,7 +165,14 @@ export class StreamLoop {
   async #commit(): Promise<void> {
     const { metrics } = this.#context.reporter
     const { commits } = metrics
-    await this.manager.commit()
+    const { clock } = this.#context
+    // Nothing is fetched during a commit, so nothing else would reveal that a topic was deleted.
+    const refresh = (): void => {
+      this.#reader.updater.requestUpdate()
+      timer = clock.after(SLOW_COMMIT_MS, 'streams.slow-commit', refresh)
+    }
+    let timer = clock.after(SLOW_COMMIT_MS, 'streams.slow-commit', refresh)
+    await this.manager.commit().finally(() => clock.cancel(timer))
     this.#commitAtMs = Infinity
     this.#committedAtMs = monotonicMs()
     if (metrics.commits > commits) this.#failures = 0
@@ -205,21 +213,8 @@ export class StreamLoop {
   }
 
   async #prepareTopics(): Promise<ApplicationTopics> {
-    const { plan } = this.#context
-    const { updater, cluster } = this.#reader
     const topics = await this.#admin.prepare()
-    const isStale = (name: string): boolean =>
-      cluster.metadata.topic(name)?.id !== topics.topics.get(name)?.id
-    updater.untrack([...cluster.metadata.topics.keys()].filter((name) => !topics.topics.has(name)))
-    for (const name of topics.topics.keys()) {
-      if (!isStale(name)) continue
-      updater.untrack([name])
-      cluster.metadata.forgetTopic(name)
-    }
-    updater.track(topics.topics.keys())
-    updater.trackAll(hasPatternSource(plan))
-    this.#watch = new TopicWatch(plan, topics)
-    this.#checkTopics()
+    this.#watch = new TopicWatch(this.#context.plan, topics, this.#reader)
     this.manager.collector.prefetch([...topics.existingSinks, ...topics.internalTopics.keys()])
     return topics
   }
@@ -238,7 +233,8 @@ export class StreamLoop {
 
   #checkTopics(): void {
     try {
-      const change = this.#watch?.findChange(this.#reader.cluster.metadata) ?? null
+      if (this.#isStopping) return
+      const change = this.#watch?.findChange() ?? null
       if (change === null) return
       this.#watch = null
       if (change.isLost) throw new TasksInvalidError(`Topic ${change.topic} was deleted`)

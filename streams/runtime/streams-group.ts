@@ -1,7 +1,6 @@
 import { present } from '../../src/base/assert.ts'
-import { hasErrorCode, messageOf } from '../../src/base/errors.ts'
+import { hasErrorCode, isError, messageOf } from '../../src/base/errors.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { AdminChannel } from '../../src/client/admin/admin-channel.ts'
 import {
   decodeAssignment,
   decodeSubscription,
@@ -11,6 +10,7 @@ import {
 import {
   GroupMember,
   type AssignmentInput,
+  type GroupMemberHandler,
   type JoinResult,
 } from '../../src/client/consumer/group-member.ts'
 import {
@@ -18,6 +18,7 @@ import {
   type ConsumerGroupMetadata,
   type OffsetAndMetadata,
 } from '../../src/client/consumer/group-offsets.ts'
+import { isRetriableError } from '../../src/client/kafka-error.ts'
 import type { Cluster } from '../../src/client/network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../../src/client/network/coordinator.ts'
 import { asPromise, withRetries } from '../../src/client/retry.ts'
@@ -33,7 +34,8 @@ import type { TopicLayout } from './topic-layout.ts'
 const ASSIGNOR_NAME = 'kafkette-streams'
 /** The first LeaveGroup version with a list of members. */
 const FIRST_VERSION_WITH_MEMBERS = 3
-const LEAVE_TIMEOUT_MS = 1000
+const LEAVE_TIMEOUT_MS = 10_000
+const MAX_LEAVE_ATTEMPTS = 4
 
 /** The user data of a subscription, as JSON. */
 export type TaskClaims = Pick<AssignorMember, 'owned' | 'localState'>
@@ -59,21 +61,24 @@ export class StreamsGroup {
   needsRejoin = true
   readonly #context: InstanceContext
   readonly #cluster: Cluster
-  readonly #admin: AdminChannel
+  readonly #admin: Cluster
+  readonly #coordinator: Coordinator
   readonly #member: GroupMember
   readonly #offsets: GroupOffsets
   readonly #groupInstanceId: string | null
   #request: JoinRequest | null = null
   #rejectJoin: ((error: Error) => void) | null = null
+  #onContact: (() => void) | null = null
   #assigned: ConsumerGroupMetadata | null = null
 
-  constructor(context: InstanceContext, cluster: Cluster, admin: AdminChannel) {
+  constructor(context: InstanceContext, cluster: Cluster, admin: Cluster) {
     const { config } = cluster
     const { applicationId } = context.config
     const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, applicationId)
     this.#context = context
     this.#cluster = cluster
     this.#admin = admin
+    this.#coordinator = coordinator
     this.#offsets = new GroupOffsets(cluster, coordinator)
     this.#groupInstanceId = config.nullableString('group.instance.id')
     this.#member = new GroupMember({
@@ -85,14 +90,14 @@ export class StreamsGroup {
       rebalanceTimeoutMs: config.int('max.poll.interval.ms'),
       heartbeatIntervalMs: config.int('heartbeat.interval.ms'),
       handler: {
-        protocols: () => [{ name: ASSIGNOR_NAME, metadata: this.#subscription() }],
-        assign: (round, done) =>
-          void this.#assign(round).then(
-            (assignments) => done(null, assignments),
-            (error: Error) => done(error, null),
-          ),
+        protocols: () => {
+          this.#saveMemberId()
+          return [{ name: ASSIGNOR_NAME, metadata: this.#subscription() }]
+        },
+        assign: (round, done) => void this.#assign(round, done),
         onRejoinNeeded: () => this.requestRejoin(),
         onLost: (error) => this.#onLost(error),
+        onContact: () => this.#onContact?.(),
       },
     })
   }
@@ -129,9 +134,6 @@ export class StreamsGroup {
     const groupInstanceId = this.#groupInstanceId
     const groupId = this.#context.config.applicationId
     this.#assigned = { groupId, generation, memberId, groupInstanceId }
-    if (groupInstanceId === null && previous?.memberId !== memberId) {
-      this.#context.directory.saveMemberId(memberId)
-    }
     return {
       partitions: decodeAssignment(joined.assignment),
       isContinuous: previous?.memberId === memberId && generation <= previous.generation + 1,
@@ -148,41 +150,68 @@ export class StreamsGroup {
   }
 
   async commit(offsets: readonly OffsetAndMetadata[]): Promise<void> {
+    const { metadata } = this
     await this.#retry<true>('commit offsets', (done) =>
-      this.#offsets.commit(offsets, this.metadata, (error) => done(error, true)),
+      this.#offsets.commit(offsets, metadata, (error) => done(error, true)),
     )
   }
 
   /** As in Java, a static member stays in the group until its session expires. */
   async leave(): Promise<void> {
-    const { memberId } = this.#member
-    this.#member.close()
-    if (memberId === '' || this.#groupInstanceId !== null) return
+    const member = this.#member
+    const isDynamic = this.#groupInstanceId === null
+    const isJoinSent = member.state === 'joining' && this.#coordinator.nodeId !== null
+    // The coordinator may have issued a member ID, and its next rebalance would wait for that member.
+    if (isDynamic && isJoinSent && member.memberId === '') {
+      await new Promise<void>((resolve) => {
+        this.#onContact = resolve
+        this.#context.clock.after(LEAVE_TIMEOUT_MS, 'streams.leave', resolve)
+      })
+    }
+    const { memberId } = member
+    member.close()
+    this.#cluster.close()
+    if (memberId === '' || !isDynamic) return
     if (await this.#remove(memberId, 'the instance is shutting down')) {
       this.#context.directory.saveMemberId('')
     }
   }
 
   /** Uses the admin client, because a pending JoinGroup blocks the member's own connection. */
-  async #remove(memberId: string, reason: string): Promise<boolean> {
+  #remove(memberId: string, reason: string): Promise<boolean> {
     const groupId = this.#context.config.applicationId
-    try {
-      await this.#admin.request({
-        what: 'leave the group',
-        to: { group: groupId },
-        api: leaveGroupApi,
-        timeoutMs: LEAVE_TIMEOUT_MS,
-        body: (version) =>
-          version >= FIRST_VERSION_WITH_MEMBERS
-            ? { groupId, members: [{ memberId, groupInstanceId: null, reason }] }
-            : { groupId, memberId },
-        check: ({ errorCode }, coordinator) => coordinator?.check(errorCode) ?? null,
-      })
-      return true
-    } catch {
-      // The coordinator removes the member when its session expires.
-      return false
+    const coordinator = new Coordinator(this.#admin, CoordinatorType.GROUP, groupId)
+    const call = {
+      api: leaveGroupApi,
+      timeoutMs: LEAVE_TIMEOUT_MS,
+      body: (version: number) =>
+        version >= FIRST_VERSION_WITH_MEMBERS
+          ? { groupId, members: [{ memberId, groupInstanceId: null, reason }] }
+          : { groupId, memberId },
     }
+    let attempts = 0
+    return new Promise((resolve) => {
+      withRetries<true>({
+        what: 'leave the group',
+        ...this.#admin.retryDefaults,
+        timeoutMs: LEAVE_TIMEOUT_MS,
+        // If the brokers are gone, the coordinator removes the member when its session expires.
+        isRetriable: (error) => attempts < MAX_LEAVE_ATTEMPTS && isRetriableError(error),
+        attempt: (_remainingMs, finishAttempt) => {
+          attempts += 1
+          coordinator.request(call, (error, response) =>
+            finishAttempt(error ?? coordinator.check(response?.errorCode ?? 0), true),
+          )
+        },
+        done: (error) => resolve(error === null),
+      })
+    })
+  }
+
+  #saveMemberId(): void {
+    const { memberId } = this.#member
+    const isNew = memberId !== '' && memberId !== this.#assigned?.memberId
+    if (isNew && this.#groupInstanceId === null) this.#context.directory.saveMemberId(memberId)
   }
 
   #subscription(): Buffer {
@@ -192,7 +221,13 @@ export class StreamsGroup {
     return encodeSubscription({ topics, ownedPartitions: [], generation, userData })
   }
 
-  async #assign(round: AssignmentInput): Promise<ReadonlyMap<string, Buffer>> {
+  async #assign(...[round, done]: Parameters<GroupMemberHandler['assign']>): Promise<void> {
+    const result = await this.#assignmentsFor(round).catch((error: Error) => error)
+    if (isError(result)) done(result, null)
+    else done(null, result)
+  }
+
+  async #assignmentsFor(round: AssignmentInput): Promise<ReadonlyMap<string, Buffer>> {
     const tasks = allTasks(await present(this.#request, 'a join request').layout)
     const members = round.members.map(({ memberId, metadata }): AssignorMember => {
       const { generation, userData } = decodeSubscription(metadata)

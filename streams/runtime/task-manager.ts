@@ -3,9 +3,8 @@ import { messageOf } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
 import { monotonicMs, nextTurn } from '../../src/real/system-timers.ts'
-import { StreamsError } from '../api/errors.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
-import { ActiveTask, fingerprintOf } from './active-task.ts'
+import { ActiveTask, fingerprintOf, prepareSerdes } from './active-task.ts'
 import { IdleDirectories } from './idle-directories.ts'
 import type { InstanceContext } from './instance-context.ts'
 import { lookUpStoreLogs } from './local-state.ts'
@@ -137,9 +136,13 @@ export class TaskManager {
     for (const { task } of tasks) task.flush()
     const offsetsByTask = new Map(tasks.map((task) => [task, task.offsetsToCommit()]))
     const all = [...offsetsByTask.values()].flat()
-    await this.collector.flush()
-    if (config.isExactlyOnce) await this.collector.commitTransaction(all, this.#group.metadata)
-    else await this.#group.commit(all)
+    const { collector } = this
+    await this.#context.unlessFailed(collector.flush())
+    await this.#context.unlessFailed(
+      config.isExactlyOnce
+        ? collector.commitTransaction(all, this.#group.metadata)
+        : this.#group.commit(all),
+    )
     for (const [task, offsets] of offsetsByTask) task.onCommitted(offsets)
     this.checkpoint()
     reporter.metrics.commits += 1
@@ -235,13 +238,11 @@ export class TaskManager {
 
   async #prepareSerdes(task: ActiveTask): Promise<void> {
     try {
-      await task.task.prepareSerdes()
+      await prepareSerdes(task.task)
       task.isPrepared = true
       this.#context.wake()
-    } catch (cause) {
-      const message = `Failed to prepare the serdes of task ${task.spec.id}: ${messageOf(cause)}`
-      if (this.#tasks.includes(task))
-        this.#context.fail(new StreamsError('SERDE', message, { cause }))
+    } catch (error) {
+      if (this.#tasks.includes(task)) this.#context.fail(error)
     }
   }
 }

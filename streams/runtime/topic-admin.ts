@@ -1,6 +1,7 @@
 import { TimeoutError } from '../../src/base/errors.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import { AdminChannel } from '../../src/client/admin/admin-channel.ts'
+import { AdminConfigs, ConfigResourceType } from '../../src/client/admin/admin-configs.ts'
 import { AdminRecords, type RecordsToDelete } from '../../src/client/admin/admin-records.ts'
 import type { Properties } from '../../src/client/client-config.ts'
 import { firstError, KafkaError } from '../../src/client/kafka-error.ts'
@@ -9,6 +10,7 @@ import { ErrorCode, isRetriable } from '../../src/wire/error-codes.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { StreamsError, TopologyError } from '../api/errors.ts'
+import { preloadLmdb } from '../state/lmdb-file.ts'
 import type { InstanceContext } from './instance-context.ts'
 import {
   describePartitionCount,
@@ -24,8 +26,9 @@ import {
 const FIRST_VERSION_WITHOUT_CREATION = 4
 /** A topic that was just created may not have reached every broker's metadata. */
 const MISSING_SOURCE_GRACE_MS = 500
+const CLEANUP_POLICY = 'cleanup.policy'
 const REPARTITION_DEFAULTS = {
-  'cleanup.policy': 'delete',
+  [CLEANUP_POLICY]: 'delete',
   'segment.bytes': '52428800',
   'retention.ms': '-1',
 }
@@ -144,14 +147,41 @@ export class TopicAdmin {
       const message = `Cannot reach Kafka at ${config.bootstrapServers}: ${cause.message}`
       throw new StreamsError('BROKERS_UNREACHABLE', message, { cause })
     })
-    this.#hasConnected = true
     const topics = new Map<string, KnownTopic>()
     for (const { name, topicId, partitions, errorCode, isInternal } of body.topics) {
       if (name === null || errorCode !== ErrorCode.NONE) continue
       if (isInternal && !required.has(name)) continue
       topics.set(name, { id: topicId, partitionCount: partitions.length })
     }
+    if (!this.#hasConnected) this.#onFirstResponse(topics)
     return { clusterId: body.clusterId ?? '', topics }
+  }
+
+  #onFirstResponse(topics: ReadonlyMap<string, KnownTopic>): void {
+    const { plan, clock } = this.#context
+    const stores = plan.subtopologies.flatMap((each) => each.stores)
+    this.#hasConnected = true
+    // This runs while the brokers create the internal topics and the group.
+    clock.after(0, 'streams.preload', () => {
+      if (stores.some(({ builder }) => builder.isPersistent)) preloadLmdb()
+      for (const { changelogTopic, isLogged } of stores) {
+        if (isLogged && topics.has(changelogTopic)) void this.#checkCleanupPolicy(changelogTopic)
+      }
+    })
+  }
+
+  /** A changelog that was created by hand, or automatically, loses state to retention. */
+  async #checkCleanupPolicy(name: string): Promise<void> {
+    const expected = this.#configsOf(name)[CLEANUP_POLICY] ?? ''
+    // The check is optional, because it needs the DescribeConfigs ACL.
+    const entries = await new AdminConfigs(this.channel)
+      .describe({ type: ConfigResourceType.TOPIC, name })
+      .catch(() => [])
+    const found = entries.find((entry) => entry.name === CLEANUP_POLICY)?.value ?? expected
+    if (!found.includes('delete') || expected.includes('delete')) return
+    this.#context.reporter.warn(
+      `Changelog topic ${name} has cleanup.policy=${found}, so retention can delete state; set it to ${expected}`,
+    )
   }
 
   /** Adds the created topics to `topics`. Returns false if they must be described again. */

@@ -63,6 +63,10 @@ export class MetadataUpdater {
     return this.#authenticationError
   }
 
+  get trackedTopics(): ReadonlySet<string> {
+    return this.#tracked
+  }
+
   /** Calls `listener` after every update. Returns a function that removes it. */
   onUpdate(listener: () => void): () => void {
     this.#listeners.add(listener)

@@ -57,7 +57,8 @@ export function prepareRecord(
 ): PreparedRecord {
   const key = bytesOf(record.key ?? null)
   const value = bytesOf(record.value)
-  const headers = record.headers?.map(prepareHeader) ?? NO_HEADERS
+  const given = record.headers ?? NO_HEADERS
+  const headers = given.length === 0 ? NO_HEADERS : given.map(prepareHeader)
   let sizeBytes = MAX_RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0)
   for (const header of headers) {
     sizeBytes +=

@@ -177,6 +177,11 @@ export class Producer {
     return asPromise((done) => this.#updater.whenTopic(topic, minPartitions, timeoutMs, done))
   }
 
+  /** Requests an idempotent producer's ID now, instead of delaying the first batch for it. */
+  prefetchProducerId(): void {
+    this.#identity?.acquire()
+  }
+
   /** Returns a topic's cached metadata without sending a request. */
   knownTopic(topic: string): TopicMetadata | null {
     return this.#cluster.metadata.topic(topic)

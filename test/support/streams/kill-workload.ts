@@ -82,7 +82,7 @@ export async function runKillWorkload(options: KillWorkloadOptions): Promise<Kil
     await instances.closeAll()
     await output.readToEnd()
     if (instances.isExactlyOnce) assert.deepEqual(output.counts, input.counts)
-    const words = input.counts.values().reduce((sum, count) => sum + count, 0)
+    const words = [...input.counts.values()].reduce((sum, count) => sum + count, 0)
     return { words, ...instances.summary() }
   } finally {
     input.stop()

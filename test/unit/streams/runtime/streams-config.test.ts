@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
 import { StreamsConfig } from '../../../../streams/runtime/streams-config.ts'
-import type { KafkaStreamsOptions } from '../../../../streams/runtime/streams-options.ts'
 
 function configOf(options: object): StreamsConfig {
   const required = { applicationId: 'app', bootstrapServers: 'localhost:9092' }
-  return new StreamsConfig({ ...required, ...options } as KafkaStreamsOptions)
+  return new StreamsConfig({ ...required, ...options })
 }
 
 it("has Java's defaults for each guarantee", () => {

@@ -19,7 +19,7 @@ const spread = (counts: number[]): number => Math.max(...counts) - Math.min(...c
 
 it('stays balanced and stable as members come and go', () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 4 })
-  const groups = fc.array(fc.subarray([...'abcdef'], { minLength: 1 }), { maxLength: 5 })
+  const groups = fc.array(fc.subarray('abcdef'.split(''), { minLength: 1 }), { maxLength: 5 })
   fc.assert(
     fc.property(sizes, groups, (counts, rounds) => {
       const tasks = tasksOf(...counts)
