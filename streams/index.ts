@@ -84,6 +84,7 @@ export type {
 } from './state/stores.ts'
 export type {
   BranchedKStream,
+  CogroupedKStream,
   GlobalKTable,
   Inferred,
   KGroupedStream,
@@ -92,7 +93,9 @@ export type {
   KTable,
   NullIn,
   Operand,
+  SessionWindowedCogroupedKStream,
   SessionWindowedKStream,
+  TimeWindowedCogroupedKStream,
   TimeWindowedKStream,
   WindowedKStream,
 } from './dsl/api/operators.ts'

@@ -2,25 +2,16 @@
 // share a file because each returns the others.
 import { TopologyError } from '../api/errors.ts'
 import { describeValue } from '../serdes/value-checks.ts'
-import {
-  aggregating,
-  counting,
-  reducing,
-  type Aggregation,
-  type SessionAggregation,
-} from './aggregations/aggregation.ts'
-import { addAggregate, GroupedStream } from './aggregations/grouped-stream.ts'
+import { aggregating, counting, reducing, type Aggregation } from './aggregations/aggregation.ts'
+import { addCogroup } from './aggregations/cogroup.ts'
+import { GroupedStream, NO_WINDOWS, type Windowing } from './aggregations/grouped-stream.ts'
 import { GroupedTable } from './aggregations/grouped-table.ts'
-import {
-  addSessionAggregate,
-  addWindowAggregate,
-  type WindowedPlan,
-} from './aggregations/windowed-aggregates.ts'
+import { sessionWindowing, timeWindowing } from './aggregations/windowed-aggregates.ts'
 import { checkCallback, checkOptions } from './api/arguments.ts'
 import type { Named, Printed, ProcessOptions } from './api/options.ts'
 import { SessionWindows, SlidingWindows, TimeWindows } from './api/windows.ts'
 import type { DslGraph } from './graph/dsl-graph.ts'
-import type { JoinType, OperatorOptions, StreamPlan, TablePlan } from './graph/plans.ts'
+import type { JoinType, OperatorOptions, Plan, StreamPlan, TablePlan } from './graph/plans.ts'
 import { addForeignKeyJoin } from './joins/foreign-key-join.ts'
 import { addStreamStreamJoin } from './joins/stream-stream-join.ts'
 import { addGlobalJoin, addStreamTableJoin, JOIN_METHODS } from './joins/stream-table-join.ts'
@@ -94,7 +85,7 @@ export class Stream {
 
   merge(other: unknown, options: Named = {}): Stream {
     if (!(other instanceof Stream)) throw wrongOperand('merge()', 'a KStream', other)
-    checkSameBuilder('merge()', this, other)
+    checkSameBuilder('merge()', this.plan, other.plan)
     return new Stream(addMerge(this.plan, other.plan, options))
   }
 
@@ -151,7 +142,7 @@ export class Stream {
     if (!(other instanceof Stream || other instanceof Table || other instanceof GlobalTable)) {
       throw wrongOperand(method, 'a KStream, KTable or GlobalKTable', other)
     }
-    checkSameBuilder(method, this, other)
+    checkSameBuilder(method, this.plan, other.plan)
     const { plan } = this
     if (other instanceof Table) {
       return addStreamTableJoin(plan, other.plan, type, first, second as OperatorOptions)
@@ -187,11 +178,14 @@ class BranchedStream {
   }
 }
 
-class StreamGroups {
-  readonly #grouped: GroupedStream
+/** The aggregations that a grouped stream has with and without windows. */
+class Aggregations {
+  readonly grouped: GroupedStream
+  readonly #windowing: Windowing
 
-  constructor(grouped: GroupedStream) {
-    this.#grouped = grouped
+  constructor(grouped: GroupedStream, windowing: Windowing) {
+    this.grouped = grouped
+    this.#windowing = windowing
   }
 
   count(options?: OperatorOptions): Table {
@@ -199,87 +193,100 @@ class StreamGroups {
   }
 
   reduce(reducer: unknown, options?: OperatorOptions): Table {
-    return this.#add(reducing(reducer, this.#grouped.stream.valueSerde), options)
+    return this.#add(reducing(reducer, this.grouped.stream.valueSerde), options)
   }
 
-  aggregate(initializer: unknown, aggregator: unknown, options?: OperatorOptions): Table {
-    return this.#add(aggregating(initializer, aggregator), options)
+  aggregate(initializer: unknown, aggregator: unknown, ...rest: readonly unknown[]): Table {
+    const aggregation = aggregating(initializer, aggregator)
+    const { merge, options } = takeMerger(this.#windowing, rest)
+    return this.#add({ ...aggregation, merge }, options)
   }
 
-  windowedBy(windows: unknown): WindowGroups | SessionGroups {
-    const base = { grouped: this.#grouped, emitsOnClose: false }
-    if (windows instanceof SessionWindows) return new SessionGroups({ ...base, windows })
-    if (windows instanceof TimeWindows || windows instanceof SlidingWindows) {
-      return new WindowGroups({ ...base, windows })
-    }
-    const expected = 'the result of TimeWindows.of(), SlidingWindows.of() or SessionWindows.of()'
-    throw wrongOperand('windowedBy()', expected, windows)
-  }
-
-  #add(aggregation: Aggregation, options: OperatorOptions = {}): Table {
-    return new Table(addAggregate(this.#grouped, aggregation, options))
+  #add(aggregation: Aggregation, options?: OperatorOptions): Table {
+    return new Table(this.grouped.aggregate(aggregation, this.#windowing, options))
   }
 }
 
-/** The methods that are the same for all types of window. */
-abstract class WindowedGroups<Windows> {
-  protected readonly plan: WindowedPlan<Windows>
-
-  constructor(plan: WindowedPlan<Windows>) {
-    this.plan = plan
+class StreamGroups extends Aggregations {
+  constructor(grouped: GroupedStream) {
+    super(grouped, NO_WINDOWS)
   }
 
-  count(options: OperatorOptions = {}): Table {
-    return new Table(this.add(counting(), options))
+  windowedBy(windows: unknown): WindowedGroups {
+    return new WindowedGroups(this.grouped, windows, false)
   }
 
-  reduce(reducer: unknown, options: OperatorOptions = {}): Table {
-    return new Table(this.add(reducing(reducer, this.plan.grouped.stream.valueSerde), options))
+  cogroup(aggregator: unknown): Cogroups {
+    return new Cogroups([], NO_WINDOWS).cogroup(this, aggregator)
+  }
+}
+
+class WindowedGroups extends Aggregations {
+  readonly #windows: unknown
+
+  constructor(grouped: GroupedStream, windows: unknown, emitsOnClose: boolean) {
+    super(grouped, windowingOf(windows, emitsOnClose))
+    this.#windows = windows
   }
 
-  protected withStrategy(strategy: unknown): WindowedPlan<Windows> {
+  emitStrategy(strategy: unknown): WindowedGroups {
     if (strategy !== 'onWindowClose' && strategy !== 'onWindowUpdate') {
       throw wrongOperand('emitStrategy()', '"onWindowClose" or "onWindowUpdate"', strategy)
     }
-    return { ...this.plan, emitsOnClose: strategy === 'onWindowClose' }
-  }
-
-  protected abstract add(aggregation: SessionAggregation, options: OperatorOptions): TablePlan
-}
-
-class WindowGroups extends WindowedGroups<TimeWindows | SlidingWindows> {
-  aggregate(initializer: unknown, aggregator: unknown, options: OperatorOptions = {}): Table {
-    return new Table(this.add(aggregating(initializer, aggregator), options))
-  }
-
-  emitStrategy(strategy: unknown): WindowGroups {
-    return new WindowGroups(this.withStrategy(strategy))
-  }
-
-  protected add(aggregation: Aggregation, options: OperatorOptions): TablePlan {
-    return addWindowAggregate(this.plan, aggregation, options)
+    return new WindowedGroups(this.grouped, this.#windows, strategy === 'onWindowClose')
   }
 }
 
-class SessionGroups extends WindowedGroups<SessionWindows> {
-  aggregate(
-    initializer: unknown,
-    aggregator: unknown,
-    merger: unknown,
-    options: OperatorOptions = {},
-  ): Table {
-    const aggregation = aggregating(initializer, aggregator)
-    const merge = checkCallback('session merger of aggregate()', merger)
-    return new Table(this.add({ ...aggregation, merge }, options))
+type CogroupMember = readonly [grouped: GroupedStream, aggregator: unknown]
+
+class Cogroups {
+  readonly #members: readonly CogroupMember[]
+  readonly #windowing: Windowing
+
+  constructor(members: readonly CogroupMember[], windowing: Windowing) {
+    this.#members = members
+    this.#windowing = windowing
   }
 
-  emitStrategy(strategy: unknown): SessionGroups {
-    return new SessionGroups(this.withStrategy(strategy))
+  cogroup(other: unknown, aggregator: unknown): Cogroups {
+    if (!(other instanceof StreamGroups)) throw wrongOperand('cogroup()', 'a KGroupedStream', other)
+    checkCallback('aggregator of cogroup()', aggregator)
+    for (const [{ stream }] of this.#members) {
+      checkSameBuilder('cogroup()', stream, other.grouped.stream)
+    }
+    return new Cogroups([...this.#members, [other.grouped, aggregator]], this.#windowing)
   }
 
-  protected add(aggregation: SessionAggregation, options: OperatorOptions): TablePlan {
-    return addSessionAggregate(this.plan, aggregation, options)
+  windowedBy(windows: unknown): Cogroups {
+    return new Cogroups(this.#members, windowingOf(windows, false))
   }
+
+  aggregate(initializer: unknown, ...rest: readonly unknown[]): Table {
+    const { merge, options } = takeMerger(this.#windowing, rest)
+    const members = this.#members.map(
+      ([grouped, add]) => [grouped, { ...aggregating(initializer, add), merge }] as const,
+    )
+    return new Table(addCogroup(members, this.#windowing, options))
+  }
+}
+
+function windowingOf(windows: unknown, emitsOnClose: boolean): Windowing {
+  if (windows instanceof SessionWindows) return sessionWindowing(windows, emitsOnClose)
+  if (windows instanceof TimeWindows || windows instanceof SlidingWindows) {
+    return timeWindowing(windows, emitsOnClose)
+  }
+  const expected = 'the result of TimeWindows.of(), SlidingWindows.of() or SessionWindows.of()'
+  throw wrongOperand('windowedBy()', expected, windows)
+}
+
+/** Splits the last arguments of `aggregate`, which start with a merger only for sessions. */
+function takeMerger(
+  { kind }: Windowing,
+  [first, second]: readonly unknown[],
+): Pick<Aggregation, 'merge'> & { readonly options?: OperatorOptions } {
+  if (kind !== 'session') return { options: first as OperatorOptions }
+  const merge = checkCallback('session merger of aggregate()', first)
+  return { merge, options: second as OperatorOptions }
 }
 
 export class Table {
@@ -333,7 +340,7 @@ export class Table {
   #join(type: JoinType, other: unknown, [first, second, third]: readonly unknown[]): TablePlan {
     const method = JOIN_METHODS[type]
     if (!(other instanceof Table)) throw wrongOperand(`${method} of a KTable`, 'a KTable', other)
-    checkSameBuilder(method, this, other)
+    checkSameBuilder(method, this.plan, other.plan)
     if (typeof second !== 'function') {
       return addTableTableJoin(this.plan, other.plan, type, first, second as OperatorOptions)
     }
@@ -397,9 +404,9 @@ function wrongOperand(method: string, expected: string, found: unknown): Topolog
 
 function checkSameBuilder(
   method: string,
-  one: Stream | Table,
-  other: Stream | Table | GlobalTable,
+  one: Pick<Plan, 'graph'>,
+  other: Pick<Plan, 'graph'>,
 ): void {
-  if (one.plan.graph === other.plan.graph) return
+  if (one.graph === other.graph) return
   throw new TopologyError(`Both sides of ${method} must come from the same StreamsBuilder`)
 }

@@ -12,17 +12,15 @@ export interface Aggregation {
   /** Returns null for a reduction, whose first aggregate is the first value. */
   readonly initial: () => unknown
   readonly add: Step
+  /** Combines two sessions. It is missing if the aggregation cannot have session windows. */
+  readonly merge?: (key: unknown, one: unknown, other: unknown) => unknown
 }
 
 export interface TableAggregation extends Aggregation {
   readonly subtract: Step
 }
 
-export interface SessionAggregation extends Aggregation {
-  readonly merge: (key: unknown, one: unknown, other: unknown) => unknown
-}
-
-export function counting(): TableAggregation & SessionAggregation {
+export function counting(): TableAggregation {
   return {
     operator: 'count()',
     valueSerde: Serdes.long(),
@@ -37,7 +35,7 @@ export function reducing(
   reducer: unknown,
   valueSerde: Serde<unknown> | undefined,
   argument = 'reducer',
-): SessionAggregation {
+): Aggregation {
   const reduce = checkCallback(`${argument} of reduce()`, reducer)
   const add: Step = (_key, value, aggregate) =>
     aggregate === null ? value : reduce(aggregate, value)

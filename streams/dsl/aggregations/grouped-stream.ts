@@ -6,11 +6,13 @@ import {
   MATERIALIZED_OPTIONS,
   parseMaterialized,
   planStore,
+  type MaterializedOptions,
   type StorePlan,
 } from '../graph/materialized.ts'
 import {
   inheritSerdes,
   type OperatorOptions,
+  type Plan,
   type SerdePair,
   type StreamPlan,
   type TableLookup,
@@ -30,74 +32,97 @@ export interface AggregateNode extends Pick<SerdePair, 'keySerde'> {
   readonly closeDelayMs?: number
 }
 
+/** How records are assigned to the rows of an aggregation: by key alone, or also by a window. */
+export interface Windowing {
+  readonly kind: 'none' | 'time' | 'sliding' | 'session'
+  readonly describe: (
+    aggregation: Aggregation,
+    store: StorePlan,
+    oldValues: OldValues,
+  ) => AggregateNode
+}
+
+export const NO_WINDOWS: Windowing = {
+  kind: 'none',
+  describe: (aggregation, store, oldValues) => ({
+    store: keyValueStore(store),
+    keySerde: store.options.keySerde,
+    lookup: storeLookup(store.name),
+    operator: aggregateByKey(aggregation, store.name, oldValues),
+  }),
+}
+
 /** A stream after `groupBy` or `groupByKey`, to which any number of aggregations can be added. */
 export class GroupedStream {
   readonly stream: StreamPlan
-  readonly #name: string | undefined
+  readonly name: string | undefined
   /** All aggregations of a named group share one repartition topic. */
   #shared: StreamPlan | undefined
 
   constructor(stream: StreamPlan, options: OperatorOptions) {
     this.stream = { ...stream, ...inheritSerdes(options, stream) }
-    this.#name = options.name
+    this.name = options.name
   }
 
   aggregate(
     aggregation: Aggregation,
-    options: OperatorOptions,
-    windowKind: 'time' | 'sliding' | 'session' | null,
-    describe: (store: StorePlan, oldValues: OldValues) => AggregateNode,
+    { kind, describe }: Windowing,
+    options: OperatorOptions = {},
   ): TablePlan {
     const { graph, keySerde } = this.stream
     const { operator, valueSerde } = aggregation
-    checkOptions(operator, options, TABLE_OPTIONS)
-    const known = windowKind === null ? undefined : [...MATERIALIZED_OPTIONS, 'retentionMs']
-    const materialized = parseMaterialized(operator, options.materialized, known)
+    const materialized = parseAggregateOptions(operator, kind, options)
     const prefix = operator === 'reduce()' ? 'KSTREAM-REDUCE' : 'KSTREAM-AGGREGATE'
     const isUnnamed = options.materialized !== undefined && materialized.name === undefined
     // Java skips an index here to keep the names that its old versions generated.
-    if (isUnnamed && operator === 'count()' && windowKind !== 'sliding') graph.storeName(prefix)
+    if (isUnnamed && operator === 'count()' && kind !== 'sliding') graph.storeName(prefix)
     const store = planStore(graph, prefix, materialized, { keySerde, valueSerde })
     const name = graph.nodeName(prefix, options.name)
     const oldValues = new OldValues()
-    const parts = describe(store, oldValues)
-    const input = this.#partitioned(store)
+    const parts = describe(aggregation, store, oldValues)
+    const input = this.partitioned(store)
     const node = graph.addOperator(name, [input.node], parts.operator, [parts.store])
-    node.closeDelayMs = parts.closeDelayMs
-    return {
-      graph,
-      node,
-      sources: input.sources,
-      keySerde: parts.keySerde,
-      valueSerde: store.options.valueSerde,
-      queryableStoreName: store.queryableStoreName,
-      lookup: () => parts.lookup,
-      enableOldValues: oldValues.enable,
-    }
+    return aggregateTable({ graph, node, sources: input.sources }, parts, store, oldValues)
   }
 
-  #partitioned(store: StorePlan): StreamPlan {
+  /** Repartitions the stream if its key may have changed. */
+  partitioned(store: StorePlan): StreamPlan {
     const { stream } = this
     if (!stream.needsRepartition) return stream
     const serdes = { keySerde: stream.keySerde ?? store.options.keySerde }
-    const partitioned = repartition(stream, this.#name ?? store.name, serdes, this.#shared)
-    if (this.#name !== undefined) this.#shared = partitioned
+    const partitioned = repartition(stream, this.name ?? store.name, serdes, this.#shared)
+    if (this.name !== undefined) this.#shared = partitioned
     stream.graph.add(partitioned.node)
     return partitioned
   }
 }
 
-export function addAggregate(
-  grouped: GroupedStream,
-  aggregation: Aggregation,
+export function parseAggregateOptions(
+  operator: string,
+  kind: Windowing['kind'],
   options: OperatorOptions,
+): MaterializedOptions {
+  checkOptions(operator, options, TABLE_OPTIONS)
+  const known = kind === 'none' ? undefined : [...MATERIALIZED_OPTIONS, 'retentionMs']
+  return parseMaterialized(operator, options.materialized, known)
+}
+
+/** The table that the last node of an aggregation forwards. */
+export function aggregateTable(
+  plan: Plan,
+  { keySerde, lookup, closeDelayMs }: AggregateNode,
+  store: StorePlan,
+  oldValues: OldValues,
 ): TablePlan {
-  return grouped.aggregate(aggregation, options, null, (store, oldValues) => ({
-    store: keyValueStore(store),
-    keySerde: store.options.keySerde,
-    lookup: storeLookup(store.name),
-    operator: aggregateByKey(aggregation, store.name, oldValues),
-  }))
+  plan.node.closeDelayMs = closeDelayMs
+  return {
+    ...plan,
+    keySerde,
+    valueSerde: store.options.valueSerde,
+    queryableStoreName: store.queryableStoreName,
+    lookup: () => lookup,
+    enableOldValues: oldValues.enable,
+  }
 }
 
 function aggregateByKey(

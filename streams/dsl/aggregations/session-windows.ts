@@ -1,3 +1,4 @@
+import { present } from '../../../src/base/assert.ts'
 import type { OperatorContext } from '../../api/processor.ts'
 import { NO_HEADERS, type Windowed } from '../../api/record.ts'
 import type { SessionStore } from '../../api/stores.ts'
@@ -5,11 +6,11 @@ import { isNull } from '../api/arguments.ts'
 import type { SessionWindows } from '../api/windows.ts'
 import type { AnyRecord } from '../graph/dsl-graph.ts'
 import { UpdateForwarder, type OldValues } from '../graph/table-output.ts'
-import type { SessionAggregation } from './aggregation.ts'
+import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
 
 export interface SessionTableOptions {
-  readonly aggregation: SessionAggregation
+  readonly aggregation: Aggregation
   readonly storeName: string
   readonly windows: SessionWindows
   readonly emitsOnClose: boolean
@@ -48,7 +49,8 @@ export class SessionTable {
     const { key, timestampMs } = record
     if (isNull(key)) return this.#context.dropRecord('its key is null in an aggregation')
     const { inactivityGapMs: gapMs, graceMs } = this.#options.windows
-    const { initial, add, merge } = this.#options.aggregation
+    const { initial, add } = this.#options.aggregation
+    const merge = present(this.#options.aggregation.merge, 'the session merger')
     this.#streamTimeMs = Math.max(this.#streamTimeMs, timestampMs)
     const closeTimeMs = this.#streamTimeMs - graceMs - gapMs
     const sessions = [...this.#store.findSessions(key, timestampMs - gapMs, timestampMs + gapMs)]

@@ -77,8 +77,10 @@ export class WindowTable {
         : null
     const aggregate = add(key, record.value ?? null, row === null ? initial() : row.value)
     const timestampMs = Math.max(record.timestampMs, row?.timestampMs ?? 0)
-    const existed = row !== null && rowStartMs === startMs
-    if (existed === (aggregate === null)) this.#finalResults?.track(startMs, existed ? -1 : 1)
+    if (this.#finalResults !== null) {
+      const existed = this.store.get(key, startMs) !== null
+      if (existed === (aggregate === null)) this.#finalResults.track(startMs, existed ? -1 : 1)
+    }
     this.#put(record, startMs, aggregate, oldValue, timestampMs)
   }
 

@@ -1,4 +1,4 @@
-// Adds windowed aggregations to the topology.
+// The stores and operators of each type of window.
 import { ConfigError } from '../../../src/base/errors.ts'
 import { checkIntegerOption } from '../../../src/base/option-checks.ts'
 import type { Windowed } from '../../api/record.ts'
@@ -10,29 +10,21 @@ import { isNull } from '../api/arguments.ts'
 import type { SessionWindows, SlidingWindows, TimeWindows } from '../api/windows.ts'
 import type { Operator } from '../graph/dsl-graph.ts'
 import type { StorePlan } from '../graph/materialized.ts'
-import type { OperatorOptions, TableLookup, TablePlan } from '../graph/plans.ts'
+import type { TableLookup } from '../graph/plans.ts'
 import { rowOrNull } from '../graph/table-output.ts'
-import type { Aggregation, SessionAggregation } from './aggregation.ts'
-import type { GroupedStream } from './grouped-stream.ts'
+import type { Windowing } from './grouped-stream.ts'
 import { SessionTable } from './session-windows.ts'
 import { aggregateSlidingWindows } from './sliding-windows.ts'
 import { WindowTable, type WindowTableOptions } from './window-table.ts'
 
-export interface WindowedPlan<Windows> {
-  readonly grouped: GroupedStream
-  readonly windows: Windows
-  readonly emitsOnClose: boolean
-}
-
-export function addWindowAggregate(
-  { grouped, windows, emitsOnClose }: WindowedPlan<TimeWindows | SlidingWindows>,
-  aggregation: Aggregation,
-  options: OperatorOptions,
-): TablePlan {
+export function timeWindowing(
+  windows: TimeWindows | SlidingWindows,
+  emitsOnClose: boolean,
+): Windowing {
   const { graceMs } = windows
   const isSliding = windows.kind === 'sliding'
   const sizeMs = isSliding ? windows.timeDifferenceMs : windows.sizeMs
-  return grouped.aggregate(aggregation, options, windows.kind, (store, oldValues) => {
+  const describe: Windowing['describe'] = (aggregation, store, oldValues) => {
     const retentionMs = isSliding
       ? checkRetention(store, 2 * sizeMs + graceMs, '2 * timeDifferenceMs + graceMs')
       : checkRetention(store, sizeMs + graceMs, 'sizeMs + graceMs')
@@ -63,16 +55,13 @@ export function addWindowAggregate(
       lookup: windowLookup(store.name),
       closeDelayMs: graceMs,
     }
-  })
+  }
+  return { kind: windows.kind, describe }
 }
 
-export function addSessionAggregate(
-  { grouped, windows, emitsOnClose }: WindowedPlan<SessionWindows>,
-  aggregation: SessionAggregation,
-  options: OperatorOptions,
-): TablePlan {
+export function sessionWindowing(windows: SessionWindows, emitsOnClose: boolean): Windowing {
   const closeDelayMs = windows.inactivityGapMs + windows.graceMs
-  return grouped.aggregate(aggregation, options, windows.kind, (store, oldValues) => ({
+  const describe: Windowing['describe'] = (aggregation, store, oldValues) => ({
     store: Stores.session(store.name, {
       ...store.options,
       caching: store.options.caching === true && !emitsOnClose,
@@ -86,7 +75,8 @@ export function addSessionAggregate(
     },
     lookup: sessionLookup(store.name),
     closeDelayMs,
-  }))
+  })
+  return { kind: windows.kind, describe }
 }
 
 function aggregateTimeWindows(options: WindowTableOptions, advanceMs: number): Operator {

@@ -195,6 +195,38 @@ export interface KGroupedStream<K, V> {
   windowedBy(windows: SlidingWindows): TimeWindowedKStream<K, NonNullable<V>>
   windowedBy(windows: SessionWindows): SessionWindowedKStream<K, V>
   windowedBy(windows: TimeWindows | SlidingWindows): TimeWindowedKStream<K, V>
+
+  /** Starts an aggregation of several streams. Declare the type of the aggregator's last parameter. */
+  cogroup<A>(aggregator: (key: K, value: V, aggregate: A) => NoInfer<A>): CogroupedKStream<K, A>
+}
+
+/** Co-partitioned streams that update one aggregate per key, each with its own aggregator. */
+export interface CogroupedKStream<K, A> {
+  cogroup<V>(
+    other: KGroupedStream<K, V>,
+    aggregator: (key: K, value: V, aggregate: A) => A,
+  ): CogroupedKStream<K, A>
+  aggregate(
+    initializer: () => A,
+    options?: AggregateOptions<K, A>,
+  ): KTable<K, NonNullable<A>, NullIn<A>>
+  windowedBy(windows: TimeWindows | SlidingWindows): TimeWindowedCogroupedKStream<K, A>
+  windowedBy(windows: SessionWindows): SessionWindowedCogroupedKStream<K, A>
+}
+
+export interface TimeWindowedCogroupedKStream<K, A> {
+  aggregate(
+    initializer: () => A,
+    options?: AggregateOptions<K, A, Retention>,
+  ): KTable<Windowed<K>, NonNullable<A>, NullIn<A>>
+}
+
+export interface SessionWindowedCogroupedKStream<K, A> {
+  aggregate(
+    initializer: () => A,
+    merger: (key: K, one: A, other: A) => A,
+    options?: AggregateOptions<K, A, Retention>,
+  ): KTable<Windowed<K>, NonNullable<A>>
 }
 
 /** The counts and reductions of all window types. */

@@ -41,7 +41,7 @@ export function drive(define: Define, options: TopologyTestDriverOptions = {}) {
   onTestFinished(() => driver.close())
   return {
     driver,
-    send(topic: string, key: Text, value: Text, timestampMs = 0): string[] {
+    send: (topic: string, key: Text, value: Text, timestampMs = 0): string[] => {
       driver.createInputTopic(topic).pipeInput(key, value, timestampMs)
       return output.splice(0)
     },
@@ -78,7 +78,7 @@ export function runTask(define: Define, changelog: readonly OutputRecord[] = [])
   let offset = 0
   return {
     sent,
-    send(topic: string, key: string, value: string, timestampMs = 0): string[] {
+    send: (topic: string, key: string, value: string, timestampMs = 0): string[] => {
       const bytes = { key: Buffer.from(key), value: Buffer.from(value) }
       const record = { topic, partition: 0, offset, ...bytes, timestampMs, headers: [] }
       offset += 1

@@ -6,6 +6,7 @@ import {
   SlidingWindows,
   Suppressed,
   TimeWindows,
+  type EmitStrategy,
   type StreamsBuilder,
 } from '../../../../streams/index.ts'
 import { byWindow, drive, plus, runTask } from './dsl-run.ts'
@@ -115,6 +116,23 @@ describe('the emit strategy onWindowClose', () => {
     expect([...send('in', 'a', 'x', 11), ...send('in', 'a', 'x', 21)]).toEqual([])
     driver.advanceWallClockTime(1000)
     expect(send('in', 'a', 'x', 22)).toEqual(['b[0,10]=1@1', 'a[10,20]=1@11'])
+  })
+
+  it('ends with the last update of every sliding window, and reports no loss', () => {
+    const windows = SlidingWindows.of({ timeDifferenceMs: 3, graceMs: 100 })
+    const run = (strategy: EmitStrategy) => {
+      const { send, dropped } = drive((builder) => {
+        const windowed = grouped(builder).windowedBy(windows).emitStrategy(strategy)
+        return byWindow(windowed.count({ materialized: { retentionMs: 1000 } }))
+      })
+      const output = [10, 14, 2, 12, 14].flatMap((time) => send('in', 'k', 'x', time))
+      output.push(...send('in', 'end', 'x', 200))
+      return { output: output.filter((line) => line.startsWith('k')), dropped: dropped() }
+    }
+    const { output, dropped } = run('onWindowClose')
+    expect(lastValues(output)).toEqual(lastValues(run('onWindowUpdate').output))
+    expect(output).toHaveLength(lastValues(output).size)
+    expect(dropped).toEqual([])
   })
 
   it('reports the results that expire before they are emitted', () => {
