@@ -2,35 +2,31 @@
 // memory of the dedicated process against Apache Kafka's, and its memory while the target is down.
 //
 //   npm run bench mirror -- [--only NAMES] [--quick] [--records N] [--pairs N] [--tasks N]
-import { Command, Option } from 'commander'
 import { firstRecordTimes } from './mirror/first-record.ts'
 import { RECORD_SIZES } from './mirror/mirror-bench.ts'
 import { measureOutage } from './mirror/target-outage.ts'
 import { compareThroughput } from './mirror/throughput.ts'
 import { contenders } from './support/contenders.ts'
 import { printFigures, type Figures } from './support/figures.ts'
-import { positiveInteger } from './support/options.ts'
+import { countOption, parseMeasurements } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
 const NAMES = ['first-record', 'throughput', 'outage']
 const QUICK = { starts: 3, records: 200_000, warmUp: 1, pairs: 1, outageSeconds: 4 }
 
-const count = (flags: string, description: string, value: number): Option =>
-  new Option(flags, description).argParser(positiveInteger).default(value)
-const program = new Command('mirror')
-  .option('--only <names>', `a comma-separated subset of ${NAMES.join(', ')}`, NAMES.join())
-  .addOption(new Option('--quick', 'small sizes, only to check that it works').implies(QUICK))
-  .addOption(count('--starts <n>', 'new processes for the first record', 15))
-  .addOption(count('--records <n>', '100 B records per run; a quarter as many of 1 KiB', 1_000_000))
-  .addOption(count('--warm-up <n>', 'pairs of runs that are not measured', 5))
-  .addOption(count('--pairs <n>', 'measured pairs of runs', 5))
-  .addOption(count('--tasks <n>', 'tasks.max', 1))
-  .addOption(count('--outage-seconds <n>', 'the duration of the outage', 40))
-  .parse(process.argv.slice(3), { from: 'user' })
-const options = program.opts<typeof QUICK & { only: string; tasks: number }>()
-const names = options.only.split(',')
-const unknown = names.find((name) => !NAMES.includes(name))
-if (unknown !== undefined) program.error(`Unknown name "${unknown}": use ${NAMES.join(', ')}`)
+const { names, options } = parseMeasurements<typeof QUICK & { tasks: number }>(
+  'mirror',
+  NAMES,
+  QUICK,
+  [
+    countOption('--starts <n>', 'new processes for the first record', 15),
+    countOption('--records <n>', '100 B records per run; a quarter as many of 1 KiB', 1_000_000),
+    countOption('--warm-up <n>', 'pairs of runs that are not measured', 5),
+    countOption('--pairs <n>', 'measured pairs of runs', 5),
+    countOption('--tasks <n>', 'tasks.max', 1),
+    countOption('--outage-seconds <n>', 'the duration of the outage', 40),
+  ],
+)
 
 const distributions = await contenders(names.includes('throughput'))
 if (names.includes('first-record')) report(firstRecordTimes(options.starts))

@@ -18,6 +18,7 @@ const SCRIPTS = {
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
   connectors: 'Change data capture against Java Debezium, and sinks against bare driver loops',
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
+  streams: 'Throughput, startup and heap of Kafka Streams applications, against Java',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
   security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
   registry: 'Cost of the schema registry, its reload time, and the Avro converter against JSON',

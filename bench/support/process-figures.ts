@@ -18,6 +18,11 @@ export function peakResidentMib(pid: number): number {
   return statusMib(pid, 'VmHWM')
 }
 
+/** The resident size without mapped files, which the kernel can evict. `ps` does not report it. */
+export function anonymousResidentMib(pid: number): number {
+  return statusMib(pid, 'RssAnon')
+}
+
 /** User and system CPU time since the process started. */
 export function cpuMs(pid: number): number {
   if (!HAS_PROC) return usageFromPs(pid).cpuMs

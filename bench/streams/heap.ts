@@ -1,0 +1,45 @@
+import { POLLING } from '../mirror/mirror-bench.ts'
+import { rounded, type Figures } from '../support/figures.ts'
+import { anonymousResidentMib } from '../support/process-figures.ts'
+import { showProgress } from '../support/progress.ts'
+import type { Application } from './applications.ts'
+import type { StreamsBench } from './streams-bench.ts'
+import { wordCount } from './workloads.ts'
+
+const MIB = 2 ** 20
+const STEPS = 10
+/** An odd multiplier permutes 32-bit integers, so the keys are distinct but not in order. */
+const SCATTER = 0x9e3779b1
+
+/** Counts distinct words on LMDB, and reads the memory after a tenth of `keys` and after all. */
+export async function measureHeap(
+  bench: StreamsBench,
+  kafkette: Application,
+  keys: number,
+): Promise<ReadonlyMap<string, Figures>> {
+  let words = 0
+  const source = await bench.createSource(wordCount(() => Math.imul((words += 1), SCATTER) >>> 0))
+  const [node, ...args] = kafkette.command
+  const application: Application = { ...kafkette, command: [node, '--expose-gc', ...args] }
+  const instance = await bench.createInstance(application, source)
+  await using process = bench.launch(application, instance, keys / STEPS, {})
+  const figures = new Map<string, Figures>()
+  for (const total of [keys / STEPS, keys]) {
+    showProgress(`Heap: ${total} keys`)
+    await bench.append(source, total - words)
+    await bench.untilCommitted(instance, process, total)
+    process.stdout = ''
+    process.child.stdin.write('\n')
+    const [line] = await process.waitForOutput(/.+\n/, 'stdout', POLLING.timeoutMs)
+    const { heapUsed, external, rss } = JSON.parse(line) as NodeJS.MemoryUsage
+    figures.set(`${total.toLocaleString('en-US')} keys`, {
+      'heap after GC, MiB': rounded(heapUsed / MIB),
+      'buffers outside the heap, MiB': rounded(external / MIB),
+      'RSS, MiB': Math.round(rss / MIB),
+      'RSS without mapped files, MiB': Math.round(anonymousResidentMib(process.pid)),
+    })
+  }
+  await bench.verify(instance)
+  showProgress('')
+  return figures
+}
