@@ -97,7 +97,7 @@ function specOf(
 }
 
 /** Validates a `logging` option. Returns null if it turns the changelog off. */
-export function changelogOf(
+function changelogOf(
   logging: AnyOptions['logging'],
   cleanupPolicy: string,
   retentionMs: number | null,

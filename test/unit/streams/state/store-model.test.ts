@@ -38,13 +38,14 @@ const idOf = (row: Row): string => `${row.key.toString('hex')}/${row.timeMs}/${r
 
 class Model {
   readonly changelog: string[] = []
-  readonly cached = new Map<string, Row>()
+  readonly #cached = new Map<string, Row>()
   readonly #dirty = new Map<string, Row>()
   readonly #stored = new Map<string, Row>()
   readonly #kind: Kind
   readonly #isCached: boolean
   readonly #retentionMs: number
   #streamTimeMs = -1
+  #loggedTimeMs = -1
   #sequence = 0
 
   constructor(kind: Kind, isCached: boolean, retentionMs: number) {
@@ -56,7 +57,7 @@ class Model {
   put(row: Row): void {
     if (this.#kind === 'duplicates') return this.#write({ ...row, extra: ++this.#sequence })
     if (!this.#isCached) return this.#write(row)
-    this.cached.set(idOf(row), row)
+    this.#cached.set(idOf(row), row)
     this.#dirty.delete(idOf(row))
     this.#dirty.set(idOf(row), row)
   }
@@ -66,7 +67,7 @@ class Model {
     const updates = []
     for (const [id, row] of this.#dirty) {
       const oldValue = this.#visible(false).get(id)?.value ?? null
-      if (row.value === null) this.cached.delete(id)
+      if (row.value === null) this.#cached.delete(id)
       if (row.value === null && oldValue === null) continue
       this.#write(row)
       updates.push([row.value, oldValue, this.#kind === 'session' ? row.timeMs : row.timestampMs])
@@ -75,8 +76,13 @@ class Model {
     return updates
   }
 
+  reopen(restores: boolean): void {
+    this.#cached.clear()
+    if (restores) this.#streamTimeMs = this.#loggedTimeMs
+  }
+
   rows(includesExpired = false): Row[] {
-    return [...new Map([...this.#visible(includesExpired), ...this.cached]).values()]
+    return [...new Map([...this.#visible(includesExpired), ...this.#cached]).values()]
       .filter(({ value }) => value !== null)
       .sort((a, b) => a.key.compare(b.key) || a.timeMs - b.timeMs || a.extra - b.extra)
   }
@@ -88,7 +94,11 @@ class Model {
   }
 
   #write(row: Row): void {
-    this.#streamTimeMs = Math.max(this.#streamTimeMs, row.timeMs)
+    this.#loggedTimeMs = Math.max(this.#loggedTimeMs, row.timeMs)
+    // A store with duplicates only logs a tombstone, so its time advances when it is restored.
+    if (this.#kind !== 'duplicates' || row.value !== null) {
+      this.#streamTimeMs = Math.max(this.#streamTimeMs, row.timeMs)
+    }
     this.#stored.set(idOf(row), row)
     const extra = hex(row.extra, this.#kind === 'session' ? 8 : 4)
     const suffix = /keyValue/i.test(this.#kind) ? '' : hex(row.timeMs, 8) + extra
@@ -163,8 +173,9 @@ class Run {
       this.#flush()
       this.#task.storage.checkpoint(new Map([['s', index]]))
       this.close()
-      this.#model.cached.clear()
-      this.#store = this.#open(op.name === 'restore' || !this.#builder.isPersistent)
+      const restores = op.name === 'restore' || !this.#builder.isPersistent
+      this.#model.reopen(restores)
+      this.#store = this.#open(restores)
     } else if (this.#builder.type === 'keyValue') this.#readKeyValues(op, row)
     else if (this.#builder.type === 'window') this.#readWindows(op, row, startMs)
     else this.#readSessions(op, row)
@@ -315,6 +326,7 @@ describe.each(['inMemory', 'lmdb'] as const)('%s', (storeType) => {
         run.close()
       }
     })
-    fc.assert(property, { numRuns: RUNS })
+    // Shrinking would take minutes, because every attempt syncs files.
+    fc.assert(property, { numRuns: RUNS, endOnFailure: true })
   })
 })
