@@ -77,6 +77,8 @@ export class UnmatchedRecords {
       if (timestampMs + (isLeft ? afterMs : beforeMs) + graceMs >= this.streamTimeMs) {
         isLeftOpen ||= isLeft
         isRightOpen ||= !isLeft
+        // Java visits each value separately, so its last visit is to this entry's second value.
+        if (isLeftOpen && isRightOpen && unmatched.values.length > 1) break
         continue
       }
       // Removed first, so that a joiner that throws does not fail every later scan as well.

@@ -289,22 +289,38 @@ class SpecBuilder {
     };
   }
 
-  KGroupedStream<String, String> group(JsonNode spec) {
-    var from = stream(spec.get("from"));
+  CogroupedKStream<String, String> cogroup(JsonNode spec, KGroupedStream<String, String> grouped) {
+    return grouped.cogroup(adder(spec)).cogroup(group(spec, "other"), (key, value, sum) -> tail(sum + "*" + value));
+  }
+
+  KGroupedStream<String, String> group(JsonNode spec, String input) {
+    var from = stream(spec.get(input));
     var grouped = Grouped.with(name(), STRING, STRING);
     return spec.get("rekey").asBoolean() ? from.groupBy((key, value) -> newKey(value), grouped) : from.groupByKey(grouped);
   }
 
   KStream<String, String> windowed(JsonNode spec) {
-    var grouped = group(spec);
+    var grouped = group(spec, "from");
+    var cogrouped = spec.has("other") ? cogroup(spec, grouped) : null;
     var window = spec.get("window");
     var size = ticks(window, "size");
     var grace = ticks(window, "grace");
-    var table = switch (window.get("type").asText()) {
-      case "time" -> aggregate(
-          spec, grouped.windowedBy(TimeWindows.ofSizeAndGrace(size, grace).advanceBy(ticks(window, "advance"))));
-      case "sliding" -> aggregate(spec, grouped.windowedBy(SlidingWindows.ofTimeDifferenceAndGrace(size, grace)));
-      default -> aggregate(spec, grouped.windowedBy(SessionWindows.ofInactivityGapAndGrace(size, grace)));
+    KTable<Windowed<String>, ?> table = switch (window.get("type").asText()) {
+      case "time" -> {
+        var windows = TimeWindows.ofSizeAndGrace(size, grace).advanceBy(ticks(window, "advance"));
+        if (cogrouped == null) yield aggregate(spec, grouped.windowedBy(windows));
+        yield cogrouped.windowedBy(windows).aggregate(INITIALIZER, named(), store());
+      }
+      case "sliding" -> {
+        var windows = SlidingWindows.ofTimeDifferenceAndGrace(size, grace);
+        if (cogrouped == null) yield aggregate(spec, grouped.windowedBy(windows));
+        yield cogrouped.windowedBy(windows).aggregate(INITIALIZER, named(), store());
+      }
+      default -> {
+        var windows = SessionWindows.ofInactivityGapAndGrace(size, grace);
+        if (cogrouped == null) yield aggregate(spec, grouped.windowedBy(windows));
+        yield cogrouped.windowedBy(windows).aggregate(INITIALIZER, MERGER, named(), store());
+      }
     };
     var emitted = switch (spec.get("emit").asText()) {
       case "suppressed" -> table.suppress(
@@ -315,7 +331,8 @@ class SpecBuilder {
     };
     var updates = emitted.toStream(named());
     // This sink has no serdes of its own, so it shows which ones the stream inherits.
-    updates.to("windows-" + id());
+    // After a cogroup, it inherits no windowed serde.
+    if (cogrouped == null) updates.to("windows-" + id());
     return updates.map(
         (key, value) -> KeyValue.pair(
             key.key(), value == null ? null : value + "@" + key.window().start() + "-" + key.window().end()),
@@ -351,7 +368,10 @@ class SpecBuilder {
       var from = stream(spec.get("from"));
       return isMaterialized ? from.toTable(named(), store()) : from.toTable(named());
     }
-    if (op.equals("grouped")) return aggregate(spec, group(spec));
+    if (op.equals("grouped")) {
+      var grouped = group(spec, "from");
+      return spec.has("other") ? cogroup(spec, grouped).aggregate(INITIALIZER, named(), store()) : aggregate(spec, grouped);
+    }
     var from = table(spec.get("from"));
     return switch (op) {
       case "filter" -> isMaterialized

@@ -78,6 +78,7 @@ function windowCases([name, strict]: readonly [string, WindowSpec]): Case[] {
     ...byGrace([`${name} with grace`, lenient]),
     [`${name}, rate limited`, windowed(a, lenient, 'reduce', 'rateLimited')],
     [`${name}, bursts`, windowed(through(a, 'burst'), lenient, 'aggregate', 'onUpdate')],
+    [`${name}, cogroup`, { ...windowed(a, lenient, 'aggregate', 'onUpdate'), other: b }],
     [`${name}, new key`, { ...windowed(a, lenient, 'count', 'onClose'), rekey: true }],
   ]
 }
@@ -89,6 +90,7 @@ function streamJoinCases(type: JoinType): Case[] {
     [`${name} with grace`, streamJoin(type, a, b, { grace: GRACE })],
     [`${name}, long before`, streamJoin(type, a, b, { before: 12, after: 1, grace: 3 })],
     [`${name}, long after`, streamJoin(type, a, b, { before: 0, after: 9, grace: 3 })],
+    [`${name}, duplicates`, streamJoin(type, through(a, 'flatMapValues'), b)],
     [`${name} with itself`, streamJoin(type, a, a, { grace: 2 })],
     [`${name}, new keys`, streamJoin(type, through(a, 'selectKey'), through(b, 'map'))],
   ]
@@ -137,6 +139,14 @@ function aggregationCases(aggregation: Aggregation): Case[] {
   ]
 }
 
+const COGROUP = {
+  op: 'grouped',
+  from: a,
+  other: b,
+  aggregation: 'aggregate',
+  rekey: false,
+} as const
+
 const OTHER_CASES: readonly Case[] = [
   ['stateless operators', through(a, ...STREAM_OPERATORS, 'mapValues', 'selectKey')],
   ['repartition', through(a, 'selectKey', 'repartition', 'mapValues')],
@@ -153,6 +163,8 @@ const OTHER_CASES: readonly Case[] = [
   ['time limit, full buffer', toStream({ op: 'suppress', from: t, limit: 20, maxRecords: 2 })],
   ['time limit, regrouped', regrouped({ op: 'suppress', from: grouped(a, 'reduce'), limit: 7 })],
   ['bursts, regrouped', regrouped(grouped(through(a, 'burst'), 'resettable'))],
+  ['cogroup', toStream(COGROUP)],
+  ['cogroup, new key, regrouped', regrouped({ ...COGROUP, from: through(a, 'map') })],
   ['word count', toStream(grouped(through(a, 'flatMapValues'), 'count', true))],
   ['tumbling, null aggregates', windowed(a, WINDOWS.tumbling, 'resettable', 'onUpdate')],
   ['session, null aggregates', windowed(a, WINDOWS.session, 'resettable', 'onUpdate')],

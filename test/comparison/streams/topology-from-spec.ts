@@ -192,8 +192,15 @@ class SpecBuilder {
     return from.outerJoin(other, joiner, windows, options)
   }
 
-  #group(spec: GroupSpec): KGroupedStream<string, Text> {
-    const from = this.#stream(spec.from)
+  #cogroup(spec: GroupSpec, grouped: KGroupedStream<string, Text>) {
+    if (spec.other === undefined) return null
+    return grouped
+      .cogroup(adder(spec.aggregation))
+      .cogroup(this.#group(spec, spec.other), (_key, value, sum) => tail(`${sum}*${value}`))
+  }
+
+  #group(spec: GroupSpec, input = spec.from): KGroupedStream<string, Text> {
+    const from = this.#stream(input)
     const options = { ...SERDES, ...this.#named() }
     return spec.rekey
       ? from.groupBy((_key, value) => newKey(value), options)
@@ -212,7 +219,8 @@ class SpecBuilder {
     }
     const updates = table.toStream(this.#named())
     // This sink has no serdes of its own, so it shows which ones the stream inherits.
-    updates.to(`windows-${this.#id()}`)
+    // After a cogroup, Java's inherits no windowed serde.
+    if (spec.other === undefined) updates.to(`windows-${this.#id()}`)
     return updates.map(
       ({ key, window }, value) => [
         key,
@@ -225,11 +233,14 @@ class SpecBuilder {
   #windowedTable(spec: WindowedSpec): Pick<WindowedTable, 'kind'> {
     const { window, aggregation } = spec
     const grouped = this.#group(spec)
+    const cogrouped = this.#cogroup(spec, grouped)
     const [sizeMs, graceMs] = [this.#ms(window.size), this.#ms(window.grace)]
     const strategy = spec.emit === 'onClose' ? 'onWindowClose' : 'onWindowUpdate'
     const options = this.#stored()
     if (window.type === 'session') {
       const windows = SessionWindows.of({ inactivityGapMs: sizeMs, graceMs })
+      if (cogrouped !== null)
+        return cogrouped.windowedBy(windows).aggregate(initializer, merger, options)
       const sessions = grouped.windowedBy(windows).emitStrategy(strategy)
       if (aggregation === 'count') return sessions.count(options)
       if (aggregation === 'reduce') return sessions.reduce(reducer, options)
@@ -239,6 +250,7 @@ class SpecBuilder {
       window.type === 'time'
         ? TimeWindows.of({ sizeMs, advanceMs: this.#ms(window.advance), graceMs })
         : SlidingWindows.of({ timeDifferenceMs: sizeMs, graceMs })
+    if (cogrouped !== null) return cogrouped.windowedBy(windows).aggregate(initializer, options)
     const windowed = grouped.windowedBy(windows).emitStrategy(strategy)
     if (aggregation === 'count') return windowed.count(options)
     if (aggregation === 'reduce') return windowed.reduce(reducer, options)
@@ -258,6 +270,8 @@ class SpecBuilder {
         return this.#stream(spec.from).toTable(this.#stored())
       case 'grouped': {
         const grouped = this.#group(spec)
+        const cogrouped = this.#cogroup(spec, grouped)
+        if (cogrouped !== null) return cogrouped.aggregate(initializer, this.#stored())
         if (spec.aggregation === 'count') return this.#asText(grouped.count(this.#stored()))
         if (spec.aggregation === 'reduce') return grouped.reduce(reducer, this.#stored())
         return grouped.aggregate(initializer, adder(spec.aggregation), this.#stored())

@@ -17,6 +17,8 @@ export interface GroupSpec {
   /** `groupBy` instead of `groupByKey`. */
   readonly rekey: boolean
   readonly aggregation: Aggregation
+  /** Cogroups `from` with this stream. */
+  readonly other?: StreamSpec
 }
 
 export type StreamOperator =
