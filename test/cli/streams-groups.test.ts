@@ -14,7 +14,7 @@ import { runLine, runPlainLine, type ToolOutcome } from '../support/process/tool
 let k: Cluster
 
 beforeAll(async () => {
-  k = await startCluster({ brokers: 1, topics: { lines: { partitions: 2 } } })
+  k = await startCluster({ brokers: 1, dashboard: true, topics: { lines: { partitions: 2 } } })
   await k.produce(
     'lines',
     ['a', 'b', 'c'].map((value) => ({ value, partition: 0 })),
@@ -66,6 +66,11 @@ describe('a streams group', () => {
     expect(listed.out).toMatch(/live +Streams +streams/)
     expect((await k.until.groupStable('live')).members[0]!.partitions).toHaveLength(4)
     expect(await k.until.lag('live', 2)).toBe(2)
+    const detail = await fetch(new URL('api/group?id=live', k.dashboardUrl!))
+    expect(await detail.json()).toMatchObject({
+      members: [{ memberId: 'm' }],
+      offsets: { length: 4 },
+    })
 
     const monitor = new LagMonitor({ 'bootstrap.servers': k.bootstrapServers }, realPorts())
     onTestFinished(() => monitor.close())

@@ -77,6 +77,9 @@ const PROPERTIES = {
   'super.users': 'User:ANONYMOUS',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.assignment.interval.ms': '0',
+  // The member of the streams group stops its heartbeats once it has its tasks.
+  'group.streams.session.timeout.ms': '600000',
+  'group.streams.max.session.timeout.ms': '600000',
 }
 
 const runtime = await findKafka()

@@ -5,11 +5,12 @@ import { configRules } from '../../../../broker/config/config-rules.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 
 const [TOPIC, CLIENT_METRICS, GROUP] = [2, 16, 32]
-const configs = new BrokerConfigs({
+const PROPERTIES = {
   'node.id': '1',
   'process.roles': 'broker,controller',
   'controller.listener.names': 'CONTROLLER',
-})
+}
+const configs = new BrokerConfigs(PROPERTIES)
 const rules = configRules(configs.live, configs)
 
 function problemWith(type: number, values: Readonly<Record<string, string>>) {
@@ -110,6 +111,17 @@ describe('an invalid config', () => {
       errorCode: ErrorCode.INVALID_REQUEST,
       message: 'Invalid value 1 for interval.ms, interval must be between 100 and 3600000 (1 hour)',
     })
+  })
+
+  it('includes a streams session timeout that does not exceed the heartbeat interval', () => {
+    const { live } = new BrokerConfigs({
+      ...PROPERTIES,
+      'group.streams.min.session.timeout.ms': '1',
+    })
+    const values = new Map([['streams.session.timeout.ms', '5000']])
+    expect(configRules(live, configs).validate(GROUP, values)?.message).toBe(
+      'streams.session.timeout.ms must be greater than streams.heartbeat.interval.ms',
+    )
   })
 
   it('includes values that contradict each other', () => {
