@@ -8,6 +8,7 @@ import { NodeRandom } from '../../src/real/node-random.ts'
 import { PausableLifetime } from '../../src/real/pausable-lifetime.ts'
 import { ScopedClock } from '../../src/real/scoped-clock.ts'
 import { ScopedNetwork } from '../../src/real/scoped-network.ts'
+import { fakeTickRunner } from '../../src/real/system-timers.ts'
 import { StreamsError } from '../api/errors.ts'
 import type { TopologyPlan } from '../topology/topology-plan.ts'
 import { isRecoverable } from './recovery.ts'
@@ -15,6 +16,9 @@ import type { Reporter } from './reporter.ts'
 import type { StateDirectory } from './state-directory.ts'
 import type { StreamsConfig } from './streams-config.ts'
 import type { ClientPrefix } from './streams-properties.ts'
+
+/** A test may install its fake timers after the instance has started. */
+const FAKE_TICK_CHECK_MS = 1000
 
 /**
  * What the parts of a started instance share. They do their I/O in the background, and pass the
@@ -48,6 +52,7 @@ export class InstanceContext {
     this.clock = this.#clock
     const random = new NodeRandom()
     this.ports = { clock: this.#clock, network: this.#network, random, events: reporter }
+    this.#runFakeTicks()
   }
 
   get isAlive(): boolean {
@@ -118,5 +123,13 @@ export class InstanceContext {
     this.#lifetime.end()
     this.#clock.end()
     this.#network.end()
+  }
+
+  /** Node's sockets depend on `process.nextTick`, which sinon fakes by default. */
+  #runFakeTicks(): void {
+    const runTicks = fakeTickRunner()
+    const delayMs = runTicks === null ? FAKE_TICK_CHECK_MS : 1
+    this.#clock.after(delayMs, 'streams.fake-ticks', () => this.#runFakeTicks())
+    if (runTicks !== null) this.#clock.after(0, 'streams.fake-ticks', runTicks)
   }
 }

@@ -1,10 +1,13 @@
 // Runs an application under fake timers, and prints its state once nothing keeps the process alive.
 // Usage: closing-script.ts BOOTSTRAP_SERVERS STATE_DIR close|kill|fail
+import { writeSync } from 'node:fs'
 import { mock } from 'node:test'
+import { install } from '@sinonjs/fake-timers'
 import { KafkaStreams, Stores, Topology } from '../../../streams/index.ts'
 
 const [bootstrapServers = '', stateDir, ending] = process.argv.slice(2)
-mock.timers.enable()
+if (ending === 'close') install()
+else mock.timers.enable()
 
 const values = Stores.keyValue('values', {})
 const topology = new Topology()
@@ -34,4 +37,4 @@ streams.on('commit', ({ offsets }) => {
   else void streams.close()
 })
 await streams.start()
-process.once('beforeExit', () => console.log(streams.state))
+process.once('beforeExit', () => writeSync(1, `${streams.state}\n`))

@@ -47,7 +47,7 @@ export interface KillWorkloadResult {
 }
 
 /** Counts the words of `<name>-lines` into `<name>-counts`. */
-export function wordCountTopology(name: string): Topology {
+function wordCountTopology(name: string): Topology {
   const builder = new StreamsBuilder()
   builder
     .stream(`${name}-lines`)

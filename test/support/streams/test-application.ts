@@ -56,7 +56,11 @@ export class TestApplication {
 
   async start(topology: Topology, options: Partial<KafkaStreamsOptions> = {}) {
     const instance = this.instance(topology, options)
-    await instance.streams.start()
+    const { streams, log } = instance
+    const starting = streams.start()
+    const { promise: stuck, reject } = Promise.withResolvers<never>()
+    const timer = setTimeout(() => reject(new Error(`Not running: ${log.join('\n')}`)), PATIENCE_MS)
+    await Promise.race([starting, stuck]).finally(() => clearTimeout(timer))
     return instance
   }
 
