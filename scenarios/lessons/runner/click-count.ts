@@ -130,7 +130,7 @@ export class ClickCount {
       .toStream()
       .peek(({ window }, count) => {
         const windowStartMs = window.startMs - this.#originMs
-        this.#emitted.push({ windowStartMs, atMs: this.elapsedMs, count: Number(count) })
+        this.#emitted.push({ windowStartMs, atMs: this.elapsedMs, count })
       })
       .map(({ key, window }, count) => [
         `${key}@${new Date(window.startMs).toISOString()}`,
