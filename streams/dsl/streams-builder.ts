@@ -31,7 +31,8 @@ export class StreamsBuilder {
     options: StreamOptions<K, V> = {},
   ): KStream<K, V> {
     const plan = this.#sources.add(topics, options as SourceOptions)
-    return new Stream(plan) as unknown as KStream<K, V>
+    const stream: unknown = new Stream(plan)
+    return stream as KStream<K, V>
   }
 
   /** Reads a topic as a table: each record updates its key, and a null value deletes it. */
@@ -40,7 +41,8 @@ export class StreamsBuilder {
     options: SourceTableOptions<K, V> = {},
   ): KTable<NonNullable<K>, NonNullable<V>> {
     const plan = addSourceTable(this.#graph, topic, options as SourceOptions)
-    return new Table(plan) as unknown as KTable<NonNullable<K>, NonNullable<V>>
+    const table: unknown = new Table(plan)
+    return table as KTable<NonNullable<K>, NonNullable<V>>
   }
 
   /** Reads all partitions of a topic into a table on every instance. */

@@ -115,7 +115,7 @@ export class DslGraph {
 export function supplierOf<V>(operator: Operator<V>): () => Processor {
   return () => ({
     init(context) {
-      this.process = operator(context as OperatorContext) as (record: AnyRecord) => void
+      this.process = operator(context as OperatorContext)
     },
     process() {},
   })

@@ -78,10 +78,12 @@ describe('a foreign-key join', () => {
   it.each(['join', 'leftJoin'] as const)('%s() equals the join of the final tables', (method) => {
     const property = fc.property(fc.array(update, { maxLength: 20 }), (updates) => {
       const { send, driver } = drive((builder) => {
-        const table = builder.table('left')
-        const join = table[method].bind(table) as typeof table.leftJoin
+        const [left, right] = [builder.table('left'), builder.table('right')]
         const extract = (value: string) => (value === 'none' ? null : value)
-        return join(builder.table('right'), extract, plus, { materialized: 'result' }).toStream()
+        const options = { materialized: 'result' }
+        return method === 'join'
+          ? left.join(right, extract, plus, options).toStream()
+          : left.leftJoin(right, extract, plus, options).toStream()
       })
       const tables = { left: new Map<string, string>(), right: new Map<string, string>() }
       for (const [topic, key, value] of updates) {

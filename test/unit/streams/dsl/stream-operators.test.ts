@@ -1,6 +1,11 @@
 import { stdout } from 'node:process'
 import { describe, expect, it, vi } from 'vitest'
-import { Serdes, Stores, StreamsBuilder } from '../../../../streams/index.ts'
+import {
+  Serdes,
+  Stores,
+  StreamsBuilder,
+  type ProcessorSupplier,
+} from '../../../../streams/index.ts'
 import { drive } from './dsl-run.ts'
 
 describe('stateless operators', () => {
@@ -126,9 +131,10 @@ describe('processors', () => {
   it('cause a repartition only with process(), and cannot change the key otherwise', () => {
     const define = (kind: 'process' | 'processValues') => (builder: StreamsBuilder) => {
       const stream = builder.stream('in')
-      const rekeyed = (stream[kind] as typeof stream.processValues).call(stream, () => ({
+      const rekey: ProcessorSupplier<string, string, string, string> = () => ({
         process: (record, context) => context.forward({ ...record, key: record.value }),
-      }))
+      })
+      const rekeyed = kind === 'process' ? stream.process(rekey) : stream.processValues(rekey)
       return rekeyed.groupByKey().count({ materialized: 'counts' }).toStream()
     }
     const free = drive(define('process'))
