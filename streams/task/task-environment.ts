@@ -36,6 +36,8 @@ export interface TaskEnvironment extends ExceptionHandlers {
   readonly cache: RecordCache | null
   /** For sources without their own extractor. Internal topics always use the record's timestamp. */
   readonly timestampExtractor?: TimestampExtractor
+  /** See `OperatorContext`. Default: 1000, as in Java. */
+  readonly emitIntervalMs?: number
   readonly repartitionTopics: ReadonlyMap<string, unknown>
   /** The interface of the global store with this name, if there is one. */
   globalStore(name: string): unknown

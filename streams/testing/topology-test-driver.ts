@@ -43,6 +43,11 @@ export interface TopologyTestDriverOptions extends ExceptionHandlers {
   readonly cacheMaxBytes?: number
   /** Keeps persistent stores in LMDB, in a temporary folder of this directory. Default: in memory. */
   readonly stateDir?: string
+  /**
+   * The least wall-clock time between two scans for closed windows and unmatched join records.
+   * Default: 0, as in Java's driver. A running application uses 1000.
+   */
+  readonly emitIntervalMs?: number
   readonly timestampExtractor?: TimestampExtractor
 }
 
@@ -51,6 +56,7 @@ const OPTIONS = [
   'initialWallClockMs',
   'cacheMaxBytes',
   'stateDir',
+  'emitIntervalMs',
   'timestampExtractor',
   'deserializationExceptionHandler',
   'processingExceptionHandler',
@@ -84,11 +90,13 @@ export class TopologyTestDriver implements Disposable {
     checkOptionNames('of TopologyTestDriver', options, OPTIONS)
     const { applicationId = 'test', cacheMaxBytes = DEFAULT_CACHE_BYTES, stateDir } = options
     checkIntegerOption('cacheMaxBytes', cacheMaxBytes, 0, Number.MAX_SAFE_INTEGER)
+    const emitIntervalMs = checkMs('emitIntervalMs', options.emitIntervalMs ?? 0)
     this.#wallMs = checkMs('initialWallClockMs', options.initialWallClockMs ?? wallClockMs())
     const plan = planTopology(graphOf(topology), applicationId)
     const environment: TaskEnvironment = {
       ...options,
       applicationId,
+      emitIntervalMs,
       cache: cacheMaxBytes === 0 ? null : new RecordCache(cacheMaxBytes),
       repartitionTopics: plan.repartitionTopics,
       globalStore: (name) => this.#globalTask.stores.get(name)?.api,
