@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { faults, startCluster } from 'kafkette'
 import { startConnector } from 'kafkette/connect/testing'
+import { KafkaStreams, Serdes, StreamsBuilder } from 'kafkette/streams'
 
 async function start(t, options) {
   const k = await startCluster({ topics: { orders: { partitions: 1 } }, ...options })
@@ -67,6 +68,29 @@ test('plugins, inline and in threads', async (t) => {
     })
     assert.match((await k.read(name, { count: 1 }))[0].value, /hello/)
   }
+})
+
+test('Streams with LMDB and MessagePack', async (t) => {
+  const k = await start(t, { topics: { orders: {}, counts: {} } })
+  const builder = new StreamsBuilder()
+  builder
+    .stream('orders')
+    .groupByKey()
+    .count({ materialized: { valueSerde: Serdes.msgpack() } })
+    .toStream()
+    .mapValues(String)
+    .to('counts')
+  const streams = new KafkaStreams(builder.build(), {
+    applicationId: 'counter',
+    bootstrapServers: k.bootstrapServers,
+    commitIntervalMs: 10,
+    stateDir: 'state',
+  })
+  await streams.start()
+  await k.produce('orders', [{ key: 'a', value: 'two books' }])
+  const [count] = await k.read('counts', { count: 1 })
+  await streams.close()
+  assert.equal(count.value, '1')
 })
 
 test('the connector test harness', async () => {
