@@ -46,7 +46,7 @@ describe('huntMutants', () => {
     const killed = await hunt(failing('R14'))
     expect(killed).toMatchObject({ ending: 'killed', seeds: 4, seed: 4, isAsExpected: true })
     expect(huntLine(killed)).toMatch(
-      /^m +killed by safe-truncation after 4 seeds \(seed 4, 0.0 s\): b1 cut/,
+      /^m +killed by safe-truncation after 4 seeds \(seed 4, \d+\.\d s\): b1 cut/,
     )
     const odd = await hunt(failing('D1'))
     expect(odd).toMatchObject({ ending: 'killed', isAsExpected: false })
