@@ -67,5 +67,6 @@ if (gc !== undefined) {
     process.stdout.write(`${JSON.stringify(process.memoryUsage())}\n`)
   })
 }
+process.once('SIGTERM', () => void streams.close())
 await streams.start()
 await streams.closed

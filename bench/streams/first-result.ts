@@ -19,7 +19,7 @@ const VARIANTS: Readonly<Record<string, Properties>> = {
   },
 }
 
-/** Launches new word count applications in turn. The first start of each is not measured. */
+/** Launches new word count applications in turn. The first start may have no code cache. */
 export async function firstResultTimes(
   bench: StreamsBench,
   applications: readonly Application[],
@@ -27,8 +27,11 @@ export async function firstResultTimes(
 ): Promise<ReadonlyMap<string, Figures>> {
   const source = await bench.createSource(wordCount())
   await bench.append(source, WORDS_PER_LINE)
-  for (const application of applications) await firstResultMs(bench, application, source, NO_CACHE)
-  const columns = applications.map((): Record<string, number> => ({}))
+  const columns: Record<string, number>[] = []
+  for (const application of applications) {
+    const elapsedMs = await firstResultMs(bench, application, source, NO_CACHE)
+    columns.push({ 'first result of the first start, ms': Math.round(elapsedMs) })
+  }
   const ratios: Record<string, number> = {}
   for (const [variant, properties] of Object.entries(VARIANTS)) {
     const times = applications.map((): number[] => [])
@@ -70,5 +73,6 @@ async function firstResultMs(
   await process.waitUntil('write a result', hasResult, { ...POLLING, intervalMs: 0 })
   const elapsedMs = performance.now() - launchedMs
   await consumer.close({ timeoutMs: 0 })
+  await process.stop('SIGTERM')
   return elapsedMs
 }

@@ -25,10 +25,14 @@ const PROGRAMS = [
 const STARTUP_CHUNKS = [
   { chunk: 'plugins', entry: 'connect/main/connector-thread' },
   { chunk: 'workers', entry: 'connect/main/task-thread' },
+  // Otherwise a Streams application would load the broker for a few shared modules.
+  { chunk: 'workers', entry: 'streams/index' },
   { chunk: 'cluster', entry: 'fixture/index' },
 ]
 /** Loaded when a test first uses its cluster, and by most commands. */
 const CLIENT_CHUNK = { chunk: 'clients', entry: 'src/client/index' }
+/** Only the modules in streams/, so that no command loads it for a module that they share. */
+const STREAMS_CHUNK = { chunk: 'streams', entry: 'streams/index' }
 /** These run before any cached chunk is loaded, so they cannot be part of one. */
 const BOOTSTRAP_CHUNKS = [
   { chunk: 'node-version', entry: 'src/real/node-version' },
@@ -40,6 +44,7 @@ const CACHED_CHUNKS = new Set([
   'cluster',
   'cluster-client',
   CLIENT_CHUNK.chunk,
+  STREAMS_CHUNK.chunk,
 ])
 const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
@@ -71,7 +76,7 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
     sourcemapExcludeSources: true,
     comments: false,
     codeSplitting: {
-      groups: [...BOOTSTRAP_CHUNKS, ...STARTUP_CHUNKS, CLIENT_CHUNK].map(
+      groups: [...BOOTSTRAP_CHUNKS, ...STARTUP_CHUNKS, CLIENT_CHUNK, STREAMS_CHUNK].map(
         ({ chunk }, index, all) => ({
           name: chunk,
           priority: all.length - index,
@@ -112,6 +117,12 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
         )
       }
       assign(CLIENT_CHUNK.chunk, staticImports(CLIENT_CHUNK.entry))
+      assign(
+        STREAMS_CHUNK.chunk,
+        [...staticImports(STREAMS_CHUNK.entry)].filter((id) =>
+          sourcePath(id).startsWith('streams/'),
+        ),
+      )
     },
   }
 }
