@@ -210,10 +210,7 @@ class SpecBuilder {
   #windowed(spec: WindowedSpec): NarrowStream {
     let table = this.#windowedTable(spec) as WindowedTable
     if (spec.emit === 'suppressed') {
-      table = table.suppress(
-        Suppressed.untilWindowCloses(),
-        this.#named(),
-      ) as unknown as WindowedTable
+      table = table.suppress(Suppressed.untilWindowCloses(), this.#named())
     } else if (spec.emit === 'rateLimited') {
       table = table.suppress(Suppressed.untilTimeLimit(this.#ms(5)), this.#named())
     }

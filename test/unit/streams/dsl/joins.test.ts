@@ -41,6 +41,17 @@ describe('a stream-stream join', () => {
     expect(second.send('r', 'z', 'R', 50)).toEqual(['a=1+null@1', 'a=2+null@1', 'b=null+R@2'])
   })
 
+  it('schedules the next scan as Java does when an unmatched record has duplicates', () => {
+    const { send } = drive((b) => b.stream('l').outerJoin(b.stream('r'), plus, NEAR))
+    send('l', 'a', 'first', 0)
+    send('r', 'b', 'R', 5)
+    send('l', 'c', 'L', 5)
+    send('l', 'c', 'M', 5)
+    send('r', 'd', 'later', 9)
+    expect(send('l', 'e', 'L', 11)).toEqual(['a=first+null@0'])
+    expect(send('l', 'f', 'L', 16)).toEqual(['b=null+R@5', 'c=L+null@5', 'c=M+null@5'])
+  })
+
   it('emits a left record with a null key at once, and reports the other null keys and values', () => {
     const { send, dropped } = drive((b) => b.stream('l').leftJoin(b.stream('r'), plus, NEAR))
     expect(send('l', null, 'L')).toEqual(['null=L+null@0'])
