@@ -27,3 +27,7 @@ export function javaHostAddress(host: string): string {
   const bytes = host.includes(':') ? ipAddressBytes(host) : null
   return (bytes === null ? null : formatIpAddress(bytes)) ?? host
 }
+
+export function isLoopbackHost(host: string): boolean {
+  return /^(?:(?:.+\.)?localhost|127(?:\.\d+){3}|\[?::1\]?)$/.test(host)
+}

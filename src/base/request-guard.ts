@@ -1,8 +1,8 @@
 // A web page can make its visitor's browser send requests to a local server. A cross-site request
 // carries the page's Origin; after DNS rebinding, the Host header carries the page's domain.
 // The guard rejects both. It is not authentication: other clients can send any headers they like.
+import { isLoopbackHost } from './ip-address.ts'
 
-const LOOPBACK = /^(?:(?:.+\.)?localhost|127(?:\.\d+){3}|\[?::1\]?)$/
 const IP_ADDRESS = /^(?:\d+(?:\.\d+){3}|\[.+\])$/
 /** Names under which container runtimes expose the host machine. */
 const CONTAINER_HOST = /^host\.(?:docker|containers|testcontainers|lima|minikube)\.internal$/
@@ -41,9 +41,9 @@ function isHostAllowed({ bindHost, allowedHosts }: RequestGuard, host: string): 
   if (allowedHosts === null) return true
   const name = HOST_HEADER.exec(host)?.[1]
   if (name === undefined) return false
-  if (LOOPBACK.test(name) || IP_ADDRESS.test(name) || CONTAINER_HOST.test(name)) return true
+  if (isLoopbackHost(name) || IP_ADDRESS.test(name) || CONTAINER_HOST.test(name)) return true
   // Containers use service names. A name without a dot cannot be registered in the public DNS.
-  if (!name.includes('.') && !LOOPBACK.test(bindHost)) return true
+  if (!name.includes('.') && !isLoopbackHost(bindHost)) return true
   return [bindHost, ...allowedHosts]
     .map((allowed) => allowed.toLowerCase())
     .some((allowed) => (allowed.startsWith('.') ? `.${name}`.endsWith(allowed) : name === allowed))
@@ -52,5 +52,5 @@ function isHostAllowed({ bindHost, allowedHosts }: RequestGuard, host: string): 
 function isOriginAllowed(guard: RequestGuard, origin: string, host: string | undefined): boolean {
   if (guard.allowedOrigins.includes('*') || guard.allowedOrigins.includes(origin)) return true
   const url = URL.parse(origin)
-  return url !== null && (LOOPBACK.test(url.hostname) || url.host === host)
+  return url !== null && (isLoopbackHost(url.hostname) || url.host === host)
 }

@@ -19,6 +19,8 @@ export interface StoreContext {
   /** Shared by all tasks of an instance. Null if caching is turned off. */
   readonly cache: RecordCache | null
   readonly current: CurrentRecord
+  /** Throws if a write would not be part of any record's commit. */
+  checkWritable(): void
   /** Writes to the changelog, if there is one. A null timestamp lets the producer set it. */
   log(
     key: Buffer,

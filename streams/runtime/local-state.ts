@@ -1,10 +1,12 @@
 import { present } from '../../src/base/assert.ts'
+import { isLoopbackHost } from '../../src/base/ip-address.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { openTaskStorage } from '../state/lmdb-storage.ts'
 import { memoryStorage, type TaskStorage } from '../state/task-storage.ts'
 import type { PlannedStore } from '../topology/topology-plan.ts'
 import type { InstanceContext } from './instance-context.ts'
 import type { PartitionReader } from './partition-reader.ts'
+import { parseAddresses } from '../../src/client/client-ports.ts'
 import type { IsolationLevel } from '../../src/client/consumer/offset-lookup.ts'
 import type { ApplicationTopics } from './topic-admin.ts'
 
@@ -64,7 +66,7 @@ export class LocalState {
     const path = context.directory.pathOf(taskId)
     const discardUncheckpointed = context.config.isExactlyOnce
     this.#context = context
-    this.#clusterKey = `cluster ${clusterId}`
+    this.#clusterKey = clusterKeyOf(clusterId, context.config.bootstrapServers)
     this.#logs = logs.filter(({ store }) => store.builder.isPersistent)
     this.#checkpointedAtMs = context.clock.monoMs()
     this.storage =
@@ -103,13 +105,21 @@ export class LocalState {
     if (!checkpointed.has(this.#clusterKey)) return 'it belongs to another cluster'
     for (const log of this.#logs) {
       const offset = checkpointed.get(keyOf(log))
-      if (offset === undefined) return `topic ${log.topic} is new or was recreated`
+      if (offset === undefined)
+        return `topic ${log.topic} is new or was recreated; if an added operator renamed the store, it starts empty`
       if (offset < log.startOffset || offset > log.endOffset) {
         return `its checkpoint is at offset ${offset}, but ${log.topic}-${log.partition} has the offsets ${log.startOffset} to ${log.endOffset}`
       }
     }
     return null
   }
+}
+
+/** The forks of a test cluster have equal cluster and topic IDs, and differ only in their ports. */
+function clusterKeyOf(clusterId: string, bootstrapServers: string): string {
+  const addresses = parseAddresses(bootstrapServers.split(','))
+  const ports = addresses.filter(({ host }) => isLoopbackHost(host)).map(({ port }) => port)
+  return ['cluster', clusterId, ...ports.sort((a, b) => a - b)].join(' ')
 }
 
 function keyOf({ topic, partition, topicId }: StoreLog): string {

@@ -58,7 +58,8 @@ export class RecordCollector {
   send(record: OutputRecord, changelog: StoreLog | undefined): void {
     if (this.#failure !== null || this.#isClosed) return
     if (this.#backlog.length === 0 && this.#trySend(record, changelog)) return
-    this.#backlog.push({ record, changelog })
+    // Another branch may still add to the record's headers.
+    this.#backlog.push({ record: { ...record, headers: [...record.headers] }, changelog })
   }
 
   /** Resolves when every record is written or skipped. */

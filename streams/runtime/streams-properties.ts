@@ -23,6 +23,7 @@ const STANDBYS = 'standby and warm-up replicas are not implemented'
 const STORES = 'set storeType on each store'
 const ASSIGNOR = 'tasks are always assigned by the built-in sticky assignor'
 const METRICS = 'read metrics() instead'
+const NO_GROUP = 'only the main consumer joins the group'
 const COMMITS = 'Streams commits offsets itself; set commitIntervalMs'
 
 /** The reason for each unsupported config, and the one value that is accepted, if there is one. */
@@ -46,6 +47,7 @@ const UNSUPPORTED: ReadonlyMap<string, readonly [reason: string, accepted?: stri
     'ensure.explicit.internal.resource.naming': ['names are not checked', 'false'],
     'errors.dead.letter.queue.topic.name': ['write failed records from an exception handler'],
     'exclude.internal.topics': ['patterns never match internal topics', 'true'],
+    'global.consumer.group.instance.id': [NO_GROUP],
     'group.id': ['the group ID is the application ID'],
     'group.protocol': ['instances use the classic group protocol', 'classic'],
     'group.remote.assignor': [ASSIGNOR],
@@ -63,6 +65,11 @@ const UNSUPPORTED: ReadonlyMap<string, readonly [reason: string, accepted?: stri
     'production.exception.handler': [`${HANDLER} productionExceptionHandler`],
     'rack.aware.assignment.strategy': [ASSIGNOR, 'none'],
     'rack.aware.assignment.tags': [ASSIGNOR],
+    'restore.consumer.group.instance.id': [NO_GROUP],
+    'restore.consumer.isolation.level': [
+      'a store must not restore aborted updates',
+      'read_committed',
+    ],
     'rocksdb.config.setter': ['persistent stores use LMDB'],
     'task.assignor.class': [ASSIGNOR],
     'task.timeout.ms': ['a running instance retries timeouts without a limit, and logs them'],
@@ -81,7 +88,7 @@ export function checkPropertyNames(properties: Properties, streamsNames: readonl
     const [prefix = '', kind] =
       Object.entries(CLIENT_KINDS).find(([each]) => name.startsWith(each)) ?? []
     const bare = name.slice(prefix.length)
-    const [reason, accepted] = UNSUPPORTED.get(bare) ?? []
+    const [reason, accepted] = UNSUPPORTED.get(name) ?? UNSUPPORTED.get(bare) ?? []
     if (value.toLowerCase() === accepted) continue
     if (reason !== undefined) {
       const problem =

@@ -8,6 +8,12 @@ import { describeValue, wrongBytes, wrongType } from './value-checks.ts'
 
 const msgpackr = lazyPackage<typeof Msgpackr>('msgpackr')
 
+type Parser<T> = (value: unknown) => T
+
+const UNCHECKED: Parser<unknown> = (value) => value
+const jsonSerdes = new WeakMap<Parser<unknown>, Serde<unknown>>()
+const msgpackSerdes = new WeakMap<Parser<unknown>, Serde<unknown>>()
+
 export interface StructuredSerdeOptions<T> {
   /**
    * Validates or converts each deserialized value, and determines `T`. It may throw, which is a
@@ -16,12 +22,12 @@ export interface StructuredSerdeOptions<T> {
   readonly parse?: (value: unknown) => T
 }
 
-function parserOf<T>(serde: string, options: StructuredSerdeOptions<T>): (value: unknown) => T {
+function parserOf<T>(serde: string, options: StructuredSerdeOptions<T>): Parser<T> {
   if (typeof options !== 'object' || options === null) {
     throw new ConfigError(`${serde} takes an options object, not ${describeValue(options)}`)
   }
   checkOptionNames(`for ${serde}`, options, ['parse'])
-  const { parse = (value) => value as T } = options
+  const { parse = UNCHECKED as Parser<T> } = options
   if (typeof parse === 'function') return parse
   throw new ConfigError(`Option "parse" must be a function, not ${describeValue(parse)}`)
 }
@@ -33,7 +39,24 @@ function isLossy(value: unknown): boolean {
 }
 
 export function jsonSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
-  const parse = parserOf('Serdes.json()', options)
+  return sharedSerde(jsonSerdes, parserOf('Serdes.json()', options), createJsonSerde)
+}
+
+export function msgpackSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
+  return sharedSerde(msgpackSerdes, parserOf('Serdes.msgpack()', options), createMsgpackSerde)
+}
+
+/** Equal options give the same serde, because the DSL compares serdes by identity. */
+function sharedSerde<T>(
+  serdes: WeakMap<Parser<unknown>, Serde<unknown>>,
+  parse: Parser<T>,
+  create: (parse: Parser<T>) => Serde<T>,
+): Serde<T> {
+  if (!serdes.has(parse)) serdes.set(parse, create(parse))
+  return serdes.get(parse) as Serde<T>
+}
+
+function createJsonSerde<T>(parse: Parser<T>): Serde<T> {
   return {
     serialize(value) {
       const text: string | undefined = isLossy(value) ? undefined : JSON.stringify(value)
@@ -54,8 +77,7 @@ export function jsonSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
   }
 }
 
-export function msgpackSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
-  const parse = parserOf('Serdes.msgpack()', options)
+function createMsgpackSerde<T>(parse: Parser<T>): Serde<T> {
   // Without msgpackr's record extension, any MessagePack library can read the data.
   const packr = new (msgpackr().Packr)({
     useRecords: false,

@@ -10,12 +10,14 @@ import { StoreStack, type StoreSpec } from './store-stack.ts'
 type Entries = Iterable<KeyValue<unknown, unknown>>
 
 class SerializingKeyValueStore implements KeyValueStore<unknown, unknown> {
+  readonly #stack: StoreStack
   readonly #bytes: ByteStore
   readonly #codec: EntryCodec
 
-  constructor({ bytes, codec }: StoreStack) {
-    this.#bytes = bytes
-    this.#codec = codec
+  constructor(stack: StoreStack) {
+    this.#stack = stack
+    this.#bytes = stack.bytes
+    this.#codec = stack.codec
   }
 
   get(key: unknown): unknown {
@@ -23,7 +25,7 @@ class SerializingKeyValueStore implements KeyValueStore<unknown, unknown> {
   }
 
   put(key: unknown, value: unknown): void {
-    this.#bytes.put(this.#codec.encodeKey(key), this.#codec.encodeValue(value))
+    this.#stack.put(this.#codec.encodeKey(key), this.#codec.encodeValue(value))
   }
 
   putIfAbsent(key: unknown, value: unknown): unknown {

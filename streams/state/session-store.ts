@@ -47,8 +47,7 @@ class SerializingSessionStore implements SessionStore<unknown, unknown> {
         `A session needs integer times with 0 <= startMs <= endMs, not ${startMs} and ${endMs}`,
       )
     }
-    const { bytes, codec } = this.#stack
-    bytes.put(this.#keyOf(key, startMs, endMs), codec.encodeValue(value))
+    this.#stack.put(this.#keyOf(key, startMs, endMs), this.#stack.codec.encodeValue(value))
   }
 
   remove(key: Windowed<unknown>): void {

@@ -1,4 +1,4 @@
-import { StreamsError } from '../api/errors.ts'
+import { RecordError, StreamsError } from '../api/errors.ts'
 import type {
   CacheListener,
   ChangelogRecord,
@@ -114,7 +114,7 @@ export class LoggedStore implements ByteStore {
 /** The layers of an open store. From the top: the cache, the changelog, retention and storage. */
 export class StoreStack {
   readonly codec: EntryCodec
-  /** The top layer. */
+  /** The top layer, for reads. */
   readonly bytes: ByteStore
   readonly logged: LoggedStore
   readonly attributes: Record<string, number>
@@ -142,6 +142,11 @@ export class StoreStack {
     this.#context = context
   }
 
+  put(key: string, value: string | null): void {
+    this.#context.checkWritable()
+    this.bytes.put(key, value)
+  }
+
   open<S>(front: StoreFront<S>): OpenStore<S> {
     const cached = this.#cached
     return {
@@ -163,19 +168,27 @@ export class StoreStack {
     if (this.#cached === null) return false
     const { codec } = this
     const { current } = this.#context
-    const { isTimestamped } = this.#spec
+    const { name, isTimestamped } = this.#spec
     this.#cached.listener = (key, newValue, oldValue) => {
       const writtenMs =
         isTimestamped && newValue !== null ? decodeInt64(newValue, 0) : current.timestampMs
-      listener({
-        key: front.decodeKey(key),
-        value: {
-          newValue: codec.decodePlainValue(newValue),
-          oldValue: codec.decodePlainValue(oldValue),
-        },
-        timestampMs: front.timestampOf?.(key) ?? writtenMs,
-        headers: current.headers,
-      })
+      let update: Parameters<CacheListener>[0]
+      try {
+        update = {
+          key: front.decodeKey(key),
+          value: {
+            newValue: codec.decodePlainValue(newValue),
+            oldValue: codec.decodePlainValue(oldValue),
+          },
+          timestampMs: front.timestampOf?.(key) ?? writtenMs,
+          headers: current.headers,
+        }
+      } catch (cause) {
+        // The bad entry is already stored, so no handler can skip the record that wrote it.
+        const action = `read back an update of store "${name}"`
+        throw new RecordError('PROCESSING', action, current.origin, cause)
+      }
+      listener(update)
     }
     return true
   }

@@ -59,18 +59,18 @@ class SerializingWindowStore implements WindowStore<unknown, unknown> {
     if (!isWindowTime(windowStartMs)) {
       throw new RangeError(`A window must start at a non-negative integer, not ${windowStartMs}`)
     }
-    const { bytes, codec, logged, attributes } = this.#stack
+    const { codec, logged, attributes } = this.#stack
     const keyBytes = codec.encodeKey(key)
     const encoded = codec.encodeValue(value)
     if (!this.#windows.retainDuplicates) {
-      return bytes.put(this.#keys.build(keyBytes, windowStartMs), encoded)
+      return this.#stack.put(this.#keys.build(keyBytes, windowStartMs), encoded)
     }
     const sequence = ((attributes['sequence'] ?? 0) + 1) & MAX_SEQUENCE
     attributes['sequence'] = sequence
     const local = keyPrefix(keyBytes) + encodeInt64(windowStartMs) + encodeInt32(sequence)
     // Duplicates cannot be deleted, but Java logs the tombstone all the same.
     if (encoded === null) logged.log(local, null)
-    else bytes.put(local, encoded)
+    else this.#stack.put(local, encoded)
   }
 
   fetch(key: unknown, fromMs: number, toMs: number, options?: ScanOptions): Entries {

@@ -107,7 +107,9 @@ export class StreamTask {
 
   /** Children are initialized first, so that a processor may forward records from `init`. */
   initialize(): void {
-    for (const processor of this.#processors.toReversed()) processor.init()
+    this.#whileActive(() => {
+      for (const processor of this.#processors.toReversed()) processor.init()
+    })
   }
 
   /**
@@ -126,16 +128,22 @@ export class StreamTask {
     current.headers = record.headers
     if (timestampMs > queue.partitionTimeMs) queue.partitionTimeMs = timestampMs
     if (timestampMs > state.streamTimeMs) state.streamTimeMs = timestampMs
-    for (const child of present(this.#childrenOfSources.get(queue.source), 'a source')) {
-      child.process(record)
+    state.isActive = true
+    try {
+      for (const child of present(this.#childrenOfSources.get(queue.source), 'a source')) {
+        child.process(record)
+      }
+      state.streamTimePunctuators.run(state.streamTimeMs)
+    } finally {
+      state.isActive = false
     }
-    state.streamTimePunctuators.run(state.streamTimeMs)
     return queue
   }
 
   /** Runs the wall-clock punctuators that are due, and returns whether there was one. */
   punctuateWallClock(): boolean {
-    return this.#state.wallClockPunctuators.run(this.#state.environment.wallMs())
+    const { wallClockPunctuators, environment } = this.#state
+    return this.#whileActive(() => wallClockPunctuators.run(environment.wallMs()))
   }
 
   /** When `punctuateWallClock` should be called next. `Infinity` if nothing is scheduled. */
@@ -145,7 +153,9 @@ export class StreamTask {
 
   /** Emits cached updates and sends all pending changelog records, as a commit requires. */
   flush(): void {
-    for (const store of this.#state.stores.values()) store.flush()
+    this.#whileActive(() => {
+      for (const store of this.#state.stores.values()) store.flush()
+    })
     this.#state.isCommitRequested = false
   }
 
@@ -160,6 +170,15 @@ export class StreamTask {
       }
     }
     if (errors.length > 0) throw errors[0]
+  }
+
+  #whileActive<T>(action: () => T): T {
+    this.#state.isActive = true
+    try {
+      return action()
+    } finally {
+      this.#state.isActive = false
+    }
   }
 
   #peek(): InputQueue | null {
@@ -193,6 +212,9 @@ export class StreamTask {
       cache: state.environment.cache,
       current: state.current,
       dropRecord: (reason) => state.dropRecord(reason),
+      checkWritable() {
+        if (state.environment.allowsDirectWrites !== true) state.checkActive('write to a store')
+      },
       log(key, value, timestampMs, headers = NO_HEADERS) {
         if (!isLogged) return
         state.send({

@@ -39,6 +39,8 @@ export interface TaskEnvironment extends ExceptionHandlers {
   /** See `OperatorContext`. Default: 1000, as in Java. */
   readonly emitIntervalMs?: number
   readonly repartitionTopics: ReadonlyMap<string, unknown>
+  /** Lets a test fill a store while no processor is running. */
+  readonly allowsDirectWrites?: boolean
   /** The interface of the global store with this name, if there is one. */
   globalStore(name: string): unknown
   wallMs(): number

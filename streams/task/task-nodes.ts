@@ -1,4 +1,5 @@
 import { present } from '../../src/base/assert.ts'
+import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption } from '../../src/base/option-checks.ts'
 import { partitionOfKey } from '../../src/wire/murmur2.ts'
@@ -63,14 +64,20 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   init(): void {
-    this.#rejectPromise(this.#processor.init?.(this))
+    try {
+      this.#rejectPromise(this.#processor.init?.(this))
+    } catch (cause) {
+      if (cause instanceof StreamsError) throw cause
+      const message = `Failed to initialize ${this.name} in task ${this.taskId}: ${messageOf(cause)}`
+      throw new StreamsError('PROCESSING', message, { cause })
+    }
     this.#isInitialized = true
   }
 
   close(): void {
     if (!this.#isInitialized) return
     this.#isInitialized = false
-    this.#processor.close?.()
+    this.#rejectPromise(this.#processor.close?.())
   }
 
   process(record: AnyRecord): void {
@@ -83,6 +90,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   forward(record: AnyRecord, childName?: string): void {
+    this.#task.checkActive('forward a record')
     const { current, children } = this
     const { timestampMs, headers } = current
     if (record.timestampMs !== timestampMs) checkTimestamp(record.timestampMs)

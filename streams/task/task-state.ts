@@ -1,3 +1,4 @@
+import { TopologyError } from '../api/errors.ts'
 import { NO_HEADERS, describeOrigin, type CurrentRecord } from '../api/record.ts'
 import type { OpenStore } from '../api/store-builder.ts'
 import { PunctuationQueue } from './punctuation-queue.ts'
@@ -17,6 +18,8 @@ export class TaskState {
   readonly wallClockPunctuators = new PunctuationQueue()
   streamTimeMs = -1
   isCommitRequested = false
+  /** Whether the task is calling its processors. */
+  isActive = false
 
   constructor(
     id: string,
@@ -30,6 +33,14 @@ export class TaskState {
     this.send = send
   }
 
+  /** What a timer or a promise does later would belong to no commit, and could be lost. */
+  checkActive(action: string): void {
+    if (this.isActive) return
+    throw new TopologyError(
+      `Task ${this.id} can ${action} only during init(), process() or a punctuator, not from a timer or a promise`,
+    )
+  }
+
   dropRecord(reason: string, subject?: string): void {
     const { origin } = this.current
     const record =
@@ -38,9 +49,10 @@ export class TaskState {
         : { topic: origin.topic, partition: origin.partition, offset: origin.offset }
     const what =
       record === null ? 'a record from a punctuator' : `the record ${describeOrigin(record)}`
+    const at = record === null ? '' : ` at ${what}`
     this.environment.onSkipped({
       record,
-      message: `Dropped ${subject === undefined ? what : `${subject} at ${what}`} because ${reason}`,
+      message: `Dropped ${subject === undefined ? what : subject + at} because ${reason}`,
       error: null,
     })
   }

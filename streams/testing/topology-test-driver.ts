@@ -99,6 +99,7 @@ export class TopologyTestDriver implements Disposable {
       emitIntervalMs,
       cache: cacheMaxBytes === 0 ? null : new RecordCache(cacheMaxBytes),
       repartitionTopics: plan.repartitionTopics,
+      allowsDirectWrites: true,
       globalStore: (name) => this.#globalTask.stores.get(name)?.api,
       wallMs: () => this.#wallMs,
       onSkipped: (skipped) => void this.skippedRecords.push(skipped),

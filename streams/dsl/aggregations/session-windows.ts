@@ -8,6 +8,7 @@ import type { AnyRecord } from '../graph/dsl-graph.ts'
 import { UpdateForwarder, type OldValues } from '../graph/table-output.ts'
 import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
+import { OperatorTime } from './operator-time.ts'
 
 export interface SessionTableOptions {
   readonly aggregation: Aggregation
@@ -24,12 +25,13 @@ export class SessionTable {
   readonly #store: SessionStore<unknown, unknown>
   readonly #forwarder: UpdateForwarder | null = null
   readonly #finalResults: FinalResults | null = null
-  #streamTimeMs = -1
+  readonly #time: OperatorTime
 
   constructor(context: OperatorContext, options: SessionTableOptions) {
     const { storeName } = options
     this.#context = context
     this.#options = options
+    this.#time = new OperatorTime(context, storeName)
     this.#store = context.getStateStore(storeName)
     if (options.emitsOnClose) {
       this.#finalResults = new FinalResults(context, storeName, {
@@ -51,8 +53,8 @@ export class SessionTable {
     const { inactivityGapMs: gapMs, graceMs } = this.#options.windows
     const { initial, add } = this.#options.aggregation
     const merge = present(this.#options.aggregation.merge, 'the session merger')
-    this.#streamTimeMs = Math.max(this.#streamTimeMs, timestampMs)
-    const closeTimeMs = this.#streamTimeMs - graceMs - gapMs
+    this.#time.advance(timestampMs)
+    const closeTimeMs = this.#time.nowMs - graceMs - gapMs
     const sessions = [...this.#store.findSessions(key, timestampMs - gapMs, timestampMs + gapMs)]
     let startMs = timestampMs
     let endMs = timestampMs
@@ -62,7 +64,7 @@ export class SessionTable {
     }
     if (endMs < closeTimeMs) {
       this.#context.dropRecord(
-        `it is too late for the session [${startMs}, ${endMs}]: stream time is ${this.#streamTimeMs}, inactivityGapMs is ${gapMs} and graceMs is ${graceMs}`,
+        `it is too late for the session [${startMs}, ${endMs}]: stream time is ${this.#time.nowMs}, inactivityGapMs is ${gapMs} and graceMs is ${graceMs}`,
       )
     } else {
       // The callbacks run before any write, so that a record that fails leaves the store intact.

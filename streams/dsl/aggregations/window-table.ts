@@ -6,6 +6,7 @@ import type { Row } from '../graph/plans.ts'
 import { rowOrNull, UpdateForwarder, type OldValues } from '../graph/table-output.ts'
 import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
+import { OperatorTime } from './operator-time.ts'
 
 export interface WindowTableOptions {
   readonly aggregation: Aggregation
@@ -27,14 +28,14 @@ export class WindowTable {
   readonly #finalResults: FinalResults | null = null
   /** The distance from a window's start to the first time that it does not contain. */
   readonly #spanMs: number
-  /** As in Java, this is the largest timestamp that this operator has seen, not the task's. */
-  #streamTimeMs = -1
+  readonly #time: OperatorTime
 
   constructor(context: OperatorContext, options: WindowTableOptions) {
     const { storeName } = options
     this.store = context.getStateStore(storeName)
     this.#context = context
     this.#options = options
+    this.#time = new OperatorTime(context, storeName)
     this.#spanMs = options.sizeMs + (options.includesEnd ? 1 : 0)
     if (options.emitsOnClose) {
       this.#finalResults = new FinalResults(context, storeName, {
@@ -49,16 +50,16 @@ export class WindowTable {
   }
 
   advanceStreamTime(timestampMs: number): void {
-    if (timestampMs > this.#streamTimeMs) this.#streamTimeMs = timestampMs
+    this.#time.advance(timestampMs)
   }
 
   /** Reports the current record as dropped if the window has closed. */
   checkOpen(startMs: number): boolean {
     const { sizeMs, graceMs, includesEnd } = this.#options
-    if (startMs + this.#spanMs + graceMs > this.#streamTimeMs) return true
+    if (startMs + this.#spanMs + graceMs > this.#time.nowMs) return true
     const window = `[${startMs}, ${startMs + sizeMs}${includesEnd ? ']' : ')'}`
     this.#context.dropRecord(
-      `it is too late for the window ${window}: stream time is ${this.#streamTimeMs} and graceMs is ${graceMs}`,
+      `it is too late for the window ${window}: stream time is ${this.#time.nowMs} and graceMs is ${graceMs}`,
     )
     return false
   }
@@ -91,7 +92,7 @@ export class WindowTable {
   }
 
   emitClosedWindows(trigger: AnyRecord): void {
-    this.#finalResults?.emit(trigger, this.#streamTimeMs - this.#options.graceMs)
+    this.#finalResults?.emit(trigger, this.#time.nowMs - this.#options.graceMs)
   }
 
   #put(

@@ -3,6 +3,7 @@ import { TopologyError } from '../../api/errors.ts'
 import type { OperatorContext, Processor } from '../../api/processor.ts'
 import type { StreamsRecord } from '../../api/record.ts'
 import type { StoreBuilder } from '../../api/store-builder.ts'
+import { RecordCache } from '../../state/record-cache.ts'
 import { Topology } from '../../topology/topology.ts'
 
 export type AnyRecord = StreamsRecord<unknown, unknown>
@@ -35,6 +36,7 @@ export class DslGraph {
   readonly #nodes = new Set<DslNode>()
   readonly #storeNames: (readonly [processor: string, store: string])[] = []
   readonly #copartitionGroups: (readonly string[])[] = []
+  readonly #immediateStores = new Set<string>()
   #nextIndex = 0
   #topology: Topology | null = null
 
@@ -94,6 +96,11 @@ export class DslGraph {
     return sources
   }
 
+  /** Makes the caches of these stores forward each update at once. */
+  flushImmediately(storeNames: readonly string[]): void {
+    for (const name of storeNames) this.#immediateStores.add(name)
+  }
+
   build(): Topology {
     if (this.#topology !== null) return this.#topology
     const topology = new Topology()
@@ -106,6 +113,14 @@ export class DslGraph {
       node.write(topology)
     }
     for (const [name, store] of this.#storeNames) topology.graph.connectStore(name, store)
+    const { stores } = topology.graph
+    for (const [name, store] of stores) {
+      if (!this.#immediateStores.has(name)) continue
+      // Unlike no cache, an empty one still omits the tombstone of a key that does not exist.
+      const open: StoreBuilder['open'] = (context) =>
+        store.open({ ...context, cache: context.cache && new RecordCache(0) })
+      stores.set(name, { ...store, open })
+    }
     topology.graph.copartitionGroups.push(...this.#copartitionGroups)
     this.#topology = topology
     return topology

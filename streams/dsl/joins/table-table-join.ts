@@ -66,8 +66,13 @@ export function addTableTableJoin(
     ...inheritSerdes(store?.options ?? {}, inherited),
     queryableStoreName: store?.queryableStoreName ?? null,
     lookup: () => (store === null ? joinLookup(lefts, rights, join) : storeLookup(store.name)),
-    enableOldValues: () =>
-      left.enableOldValues(true) && right.enableOldValues(true) && oldValues.enable(),
+    enableOldValues() {
+      // Each side would see cached rows that the other has not forwarded yet, and so compute old
+      // values that were never emitted. A cached result takes them from its store.
+      if (store?.options.caching !== true)
+        graph.flushImmediately([...lefts.stores, ...rights.stores])
+      return left.enableOldValues(true) && right.enableOldValues(true) && oldValues.enable()
+    },
   }
 }
 

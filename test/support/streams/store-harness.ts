@@ -39,6 +39,7 @@ export class StoreHarness {
       current: this.current,
       log: (key, value, timestampMs, headers = NO_HEADERS) =>
         void this.changelog.push({ key, value, timestampMs: timestampMs ?? -1, headers }),
+      checkWritable: () => {},
       dropRecord: (reason) => void this.dropped.push(reason),
     })
   }

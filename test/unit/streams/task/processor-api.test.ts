@@ -113,6 +113,26 @@ describe('a processor', () => {
     expect(driver.producedTopicNames()).toEqual(new Set(['out']))
   })
 
+  it('cannot forward a record later', async () => {
+    let later: Promise<void> | undefined
+    const { input } = run({
+      process(record, context) {
+        later = Promise.resolve().then(() => context.forward(record))
+      },
+    })
+    input.pipeInput('x')
+    await expect(later).rejects.toThrow('can forward a record only during')
+  })
+
+  it('is named if it fails to initialize or closes asynchronously', () => {
+    const init = () => {
+      throw new Error('no license')
+    }
+    expect(() => run({ ...PASS, init })).toThrow('initialize work in task 0_0: no license')
+    const { driver } = run({ ...PASS, close: (() => Promise.resolve()) as () => void })
+    expect(() => driver.close()).toThrow('"work" returned a promise')
+  })
+
   it('is closed once', () => {
     let closings = 0
     const { driver, input } = run({ ...PASS, close: () => void (closings += 1) })

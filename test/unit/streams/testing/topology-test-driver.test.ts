@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Serdes, Topology, TopologyTestDriver } from '../../../../streams/index.ts'
+import { Serdes, StreamsBuilder, Topology, TopologyTestDriver } from '../../../../streams/index.ts'
 
 /** Copies `in` to `out` through a topic that the topology both writes and reads. */
 function copier() {
@@ -50,4 +50,13 @@ it('rejects unknown topics, stores and options', () => {
   expect(() => driver.createInputTopic('in').pipeRecord({ timestamp: 1 } as never)).toThrow(
     'did you mean "timestampMs"',
   )
+})
+
+it('keeps the serde of merged streams that each called Serdes.json()', () => {
+  const builder = new StreamsBuilder()
+  const read = (topic: string) => builder.stream(topic, { valueSerde: Serdes.json() })
+  read('a').merge(read('b')).to('out')
+  const driver = new TopologyTestDriver(builder.build())
+  driver.createInputTopic('b').pipeValueList(['"text"', '{"n":1}'])
+  expect(driver.createOutputTopic('out').readValuesToList()).toEqual(['"text"', '{"n":1}'])
 })
