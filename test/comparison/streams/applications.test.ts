@@ -1,7 +1,7 @@
 // Runs KafkaStreams on Apache Kafka, and after Java's KafkaStreams. Skipped without Java and Maven.
-// For a replicated cluster and more faults:
+// For more faults:
 //
-//   STREAMS_BROKERS=3 STREAMS_ROUNDS=5 npm run compare:streams -- -t exactly
+//   STREAMS_ROUNDS=5 npm run compare:streams -- -t exactly
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
 import type { Properties } from '../../../chaos/process/properties.ts'
@@ -21,13 +21,16 @@ import { randomRecords } from './random-run.ts'
 import { newKey, topologyFromSpec } from './topology-from-spec.ts'
 import type { InputRecord, TopologySpec } from './topology-spec.ts'
 
-const BROKERS = integerVariable('STREAMS_BROKERS', 1)
+/**
+ * One broker would be faster. But if a lone Apache Kafka 4.3.1 broker is killed while it writes a
+ * transaction's markers, it can complete the commit without the rest, and the transaction hangs.
+ */
+const BROKERS = 3
 const ROUNDS = integerVariable('STREAMS_ROUNDS', 1)
 const SESSION_TIMEOUT_MS = 2000
 const BROKER_PROPERTIES = {
   'offsets.topic.num.partitions': '3',
   'transaction.state.log.num.partitions': '3',
-  'transaction.state.log.min.isr': `${Math.min(2, BROKERS)}`,
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
   'group.min.session.timeout.ms': '1000',
   // A killed broker can register again only after its session has expired.
@@ -128,7 +131,7 @@ describe.skipIf(kafka === null)('KafkaStreams', () => {
       async () => {
         const result = await runKillWorkload({
           bootstrapServers: cluster.bootstrapServers,
-          replicationFactor: Math.min(3, BROKERS),
+          replicationFactor: BROKERS,
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           rounds: ROUNDS,
           async killBroker(round) {
