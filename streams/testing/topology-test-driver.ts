@@ -150,7 +150,7 @@ export class TopologyTestDriver implements Disposable {
       this.#deliver(topic, record)
       this.#processAll()
     })
-    this.#inputs.push(input as TestInputTopic<unknown, unknown>)
+    this.#inputs.push(input)
     return input
   }
 

@@ -43,7 +43,7 @@ export interface GlobalStoreOptions<K, V> extends Omit<Consumed<K, V>, 'offsetRe
 }
 
 const SERDES = ['keySerde', 'valueSerde']
-const OFFSET_RESETS: readonly unknown[] = ['earliest', 'latest', 'none']
+const OFFSET_RESETS: ReadonlySet<unknown> = new Set(['earliest', 'latest', 'none'])
 
 /** A graph of sources, processors and sinks. Every method throws `TopologyError` on a mistake. */
 export class Topology {
@@ -77,7 +77,7 @@ export class Topology {
       kind: 'processor',
       name,
       parents,
-      supplier: supplier as ProcessorSupplier,
+      supplier,
       stores: new Set(),
     })
     return this
@@ -154,7 +154,7 @@ export class Topology {
     isGlobal: boolean,
   ): void {
     const { offsetReset = null } = options
-    if (offsetReset !== null && !OFFSET_RESETS.includes(offsetReset)) {
+    if (offsetReset !== null && !OFFSET_RESETS.has(offsetReset)) {
       throw new TopologyError(
         `offsetReset of source "${name}" must be "earliest", "latest" or "none", not "${offsetReset}"`,
       )

@@ -129,7 +129,7 @@ describe('a processor', () => {
       throw new Error('no license')
     }
     expect(() => run({ ...PASS, init })).toThrow('initialize work in task 0_0: no license')
-    const { driver } = run({ ...PASS, close: (() => Promise.resolve()) as () => void })
+    const { driver } = run({ ...PASS, close: () => Promise.resolve() })
     expect(() => driver.close()).toThrow('"work" returned a promise')
   })
 
@@ -144,7 +144,7 @@ describe('a processor', () => {
 
   it.each<[Processor['process'], string]>([
     [(_, context) => context.getStateStore('x'), 'Store "x" is not connected to processor "work"'],
-    [(() => Promise.reject(new Error('lost'))) as () => void, 'processing must be synchronous'],
+    [() => Promise.reject(new Error('lost')), 'processing must be synchronous'],
   ])('cannot have a programming error skipped: %#', (process, message) => {
     const { input } = run({ process }, { processingExceptionHandler: () => 'continue' })
     expect(() => input.pipeInput('x')).toThrow(message)
