@@ -30,7 +30,7 @@ export function randomRun(name: string, topology: StreamSpec, seed: number): Run
   }
 }
 
-export function inputTopics(topology: StreamSpec): readonly string[] {
+function inputTopics(topology: StreamSpec): readonly string[] {
   const topics = JSON.stringify(topology).matchAll(/"topic":"(\w+)"/g)
   return [...new Set(Array.from(topics, ([, topic]) => topic!))]
 }
