@@ -23,6 +23,8 @@ const FILE_NAME = 'state.mdb'
 /** Per task. A larger buffer saves page writes, because each transaction copies what it touches. */
 const MAX_BUFFER_BYTES = 4 * 1024 * 1024
 const BUFFER_ENTRY_OVERHEAD_BYTES = 96
+/** Each write may copy a page, and LMDB never frees the page buffers of its largest transaction. */
+const MAX_TRANSACTION_WRITES = 4096
 
 /** What a store needs from the storage that owns it. */
 interface SharedFile {
@@ -234,20 +236,39 @@ class LmdbStorage implements TaskStorage, SharedFile {
 
   #commit(offsets: ReadonlyMap<string, number> | null, hasUncheckpointedWrites: boolean): void {
     const file = this.file()
-    const manifest = encodeManifest({
-      stores: this.#stores.map(({ name, layout, attributes }) => ({ name, layout, attributes })),
-      offsets: offsets && [...offsets],
-      hasUncheckpointedWrites,
-    })
-    const writes: ByteEntry<string | null>[] = [{ key: MANIFEST_KEY, value: manifest }]
+    const writes: ByteEntry<string | null>[] = []
     const deletedRanges: BoundedRange[] = []
     for (const store of this.#stores) store.addChanges(writes, deletedRanges)
     try {
-      file.commit({ writes, deletedRanges })
+      let isLast = false
+      for (let start = 0; !isLast; start += MAX_TRANSACTION_WRITES) {
+        const end = start + MAX_TRANSACTION_WRITES
+        isLast = end >= writes.length
+        // After a crash between two transactions, the file looks as it does after a spill.
+        const manifest = isLast
+          ? this.#manifest(offsets, hasUncheckpointedWrites)
+          : this.#manifest(this.#offsets, true)
+        file.commit({
+          writes: [manifest, ...writes.slice(start, end)],
+          deletedRanges: start === 0 ? deletedRanges : [],
+        })
+      }
     } catch (error) {
       throw this.#fail('write to', error)
     }
     this.#clearBuffers()
+  }
+
+  #manifest(
+    offsets: ReadonlyMap<string, number> | null,
+    hasUncheckpointedWrites: boolean,
+  ): ByteEntry {
+    const value = encodeManifest({
+      stores: this.#stores.map(({ name, layout, attributes }) => ({ name, layout, attributes })),
+      offsets: offsets && [...offsets],
+      hasUncheckpointedWrites,
+    })
+    return { key: MANIFEST_KEY, value }
   }
 
   #clearBuffers(): void {

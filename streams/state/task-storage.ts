@@ -7,7 +7,7 @@ export interface TaskStorage {
   readonly checkpointed: ReadonlyMap<string, number>
   /** Opens or creates a store. Throws `StreamsError` if it exists with another `layout`. */
   openStore(name: string, layout: string): BackingStore
-  /** Makes all writes so far durable together with `offsets`, atomically. */
+  /** Makes all writes so far durable, and then records `offsets`. */
   checkpoint(offsets: ReadonlyMap<string, number>): void
   /** Empties every store and forgets the checkpoint. Call it before the task's stores are opened. */
   wipe(): void

@@ -59,6 +59,17 @@ it('wipes writes that reached the file after the checkpoint only under exactly-o
   expect(stateOf(openTask(directory, true))).toEqual([[], []])
 })
 
+it('checkpoints more writes than fit in one transaction', () => {
+  const directory = stateDirectory()
+  const task = openTask(directory)
+  const { api } = task.open(STORE)
+  const keys = Array.from({ length: 10_000 }, (_, index) => String(index)).sort()
+  for (const key of keys) api.put(key, 'value')
+  task.storage.checkpoint(OFFSETS)
+  task.storage.close()
+  expect(stateOf(openTask(directory, true))).toEqual([[...OFFSETS], keys])
+})
+
 it.each<[string, (path: string) => void]>([
   ['garbage', (path) => writeFileSync(path, 'not a database'.repeat(1000))],
   ['truncated', (path) => truncateSync(path, 9000)],
