@@ -41,10 +41,13 @@ export interface RecordInput {
   readonly exactTimestamp?: bigint
 }
 
-export interface BatchInput {
+export interface BatchInput extends BatchFields {
   /** Must not be empty. */
   readonly records: readonly RecordInput[]
   readonly timestampMs: number
+}
+
+export interface BatchFields {
   /** Default: 0. */
   readonly baseOffset?: number
   /** Default: -1. */
@@ -78,31 +81,50 @@ export function exactTimestampOf(record: DecodedRecord): ExactInt64 {
 
 /** Encodes a v2 batch with consecutive offsets. */
 export function writeBatch(input: BatchInput): Buffer {
-  const { records, codec = 0 } = input
-  assert(records.length > 0, 'a batch needs at least one record')
-  const baseTimestamp = records[0]?.exactTimestamp ?? records[0]?.timestampMs ?? input.timestampMs
-  const writer = new Writer()
-  let maxTimestamp = baseTimestamp
-  records.forEach((record, index) => {
-    const timestampMs = record.exactTimestamp ?? record.timestampMs ?? input.timestampMs
-    if (timestampMs > maxTimestamp) maxTimestamp = timestampMs
-    writeRecord(writer, record, subtractInt64(timestampMs, baseTimestamp), index)
-  })
-  const header = {
-    baseOffset: input.baseOffset ?? 0,
-    partitionLeaderEpoch: input.partitionLeaderEpoch ?? -1,
-    attributes: attributesOf(input, codec),
-    lastOffsetDelta: records.length - 1,
-    baseTimestamp,
-    maxTimestamp,
-    producerId: input.producerId ?? -1,
-    producerEpoch: input.producerEpoch ?? -1,
-    baseSequence: input.baseSequence ?? -1,
-    recordCount: records.length,
+  const encoder = new BatchEncoder()
+  for (const record of input.records) {
+    encoder.append(record, record.exactTimestamp ?? record.timestampMs ?? input.timestampMs)
   }
-  const body =
-    codec === 0 ? writer.toBuffers() : [compress(codec, writer.toBuffer(), input.compressionLevel)]
-  return assembleBatch(header, body)
+  return encoder.finish(input)
+}
+
+/** Encodes the records of a v2 batch as they arrive, so that their objects need not be retained. */
+export class BatchEncoder {
+  readonly #writer = new Writer()
+  #body: Buffer[] | null = null
+  #count = 0
+  #baseTimestamp: ExactInt64 = -1
+  #maxTimestamp: ExactInt64 = -1
+
+  append(record: RecordInput, timestamp: ExactInt64): void {
+    if (this.#count === 0) this.#baseTimestamp = timestamp
+    if (this.#count === 0 || timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
+    writeRecord(this.#writer, record, subtractInt64(timestamp, this.#baseTimestamp), this.#count)
+    this.#count += 1
+  }
+
+  /** Can be called again with other fields, but no record can be appended afterwards. */
+  finish(fields: BatchFields): Buffer {
+    assert(this.#count > 0, 'a batch needs at least one record')
+    const { codec = 0 } = fields
+    const header = {
+      baseOffset: fields.baseOffset ?? 0,
+      partitionLeaderEpoch: fields.partitionLeaderEpoch ?? -1,
+      attributes: attributesOf(fields, codec),
+      lastOffsetDelta: this.#count - 1,
+      baseTimestamp: this.#baseTimestamp,
+      maxTimestamp: this.#maxTimestamp,
+      producerId: fields.producerId ?? -1,
+      producerEpoch: fields.producerEpoch ?? -1,
+      baseSequence: fields.baseSequence ?? -1,
+      recordCount: this.#count,
+    }
+    const body = (this.#body ??= this.#writer.toBuffers())
+    return assembleBatch(
+      header,
+      codec === 0 ? body : [compress(codec, Buffer.concat(body), fields.compressionLevel)],
+    )
+  }
 }
 
 /**
@@ -172,7 +194,7 @@ function recordsReader(buffer: Buffer, position: number, header: BatchHeader): R
   return new Reader(decompress(header.codec, buffer.subarray(start, end)))
 }
 
-function attributesOf(input: BatchInput, codec: CodecId): number {
+function attributesOf(input: BatchFields, codec: CodecId): number {
   const transactional = input.isTransactional === true ? TRANSACTIONAL_BIT : 0
   return codec | transactional | (input.isControl === true ? CONTROL_BIT : 0)
 }

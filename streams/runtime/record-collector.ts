@@ -2,6 +2,7 @@ import { hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
 import type { ConsumerGroupMetadata } from '../../src/client/consumer/group-offsets.ts'
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
 import { Producer } from '../../src/client/producer/producer.ts'
+import type { SendDone } from '../../src/client/producer/producer-record.ts'
 import { RecordError, skipOrThrow } from '../api/errors.ts'
 import type { OutputRecord } from '../task/task-environment.ts'
 import type { TopologyPlan } from '../topology/topology-plan.ts'
@@ -12,6 +13,8 @@ import { isRecoverable } from './recovery.ts'
 /** `buffer.memory` counts only bytes, but a small record takes far more heap than bytes. */
 const MAX_PENDING_RECORDS = 20_000
 const METADATA_WARNING_MS = 2000
+
+type SentRecord = Pick<OutputRecord, 'topic' | 'storeName' | 'origin' | 'key' | 'value'>
 
 interface WaitingRecord {
   readonly record: OutputRecord
@@ -126,7 +129,18 @@ export class RecordCollector {
       return true
     }
     this.#pendingCount += 1
-    producer.produce(routed, (error, metadata) => {
+    // Only a handler needs the key and value, and retaining them slows the garbage collector.
+    const hasHandler = this.#context.config.options.productionExceptionHandler !== undefined
+    const { storeName, origin } = record
+    const sent = hasHandler
+      ? record
+      : { topic: record.topic, storeName, origin, key: null, value: null }
+    producer.produce(routed, this.#whenSent(sent, changelog))
+    return true
+  }
+
+  #whenSent(record: SentRecord, changelog: StoreLog | undefined): SendDone {
+    return (error, metadata) => {
       this.#pendingCount -= 1
       if (metadata === null) this.#onSendError(record, error)
       else {
@@ -135,8 +149,7 @@ export class RecordCollector {
       }
       if (this.#backlog.length > 0) this.#scheduleDrain()
       else if (this.#pendingCount === MAX_PENDING_RECORDS - 1) this.#context.wake()
-    })
-    return true
+    }
   }
 
   async #fetchMetadata(topic: string): Promise<void> {
@@ -183,7 +196,7 @@ export class RecordCollector {
     this.#context.wake()
   }
 
-  #onSendError(record: OutputRecord, cause: unknown): void {
+  #onSendError(record: SentRecord, cause: unknown): void {
     if (this.#failure !== null || this.#isClosed) return
     if (isRecoverable(cause)) return this.#fail(cause as Error)
     const { config, reporter } = this.#context

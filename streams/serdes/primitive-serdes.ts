@@ -1,6 +1,7 @@
 // The serdes of org.apache.kafka.common.serialization, with the same bytes. Numbers are big-endian.
 import { isInt64, readInt64, writeInt64 } from '../../src/base/int64.ts'
 import type { Serde } from '../api/serde.ts'
+import { decodeShortAscii } from '../state/byte-strings.ts'
 import { describeValue, wrongBytes, wrongType } from './value-checks.ts'
 
 const UUID_PATTERN = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
@@ -52,7 +53,7 @@ export const STRING_SERDE: Serde<string> = {
     if (typeof value === 'string') return Buffer.from(value)
     throw wrongType('Serdes.string(), the default serde,', 'a string', value)
   },
-  deserialize: (bytes) => bytes.toString(),
+  deserialize: (bytes) => decodeShortAscii(bytes) ?? bytes.toString(),
 }
 
 export const LONG_SERDE: Serde<number> = {

@@ -3,6 +3,7 @@
 // batch alive as a Buffer slice would.
 
 export const INT64_BYTES = 8
+const MAX_SHORT_BYTES = 16
 
 /** Reusable argument lists for `String.fromCharCode`, by length. */
 const CODE_LISTS = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => 0))
@@ -17,6 +18,18 @@ export function concatBytes(first: string, second: string): string {
   let end = 0
   for (let index = 0; index < first.length; index += 1) codes[end++] = first.charCodeAt(index)
   for (let index = 0; index < second.length; index += 1) codes[end++] = second.charCodeAt(index)
+  return String.fromCharCode(...codes)
+}
+
+/** Faster than a native call. Returns null if `bytes` is long or is not ASCII. */
+export function decodeShortAscii(bytes: Buffer): string | null {
+  const codes = bytes.length <= MAX_SHORT_BYTES ? CODE_LISTS[bytes.length] : undefined
+  if (codes === undefined) return null
+  for (let index = 0; index < codes.length; index += 1) {
+    const code = bytes[index] as number
+    if (code > 127) return null
+    codes[index] = code
+  }
   return String.fromCharCode(...codes)
 }
 

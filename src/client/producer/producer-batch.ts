@@ -1,14 +1,7 @@
 import { assert } from '../../base/assert.ts'
 import type { BrokerId, Offset, ProducerId, TimestampMs } from '../../base/ids.ts'
-import { assembleBatch } from '../../wire/batch-header.ts'
-import {
-  BATCH_HEADER_BYTES,
-  readBatchHeader,
-  readRecords,
-  TRANSACTIONAL_BIT,
-  writeBatch,
-  type RecordInput,
-} from '../../wire/record-batch.ts'
+import { BatchEncoder } from '../../wire/batch-records.ts'
+import { BATCH_HEADER_BYTES, readRecords } from '../../wire/record-batch.ts'
 import type { PreparedRecord, SendDone } from './producer-record.ts'
 
 export type Codec = 0 | 1 | 2 | 3 | 4
@@ -37,8 +30,8 @@ export class ProducerBatch {
   #ordinalSpan = 1
   #callbacks: SendDone[] = []
   #timestampsMs: TimestampMs[] = []
-  /** The records, or after `serializeEarly` a batch that has no producer state yet. */
-  #content: RecordInput[] | Buffer = []
+  /** The garbage collector would spend more on waiting record objects than encoding them costs. */
+  readonly #encoder = new BatchEncoder()
   #sizeBytes = BATCH_HEADER_BYTES
   #isOpen = true
   #isDone = false
@@ -97,9 +90,9 @@ export class ProducerBatch {
 
   /** Returns false if the batch is closed, or is not empty and would exceed `limitBytes`. */
   tryAppend(record: PreparedRecord, limitBytes: number): boolean {
-    if (!this.#isOpen || !Array.isArray(this.#content)) return false
+    if (!this.#isOpen) return false
     if (this.recordCount > 0 && this.#sizeBytes + record.sizeBytes > limitBytes) return false
-    this.#content.push(record.input)
+    this.#encoder.append(record.input, record.input.timestampMs)
     this.#callbacks.push(record.done)
     this.#timestampsMs.push(record.input.timestampMs)
     this.#sizeBytes += record.sizeBytes
@@ -108,15 +101,6 @@ export class ProducerBatch {
 
   close(): void {
     this.#isOpen = false
-  }
-
-  /**
-   * Replaces the record objects with their bytes. This costs an extra copy, but the garbage
-   * collector spends far more on the objects of a batch that waits in a long queue.
-   */
-  serializeEarly(): void {
-    assert(!this.#isOpen && this.#producerState === null, 'expected a closed, unsent batch')
-    this.#content = this.#serialize()
   }
 
   /** After the state changes, the broker no longer recognizes the batch as a retry. */
@@ -154,7 +138,7 @@ export class ProducerBatch {
   split(): readonly ProducerBatch[] {
     assert(this.recordCount > 1, 'only a batch with several records can be split')
     this.#markDone()
-    const records = Array.isArray(this.#content) ? this.#content : readRecords(this.#content, 0)
+    const records = readRecords(this.#encoder.finish({}), 0)
     const middle = this.recordCount >> 1
     const bytesBefore = (index: number): number =>
       Math.floor((this.bufferedBytes * index) / this.recordCount)
@@ -164,9 +148,7 @@ export class ProducerBatch {
       const shared = { topic, partition, createdAtMs, deadlineMs, codec: this.#codec }
       const part = new ProducerBatch({ ...shared, ordinal, isTransactional: this.#isTransactional })
       part.#ordinalSpan = span
-      part.#content = records
-        .slice(from, to)
-        .map(({ key, value, headers, timestampMs }) => ({ key, value, headers, timestampMs }))
+      for (const record of records.slice(from, to)) part.#encoder.append(record, record.timestampMs)
       part.#callbacks = this.#callbacks.slice(from, to)
       part.#timestampsMs = this.#timestampsMs.slice(from, to)
       part.#sizeBytes += bytesBefore(to) - bytesBefore(from)
@@ -182,30 +164,14 @@ export class ProducerBatch {
   }
 
   #serialize(): Buffer {
-    const content = this.#content
     const state = this.#producerState
-    const producer = {
-      producerId: state?.producerId ?? -1,
-      producerEpoch: state?.epoch ?? -1,
-      baseSequence: state?.baseSequence ?? -1,
-    }
-    const isTransactional = state !== null && this.#isTransactional
-    if (Array.isArray(content)) {
-      const timestampMs = this.#timestampsMs[0] ?? 0
-      return writeBatch({
-        records: content,
-        timestampMs,
-        codec: this.#codec,
-        isTransactional,
-        ...producer,
-      })
-    }
-    if (state === null) return content
-    const header = readBatchHeader(content, 0)
-    const attributes = header.attributes | (isTransactional ? TRANSACTIONAL_BIT : 0)
-    return assembleBatch({ ...header, ...producer, attributes }, [
-      content.subarray(BATCH_HEADER_BYTES),
-    ])
+    return this.#encoder.finish({
+      codec: this.#codec,
+      isTransactional: state !== null && this.#isTransactional,
+      producerId: state?.producerId,
+      producerEpoch: state?.epoch,
+      baseSequence: state?.baseSequence,
+    })
   }
 
   #markDone(): void {

@@ -7,10 +7,6 @@ import type { PreparedRecord } from './producer-record.ts'
 
 /** A broker retains the last five batches of each producer in a partition. */
 const MAX_IDEMPOTENT_IN_FLIGHT = 5
-/** A batch behind this many others waits for several round trips. */
-const LONG_QUEUE_BATCHES = 16
-/** With fewer records in a batch, serializing it early saves less than the copy costs. */
-const MANY_RECORDS = 32
 
 export type RetryDecision = 'retry' | 'fail'
 
@@ -67,10 +63,7 @@ export class ProducerPartition {
 
   /** Closes the open batch and starts a new one with the record. */
   startBatch(record: PreparedRecord, newBatch: (ordinal: number) => ProducerBatch): void {
-    const last = this.#queue.at(-1)
-    last?.close()
-    const isLongQueue = this.#queue.length > LONG_QUEUE_BATCHES
-    if (isLongQueue && last !== undefined && last.recordCount >= MANY_RECORDS) last.serializeEarly()
+    this.#queue.at(-1)?.close()
     const batch = newBatch(this.#nextOrdinal)
     this.#nextOrdinal += 1
     const isAppended = batch.tryAppend(record, Infinity)

@@ -112,7 +112,7 @@ export class Producer {
     })
     const failure = this.#validateSend(prepared)
     if (failure === null) this.#intake.add(prepared)
-    else this.#ports.clock.after(0, 'client.refused', () => prepared.done(failure, null))
+    else this.#rejectLater(prepared, failure)
     if (this.#intake.isFull) this.#sender.wake()
   }
 
@@ -283,6 +283,11 @@ export class Producer {
         transactionalId: config.nullableString('transactional.id'),
       },
     })
+  }
+
+  /** A closure in `produce` would keep every record alive until its send completes. */
+  #rejectLater(record: PreparedRecord, failure: Error): void {
+    this.#ports.clock.after(0, 'client.refused', () => record.done(failure, null))
   }
 
   #validateSend(record: PreparedRecord): Error | null {
