@@ -24,7 +24,7 @@ export function normalizeOutput(
     const plain = inOrder(withoutTraces(withoutHelp(text), tool === 'configs'))
       .replaceAll(new RegExp(`-(?:${names.join('|')})\\b`, 'g'), '-NAME')
       .replaceAll(/,\n\t\w+\(9[34]\): UNSUPPORTED/g, '')
-      .replaceAll(/(?<=-NAME +)\S+:\d+ {2}\(\d+\)/g, 'COORDINATOR')
+      .replaceAll(/(?<=-NAME +)\S+:\d+ {1,2}\(\d+\)/g, 'COORDINATOR')
       .replaceAll(/(TopicId: )\S{22}/g, '$1ID')
       .trimEnd()
     if (tool === 'acls') return acls(plain)
