@@ -1,5 +1,5 @@
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
-import { describeOrigin, type RecordMetadata } from './record.ts'
+import { describeOrigin, positionOf, type RecordMetadata } from './record.ts'
 
 /** A failure that stops an application. The processing exception handler cannot override it. */
 export class StreamsError extends KafketteError {}
@@ -28,10 +28,7 @@ export class RecordError extends StreamsError {
   ) {
     const where = origin === null ? 'in a punctuator' : `input record ${describeOrigin(origin)}`
     super(code, `Failed to ${action} (${where}): ${messageOf(cause)}`, { cause })
-    this.record =
-      origin === null
-        ? null
-        : { topic: origin.topic, partition: origin.partition, offset: origin.offset }
+    this.record = positionOf(origin)
   }
 }
 

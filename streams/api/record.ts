@@ -57,3 +57,8 @@ export interface Change<V> {
 export function describeOrigin({ topic, partition, offset }: RecordMetadata): string {
   return `${topic}-${partition} at offset ${offset}`
 }
+
+/** Copies only the position, because an origin may be a whole record that retains a fetched batch. */
+export function positionOf(origin: RecordMetadata | null): RecordMetadata | null {
+  return origin && { topic: origin.topic, partition: origin.partition, offset: origin.offset }
+}

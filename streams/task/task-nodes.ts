@@ -13,6 +13,7 @@ import type {
 } from '../api/processor.ts'
 import {
   NO_HEADERS,
+  positionOf,
   type CurrentRecord,
   type RecordMetadata,
   type StreamsRecord,
@@ -138,9 +139,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   recordMetadata(): RecordMetadata | null {
-    const { origin } = this.current
-    if (origin === null) return null
-    return { topic: origin.topic, partition: origin.partition, offset: origin.offset }
+    return positionOf(this.current.origin)
   }
 
   currentStreamTimeMs(): number {

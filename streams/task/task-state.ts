@@ -1,5 +1,5 @@
 import { TopologyError } from '../api/errors.ts'
-import { NO_HEADERS, describeOrigin, type CurrentRecord } from '../api/record.ts'
+import { NO_HEADERS, describeOrigin, positionOf, type CurrentRecord } from '../api/record.ts'
 import type { OpenStore } from '../api/store-builder.ts'
 import { PunctuationQueue } from './punctuation-queue.ts'
 import type { OutputRecord, TaskEnvironment } from './task-environment.ts'
@@ -42,11 +42,7 @@ export class TaskState {
   }
 
   dropRecord(reason: string, subject?: string): void {
-    const { origin } = this.current
-    const record =
-      origin === null
-        ? null
-        : { topic: origin.topic, partition: origin.partition, offset: origin.offset }
+    const record = positionOf(this.current.origin)
     const what =
       record === null ? 'a record from a punctuator' : `the record ${describeOrigin(record)}`
     const at = record === null ? '' : ` at ${what}`
