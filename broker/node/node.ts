@@ -241,8 +241,10 @@ export class BrokerNode {
     this.#closeBroker((error) => {
       const finish = (): void => {
         this.#controller?.resign()
-        this.#closeMetadata(error)
-        done()
+        this.#quorum.flush((flushError) => {
+          this.#closeMetadata(error ?? flushError)
+          done()
+        })
       }
       const { raft } = this.#quorum
       if (kind === 'controlled') {
@@ -255,8 +257,8 @@ export class BrokerNode {
   }
 
   /** Writes the clean shutdown files only if every log closed cleanly and none needs recovery. */
-  #closeMetadata(brokerError: Error | null): void {
-    let failure = brokerError
+  #closeMetadata(earlierError: Error | null): void {
+    let failure = earlierError
     try {
       this.#quorum.close()
       const brokerEpoch = this.#broker?.lifecycle.brokerEpoch ?? -1

@@ -7,6 +7,7 @@ import { openMetadataLog, type MetadataLog } from '../controller/quorum/metadata
 import { Raft, type CommittedBatch, type CommittedSnapshot } from '../controller/quorum/raft.ts'
 import type { ListenerPlan } from '../config/listener-config.ts'
 import { SnapshotGenerator } from './snapshot-generator.ts'
+import { metadataSyncError } from '../controller/quorum/raft-log.ts'
 import type { SnapshotId } from '../controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { MetadataPublisher } from '../metadata/publisher.ts'
@@ -83,6 +84,12 @@ export class RaftManager {
     const { leaderId, highWatermark } = this.raft
     const isKnown = leaderId !== -1 && highWatermark > 0
     return isKnown && this.#publisher.image.lastOffset + 1 >= highWatermark
+  }
+
+  /** Syncs the records that `raft` left unsynced when it stopped. May call `done` synchronously. */
+  flush(done: (error: Error | null) => void): void {
+    if (this.log.isDurable) done(null)
+    else this.log.flush((code) => done(code === null ? null : metadataSyncError(code)))
   }
 
   close(): void {

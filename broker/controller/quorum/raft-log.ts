@@ -49,6 +49,7 @@ export class RaftLog {
   #highWatermark: Offset
   #durableEnd: Offset
   #isFlushing = false
+  #isStopped = false
   /** Incremented on truncation. An earlier fsync does not cover records appended afterwards. */
   #generation = 0
 
@@ -248,14 +249,14 @@ export class RaftLog {
 
   /** Starts an fsync. If one is in progress, the next starts when that one completes. */
   flush(): void {
-    if (this.#isFlushing || this.#durableEnd >= this.endOffset) return
+    if (this.#isStopped || this.#isFlushing || this.#durableEnd >= this.endOffset) return
     this.#isFlushing = true
     const target = this.endOffset
     const generation = this.#generation
     this.#log.flush((error) => {
       this.#isFlushing = false
       if (error !== null) {
-        this.#onFlushed(diskError(error))
+        this.#onFlushed(metadataSyncError(error))
         return
       }
       if (generation === this.#generation) this.#durableEnd = target
@@ -263,9 +264,14 @@ export class RaftLog {
       this.#onFlushed(null)
     })
   }
+
+  /** Starts no further fsync, so that the log's owner can close it. */
+  stop(): void {
+    this.#isStopped = true
+  }
 }
 
-function diskError(code: DiskErrorCode): DiskError {
+export function metadataSyncError(code: DiskErrorCode): DiskError {
   return new DiskError(code, 'Failed to sync the metadata log')
 }
 

@@ -503,8 +503,9 @@ export class Raft {
 
   #halt(): void {
     if (this.#phase === 'stopped') return
-    const { clock, state } = this.#context
+    const { clock, log, state } = this.#context
     this.#phase = 'stopped'
+    log.stop()
     this.#fetchServer.poll(clock.monoMs())
     if (this.#timer !== null) clock.cancel(this.#timer)
     this.#timer = null

@@ -1,4 +1,9 @@
-import { createNode, type BrokerNode, type NodeView } from '../../../broker/index.ts'
+import {
+  createNode,
+  type BrokerNode,
+  type NodeView,
+  type ShutdownKind,
+} from '../../../broker/index.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { SimNode } from '../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
@@ -107,9 +112,9 @@ export class SimCluster {
   }
 
   /** Starts a clean shutdown. `isEnded` becomes true when it completes. */
-  shutdown(id: number): { readonly isEnded: boolean } {
+  shutdown(id: number, kind: ShutdownKind = 'controlled'): { readonly isEnded: boolean } {
     const state = { isEnded: false }
-    this.#running.get(id)!.shutdown('controlled', () => (state.isEnded = true))
+    this.#running.get(id)!.shutdown(kind, () => (state.isEnded = true))
     return state
   }
 

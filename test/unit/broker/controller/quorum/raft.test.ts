@@ -375,6 +375,16 @@ describe('starting and stopping', () => {
     expect(cluster.leader).toBeNull()
   })
 
+  it('starts no further fsync after it is closed', () => {
+    const { cluster, leader } = started()
+    cluster.proposeTo(leader)
+    cluster.proposeTo(leader)
+    leader.raft.close()
+    leader.log.close()
+    cluster.world.runFor(100)
+    expect(leader.log.recoveryPoint).toBeLessThan(leader.log.logEndOffset)
+  })
+
   it('completes the shutdown of a leader even if no voter responds', () => {
     const { cluster, leader } = started()
     cluster.isolate(leader.id)
