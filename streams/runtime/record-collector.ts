@@ -33,6 +33,7 @@ export class RecordCollector {
   /** Processing cannot block, so records wait here for topic metadata or buffer space. */
   #backlog: WaitingRecord[] = []
   #pendingCount = 0
+  #isFlushingEarly = false
   #isDrainScheduled = false
   #isFetchingMetadata = false
   #isInTransaction = false
@@ -136,7 +137,18 @@ export class RecordCollector {
       ? record
       : { topic: record.topic, storeName, origin, key: null, value: null }
     producer.produce(routed, this.#whenSent(sent, changelog))
+    this.#flushIfHalfFull()
     return true
+  }
+
+  /** Batches must not linger while they use up the pending records, or processing would stall. */
+  #flushIfHalfFull(): void {
+    if (this.#pendingCount < MAX_PENDING_RECORDS / 2 || this.#isFlushingEarly) return
+    this.#isFlushingEarly = true
+    void this.#producer.flush().then(() => {
+      this.#isFlushingEarly = false
+      this.#flushIfHalfFull()
+    })
   }
 
   #whenSent(record: SentRecord, changelog: StoreLog | undefined): SendDone {
