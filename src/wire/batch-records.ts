@@ -171,19 +171,46 @@ export function rewriteBatch(
  * its decompressed copy. Throws `WireError` for invalid data, but does not check the CRC.
  */
 export function readRecords(buffer: Buffer, position: number): DecodedRecord[] {
-  const header = readBatchHeader(buffer, position)
-  const reader = recordsReader(buffer, position, header)
-  if (header.recordCount * RECORD_BYTES_MIN > reader.remaining) {
-    throw new WireError(`${header.recordCount} records cannot fit in ${reader.remaining} bytes`)
-  }
-  const baseTimestamp = exactBaseTimestamp(buffer, position)
+  const decoder = new BatchDecoder(buffer, position)
   const records: DecodedRecord[] = []
-  for (let index = 0; index < header.recordCount; index += 1) {
-    records.push(readRecord(reader, header, baseTimestamp))
-  }
-  if (reader.remaining > 0)
-    throw new WireError(`${reader.remaining} unexpected bytes after the last record`)
+  while (decoder.hasNext) records.push(decoder.next())
   return records
+}
+
+/** Like `readRecords`, one record at a time, so that a large batch's objects are short-lived. */
+export class BatchDecoder {
+  readonly header: BatchHeader
+  readonly #reader: Reader
+  readonly #baseTimestamp: ExactInt64
+  #remaining: number
+
+  constructor(buffer: Buffer, position: number, header = readBatchHeader(buffer, position)) {
+    const reader = recordsReader(buffer, position, header)
+    if (header.recordCount * RECORD_BYTES_MIN > reader.remaining) {
+      throw new WireError(`${header.recordCount} records cannot fit in ${reader.remaining} bytes`)
+    }
+    this.header = header
+    this.#reader = reader
+    this.#baseTimestamp = exactBaseTimestamp(buffer, position)
+    this.#remaining = header.recordCount
+    this.#checkEnd()
+  }
+
+  get hasNext(): boolean {
+    return this.#remaining > 0
+  }
+
+  next(): DecodedRecord {
+    const record = readRecord(this.#reader, this.header, this.#baseTimestamp)
+    this.#remaining -= 1
+    this.#checkEnd()
+    return record
+  }
+
+  #checkEnd(): void {
+    if (this.hasNext || this.#reader.remaining === 0) return
+    throw new WireError(`${this.#reader.remaining} unexpected bytes after the last record`)
+  }
 }
 
 function recordsReader(buffer: Buffer, position: number, header: BatchHeader): Reader {

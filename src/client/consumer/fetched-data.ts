@@ -1,5 +1,6 @@
 import { WireError } from '../../base/errors.ts'
 import type { LeaderEpoch, Offset } from '../../base/ids.ts'
+import { BatchDecoder } from '../../wire/batch-records.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { ControlType, controlTypeOf } from '../../wire/control-record.ts'
 import {
@@ -31,7 +32,7 @@ export interface FetchedDataOptions {
 }
 
 /**
- * The fetched records of one partition, decoded lazily by batch, like Java's CompletedFetch. Skips
+ * The fetched records of one partition, decoded on demand, like Java's CompletedFetch. Skips
  * control records and, for `read_committed`, a producer's records from the first offset of its
  * aborted transaction to the abort marker (KIP-98).
  */
@@ -40,9 +41,8 @@ export class FetchedData {
   readonly #pendingAborts: AbortedTransaction[]
   readonly #abortedProducers = new Set<number>()
   #position = 0
-  #batch: readonly DecodedRecord[] = []
-  #header: BatchHeader | null = null
-  #index = 0
+  /** Null if the current batch is skipped. */
+  #batch: BatchDecoder | null = null
   #nextOffset: Offset
   #lastEpoch: LeaderEpoch = -1
 
@@ -79,15 +79,14 @@ export class FetchedData {
   take(limit: number): readonly ConsumerRecord[] {
     const taken: ConsumerRecord[] = []
     while (taken.length < limit) {
-      const record = this.#batch[this.#index]
-      if (record === undefined || this.#header === null) {
+      const batch = this.#batch
+      if (batch === null || !batch.hasNext) {
         if (!this.#nextBatch()) break
         continue
       }
-      this.#index += 1
-      const isLast = this.#index === this.#batch.length
-      if (record.offset >= this.#nextOffset) taken.push(this.#toRecord(record, this.#header))
-      const next = isLast ? this.#header.lastOffset + 1 : record.offset + 1
+      const record = batch.next()
+      if (record.offset >= this.#nextOffset) taken.push(this.#toRecord(record, batch.header))
+      const next = (batch.hasNext ? record.offset : batch.header.lastOffset) + 1
       this.#nextOffset = Math.max(this.#nextOffset, next)
     }
     return taken
@@ -104,12 +103,12 @@ export class FetchedData {
     // Check the CRC first, so that a corrupt header is reported as CORRUPT_MESSAGE.
     this.#checkCrc()
     const header = readBatchHeader(records, this.#position)
-    this.#header = header
     this.#lastEpoch = header.partitionLeaderEpoch
-    this.#batch = this.#shouldReturn(header) ? readRecords(records, this.#position) : []
-    this.#index = 0
+    this.#batch = this.#shouldReturn(header)
+      ? new BatchDecoder(records, this.#position, header)
+      : null
     this.#position += header.sizeBytes
-    if (this.#batch.length === 0) {
+    if (this.#batch?.hasNext !== true) {
       this.#nextOffset = Math.max(this.#nextOffset, header.lastOffset + 1)
     }
     return true

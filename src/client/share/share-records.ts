@@ -61,7 +61,7 @@ export function acquiredRecords(
   return { records: acquired, problem }
 }
 
-/** Decodes the records before the first corrupt batch. */
+/** Decodes the records up to the first corrupt batch or malformed record. */
 function takeAll(data: FetchedData): {
   readonly taken: readonly ConsumerRecord[]
   readonly problem: Error | null

@@ -163,6 +163,16 @@ describe('FetchedData', () => {
     expect(dataOf([bad], { fetchOffset: 1, checksCrcs: false }).take(1)).toHaveLength(1)
   })
 
+  it('decodes a record only when it is taken, and does not advance past a malformed one', () => {
+    const bytes = batch({ at: 0, values: ['a', 'b'] })
+    // The last byte is the second record's header count.
+    bytes[bytes.length - 1] = 2
+    const data = dataOf([bytes], { checksCrcs: false })
+    expect(texts(data, 1)).toEqual(['a@0'])
+    expect(() => data.take(1)).toThrow('record headers cannot fit')
+    expect(data.nextOffset).toBe(1)
+  })
+
   it('throws on a malformed or truncated first batch', () => {
     const cut = batch({ at: 0, values: ['a'] }).subarray(0, 65)
     expect(() => dataOf([cut]).take(1)).toThrow('first batch of t-1 is truncated at 65 bytes')
