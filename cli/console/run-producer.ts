@@ -68,7 +68,8 @@ async function sendLines(
         inFlight.sends.size >= MAX_IN_FLIGHT_RECORDS ||
         inFlight.characters >= MAX_IN_FLIGHT_CHARACTERS
       ) {
-        await Promise.race(inFlight.sends)
+        // Without a flush, no send might complete until linger.ms has passed.
+        await Promise.race([producer.flush(), ...inFlight.sends])
       }
     }
     process.stdout.write(prompt)

@@ -52,6 +52,26 @@ describe('console-producer and console-consumer', () => {
     await missing.text(/^warning: partition t-1 does not exist \(the topic has 1\)/, 'stderr')
   })
 
+  it('do not wait for the linger time when too many records are unsent', async () => {
+    using folder = new ServerFolder()
+    const [file] = await folder.combined(1)
+    await using server = await startServer(file!)
+    await server.text(READY)
+    const lines = `${'x\n'.repeat(10_000)}last\n`
+    const produced = await produce(file!, lines, '--timeout', '100000', '--batch-size', '1000000')
+    expect(produced).toMatchObject({ code: 0, stderr: '' })
+    const last = await consume(
+      file!,
+      '--partition',
+      '0',
+      '--offset',
+      '10000',
+      '--max-messages',
+      '1',
+    )
+    expect(last.stdout).toBe('last\n')
+  })
+
   it('stop on Ctrl-C, print the count, and commit only printed records', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
