@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { PageData } from '../fixture/dashboard/model/page-data.ts'
+import type { PageData } from '../observer/model/page-data.ts'
 import { Badge } from './components/badge.tsx'
 import { LessonPanel } from './lessons/lesson-panel.tsx'
 import { Shell } from './shell.tsx'

@@ -1,5 +1,5 @@
 import { render, type JSX } from 'preact'
-import { NO_RUN, PAGE_DATA_ID, type PageData } from '../fixture/dashboard/model/page-data.ts'
+import { NO_RUN, PAGE_DATA_ID, type PageData } from '../observer/model/page-data.ts'
 import { LiveApp } from './live-app.tsx'
 import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'

@@ -169,8 +169,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     ...CONNECT_ENTRIES,
   ],
   // The browser shares only these files with the server.
-  dashboard: ['fixture/dashboard/model'],
-  'fixture/dashboard/model': [],
+  dashboard: ['observer/model'],
+  'observer/model': [],
   chaos: CHAOS,
   'chaos/state': [...CORE, 'broker', 'checker'],
   'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],

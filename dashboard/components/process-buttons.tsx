@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { ProcessState } from '../../fixture/dashboard/model/frame.ts'
+import type { ProcessState } from '../../observer/model/frame.ts'
 import { useDashboard } from '../state/context.ts'
 import { ActionButton } from './action-button.tsx'
 

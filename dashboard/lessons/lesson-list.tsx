@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { LessonState } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { LessonState } from '../../observer/model/lesson-state.ts'
 import { Badge } from '../components/badge.tsx'
 import { LessonButton } from './lesson-button.tsx'
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { LessonProgress } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { LessonProgress } from '../../observer/model/lesson-state.ts'
 import { Problem } from '../components/problem.tsx'
 import { linkTo } from '../state/location.ts'
 import { LessonButton } from './lesson-button.tsx'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { RoundPrompt, RoundResult } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { RoundPrompt, RoundResult } from '../../observer/model/lesson-state.ts'
 import { Form } from '../components/fields.tsx'
 
 interface QuestionProps {

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { LessonState } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { LessonState } from '../../observer/model/lesson-state.ts'
 import { request, useAction, usePolling } from '../state/requests.ts'
 
 const POLL_MS = 250

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { Features } from '../../fixture/dashboard/model/page-data.ts'
+import type { Features } from '../../observer/model/page-data.ts'
 import {
   Form,
   SelectField,

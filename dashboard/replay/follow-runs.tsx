@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { NO_RUN } from '../../fixture/dashboard/model/page-data.ts'
+import { NO_RUN } from '../../observer/model/page-data.ts'
 import { ThemeToggle } from '../components/theme-toggle.tsx'
 import { request } from '../state/requests.ts'
 

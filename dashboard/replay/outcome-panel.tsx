@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { Recording } from '../../fixture/dashboard/model/recording.ts'
+import type { Recording } from '../../observer/model/recording.ts'
 import { Badge } from '../components/badge.tsx'
 import { formatElapsed } from '../format.ts'
 

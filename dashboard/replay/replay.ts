@@ -1,7 +1,7 @@
-import { FEED_LENGTH, type FeedItem } from '../../fixture/dashboard/model/feed-item.ts'
-import { applyPatch, EMPTY_FRAME } from '../../fixture/dashboard/model/frame-patch.ts'
-import type { Frame } from '../../fixture/dashboard/model/frame.ts'
-import { FAULT_INJECTED, type Recording } from '../../fixture/dashboard/model/recording.ts'
+import { FEED_LENGTH, type FeedItem } from '../../observer/model/feed-item.ts'
+import { applyPatch, EMPTY_FRAME } from '../../observer/model/frame-patch.ts'
+import type { Frame } from '../../observer/model/frame.ts'
+import { FAULT_INJECTED, type Recording } from '../../observer/model/recording.ts'
 import type { Dashboard } from '../state/context.ts'
 import { LagHistory, type LagPoint } from '../state/lag-history.ts'
 

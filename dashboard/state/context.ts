@@ -1,8 +1,8 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { FeedItem } from '../../fixture/dashboard/model/feed-item.ts'
-import type { Frame } from '../../fixture/dashboard/model/frame.ts'
-import type { PageData } from '../../fixture/dashboard/model/page-data.ts'
+import type { FeedItem } from '../../observer/model/feed-item.ts'
+import type { Frame } from '../../observer/model/frame.ts'
+import type { PageData } from '../../observer/model/page-data.ts'
 import type { LagHistory } from './lag-history.ts'
 
 export interface Dashboard {

@@ -1,4 +1,4 @@
-import type { Frame } from '../../fixture/dashboard/model/frame.ts'
+import type { Frame } from '../../observer/model/frame.ts'
 
 const STEP_MS = 500
 /** Five minutes. */

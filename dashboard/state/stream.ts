@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
-import { FEED_LENGTH, type FeedItem } from '../../fixture/dashboard/model/feed-item.ts'
-import { applyPatch, EMPTY_FRAME } from '../../fixture/dashboard/model/frame-patch.ts'
-import type { StreamMessage } from '../../fixture/dashboard/model/page-data.ts'
+import { FEED_LENGTH, type FeedItem } from '../../observer/model/feed-item.ts'
+import { applyPatch, EMPTY_FRAME } from '../../observer/model/frame-patch.ts'
+import type { StreamMessage } from '../../observer/model/page-data.ts'
 import type { Dashboard } from './context.ts'
 import { LagHistory } from './lag-history.ts'
 

@@ -1,4 +1,4 @@
-import type { Frame, LogState, PartitionState } from '../../fixture/dashboard/model/frame.ts'
+import type { Frame, LogState, PartitionState } from '../../observer/model/frame.ts'
 
 export type Health = 'healthy' | 'under-replicated' | 'under-min-isr' | 'offline'
 

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { Payload, RecordRow } from '../../fixture/dashboard/model/responses.ts'
+import type { Payload, RecordRow } from '../../observer/model/responses.ts'
 import { Badge } from '../components/badge.tsx'
 import { Table } from '../components/table.tsx'
 import { FORMAT_NAMES, formatBytes, formatCount, formatNumber, formatTimestamp } from '../format.ts'

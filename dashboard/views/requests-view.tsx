@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { RequestPage, RequestRow } from '../../fixture/dashboard/model/responses.ts'
+import type { RequestPage, RequestRow } from '../../observer/model/responses.ts'
 import { Badge } from '../components/badge.tsx'
 import { Checkbox, SelectField, TextField, type Choice } from '../components/fields.tsx'
 import { Problem } from '../components/problem.tsx'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { PartitionState, TransactionState } from '../../fixture/dashboard/model/frame.ts'
+import type { PartitionState, TransactionState } from '../../observer/model/frame.ts'
 import { StateBadge } from '../components/badge.tsx'
 import { Table, type Column } from '../components/table.tsx'
 import { formatList, formatNumber } from '../format.ts'

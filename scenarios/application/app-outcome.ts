@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
-import type { Outcome } from '../../fixture/dashboard/model/recording.ts'
+import type { Outcome } from '../../observer/model/recording.ts'
 import { describeCheck } from '../lib/display-names.ts'
 import type { RunReport, Violation } from './report.ts'
 

@@ -1,4 +1,4 @@
-import type { FaultState } from '../../fixture/dashboard/model/frame.ts'
+import type { FaultState } from '../../observer/model/frame.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { parseDurationMs } from '../../fixture/duration.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'

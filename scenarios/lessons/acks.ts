@@ -1,4 +1,4 @@
-import type { Observation } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { Observation } from '../../observer/model/lesson-state.ts'
 import type { Fault } from '../../fixture/faults/fault.ts'
 import { trySend } from '../lib/app-client.ts'
 import type { Round } from './runner/lesson.ts'

@@ -1,4 +1,4 @@
-import type { LessonSummary } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { LessonSummary } from '../../observer/model/lesson-state.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Lesson } from './runner/lesson.ts'

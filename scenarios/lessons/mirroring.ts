@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { MirrorRow } from '../../fixture/dashboard/model/mirror-state.ts'
+import type { MirrorRow } from '../../observer/model/mirror-state.ts'
 import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
 import { present } from '../../src/base/assert.ts'
 import { trySend } from '../lib/app-client.ts'

@@ -1,4 +1,4 @@
-import type { Observation } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { Observation } from '../../observer/model/lesson-state.ts'
 import { RegistryError } from '../../registry/client/registry-types.ts'
 import { PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
 import type { Incompatibility, ParsedSchema } from '../../registry/formats/schema-format.ts'

@@ -1,4 +1,4 @@
-import type { RunFeed } from '../../fixture/dashboard/replay/run-feed.ts'
+import type { RunFeed } from '../../observer/run-feed.ts'
 import { colors } from '../../src/real/colors.ts'
 
 export interface TimelineEntry {

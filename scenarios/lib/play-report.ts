@@ -1,5 +1,5 @@
 import Table from 'cli-table3'
-import type { Outcome } from '../../fixture/dashboard/model/recording.ts'
+import type { Outcome } from '../../observer/model/recording.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { Round, Tally } from './checks.ts'
 import { describeCheck, displayName } from './display-names.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { LessonState, LessonSummary } from '../../fixture/dashboard/model/lesson-state.ts'
+import type { LessonState, LessonSummary } from '../../observer/model/lesson-state.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette } from '../support/process/cli-process.ts'

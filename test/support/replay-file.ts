@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { applyPatch, EMPTY_FRAME } from '../../fixture/dashboard/model/frame-patch.ts'
-import { PAGE_DATA_ID, type PageData } from '../../fixture/dashboard/model/page-data.ts'
-import type { Recording } from '../../fixture/dashboard/model/recording.ts'
+import { applyPatch, EMPTY_FRAME } from '../../observer/model/frame-patch.ts'
+import { PAGE_DATA_ID, type PageData } from '../../observer/model/page-data.ts'
+import type { Recording } from '../../observer/model/recording.ts'
 
 export function unpack(recording: Recording) {
   let frame = EMPTY_FRAME

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { PartitionState } from '../../../fixture/dashboard/model/frame.ts'
+import type { PartitionState } from '../../../observer/model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Checkbox, TextField } from '../../components/fields.tsx'
 import { usePage } from '../../components/pager.tsx'

@@ -1,4 +1,4 @@
-import type { LogState, ReplicaState } from '../../../fixture/dashboard/model/frame.ts'
+import type { LogState, ReplicaState } from '../../../observer/model/frame.ts'
 
 /** An axis shows at least this many offsets. */
 const MIN_SPAN = 12

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { NodeState } from '../../../fixture/dashboard/model/frame.ts'
+import type { NodeState } from '../../../observer/model/frame.ts'
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { ProcessButtons } from '../../components/process-buttons.tsx'
 import { formatCount, formatNumber } from '../../format.ts'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { PartitionState, ReplicaState } from '../../../fixture/dashboard/model/frame.ts'
+import type { PartitionState, ReplicaState } from '../../../observer/model/frame.ts'
 import { Badge } from '../../components/badge.tsx'
 import { formatNumber } from '../../format.ts'
 import { healthOf } from '../partition-totals.ts'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { ReplicaState } from '../../../fixture/dashboard/model/frame.ts'
+import type { ReplicaState } from '../../../observer/model/frame.ts'
 import { runsOf, type Axis, type Run } from './log-layout.ts'
 
 /** A longer axis is drawn as bars instead of one cell per offset. */

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
-import type { WorkerState } from '../../../fixture/dashboard/model/frame.ts'
-import type { ConnectorRow } from '../../../fixture/dashboard/model/responses.ts'
+import type { WorkerState } from '../../../observer/model/frame.ts'
+import type { ConnectorRow } from '../../../observer/model/responses.ts'
 import { StateBadge } from '../../components/badge.tsx'
 import { usePage } from '../../components/pager.tsx'
 import { Problem } from '../../components/problem.tsx'

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
-import type { GroupState } from '../../../fixture/dashboard/model/frame.ts'
-import type { LagStatusRow } from '../../../fixture/dashboard/model/responses.ts'
+import type { GroupState } from '../../../observer/model/frame.ts'
+import type { LagStatusRow } from '../../../observer/model/responses.ts'
 import { StateBadge } from '../../components/badge.tsx'
 import { Table, type Column } from '../../components/table.tsx'
 import { formatNumber } from '../../format.ts'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { MirrorSide, MirrorState } from '../../../fixture/dashboard/model/mirror-state.ts'
+import type { MirrorSide, MirrorState } from '../../../observer/model/mirror-state.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { formatCount, formatNumber } from '../../format.ts'

@@ -3,7 +3,7 @@ import type {
   MirrorRow,
   MirrorSide,
   MirrorState,
-} from '../../../fixture/dashboard/model/mirror-state.ts'
+} from '../../../observer/model/mirror-state.ts'
 import { Badge } from '../../components/badge.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { RecordPage } from '../../../fixture/dashboard/model/responses.ts'
+import type { RecordPage } from '../../../observer/model/responses.ts'
 import {
   Checkbox,
   Form,

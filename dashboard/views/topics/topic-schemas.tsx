@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { SubjectDetail } from '../../../fixture/dashboard/model/responses.ts'
+import type { SubjectDetail } from '../../../observer/model/responses.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { Table } from '../../components/table.tsx'

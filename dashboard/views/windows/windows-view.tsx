@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { WindowRun } from '../../../fixture/dashboard/model/windows-state.ts'
+import type { WindowRun } from '../../../observer/model/windows-state.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { formatCount } from '../../format.ts'

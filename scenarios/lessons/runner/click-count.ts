@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { CountedWindow, WindowRun } from '../../../fixture/dashboard/model/windows-state.ts'
+import type { CountedWindow, WindowRun } from '../../../observer/model/windows-state.ts'
 import {
   KafkaStreams,
   StreamsBuilder,

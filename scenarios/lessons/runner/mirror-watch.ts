@@ -5,7 +5,7 @@ import type {
   MirrorSide,
   MirrorState,
   RecordPlace,
-} from '../../../fixture/dashboard/model/mirror-state.ts'
+} from '../../../observer/model/mirror-state.ts'
 import type { ClusterLink } from '../../../fixture/index.ts'
 import { OffsetSpec } from '../../../src/client/index.ts'
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { axisOf, runsOf } from '../../../dashboard/views/cluster/log-layout.ts'
-import type { LogState } from '../../../fixture/dashboard/model/frame.ts'
+import type { LogState } from '../../../observer/model/frame.ts'
 
 function log(end: number, more: Partial<LogState> = {}): LogState {
   const offsets = { start: 0, end, highWatermark: end, lastStable: end }
