@@ -4,8 +4,8 @@
 // collection threads, so other load on the machine does not affect them.
 //
 //   npm run bench sim [SECONDS]
-import { runPlan } from '../chaos/run/run-plan.ts'
-import { standardPlan, type StandardClients } from '../chaos/swarm/standard-plan.ts'
+import { runPlan } from '../simulator/run/run-plan.ts'
+import { standardPlan, type StandardClients } from '../simulator/swarm/standard-plan.ts'
 
 const WARM_UP_RUNS = 80
 const SECONDS = 20

@@ -152,8 +152,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
   checker: ['src/base'],
-  'checker/plan': ['src/base'],
-  'checker/history': [],
+  'simulator/plan': ['src/base'],
+  'simulator/history': [],
   fixture: [
     'src/base',
     'src/ports',
@@ -172,8 +172,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   dashboard: ['observer/model'],
   'observer/model': [],
   chaos: CHAOS,
-  'chaos/state': [...CORE, 'broker', 'checker'],
-  'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
+  'simulator/state': [...CORE, 'broker', 'checker'],
+  'simulator/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'simulator/run'],
   scenarios: ['src', 'checker', 'fixture', 'chaos', 'streams'],
   'scenarios/lessons': [
     'src',

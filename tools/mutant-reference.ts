@@ -1,4 +1,4 @@
-import { invariantName, INVARIANTS } from '../checker/invariants.ts'
+import { invariantName, INVARIANTS } from '../simulator/invariants.ts'
 import { readHuntRecord, type RecordedKill } from '../chaos/mutants/hunt-record.ts'
 import { MUTANTS } from '../chaos/mutants/mutants.ts'
 

@@ -1,6 +1,6 @@
 import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { ProcessStage } from '../real/process-stage.ts'
 import { layOut, propertiesOf, type NodeLayout } from '../real/stage-layout.ts'
 import { ApacheKafka } from './apache-kafka.ts'

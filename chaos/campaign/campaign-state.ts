@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ConfigError } from '../../src/base/errors.ts'
-import { swarmText, type Swarm } from '../swarm/swarm-profile.ts'
+import { swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
 const FILE = 'seeds.jsonl'

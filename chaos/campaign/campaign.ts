@@ -1,5 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
-import type { Swarm } from '../swarm/swarm-profile.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import { harnessError, isFailure, type SeedOutcome } from './seed-outcome.ts'
 import type { SeedWorker } from './worker-process.ts'
 

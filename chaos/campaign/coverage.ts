@@ -1,8 +1,8 @@
-import { INVARIANTS, type InvariantId } from '../../checker/invariants.ts'
-import { FAULT_KINDS, type FaultKind } from '../../checker/plan/fault.ts'
-import type { Profile } from '../../checker/plan/plan.ts'
-import { PROBES } from '../probes/index.ts'
-import type { Probe } from '../probes/probe.ts'
+import { INVARIANTS, type InvariantId } from '../../simulator/invariants.ts'
+import { FAULT_KINDS, type FaultKind } from '../../simulator/plan/fault.ts'
+import type { Profile } from '../../simulator/plan/plan.ts'
+import { PROBES } from '../../simulator/probes/index.ts'
+import type { Probe } from '../../simulator/probes/probe.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
 export interface KindCoverage {

@@ -1,4 +1,4 @@
-import type { Swarm } from '../swarm/swarm-profile.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 
 /** Passed as a JSON argument to a process of the determinism check. */
 export type DeterminismTask = HashesTask | TraceTask

@@ -1,5 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
-import type { Swarm } from '../swarm/swarm-profile.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { DeterminismTask, SeedHash, SeedTrace } from './determinism-messages.ts'
 
 /** Processes start slowly, so long checks use large batches and short ones use small batches. */

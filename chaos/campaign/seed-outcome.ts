@@ -1,7 +1,7 @@
-import type { FaultKind } from '../../checker/plan/fault.ts'
-import type { Plan, Profile } from '../../checker/plan/plan.ts'
-import { usesPromises } from '../run/client-roles.ts'
-import type { RunResult, Verdict } from '../run/run-result.ts'
+import type { FaultKind } from '../../simulator/plan/fault.ts'
+import type { Plan, Profile } from '../../simulator/plan/plan.ts'
+import { usesPromises } from '../../simulator/run/client-roles.ts'
+import type { RunResult, Verdict } from '../../simulator/run/run-result.ts'
 
 /** How often faults of one kind took effect, and how often they did not apply. */
 export interface KindCount {

@@ -1,4 +1,4 @@
-import type { Swarm } from '../swarm/swarm-profile.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
 /** A request to a worker process. Responses arrive in request order. */

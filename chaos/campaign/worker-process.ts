@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { KafketteError } from '../../src/base/errors.ts'
-import type { Swarm } from '../swarm/swarm-profile.ts'
+import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 import type { SeedRequest } from './worker-messages.ts'
 

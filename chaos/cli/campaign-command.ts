@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { invariantLabel } from '../../checker/invariants.ts'
+import { invariantLabel } from '../../simulator/invariants.ts'
 import { present } from '../../src/base/assert.ts'
 import { MAX_FAILURES, runCampaign, type CampaignResult } from '../campaign/campaign.ts'
 import { reportLines, reportOf } from '../campaign/campaign-report.ts'
@@ -9,7 +9,7 @@ import { currentCommit } from '../campaign/current-commit.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { isFailure, type SeedOutcome } from '../campaign/seed-outcome.ts'
 import { WorkerProcess } from '../campaign/worker-process.ts'
-import { swarmFlags } from '../swarm/swarm-profile.ts'
+import { swarmFlags } from '../../simulator/swarm/swarm-profile.ts'
 import type { SimOptions } from './options.ts'
 
 /** Runs a campaign and prints its report. Returns false if it failed or is incomplete. */

@@ -1,4 +1,4 @@
-import { invariantName } from '../../checker/invariants.ts'
+import { invariantName } from '../../simulator/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { currentCommit } from '../campaign/current-commit.ts'

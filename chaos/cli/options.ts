@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander'
-import { SWARM_PROFILES, type Swarm } from '../swarm/swarm-profile.ts'
-import { SWARM_SIZES } from '../swarm/swarm-size.ts'
+import { SWARM_PROFILES, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
+import { SWARM_SIZES } from '../../simulator/swarm/swarm-size.ts'
 
 /** The options as parsed by commander. */
 export interface SimOptions extends Swarm {

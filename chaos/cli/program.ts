@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { PLANT_VARIABLE } from '../mutants/planted-process.ts'
-import type { RunObserver } from '../run/run-plan.ts'
+import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import { selectedModes, DETAILS, MODES, type SimOptions } from './options.ts'
 
 const FAILED = 1
@@ -104,7 +104,7 @@ async function runOne(
 ): Promise<number> {
   if (html === undefined) return (await command()) ? 0 : FAILED
   const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
-  const { SimRecording } = await import('../replay/sim-recording.ts')
+  const { SimRecording } = await import('../../simulator/replay/sim-recording.ts')
   const viewer = new RunViewer({ file: { path: html, option: '--html' } })
   const hasPassed = await command(new SimRecording(viewer))
   viewer.keep(

@@ -1,12 +1,12 @@
-import { invariantLabel } from '../../checker/invariants.ts'
-import { faultName } from '../../checker/plan/fault.ts'
+import { invariantLabel } from '../../simulator/invariants.ts'
+import { faultName } from '../../simulator/plan/fault.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import type { Expectation } from '../../checker/plan/plan-file.ts'
-import type { RunObserver } from '../run/run-plan.ts'
-import type { FiredFault, RunResult } from '../run/run-result.ts'
-import { sequenceDiagram, type TimedEvent } from '../story/sequence-diagram.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import type { Expectation } from '../../simulator/plan/plan-file.ts'
+import type { RunObserver } from '../../simulator/run/run-plan.ts'
+import type { FiredFault, RunResult } from '../../simulator/run/run-result.ts'
+import { sequenceDiagram, type TimedEvent } from '../../simulator/replay/sequence-diagram.ts'
 
 /** The event kinds that the timeline shows. */
 const TIMELINE_KINDS =

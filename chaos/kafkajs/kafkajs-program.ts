@@ -1,5 +1,5 @@
 import type { Consumer, ConsumerConfig, KafkaConfig } from 'kafkajs'
-import type { LifeContext } from '../workload/workload-actor.ts'
+import type { LifeContext } from '../../simulator/workload/workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 3000
 const CONNECTION_TIMEOUT_MS = 1500

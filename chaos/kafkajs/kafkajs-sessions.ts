@@ -5,8 +5,8 @@ import type {
   OffsetInTransactionOperation,
   SendOperation,
   SessionOperation,
-} from '../../checker/history/operation.ts'
-import type { LifeContext } from '../workload/workload-actor.ts'
+} from '../../simulator/history/operation.ts'
+import type { LifeContext } from '../../simulator/workload/workload-actor.ts'
 import { attempt, nameOf } from './attempt.ts'
 
 type Recorded =

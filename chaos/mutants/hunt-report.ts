@@ -1,4 +1,4 @@
-import { invariantName } from '../../checker/invariants.ts'
+import { invariantName } from '../../simulator/invariants.ts'
 import type { Hunt } from './hunt.ts'
 
 export function huntLine({ mutant, ending, seeds, seed, ...hunt }: Hunt): string {

@@ -1,5 +1,5 @@
-import type { InvariantId } from '../../checker/invariants.ts'
-import type { Profile } from '../../checker/plan/plan.ts'
+import type { InvariantId } from '../../simulator/invariants.ts'
+import type { Profile } from '../../simulator/plan/plan.ts'
 
 /** A deliberate bug, patched into one source file at load time in a dedicated process. */
 export interface Mutant {

@@ -1,6 +1,6 @@
 import { createClient } from '../../src/client/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { ProcessStage } from './process-stage.ts'
 import type { NodeAddresses, StageNode } from './stage-node.ts'
 import { realPorts } from './real-ports.ts'

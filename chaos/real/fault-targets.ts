@@ -1,5 +1,5 @@
 import { CoordinatorType } from '../../src/client/network/coordinator.ts'
-import { parseTarget, type Target } from '../../checker/plan/target.ts'
+import { parseTarget, type Target } from '../../simulator/plan/target.ts'
 import type { ClusterSnapshot, WatchedPartition } from './cluster-watch.ts'
 import { nodeNameOf } from './stage-layout.ts'
 import type { StageNode } from './stage-node.ts'

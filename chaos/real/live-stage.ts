@@ -1,5 +1,5 @@
-import type { TopicPlan } from '../../checker/plan/plan.ts'
-import type { Stage } from '../run/stage.ts'
+import type { TopicPlan } from '../../simulator/plan/plan.ts'
+import type { Stage } from '../../simulator/run/stage.ts'
 
 /** A running cluster on which plans execute in real time. */
 export interface LiveStage extends Stage {

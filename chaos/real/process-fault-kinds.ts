@@ -1,5 +1,5 @@
-import { FAULT_KINDS, type FaultKind } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import { FAULT_KINDS, type FaultKind } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 
 const SIMULATION_ONLY: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'power-cut-all',

@@ -1,5 +1,5 @@
 import type { Random } from '../../src/ports/random.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'

@@ -15,7 +15,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Random } from '../../src/ports/random.ts'
 import { NodeDisk } from '../../src/real/node-disk.ts'
 import { batchesIn, type StoredBatch } from '../../src/real/stored-batches.ts'
-import type { FaultParams } from '../../checker/plan/fault.ts'
+import type { FaultParams } from '../../simulator/plan/fault.ts'
 import type { Undo } from './link-table.ts'
 
 interface Segment {

@@ -1,6 +1,6 @@
 import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { KafketteNode } from './kafkette-node.ts'
 import { ProcessStage } from './process-stage.ts'
 import { layOut, propertiesOf } from './stage-layout.ts'

@@ -5,9 +5,9 @@ import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
-import { faultTopic, type Fault } from '../../checker/plan/fault.ts'
-import type { TopicPlan } from '../../checker/plan/plan.ts'
-import { reassignmentOf } from '../../checker/plan/reassignment.ts'
+import { faultTopic, type Fault } from '../../simulator/plan/fault.ts'
+import type { TopicPlan } from '../../simulator/plan/plan.ts'
+import { reassignmentOf } from '../../simulator/plan/reassignment.ts'
 import { realPorts } from './real-ports.ts'
 
 const TIMEOUT_MS = 5000

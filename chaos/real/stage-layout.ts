@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { rackOf } from '../../checker/plan/cluster-nodes.ts'
-import { CONSUMER_GROUP_SETTINGS } from '../../checker/plan/consumer-group-settings.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
+import { CONSUMER_GROUP_SETTINGS } from '../../simulator/plan/consumer-group-settings.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { HOST, serverProperties, type Properties } from '../process/properties.ts'
 import type { NodeAddresses } from './stage-node.ts'
 

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import * as v from 'valibot'
-import { assertValid, expected, integer, object, plainObject } from '../../checker/plan/schema.ts'
+import { assertValid, expected, integer, object, plainObject } from '../../simulator/plan/schema.ts'
 import type { RecordToProduce } from '../../fixture/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { MAX_RECORDS } from './validate.ts'

@@ -6,7 +6,7 @@ import {
   integer,
   nonEmptyString,
   object,
-} from '../../checker/plan/schema.ts'
+} from '../../simulator/plan/schema.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'

@@ -1,4 +1,4 @@
-import { smallerLists } from '../../chaos/shrink/subsets.ts'
+import { smallerLists } from '../../simulator/shrink/subsets.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import type { RunOutcome } from './app-run.ts'
 import type { Cause, ShrunkSchedule, Violation } from './report.ts'

@@ -12,8 +12,8 @@ import {
   plainObject,
   string,
   stringMap,
-} from '../../checker/plan/schema.ts'
-import { parseTarget } from '../../checker/plan/target.ts'
+} from '../../simulator/plan/schema.ts'
+import { parseTarget } from '../../simulator/plan/target.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import { checkEventFilter } from '../../fixture/watch/event-log.ts'
 import { checkFilterValues } from '../../fixture/watch/request-log.ts'

@@ -1,4 +1,4 @@
-import type { CommittedOperation } from '../../checker/history/operation.ts'
+import type { CommittedOperation } from '../../simulator/history/operation.ts'
 import type { Evidence } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'

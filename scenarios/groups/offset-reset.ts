@@ -1,5 +1,5 @@
-import type { HistoryEntry } from '../../checker/history/history.ts'
-import type { CommitOperation } from '../../checker/history/operation.ts'
+import type { HistoryEntry } from '../../simulator/history/history.ts'
+import type { CommitOperation } from '../../simulator/history/operation.ts'
 import { completedSends, type Evidence, type Mode } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'

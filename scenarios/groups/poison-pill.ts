@@ -1,4 +1,4 @@
-import { DEAD_LETTERS, isPoison } from '../../checker/plan/poison.ts'
+import { DEAD_LETTERS, isPoison } from '../../simulator/plan/poison.ts'
 import { finalValues, type Evidence } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { neverProcessed, processedBy } from '../lib/group-evidence.ts'

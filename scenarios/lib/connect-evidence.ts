@@ -2,7 +2,7 @@ import type {
   ConnectorChangeOperation,
   ConnectorStepOperation,
   TaskRunOperation,
-} from '../../checker/history/operation.ts'
+} from '../../simulator/history/operation.ts'
 import { finalValues, type Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 

@@ -1,7 +1,7 @@
 // The names of expectations, checks, metrics and negative controls are stable identifiers in
 // `verdict:` lines and JSON output. This table has clearer text for those that need it.
-import { PROBES } from '../../chaos/probes/index.ts'
-import { invariantLabel } from '../../checker/invariants.ts'
+import { PROBES } from '../../simulator/probes/index.ts'
+import { invariantLabel } from '../../simulator/invariants.ts'
 
 const DISPLAY_NAMES: Readonly<Record<string, string>> = {
   // Checks and metrics.

@@ -1,7 +1,7 @@
-import type { HistoryEntry } from '../../checker/history/history.ts'
-import type { SendOperation } from '../../checker/history/operation.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import type { FiredFault } from '../../chaos/run/run-result.ts'
+import type { HistoryEntry } from '../../simulator/history/history.ts'
+import type { SendOperation } from '../../simulator/history/operation.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import type { FiredFault } from '../../simulator/run/run-result.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 
 export const MODES = ['sim', 'real', 'kafka'] as const

@@ -28,7 +28,7 @@ export interface Condition {
   firstMs(evidence: Evidence, fromMs: number): number | null
 }
 
-/** Expects a probe from chaos/probes to be hit. Apache Kafka emits no events, so it is exempt. */
+/** Expects a probe from simulator/probes to be hit. Apache Kafka emits no events, so it is exempt. */
 export function sometimes(probe: string): Expectation {
   return {
     name: `sometimes ${probe}`,

@@ -1,4 +1,4 @@
-import type { OwnershipOperation } from '../../checker/history/operation.ts'
+import type { OwnershipOperation } from '../../simulator/history/operation.ts'
 import { completedSends, finalValues, type Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 import { listOf } from './outcome.ts'

@@ -1,5 +1,5 @@
-import type { Fault } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 
 const LARGEST_MS = 600

@@ -1,8 +1,8 @@
 import { createKafkajsFactory, type KafkajsFactory } from '../../chaos/kafkajs/kafkajs-actor.ts'
-import { usesKafkajs } from '../../checker/plan/client-names.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import type { KafkajsPlan } from '../../checker/plan/workload-plan.ts'
-import type { RunOptions } from '../../chaos/run/run-plan.ts'
+import { usesKafkajs } from '../../simulator/plan/client-names.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import type { KafkajsPlan } from '../../simulator/plan/workload-plan.ts'
+import type { RunOptions } from '../../simulator/run/run-plan.ts'
 
 /** The run options for a plan's kafkajs clients. kafkajs is loaded only if the plan has any. */
 export function kafkajsClients(plan: Plan): Pick<RunOptions, 'createKafkajs'> {

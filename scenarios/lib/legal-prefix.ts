@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '../../checker/history/history.ts'
+import type { HistoryEntry } from '../../simulator/history/history.ts'
 
 export interface Crash {
   readonly crashMs: number

@@ -4,8 +4,8 @@ import {
   type FaultName,
   type FaultParams,
   type KindOfName,
-} from '../../checker/plan/fault.ts'
-import type { ClusterPlan, TopicPlan } from '../../checker/plan/plan.ts'
+} from '../../simulator/plan/fault.ts'
+import type { ClusterPlan, TopicPlan } from '../../simulator/plan/plan.ts'
 import type {
   ConnectGroupPlan,
   GroupPlan,
@@ -13,7 +13,7 @@ import type {
   ProducerPlan,
   ReaderPlan,
   WorkloadPlan,
-} from '../../checker/plan/workload-plan.ts'
+} from '../../simulator/plan/workload-plan.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 
 export * from './targets.ts'

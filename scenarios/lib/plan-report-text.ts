@@ -1,6 +1,6 @@
 import Table from 'cli-table3'
-import { invariantName } from '../../checker/invariants.ts'
-import { faultName } from '../../checker/plan/fault.ts'
+import { invariantName } from '../../simulator/invariants.ts'
+import { faultName } from '../../simulator/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
 import { capitalize, displayName, failureLabel } from './display-names.ts'
 import type { PlanReport } from './plan-run.ts'

@@ -1,17 +1,17 @@
 import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
-import type { CheckOutcome } from '../../checker/checks/history-check.ts'
-import type { HistoryEntry } from '../../checker/history/history.ts'
-import type { InvariantId } from '../../checker/invariants.ts'
-import type { FaultKind } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import { PROBES } from '../../chaos/probes/index.ts'
+import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
+import type { HistoryEntry } from '../../simulator/history/history.ts'
+import type { InvariantId } from '../../simulator/invariants.ts'
+import type { FaultKind } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { PROBES } from '../../simulator/probes/index.ts'
 import { startExternalStage } from '../../chaos/real/external-stage.ts'
 import { outOfReach, type FaultReach } from '../../chaos/real/process-fault-kinds.ts'
 import type { ProcessStage } from '../../chaos/real/process-stage.ts'
 import { startRealStage } from '../../chaos/real/real-stage.ts'
 import { runOnStage } from '../../chaos/real/run-on-stage.ts'
-import { ProbeCounter } from '../../chaos/run/probe-counter.ts'
-import type { RunResult } from '../../chaos/run/run-result.ts'
+import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
+import type { RunResult } from '../../simulator/run/run-result.ts'
 import { startKafkaStage } from '../../chaos/apache-kafka/start-kafka-stage.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
@@ -150,7 +150,7 @@ async function runIn(
   const { mode, viewer } = choice
   if (mode === 'sim') {
     const observer =
-      viewer && new (await import('../../chaos/replay/sim-recording.ts')).SimRecording(viewer)
+      viewer && new (await import('../../simulator/replay/sim-recording.ts')).SimRecording(viewer)
     if (scenario.simPlay !== null) return scenario.simPlay(plan, onHeard, observer)
     return runAnyPlan(plan, {
       observer,

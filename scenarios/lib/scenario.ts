@@ -24,13 +24,13 @@
 //   the seed. `play`, `simPlay` and `bulk` replace the standard runner with a custom program.
 //
 // Faults and invariant codes are listed in docs/reference/faults.md and invariants.md.
-import type { InvariantId } from '../../checker/invariants.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
-import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../checker/plan/plan.ts'
-import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
-import type { RunObserver } from '../../chaos/run/run-plan.ts'
+import type { InvariantId } from '../../simulator/invariants.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
+import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../simulator/plan/plan.ts'
+import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
+import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
-import type { RunResult } from '../../chaos/run/run-result.ts'
+import type { RunResult } from '../../simulator/run/run-result.ts'
 import { assert, present } from '../../src/base/assert.ts'
 import type { Check, Round, Tally } from './checks.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'

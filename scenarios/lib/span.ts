@@ -1,4 +1,4 @@
-import type { FiredFault } from '../../chaos/run/run-result.ts'
+import type { FiredFault } from '../../simulator/run/run-result.ts'
 import { chaosBeginMs, completedSends, type CompletedSend, type Evidence } from './evidence.ts'
 
 /** An interval, in milliseconds since the start of the run. */

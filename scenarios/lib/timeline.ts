@@ -1,6 +1,6 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
-import { describeFaultEnd, describeFired } from '../../chaos/run/describe-fired.ts'
-import type { FiredFault } from '../../chaos/run/run-result.ts'
+import { describeFaultEnd, describeFired } from '../../simulator/run/describe-fired.ts'
+import type { FiredFault } from '../../simulator/run/run-result.ts'
 import { chaosBeginMs, completedSends, type Evidence } from './evidence.ts'
 
 /** The state of the partition that the timeline follows. */

@@ -1,4 +1,4 @@
-import type { CopierPlan, TransactionalPlan } from '../../checker/plan/workload-plan.ts'
+import type { CopierPlan, TransactionalPlan } from '../../simulator/plan/workload-plan.ts'
 
 /** A producer that commits transactions with one record in each of three partitions. */
 export function transactional(

@@ -1,4 +1,4 @@
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { listOf, LOSES_NOTHING } from '../lib/outcome.ts'

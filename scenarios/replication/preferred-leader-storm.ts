@@ -1,4 +1,4 @@
-import type { Fault } from '../../checker/plan/fault.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'

@@ -1,5 +1,5 @@
-import type { Plan } from '../../checker/plan/plan.ts'
-import { planOfSeed } from '../../chaos/swarm/plan-of-seed.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import { shows } from '../lib/expectation.ts'
 import { scenario } from '../lib/scenario.ts'
 

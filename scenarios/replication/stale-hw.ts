@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '../../checker/history/history.ts'
+import type { HistoryEntry } from '../../simulator/history/history.ts'
 import type { Evidence, ObservedEvent } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import {

@@ -1,5 +1,5 @@
-import type { Fault } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { CliProcess } from '../support/process/cli-process.ts'
 
 const MAIN = fileURLToPath(new URL('../../chaos/cli/main.ts', import.meta.url))
-const RUNNER = new URL('../support/chaos/fake-seed-runner.ts', import.meta.url).href
+const RUNNER = new URL('../support/simulator/fake-seed-runner.ts', import.meta.url).href
 let folder = ''
 
 beforeEach(() => {

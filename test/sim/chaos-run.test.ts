@@ -1,10 +1,10 @@
 // Complete chaos runs: common faults pass every check, the same plan produces the same trace, and
 // every kind of fault fires in a run that reaches a verdict.
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import { runPlan, runPlanAsync } from '../../chaos/run/run-plan.ts'
-import { chaosPlan } from '../support/chaos/chaos-plan.ts'
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { runPlan, runPlanAsync } from '../../simulator/run/run-plan.ts'
+import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 
 describe('a run', () => {
   it.each<[string, Plan]>([

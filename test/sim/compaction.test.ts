@@ -1,10 +1,10 @@
 // Chaos runs with tiny segments and an aggressive log cleaner. Compacted topics, including
 // __consumer_offsets, must keep their guarantees through crashes and power failures.
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../checker/plan/fault.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import { runPlan } from '../../chaos/run/run-plan.ts'
-import { chaosPlan } from '../support/chaos/chaos-plan.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { runPlan } from '../../simulator/run/run-plan.ts'
+import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 
 const EAGER = {
   'log.cleaner.backoff.ms': '150',

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { at, producers, topic } from '../../scenarios/lib/plan-builders.ts'
 import { copier, transactional } from '../../scenarios/lib/transaction-builders.ts'
 import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
-import type { Plan } from '../../checker/plan/plan.ts'
-import { validatePlan } from '../../checker/plan/validate-plan.ts'
-import { chaosPlan } from '../support/chaos/chaos-plan.ts'
+import type { Plan } from '../../simulator/plan/plan.ts'
+import { validatePlan } from '../../simulator/plan/validate-plan.ts'
+import { chaosPlan } from '../support/simulator/chaos-plan.ts'
 
 const COPIER = copier({ library: 'kafkajs', protocol: 1, everyMs: 100, abortPermille: 300 })
 const PLAN: Plan = {

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
-import { parseSchedule } from '../../checker/plan/plan-file.ts'
+import { parseSchedule } from '../../simulator/plan/plan-file.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const REGRESSIONS = fileURLToPath(new URL('../regressions', import.meta.url))

@@ -1,10 +1,10 @@
 // The chaos workload's clients behave the same over real TCP as in simulation.
 import { describe, expect, it } from 'vitest'
-import { History } from '../../checker/history/history.ts'
-import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
-import { createActors } from '../../chaos/workload/create-actors.ts'
-import { FinalReader } from '../../chaos/workload/consumer/final-reader.ts'
-import { VerificationProduce } from '../../chaos/workload/producer/verification-produce.ts'
+import { History } from '../../simulator/history/history.ts'
+import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
+import { createActors } from '../../simulator/workload/create-actors.ts'
+import { FinalReader } from '../../simulator/workload/consumer/final-reader.ts'
+import { VerificationProduce } from '../../simulator/workload/producer/verification-produce.ts'
 import { createClient } from '../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -14,7 +14,7 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { until } from '../../scenarios/lib/until.ts'
-import { historyProblems } from '../support/chaos/chaos-world.ts'
+import { historyProblems } from '../support/simulator/chaos-world.ts'
 
 const LIMIT_MS = 20_000
 const SHARED = { topic: 't', partitions: [0, 1], everyMs: 20 } as const

@@ -7,8 +7,8 @@ import {
 } from '../../../../chaos/campaign/campaign-report.ts'
 import { expectedInvariants } from '../../../../chaos/campaign/coverage.ts'
 import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
-import type { Probe } from '../../../../chaos/probes/probe.ts'
-import { outcome } from '../../../support/chaos/fake-seed-runner.ts'
+import type { Probe } from '../../../../simulator/probes/probe.ts'
+import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const PROBES: readonly Probe[] = ['data', 'groups'].map((profile) => ({
   name: `${profile}.seen`,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { CampaignState } from '../../../../chaos/campaign/campaign-state.ts'
-import { outcome } from '../../../support/chaos/fake-seed-runner.ts'
+import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const HEADER = { profile: 'data', size: 'full', commit: 'abc' } as const
 let folder = ''

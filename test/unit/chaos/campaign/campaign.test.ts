@@ -6,9 +6,9 @@ import {
   type CampaignOptions,
 } from '../../../../chaos/campaign/campaign.ts'
 import { WorkerProcess, type SeedWorker } from '../../../../chaos/campaign/worker-process.ts'
-import { outcome, runSeed } from '../../../support/chaos/fake-seed-runner.ts'
+import { outcome, runSeed } from '../../../support/simulator/fake-seed-runner.ts'
 
-const RUNNER = new URL('../../../support/chaos/fake-seed-runner.ts', import.meta.url).href
+const RUNNER = new URL('../../../support/simulator/fake-seed-runner.ts', import.meta.url).href
 
 function options(given: Partial<CampaignOptions>): CampaignOptions {
   return {

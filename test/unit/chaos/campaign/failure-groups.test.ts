@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { groupFailures, roleIn, sentenceOf } from '../../../../chaos/campaign/failure-groups.ts'
-import { outcome } from '../../../support/chaos/fake-seed-runner.ts'
+import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const lost = (seed: number, reason: string) =>
   outcome(seed, { verdict: 'fail', invariant: 'D1', reason })

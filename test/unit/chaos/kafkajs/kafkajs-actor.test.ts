@@ -5,8 +5,8 @@ import {
   createKafkajsFactory,
   type KafkajsFactory,
 } from '../../../../chaos/kafkajs/kafkajs-actor.ts'
-import { History } from '../../../../checker/history/history.ts'
-import type { KafkajsPlan } from '../../../../checker/plan/workload-plan.ts'
+import { History } from '../../../../simulator/history/history.ts'
+import type { KafkajsPlan } from '../../../../simulator/plan/workload-plan.ts'
 import { SimClient } from '../../../support/sim/sim-client.ts'
 import { SimCluster } from '../../../support/sim/sim-cluster.ts'
 import { settleFor } from '../../../support/sim/sim-promise.ts'

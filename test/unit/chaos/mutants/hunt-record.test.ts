@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { INVARIANTS } from '../../../../checker/invariants.ts'
+import { INVARIANTS } from '../../../../simulator/invariants.ts'
 import { readHuntRecord, withHunt } from '../../../../chaos/mutants/hunt-record.ts'
 import type { Hunt } from '../../../../chaos/mutants/hunt.ts'
 import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'

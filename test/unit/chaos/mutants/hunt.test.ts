@@ -5,7 +5,7 @@ import { areAllKilled, huntLine, huntSummary } from '../../../../chaos/mutants/h
 import { huntMutants, type Hunt } from '../../../../chaos/mutants/hunt.ts'
 import type { Mutant } from '../../../../chaos/mutants/mutant.ts'
 import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'
-import { outcome } from '../../../support/chaos/fake-seed-runner.ts'
+import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const mutant = { ...MUTANTS[0]!, name: 'm', invariants: ['R14'] as const, maxSeeds: 50 }
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { INVARIANTS } from '../../../../checker/invariants.ts'
+import { INVARIANTS } from '../../../../simulator/invariants.ts'
 import { plantedSource } from '../../../../chaos/mutants/mutant.ts'
 import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'
 

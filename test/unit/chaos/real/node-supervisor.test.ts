@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { NodeSupervisor } from '../../../../chaos/real/node-supervisor.ts'
-import { StageNodeStub } from '../../../support/chaos/stage-node-stub.ts'
+import { StageNodeStub } from '../../../support/simulator/stage-node-stub.ts'
 
 let failures: string[]
 let lives: NodeSupervisor

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { tornPrefix } from '../../../../scenarios/lib/legal-prefix.ts'
-import type { HistoryEntry } from '../../../../checker/history/history.ts'
+import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 
 const CRASH_MS = 100
 const POWER_CUT = { crashMs: CRASH_MS, mayLoseTail: true }

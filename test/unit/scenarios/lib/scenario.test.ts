@@ -1,9 +1,9 @@
 // Tests the building blocks of a scenario: times, plans, expectations, the timeline and seeds.
 import { describe, expect, it } from 'vitest'
-import type { HistoryEntry } from '../../../../checker/history/history.ts'
-import type { SendOperation } from '../../../../checker/history/operation.ts'
-import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
-import { PROBES } from '../../../../chaos/probes/index.ts'
+import type { HistoryEntry } from '../../../../simulator/history/history.ts'
+import type { SendOperation } from '../../../../simulator/history/operation.ts'
+import { validatePlan } from '../../../../simulator/plan/validate-plan.ts'
+import { PROBES } from '../../../../simulator/probes/index.ts'
 import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
 import type { Evidence, ObservedEvent } from '../../../../scenarios/lib/evidence.ts'
 import {

@@ -1,0 +1,160 @@
+import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
+import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
+import { createPartitionsApi } from '../../src/wire/messages/37-create-partitions.ts'
+import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
+import { alterPartitionReassignmentsApi } from '../../src/wire/messages/45-alter-partition-reassignments.ts'
+import { incrementalAlterConfigsApi } from '../../src/wire/messages/44-incremental-alter-configs.ts'
+import type { Api, Input } from '../../src/wire/schema.ts'
+import type { Address } from '../../src/ports/network.ts'
+import type { NodePorts } from '../../src/ports/ports.ts'
+import type { TopicPlan } from '../plan/plan.ts'
+import type { MovedPartition } from '../plan/reassignment.ts'
+import { ClientLink } from '../workload/client-link.ts'
+import { errorOfCode } from '../workload/outcome.ts'
+
+const REQUEST_TIMEOUT_MS = 3000
+const RETRY_MS = 100
+const TOPIC_RESOURCE = 2
+const SET = 0
+const PREFERRED = 0
+
+export type AdminDone = (error: Error | null) => void
+
+/** A callback-based admin client. Operations are not retried unless stated. */
+export class ClusterAdmin {
+  readonly #link: ClientLink
+
+  constructor(ports: NodePorts, bootstrap: readonly Address[]) {
+    this.#link = new ClientLink({
+      clientId: 'harness',
+      ports,
+      bootstrap,
+      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      topics: [],
+    })
+  }
+
+  /** Retries until the topic exists. */
+  ensureTopic(topic: TopicPlan, done: () => void): void {
+    this.createTopic(topic, (error) => {
+      if (error === null || isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return done()
+      this.#link.after(RETRY_MS, 'admin.create', () => this.ensureTopic(topic, done))
+    })
+  }
+
+  createTopic(topic: TopicPlan, done: AdminDone): void {
+    const body = {
+      topics: [
+        {
+          name: topic.name,
+          numPartitions: topic.partitions,
+          replicationFactor: topic.replicationFactor,
+          assignments: [],
+          configs: Object.entries(topic.configs).map(([name, value]) => ({ name, value })),
+        },
+      ],
+      timeoutMs: REQUEST_TIMEOUT_MS,
+      validateOnly: false,
+    }
+    this.#ask(
+      createTopicsApi,
+      () => body,
+      (response) => response.topics[0]?.errorCode,
+      done,
+    )
+  }
+
+  deleteTopic(name: string, done: AdminDone): void {
+    this.#ask(
+      deleteTopicsApi,
+      (version) => ({
+        ...(version >= 6 ? { topics: [{ name }] } : { topicNames: [name] }),
+        timeoutMs: REQUEST_TIMEOUT_MS,
+      }),
+      (response) => response.responses[0]?.errorCode,
+      done,
+    )
+  }
+
+  createPartitions(name: string, count: number, done: AdminDone): void {
+    const body = {
+      topics: [{ name, count, assignments: null }],
+      timeoutMs: REQUEST_TIMEOUT_MS,
+      validateOnly: false,
+    }
+    this.#ask(
+      createPartitionsApi,
+      () => body,
+      (response) => response.results[0]?.errorCode,
+      done,
+    )
+  }
+
+  /** Fails with the error of the first rejected partition. */
+  reassign(wanted: readonly MovedPartition[], done: AdminDone): void {
+    const topics = wanted.map(({ topic, partition, replicas }) => ({
+      name: topic,
+      partitions: [{ partitionIndex: partition, replicas: [...replicas] }],
+    }))
+    this.#ask(
+      alterPartitionReassignmentsApi,
+      () => ({ timeoutMs: REQUEST_TIMEOUT_MS, topics }),
+      ({ errorCode, responses }) =>
+        [
+          errorCode,
+          ...responses.flatMap(({ partitions }) => partitions.map((each) => each.errorCode)),
+        ].find((code) => code !== ErrorCode.NONE),
+      done,
+    )
+  }
+
+  alterTopic(topic: string, name: string, value: string, done: AdminDone): void {
+    const configs = [{ name, configOperation: SET, value }]
+    const body = {
+      resources: [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configs }],
+      validateOnly: false,
+    }
+    this.#ask(
+      incrementalAlterConfigsApi,
+      () => body,
+      (response) => response.responses[0]?.errorCode,
+      done,
+    )
+  }
+
+  electPreferred(done: AdminDone): void {
+    const body = { electionType: PREFERRED, topicPartitions: null, timeoutMs: REQUEST_TIMEOUT_MS }
+    this.#ask(
+      electLeadersApi,
+      () => body,
+      (response) => response.errorCode,
+      done,
+    )
+  }
+
+  after(delayMs: number, fn: () => void): void {
+    this.#link.after(delayMs, 'admin.later', fn)
+  }
+
+  close(): void {
+    this.#link.close()
+  }
+
+  #ask<Req, Res>(
+    api: Api<Req, Res>,
+    body: (version: number) => Input<Req>,
+    codeOf: (response: Res) => number | undefined,
+    done: AdminDone,
+  ): void {
+    const call = { api, timeoutMs: REQUEST_TIMEOUT_MS, body }
+    this.#link.request('any', 'main', call, (error, response) => {
+      if (error !== null || response === null) return done(error)
+      done(errorOfCode(codeOf(response) ?? ErrorCode.NONE))
+    })
+  }
+}
+
+function isCode(error: Error, code: number): boolean {
+  return 'errorCode' in error && error.errorCode === code
+}

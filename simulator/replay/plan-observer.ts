@@ -1,0 +1,68 @@
+import { FAULTS } from '../plan/fault.ts'
+import { ClusterObserver, type NodeSample } from '../../observer/cluster-observer.ts'
+import type { FaultState, Frame } from '../../observer/model/frame.ts'
+import type { RunFeed } from '../../observer/run-feed.ts'
+import type { NodeEvent } from '../../src/ports/events.ts'
+import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
+import type { FiredFault } from '../run/run-result.ts'
+import type { Stage } from '../run/stage.ts'
+
+/** Builds the frames and the feed of a plan's run, on any stage. */
+export class PlanObserver {
+  readonly #stage: Stage
+  readonly #feed: RunFeed
+  readonly #observer: ClusterObserver
+  readonly #nodeIds: ReadonlyMap<string, number>
+  /** Indexes into `stage.fired`. */
+  readonly #active = new Set<number>()
+  #reported = 0
+
+  /** `nodeIds` has the ID for each name of a node. */
+  constructor(stage: Stage, feed: RunFeed, nodeIds: ReadonlyMap<string, number>) {
+    this.#stage = stage
+    this.#feed = feed
+    this.#observer = new ClusterObserver(feed)
+    this.#nodeIds = nodeIds
+  }
+
+  onEvent(event: NodeEvent): void {
+    this.checkFaults()
+    // The feed uses the fixture's names. Of the clients, it shows only Connect workers.
+    const id = this.#nodeIds.get(event.node)
+    const node = id === undefined ? `connect-${event.node}` : `broker-${id}`
+    this.#observer.onEvent({ ...event, node }, this.#stage.nowMs())
+  }
+
+  /** Adds the faults that began or ended since the last check to the feed. */
+  checkFaults(): void {
+    const { fired, isHealed } = this.#stage
+    for (; this.#reported < fired.length; this.#reported += 1) {
+      const fault = fired[this.#reported] as FiredFault
+      if (fault.isIdle) this.#feed.note(fault.atMs, 'run', ['info', describeFired(fault)])
+      else this.#feed.noteFault(fault.atMs, describeFired(fault))
+      if (!fault.isIdle && FAULTS[fault.row.kind].lasts === true) this.#active.add(this.#reported)
+    }
+    const nowMs = this.#stage.nowMs()
+    for (const index of this.#active) {
+      const fault = fired[index] as FiredFault
+      const endMs = fault.atMs + (fault.row.untilMs ?? Infinity) - fault.row.atMs
+      if (nowMs < endMs && !isHealed && !fault.isIdle) continue
+      this.#active.delete(index)
+      // With real processes, a fault turns out to have no effect only after it has fired.
+      const text = fault.isIdle ? describeFired(fault) : describeFaultEnd(fault)
+      this.#feed.noteAction(Math.min(nowMs, endMs), text)
+    }
+  }
+
+  buildFrame(nodes: readonly NodeSample[]): Frame {
+    this.checkFaults()
+    const faults = [...this.#active].map((index): FaultState => ({
+      id: String(index),
+      text: describeFired(this.#stage.fired[index] as FiredFault),
+      hits: null,
+      undo: null,
+    }))
+    const atMs = this.#stage.nowMs()
+    return this.#observer.buildFrame({ atMs, wallMs: null, nodes, workers: [], faults })
+  }
+}

@@ -1,0 +1,241 @@
+import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../plan/fault.ts'
+import type { ClusterPlan } from '../plan/plan.ts'
+import type { Draw } from './draw.ts'
+import { FAULT_COMBINATIONS, type FaultCombination } from './fault-combinations.ts'
+import { FAULT_GENERATORS } from './fault-kinds.ts'
+import { aBroker, type FaultScope } from './fault-target.ts'
+
+const ENABLED_PERMILLE = 500
+/**
+ * Faults that move leaders, controllers and coordinators or restart clients. Most mutants need
+ * several such moves to be detected.
+ */
+const MOVERS: ReadonlySet<FaultKind> = new Set([
+  'crash',
+  'pause',
+  'cut',
+  'shutdown',
+  'client-crash',
+  'log-dir-failure',
+])
+const MOVER_ENABLED_PERMILLE = 750
+const MOVER_WEIGHT = 3
+const PAIR_PERMILLE = 400
+/** The cluster is healthy in the first round, which most pairs assume. */
+const FIRST_PAIR_PERMILLE = 700
+const DAMAGE_PERMILLE = 350
+const AT_PROBE_PERMILLE = 120
+/** A node that is down for the rest of the chaos leaves less to test. */
+const FOR_GOOD_PERMILLE = 80
+/** Long enough for all ISRs to be full before a disk loses data. */
+const CALM_AROUND_DAMAGE_MS = 2500
+const LAST_ROUND_MS = 1500
+const LEAST_MS = 100
+
+/**
+ * Faults that destroy acknowledged data on one replica. Within the budget they get their own
+ * rounds, with a healthy cluster before and after; beyond it they may occur at any time.
+ */
+export const DATA_LOSS_KINDS: ReadonlySet<FaultKind> = new Set([
+  'power-cut',
+  'wipe-disk',
+  'stale-disk',
+  'bit-flip',
+  'lose-write',
+  'misdirect-write',
+  'lying-fsync',
+])
+/** No replication factor survives this without an fsync before the acknowledgement. */
+const ALWAYS_OVER: ReadonlySet<FaultKind> = new Set(['power-cut-all'])
+const ADMIN_KINDS: ReadonlySet<FaultKind> = new Set([
+  'elect-preferred',
+  'create-partitions',
+  'recreate-topic',
+  'reassign-topic',
+  'alter-topic',
+])
+
+export interface FaultOptions {
+  readonly isOverBudget: boolean
+  readonly enabled: ReadonlySet<FaultKind>
+  readonly chaosMs: number
+  /** The share of rounds without faults. */
+  readonly calmPermille: number
+  /** The first round begins before this. */
+  readonly firstRoundMs: number
+  /** Probes at which a fault can be placed. */
+  readonly probes: readonly string[]
+}
+
+/** Each seed enables only some kinds, which finds more bugs than always enabling all. */
+export function enabledKinds(
+  draw: Draw,
+  { recreatedPermille }: { readonly recreatedPermille: number },
+  { properties }: ClusterPlan,
+): ReadonlySet<FaultKind> {
+  const permilleOf = (kind: FaultKind): number => {
+    if (kind === 'recreate-topic') return recreatedPermille
+    // A node cannot outlive its only log directory.
+    if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
+    return MOVERS.has(kind) ? MOVER_ENABLED_PERMILLE : ENABLED_PERMILLE
+  }
+  return new Set(FAULT_KINDS.filter((kind) => draw.chance(kind, permilleOf(kind))))
+}
+
+/**
+ * Generates rounds of a few faults, each followed by a quiet period, because a cluster that is
+ * always down tests nothing.
+ */
+export function faultsOfSeed(
+  draw: Draw,
+  field: FaultScope,
+  wishes: FaultOptions,
+): readonly Fault[] {
+  const faults: Fault[] = []
+  const intensity = draw.pick('intensity', [1, 2, 3, 5])
+  let beginMs = draw.between('first', 0, wishes.firstRoundMs)
+  // A node that stays down, or a fault that waits for a probe, may overlap any later round.
+  let isHealthy = true
+  for (let round = 0; beginMs < wishes.chaosMs - LAST_ROUND_MS; round += 1) {
+    const part = draw.part(`round ${round}`)
+    const restMs = wishes.chaosMs - beginMs
+    const lengthMs = Math.min(restMs, part.pick('length', [800, 2000, 4000]))
+    const calmMs = part.pick('calm', [100, 500, 2000])
+    const beforeMs = wishes.isOverBudget ? 0 : CALM_AROUND_DAMAGE_MS
+    const mayDamage = (isHealthy || wishes.isOverBudget) && beforeMs + lengthMs <= restMs
+    const damage =
+      mayDamage && part.chance('damage', DAMAGE_PERMILLE)
+        ? dataLossRound(part.part('of damage'), field, wishes, lengthMs)
+        : []
+    if (damage.length > 0) {
+      faults.push(...damage.map((fault) => later(fault, beginMs + beforeMs)))
+      beginMs += lengthMs + 2 * beforeMs + calmMs
+      continue
+    }
+    if (!part.chance('calm round', wishes.calmPermille)) {
+      const pairPermille = round === 0 ? FIRST_PAIR_PERMILLE : PAIR_PERMILLE
+      const rows = plainRound(part, field, wishes, { lengthMs, intensity, pairPermille })
+      isHealthy &&= rows.every((row) => row.atProbe === undefined && !staysDown(row))
+      faults.push(...rows.map((fault) => later(fault, beginMs)))
+    }
+    beginMs += lengthMs + calmMs
+  }
+  return faults.map((fault) => clipped(fault, wishes.chaosMs)).toSorted((a, b) => a.atMs - b.atMs)
+}
+
+function plainRound(
+  draw: Draw,
+  field: FaultScope,
+  wishes: FaultOptions,
+  round: { readonly lengthMs: number; readonly intensity: number; readonly pairPermille: number },
+): readonly Fault[] {
+  const { lengthMs, intensity, pairPermille } = round
+  const pair = draw.chance('pair', pairPermille) ? aPair(draw, wishes, false) : null
+  if (pair !== null) return rowsOf(pair, draw, field, lengthMs)
+  const kinds = [...wishes.enabled].filter((kind) => isPlain(kind, wishes))
+  if (kinds.length === 0) return []
+  const count = draw.between('count', 1, intensity)
+  const weighted = kinds.map((kind) => [kind, MOVERS.has(kind) ? MOVER_WEIGHT : 1] as const)
+  return Array.from({ length: count }, (_, index) => {
+    const part = draw.part(`fault ${index}`)
+    return oneFault(part, field, { wishes, lengthMs, kind: part.weighted('kind', weighted) })
+  })
+}
+
+/** Returns one data-destroying fault or pair, or nothing if the budget does not allow it. */
+function dataLossRound(
+  draw: Draw,
+  field: FaultScope,
+  wishes: FaultOptions,
+  lengthMs: number,
+): readonly Fault[] {
+  const pair = draw.chance('pair', PAIR_PERMILLE) ? aPair(draw, wishes, true) : null
+  const kinds = [...wishes.enabled].filter(
+    (kind) => DATA_LOSS_KINDS.has(kind) && (wishes.isOverBudget || isSafeFor(kind, field)),
+  )
+  if (pair !== null && (wishes.isOverBudget || isSafeFor('lying-fsync', field))) {
+    return rowsOf(pair, draw, field, lengthMs)
+  }
+  if (kinds.length === 0) return []
+  const kind = draw.pick('kind', kinds)
+  const fault = oneFault(draw.part(kind), field, { wishes, lengthMs, kind })
+  // A voter's disk also holds votes, so within the budget only brokers lose theirs.
+  const target = wishes.isOverBudget ? fault.target : aBroker(draw.part('broker'), field)
+  const { atProbe: _, ...row } = fault
+  return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
+}
+
+function isPlain(kind: FaultKind, wishes: FaultOptions): boolean {
+  if (wishes.isOverBudget) return true
+  return !DATA_LOSS_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
+}
+
+/** Votes are synced before they count, so a voter survives a power cut but no other data loss. */
+function isSafeFor(kind: FaultKind, { cluster }: FaultScope): boolean {
+  return kind === 'power-cut' || cluster.layout === 'separate'
+}
+
+function aPair(draw: Draw, { enabled }: FaultOptions, losesData: boolean): FaultCombination | null {
+  const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
+  // Data-loss rounds are rare, so one enabled kind is enough to allow a pair.
+  const possible = FAULT_COMBINATIONS.filter((pair) => pair.losesData === losesData).filter(
+    ({ kinds }) => (losesData ? kinds.some(isEnabled) : kinds.every(isEnabled)),
+  )
+  return possible.length === 0 ? null : draw.pick('which pair', possible)
+}
+
+/** Gaps are chosen regardless of the round's length, so each fault gets a minimum duration. */
+function rowsOf(
+  pair: FaultCombination,
+  draw: Draw,
+  field: FaultScope,
+  lengthMs: number,
+): readonly Fault[] {
+  return pair.draw(draw.part(pair.name), field, lengthMs).map((row) => {
+    if (row.untilMs === undefined) return row
+    return { ...row, untilMs: Math.max(row.untilMs, row.atMs + LEAST_MS) }
+  })
+}
+
+function oneFault(
+  draw: Draw,
+  field: FaultScope,
+  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly wishes: FaultOptions },
+): Fault {
+  const { kind, lengthMs, wishes } = of
+  const atMs = draw.between('at', 0, Math.floor(lengthMs / 2))
+  const lastsMs = Math.max(50, draw.pick('lasts', [50, 400, 1500, lengthMs]))
+  const isForGood = kind === 'crash' && draw.chance('for good', FOR_GOOD_PERMILLE)
+  const isAtProbe =
+    wishes.probes.length > 0 && !ADMIN_KINDS.has(kind) && draw.chance('at probe', AT_PROBE_PERMILLE)
+  return {
+    atMs,
+    kind,
+    ...FAULT_GENERATORS[kind](draw.part(kind), field),
+    ...(FAULTS[kind].lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
+    ...(isAtProbe && {
+      atProbe: { name: draw.pick('probe', wishes.probes), hit: draw.pick('hit', [1, 1, 2, 5]) },
+    }),
+  } as Fault
+}
+
+function staysDown(fault: Fault): boolean {
+  return FAULTS[fault.kind].lasts === true && fault.untilMs === undefined
+}
+
+function later(fault: Fault, byMs: number): Fault {
+  const { untilMs } = fault
+  return {
+    ...fault,
+    atMs: fault.atMs + byMs,
+    ...(untilMs !== undefined && { untilMs: untilMs + byMs }),
+  }
+}
+
+/** Clamps the start to the chaos phase, and leaves a later end to the heal phase. */
+function clipped(fault: Fault, chaosMs: number): Fault {
+  const atMs = Math.min(fault.atMs, chaosMs - 1)
+  if (fault.untilMs === undefined || fault.untilMs < chaosMs) return { ...fault, atMs }
+  const { untilMs: _, ...row } = fault
+  return { ...row, atMs }
+}

@@ -1,0 +1,97 @@
+import { assert } from '../../src/base/assert.ts'
+import type { Fault } from '../plan/fault.ts'
+import { budgetOf } from '../plan/fault-budget.ts'
+import type { Plan } from '../plan/plan.ts'
+import { BYTES_BETWEEN_SNAPSHOTS, clusterOfSeed, withCleaner } from './cluster-of-seed.ts'
+import { Draw } from './draw.ts'
+import {
+  BOUNDARY_PROBES,
+  SNAPSHOT_BOUNDARY_PROBES,
+  TRANSACTION_BOUNDARY_PROBES,
+} from './boundary-probes.ts'
+import { withTaskFailureOnly } from './failure-of-a-task.ts'
+import { DATA_LOSS_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
+import { withLateEndsOnly } from './late-ends.ts'
+import { withRoomForFollowers } from './room-for-followers.ts'
+import { profileOf, type Swarm } from './swarm-profile.ts'
+import { withRestartsOnly } from './restarts-of-members.ts'
+import { SIZE_RULES } from './swarm-size.ts'
+import { withoutLateRequests } from './late-requests.ts'
+import { topicsOfSeed } from './topics-of-seed.ts'
+import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
+
+const OVER_BUDGET_PERMILLE = 150
+const RESTARTS_ONLY_PERMILLE = 120
+const TASK_FAILURE_ONLY_PERMILLE = 60
+const LATE_ENDS_ONLY_PERMILLE = 50
+const HEAL_LIMIT_MS = 60_000
+
+/**
+ * Generates the plan of a seed by swarm testing: it first chooses which features and faults are
+ * enabled, then their intensity. Throws `ConfigError` for an unsupported profile.
+ */
+export function planOfSeed(seed: number, swarm: Swarm): Plan {
+  const rule = SIZE_RULES[swarm.size]
+  const draw = Draw.ofSeed(seed).part('swarm')
+  const profile = profileOf(swarm.profile, draw)
+  const isOverBudget = draw.chance('over budget', OVER_BUDGET_PERMILLE)
+  const drawn = clusterOfSeed(draw.part('cluster'), profile, rule)
+  const enabled = enabledKinds(draw.part('kinds'), rule, drawn)
+  const topics = topicsOfSeed(draw.part('topics'), drawn, {
+    hasRecreated: enabled.has('recreate-topic'),
+    mayBeUnclean: isOverBudget,
+    hasCopies: profile === 'transactions',
+    hasDeadLetters: profile === 'connect',
+  })
+  const workload = workloadOfSeed(draw.part('workload'), profile, topics, rule)
+  const cluster = withRoomForFollowers(withCleaner(drawn, topics), workload)
+  const chaosMs = draw.weighted('chaos', rule.chaosMs)
+  const faults = faultsOfSeed(
+    draw.part('faults'),
+    { cluster, topics, workload },
+    {
+      isOverBudget,
+      enabled,
+      chaosMs,
+      calmPermille: rule.calmPermille,
+      firstRoundMs: rule.firstRoundMs,
+      probes: [
+        ...BOUNDARY_PROBES,
+        ...(profile === 'transactions' ? TRANSACTION_BOUNDARY_PROBES : []),
+        ...(BYTES_BETWEEN_SNAPSHOTS in cluster.properties ? SNAPSHOT_BOUNDARY_PROBES : []),
+      ],
+    },
+  )
+  const plan: Plan = {
+    name: `${profile}-${seed}`,
+    seed,
+    profile,
+    cluster,
+    topics,
+    workload: withKafkajsTransactions(
+      draw.part('kafkajs'),
+      withoutLateRequests(workload, faults, cluster),
+    ),
+    faults,
+    chaosMs,
+    healLimitMs: HEAL_LIMIT_MS,
+  }
+  const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
+  if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
+  const allowed = isOverBudget ? plan : withinBudget(plan)
+  if (swarm.size === 'small') return allowed
+  if (profile === 'transactions' && draw.chance('late ends only', LATE_ENDS_ONLY_PERMILLE)) {
+    return withLateEndsOnly(draw.part('late ends'), allowed)
+  }
+  const isOfOneTask = draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
+}
+
+/** Removes data-destroying faults, last first, until the plan is within the budget. */
+function withinBudget(plan: Plan): Plan {
+  const { holdsDurability, holdsQuorum } = budgetOf(plan)
+  if (holdsDurability && holdsQuorum) return plan
+  const last = plan.faults.findLastIndex(({ kind }: Fault) => DATA_LOSS_KINDS.has(kind))
+  assert(last >= 0, `${plan.name} exceeds the fault budget without any corrupting fault`)
+  return withinBudget({ ...plan, faults: plan.faults.toSpliced(last, 1) })
+}

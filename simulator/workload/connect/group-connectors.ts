@@ -1,0 +1,224 @@
+import { ConfigDef } from '../../../src/base/config-def.ts'
+import { RetriableConnectError } from '../../../connect/index.ts'
+import type {
+  ConnectorPlugin,
+  Properties,
+  SinkConnectorPlugin,
+  SinkRecord,
+  SinkTask,
+  SinkTaskContext,
+  SourceConnectorPlugin,
+  SourceRecord,
+  SourceTask,
+  SourceTaskContext,
+  StoredAt,
+} from '../../../connect/index.ts'
+import type { History } from '../../history/history.ts'
+import type { TaskRunOperation } from '../../history/operation.ts'
+import { PLANNED_FAILURE } from '../../plan/planned-failure.ts'
+import type { ConnectScript } from './connect-script.ts'
+import type { GroupLines, LineSource } from '../group/group-lines.ts'
+import { decodeLine, encodeLine } from '../line.ts'
+
+export const GROUP_SOURCE_CLASS = 'chaos.GroupSourceConnector'
+export const GROUP_SINK_CLASS = 'chaos.GroupSinkConnector'
+const POLL_LINES = 3
+const OUTAGE_RETRY_MS = 500
+
+export interface GroupConnectorsOptions {
+  readonly process: string
+  readonly history: History
+  readonly lines: GroupLines
+  readonly script: ConnectScript
+  /** The Connect group's generation, as this worker knows it. */
+  readonly generation: () => number
+  readonly onRun: (task: string, isRunning: boolean) => void
+  /** True once the worker has crashed. Nothing that it does after that is recorded. */
+  readonly isAbandoned: () => boolean
+}
+
+/**
+ * A numbered source and a collecting sink for distributed workers. Their tasks record each start
+ * and stop in the history, with the version of their config.
+ */
+export function groupConnectors(options: GroupConnectorsOptions): readonly ConnectorPlugin[] {
+  const source: SourceConnectorPlugin = {
+    kind: 'source',
+    className: GROUP_SOURCE_CLASS,
+    version: '1',
+    config: new ConfigDef([]),
+    create: () => ({ ...splitting(), exactlyOnceSupport: () => 'supported' as const }),
+    createTask: () => new GroupSourceTask(options),
+  }
+  const sink: SinkConnectorPlugin = {
+    kind: 'sink',
+    className: GROUP_SINK_CLASS,
+    version: '1',
+    config: new ConfigDef([]),
+    create: splitting,
+    createTask: () => new GroupSinkTask(options),
+  }
+  return [source, sink]
+}
+
+function splitting() {
+  let properties: Properties = {}
+  return {
+    start: (given: Properties) => {
+      properties = given
+    },
+    taskConfigs: (maxTasks: number) =>
+      Array.from({ length: maxTasks }, (_, index) => ({
+        ...properties,
+        task: `${properties['name'] ?? ''}-${index}`,
+      })),
+  }
+}
+
+class TaskRun {
+  readonly #options: GroupConnectorsOptions
+  #run: Omit<TaskRunOperation, 'op'> | null = null
+
+  constructor(options: GroupConnectorsOptions) {
+    this.#options = options
+  }
+
+  begin({ task = '', edition = '0' }: Properties): void {
+    this.#run = { task, edition: Number(edition), generation: this.#options.generation() }
+    this.#note('task-started')
+  }
+
+  end(): void {
+    this.#note('task-stopped')
+    this.#run = null
+  }
+
+  #note(op: TaskRunOperation['op']): void {
+    const { history, process, isAbandoned, onRun } = this.#options
+    if (this.#run === null || isAbandoned()) return
+    history.note(process, { op, ...this.#run })
+    onRun(this.#run.task, op === 'task-started')
+  }
+}
+
+class GroupSourceTask implements SourceTask {
+  readonly #options: GroupConnectorsOptions
+  readonly #run: TaskRun
+  #source: LineSource | null = null
+  #context: SourceTaskContext | null = null
+  #task = ''
+  #topic = ''
+  #everyMs = 0
+  #next = 0
+  #polls = 0
+
+  constructor(options: GroupConnectorsOptions) {
+    this.#options = options
+    this.#run = new TaskRun(options)
+  }
+
+  start(properties: Properties, context: SourceTaskContext): void {
+    const { lines, history, process, isAbandoned } = this.#options
+    this.#run.begin(properties)
+    this.#source = lines.begin(process)
+    this.#context = context
+    this.#task = properties['task'] ?? ''
+    this.#topic = properties['topic'] ?? ''
+    this.#everyMs = Number(properties['every.ms'] ?? '100')
+    const stored = context.offset({ task: this.#task })?.['sequence']
+    if (typeof stored !== 'number' || isAbandoned()) return
+    this.#next = stored + 1
+    history.note(process, { op: 'line-committed', task: this.#task, sequence: stored })
+  }
+
+  async poll(): Promise<readonly SourceRecord[]> {
+    await this.#context?.sleep(this.#everyMs)
+    if (this.#options.lines.isClosed || this.#context?.signal.aborted === true) return []
+    const next = { task: this.#task, sequence: this.#next }
+    const { script, history, process } = this.#options
+    const misfortune = script.takeMisfortune(next)
+    if (misfortune !== null) {
+      history.note(process, { op: 'task-misfortune', task: this.#task, how: misfortune })
+    }
+    if (misfortune === 'throw') throw new Error(PLANNED_FAILURE)
+    if (misfortune === 'hang') await new Promise<never>(() => undefined)
+    this.#polls += 1
+    return Array.from({ length: 1 + (this.#polls % POLL_LINES) }, () => this.#line())
+  }
+
+  commitRecord(record: SourceRecord, stored: StoredAt | null): void {
+    if (this.#source !== null) this.#source.underWay -= 1
+    const line = typeof record.value === 'string' ? decodeLine(record.value) : null
+    if (stored !== null && line !== null) this.#options.lines.stored(line)
+  }
+
+  stop(): void {
+    if (this.#source !== null) this.#options.lines.end(this.#source)
+    this.#source = null
+    this.#run.end()
+  }
+
+  #line(): SourceRecord {
+    if (this.#source !== null) this.#source.underWay += 1
+    const line = { task: this.#task, sequence: this.#next }
+    this.#next += 1
+    return {
+      topic: this.#topic,
+      kafkaPartition: null,
+      keySchema: null,
+      key: this.#task,
+      valueSchema: null,
+      value: encodeLine(line),
+      timestampMs: null,
+      headers: [],
+      sourcePartition: { task: this.#task },
+      sourceOffset: { sequence: line.sequence },
+    }
+  }
+}
+
+/** Records are durable once `put` returns, except that every `poison.every`th line is rejected. */
+class GroupSinkTask implements SinkTask {
+  readonly #options: GroupConnectorsOptions
+  readonly #run: TaskRun
+  #context: SinkTaskContext | null = null
+  #poisonEvery = 0
+
+  constructor(options: GroupConnectorsOptions) {
+    this.#options = options
+    this.#run = new TaskRun(options)
+  }
+
+  start(properties: Properties, context: SinkTaskContext): void {
+    this.#run.begin(properties)
+    this.#context = context
+    this.#poisonEvery = Number(properties['poison.every'] ?? '0')
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const { lines, history, process, isAbandoned, script } = this.#options
+    if (script.isSinkDown(this.#context?.nowMs() ?? 0)) {
+      this.#context?.timeout(OUTAGE_RETRY_MS)
+      throw new RetriableConnectError('the system behind the sink is down')
+    }
+    for (const record of records) {
+      const line = decodeLine(typeof record.value === 'string' ? record.value : '')
+      if (line === null || isAbandoned()) continue
+      const isPoison =
+        this.#poisonEvery > 0 && line.sequence % this.#poisonEvery === this.#poisonEvery - 1
+      if (isPoison) await this.#refuse(record)
+      history.note(process, { op: isPoison ? 'line-refused' : 'line-sunk', ...line })
+      lines.arrived(line)
+    }
+  }
+
+  stop(): void {
+    this.#run.end()
+  }
+
+  /** Resolves once the record is in the dead letter queue. */
+  async #refuse(record: SinkRecord): Promise<void> {
+    const error = new Error('a line that the sink cannot use')
+    await this.#context?.errantRecords?.report(record, error)
+  }
+}

@@ -1,0 +1,182 @@
+// Tests these invariants on scripted histories: exactly-once-source, one-worker-per-task,
+// configs-converge, task-status-correct, dead-letters-exact, config-read-your-writes and
+// task-isolation.
+import { describe, expect, it } from 'vitest'
+import type { Operation } from '../../../../simulator/history/operation.ts'
+import type { Plan } from '../../../../simulator/plan/plan.ts'
+import { DEAD_LETTERS } from '../../../../simulator/plan/poison.ts'
+import type { ConnectGroupPlan } from '../../../../simulator/plan/workload-plan.ts'
+import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/chaos-history.ts'
+
+const GROUP: ConnectGroupPlan = {
+  kind: 'connect-group',
+  name: 'w',
+  topic: TOPIC,
+  workers: 2,
+  tasks: 1,
+  everyMs: 10,
+  exactlyOnce: true,
+  delayMs: 0,
+}
+const TASK = 'w-source-0'
+
+class GroupScript extends HistoryScript {
+  note(process: string, operation: Operation): this {
+    this.history.note(process, operation)
+    return this
+  }
+
+  started(process: string, generation: number, edition = 1): this {
+    return this.note(process, { op: 'task-started', task: TASK, generation, edition })
+  }
+
+  stopped(process: string, generation: number): this {
+    return this.note(process, { op: 'task-stopped', task: TASK, generation, edition: 1 })
+  }
+
+  /** Sets the lines in the topic. A `*` marks a line that is not committed. */
+  written(...lines: readonly string[]): this {
+    const rows = lines.map((line, offset) => [offset, line.replace('*', '')] as const)
+    const committed = rows.filter((_, offset) => !lines[offset]!.endsWith('*'))
+    return this.final(rows).final(committed, 0, { isolation: 'read_committed' })
+  }
+}
+
+function planWith(changes: Partial<ConnectGroupPlan> = {}): Plan {
+  const plan = planOf({ workload: [{ ...GROUP, ...changes }] })
+  const letters = { ...plan.topics[0]!, name: DEAD_LETTERS, partitions: 1 }
+  return { ...plan, topics: [...plan.topics, letters] }
+}
+
+const plan = planWith()
+const script = (): GroupScript => new GroupScript()
+
+describe('an exactly-once source (C3)', () => {
+  it('may have lines twice that were aborted, and none else', () => {
+    const first = `${TASK}#0`
+    const second = `${TASK}#1`
+    expect(verdict('C3', script().written(`${first}*`, first, second), { plan })).toBe('valid 2')
+    expect(verdict('C3', script().written(first, first, second), { plan })).toBe('invalid')
+    expect(verdict('C3', script().written(first, `${TASK}#2`), { plan })).toBe('invalid')
+  })
+
+  it('is asked for nothing without transactions, and unknown without a complete read', () => {
+    const lines = (): GroupScript => script().written(`${TASK}#0`, `${TASK}#0`)
+    const plain = planWith({ exactlyOnce: false })
+    expect(verdict('C3', lines(), { plan: plain })).toBe('valid 0')
+    expect(verdict('C3', lines(), { plan, isUnfinished: true })).toBe('unknown')
+  })
+})
+
+describe('a task (C5)', () => {
+  it('moves when it has ended, in another generation', () => {
+    const moved = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 2)
+    expect(verdict('C5', moved, { plan, chaosAtMs: 0 })).toBe('valid 1')
+  })
+
+  it('does not begin on two workers in one generation', () => {
+    const twice = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 1)
+    expect(verdict('C5', twice, { plan, chaosAtMs: 0 })).toBe('invalid')
+  })
+
+  it('does not begin while another worker runs it, unless that one may be missed', () => {
+    const both = script().started('w-1', 1).started('w-2', 2)
+    expect(verdict('C5', both, { plan, chaosAtMs: 0 })).toBe('invalid')
+    const faults = [{ atMs: 0, kind: 'client-crash', target: 'w-1' }] as const
+    expect(verdict('C5', both, { plan: { ...plan, faults }, chaosAtMs: 0 })).toBe('valid 1')
+  })
+})
+
+describe('settings (C6) and statuses (C7)', () => {
+  const changed = (edition: number, isUnknown?: true): Operation => ({
+    op: 'connector-changed',
+    connector: 'w-source',
+    edition,
+    ...(isUnknown && { isUnknown }),
+  })
+
+  it('are those that were last told to hold', () => {
+    const right = script().note('w-1', changed(1)).started('w-1', 1, 1)
+    expect(verdict('C6', right, { plan })).toBe('valid 1')
+    expect(verdict('C6', right.note('w-1', changed(2)), { plan })).toBe('invalid')
+    expect(verdict('C6', right.note('w-1', changed(3, true)), { plan })).toBe('valid 1')
+  })
+
+  it('are told by the worker that runs the task, once it had time for it', () => {
+    const told = (isHere: boolean, forMs: number): GroupScript =>
+      script().note('w-1', { op: 'task-status', task: TASK, state: 'RUNNING', isHere, forMs })
+    expect(verdict('C7', told(true, 5000), { plan })).toBe('valid 1')
+    expect(verdict('C7', told(false, 5000), { plan })).toBe('invalid')
+    expect(verdict('C7', told(false, 500), { plan })).toBe('valid 0')
+  })
+})
+
+describe('settings that are read back (C9)', () => {
+  const note = (
+    op: 'settings-asked' | 'settings-refused' | 'settings-read' | 'connector-changed',
+    edition: number,
+  ): Operation => ({ op, connector: 'w-source', edition })
+  const changed = (edition: number): readonly Operation[] => [
+    note('settings-asked', edition),
+    note('connector-changed', edition),
+  ]
+  const told = (...operations: readonly Operation[]): string => {
+    const history = script()
+    for (const each of operations) history.note('w-1', each)
+    return verdict('C9', history, { plan })
+  }
+
+  it('are the last ones, or later ones that others asked for', () => {
+    expect(told(...changed(1), ...changed(2), note('settings-read', 2))).toBe('valid 1')
+    const later = note('settings-asked', 3)
+    expect(told(...changed(2), later, note('settings-read', 3))).toBe('valid 1')
+  })
+
+  it('are neither older ones, nor refused ones, nor any that nobody asked for', () => {
+    expect(told(...changed(1), ...changed(2), note('settings-read', 1))).toBe('invalid')
+    const refused = [note('settings-asked', 1), note('settings-refused', 1)]
+    expect(told(...refused, note('settings-read', 1))).toBe('invalid')
+    expect(told(note('settings-read', 5))).toBe('invalid')
+  })
+})
+
+describe('the tasks beside one that fails (C10)', () => {
+  const sunk: Operation = { op: 'line-sunk', task: 'w-source-1', sequence: 1 }
+  const failure: Operation = { op: 'task-misfortune', task: TASK, how: 'throw' }
+  const other: Operation = { op: 'task-started', task: 'w-source-1', generation: 1, edition: 1 }
+
+  /** The verdict when one task fails and another delivers its next line `ms` later. */
+  function after(ms: number): string {
+    const history = script().note('w-1', other).note('w-1', sunk).note('w-1', failure)
+    return verdict('C10', history.idle(ms).note('w-1', sunk).idle(5000).note('w-1', sunk), { plan })
+  }
+
+  it('go on soon', () => {
+    expect(after(500)).toBe('valid 1')
+    expect(after(4000)).toBe('invalid')
+  })
+})
+
+describe('the dead letter queue (C8)', () => {
+  const poisonous = planWith({ poisonEvery: 2 })
+  const refused: Operation = { op: 'line-refused', task: TASK, sequence: 1 }
+  const letters = (...lines: readonly string[]): GroupScript =>
+    script()
+      .note('w-1', refused)
+      .final(
+        lines.map((line, offset) => [offset, line] as const),
+        0,
+        { topic: DEAD_LETTERS },
+      )
+
+  it('has what was refused, and what others write to it', () => {
+    const good = letters(`${TASK}#1`, 'verify:1')
+    expect(verdict('C8', good, { plan: poisonous })).toBe('valid 2')
+  })
+
+  it('misses nothing and has nothing that the sink can use', () => {
+    expect(verdict('C8', letters('verify:1'), { plan: poisonous })).toBe('invalid')
+    const more = letters(`${TASK}#1`, `${TASK}#2`)
+    expect(verdict('C8', more, { plan: poisonous })).toBe('invalid')
+  })
+})

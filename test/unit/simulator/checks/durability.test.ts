@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest'
+import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/chaos-history.ts'
+
+const expiring = planOf({ topic: { configs: { 'retention.bytes': '1000' } } })
+const compacted = planOf({ topic: { configs: { 'cleanup.policy': 'compact' } } })
+const script = (): HistoryScript => new HistoryScript()
+
+describe('durability', () => {
+  it('needs the final read', () => {
+    const history = script().acked('a', 0)
+    expect(verdict('D1', history)).toBe('unknown')
+    expect(verdict('D1', history.final([[0, 'a']]), { isUnfinished: true })).toBe('unknown')
+    expect(verdict('D1', history)).toBe('valid 1')
+  })
+
+  it('finds without a final read what readers went past', () => {
+    const history = script()
+      .acked('a', 0)
+      .acked('b', 1)
+      .poll('r', 0, [[1, 'b']])
+    expect(verdict('D1', history, { isUnfinished: true })).toBe('invalid')
+  })
+
+  it('claims nothing of acks=1, of probes, and over the budget', () => {
+    const weak = script().acked('a', 0, { acks: 1 }).final([])
+    expect(verdict('D1', weak)).toBe('valid 0')
+    const probe = script().acked('a', 0, { expects: 'gap' }).final([])
+    expect(verdict('D1', probe)).toBe('valid 0')
+    const lost = script().acked('a', 0).final([])
+    expect(verdict('D1', lost, { isOverBudget: true })).toBe('valid 0')
+  })
+
+  it('finds a record at another place', () => {
+    expect(
+      verdict(
+        'D1',
+        script()
+          .acked('a', 0)
+          .final([[1, 'a']]),
+      ),
+    ).toBe('invalid')
+  })
+
+  it('lets retention delete and compaction replace, and only where they are set', () => {
+    const deleted = script()
+      .acked('a', 0)
+      .acked('b', 1)
+      .final([[1, 'b']], 0, { logStartOffset: 1 })
+    expect(verdict('D1', deleted)).toBe('invalid')
+    expect(verdict('D1', deleted, { plan: expiring })).toBe('valid 1')
+    const replaced = script()
+      .acked('a', 0, { key: 'k' })
+      .acked('b', 1, { key: 'k' })
+      .final([[1, 'b', 'k']])
+    expect(verdict('D1', replaced)).toBe('invalid')
+    expect(verdict('D1', replaced, { plan: compacted })).toBe('valid 1')
+    const both = script().acked('a', 0, { key: 'k' }).acked('b', 1, { key: 'k' }).final([])
+    expect(verdict('D1', both, { plan: compacted })).toBe('invalid')
+  })
+
+  it('does not compare logs of topics that were made anew', () => {
+    const faults = [{ atMs: 1, kind: 'recreate-topic', target: TOPIC } as const]
+    const history = script().acked('a', 0).final([])
+    expect(verdict('D1', history, { plan: planOf({ faults }) })).toBe('valid 0')
+  })
+})
+
+describe('compaction', () => {
+  const check = (history: HistoryScript): string => verdict('R12', history, { plan: compacted })
+  const two = (): HistoryScript =>
+    script().acked('a', 0, { key: 'k' }).acked('b', 1, { key: 'k' }).acked('c', 2, { key: 'l' })
+
+  it('keeps the newest record of each key at its offset', () => {
+    const kept = two().final([
+      [1, 'b', 'k'],
+      [2, 'c', 'l'],
+    ])
+    expect(check(kept)).toBe('valid 2')
+    expect(verdict('R12', kept)).toBe('valid 0')
+    expect(check(two().final([[1, 'b', 'k']]))).toBe('invalid')
+  })
+
+  it('notices when an older record stays instead, or the newest moves', () => {
+    const old = two().final([
+      [0, 'a', 'k'],
+      [2, 'c', 'l'],
+    ])
+    expect(check(old)).toBe('invalid')
+    const moved = two().final([
+      [0, 'b', 'k'],
+      [2, 'c', 'l'],
+    ])
+    expect(check(moved)).toBe('invalid')
+  })
+
+  it('lets a newer record replace it of which nobody knows the fate', () => {
+    const history = two()
+    history.send('d', { key: 'k' })
+    const replaced = history.final([
+      [2, 'c', 'l'],
+      [3, 'd', 'k'],
+    ])
+    expect(check(replaced)).toBe('valid 2')
+  })
+})

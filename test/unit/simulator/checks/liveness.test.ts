@@ -1,0 +1,47 @@
+import { describe, expect, it } from 'vitest'
+import {
+  GROUP,
+  HistoryScript,
+  planOf,
+  PRODUCER,
+  READER,
+  verdict,
+} from '../../../support/simulator/chaos-history.ts'
+
+const script = (): HistoryScript => new HistoryScript()
+
+describe('liveness', () => {
+  it('asks the last life of each client only', () => {
+    const history = script()
+    history.send('a', { process: 'p' })
+    history.acked('b', 0, { process: 'p/2' }).final([[0, 'b']])
+    expect(verdict('L3', history)).toBe('valid 2')
+    history.send('c', { process: 'p/2' })
+    expect(verdict('L3', history)).toBe('invalid')
+    expect(verdict('L3', history, { isUnfinished: true })).toBe('unknown')
+  })
+
+  it('leaves out what the harness sends when readers have stopped', () => {
+    const plan = planOf({ workload: [PRODUCER, READER] })
+    const history = script()
+      .acked('a', 0)
+      .poll('r', 0, [[0, 'a']])
+    history.acked('b', 1, { process: 'verify' }).final([
+      [0, 'a'],
+      [1, 'b'],
+    ])
+    expect(verdict('L4', history, { plan })).toBe('valid 1')
+  })
+
+  it('finds readers and groups that did not get to the end', () => {
+    const plan = planOf({ workload: [PRODUCER, READER] })
+    const history = script()
+      .acked('a', 0)
+      .final([[0, 'a']])
+    expect(verdict('L4', history, { plan })).toBe('invalid')
+    const groups = planOf({ workload: [PRODUCER, GROUP] })
+    expect(verdict('L4', history, { plan: groups })).toBe('invalid')
+    history.poll('g-2', 0, [[0, 'a']], { purpose: 'group' })
+    expect(verdict('L4', history, { plan: groups })).toBe('valid 1')
+  })
+})

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest'
+import { HistoryScript, verdict } from '../../../support/simulator/chaos-history.ts'
+
+const script = (): HistoryScript => new HistoryScript()
+
+describe('append order', () => {
+  it('goes by real time, not by the order of answers', () => {
+    const history = script()
+    const [first, second] = [history.send('a'), history.send('b')]
+    history.ok(second, 0).ok(first, 1)
+    expect(verdict('R4', history)).toBe('valid 0')
+    expect(verdict('R4', history.acked('c', 2))).toBe('valid 1')
+    expect(verdict('R4', history.acked('d', 1))).toBe('invalid')
+  })
+
+  it('includes sends without an answer by where they are found', () => {
+    const history = script().acked('a', 1)
+    history.info(history.send('b'))
+    expect(
+      verdict(
+        'R4',
+        history.final([
+          [0, 'b'],
+          [1, 'a'],
+        ]),
+      ),
+    ).toBe('invalid')
+  })
+
+  it('leaves acks=1 alone, whose offsets may be given again', () => {
+    const history = script().acked('a', 5, { acks: 1 }).acked('b', 5).acked('c', 6)
+    expect(verdict('R3', history)).toBe('valid 2')
+    expect(verdict('R4', history)).toBe('valid 1')
+  })
+
+  it('finds another record at an acknowledged offset', () => {
+    expect(
+      verdict(
+        'R3',
+        script()
+          .acked('a', 0)
+          .poll('r', 0, [[0, 'b']]),
+      ),
+    ).toBe('invalid')
+  })
+})
+
+describe('producers', () => {
+  it('may repeat themselves without idempotence', () => {
+    const history = script()
+      .acked('a', 1, { idempotent: false })
+      .final([
+        [0, 'a'],
+        [1, 'a'],
+      ])
+    expect(verdict('P1', history)).toBe('valid 0')
+    expect(verdict('D6', history)).toBe('valid 2')
+    expect(verdict('P5', history)).toBe('valid 0')
+  })
+
+  it('keep the order within a session, not across', () => {
+    const history = script()
+    const [a, b] = [history.send('a'), history.send('b')]
+    history
+      .info(a)
+      .info(b)
+      .final([
+        [0, 'b'],
+        [1, 'a'],
+      ])
+    expect(verdict('P5', history)).toBe('invalid')
+    const other = script()
+    const [c, d] = [other.send('c'), other.send('d', { producerEpoch: 1 })]
+    other
+      .info(c)
+      .info(d)
+      .final([
+        [0, 'd'],
+        [1, 'c'],
+      ])
+    expect(verdict('P5', other)).toBe('valid 0')
+  })
+
+  it('have an id each, as long as the controllers keep what they have', () => {
+    const history = script().acked('a', 0, { process: 'p' })
+    history.acked('b', 1, { process: 'q', producerId: 8 }).acked('c', 2, { process: 'p' })
+    history.final([
+      [0, 'a'],
+      [1, 'b'],
+      [2, 'c'],
+    ])
+    expect(verdict('P1', history)).toBe('valid 3')
+    expect(verdict('P1', history.acked('d', 3, { process: 'q' }))).toBe('invalid')
+  })
+
+  it('are unknown without a final read', () => {
+    expect(verdict('P1', script().acked('a', 0))).toBe('unknown')
+    expect(verdict('P5', script().acked('a', 0))).toBe('unknown')
+  })
+
+  it('are given real offsets', () => {
+    expect(verdict('D6', script().acked('a', -1, { acks: 1 }))).toBe('invalid')
+    expect(verdict('D6', script().acked('a', -1, { acks: 0 }))).toBe('valid 0')
+  })
+
+  it('are not asked about a client that keeps its sessions to itself', () => {
+    const unknown = { producerId: -1, producerEpoch: -1 }
+    const history = script()
+    const a = history.send('a', unknown)
+    const b = history.send('b', unknown)
+    history.ok(b, 0).ok(a, 1)
+    history.final([
+      [0, 'b'],
+      [1, 'a'],
+      [2, 'a'],
+    ])
+    for (const id of ['P1', 'P5'] as const) expect(verdict(id, history)).toBe('valid 0')
+  })
+})
