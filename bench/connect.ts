@@ -12,13 +12,13 @@ import type { SourceConnectorPlugin } from '../connect/index.ts'
 import { ConfigDef } from '../src/base/config-def.ts'
 import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
-import type { Distribution } from '../chaos/process/distribution.ts'
+import type { Distribution } from '../launch/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
 import { median, printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
-import { realPorts } from '../chaos/real/real-ports.ts'
+import { realPorts } from '../launch/real-ports.ts'
 
 const STARTS = 3
 const LINES = 300_000

@@ -4,7 +4,7 @@
 //
 //   npm run bench connectors -- [--only NAMES] [--rows N] [--pairs N] [--memory]
 import { Command } from 'commander'
-import { installServers } from '../chaos/servers/server-software.ts'
+import { installServers } from '../launch/servers/server-software.ts'
 import { startCluster } from '../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
 import { CAPTURED_DATABASES } from './connectors/captured-databases.ts'

@@ -2,7 +2,7 @@
 // throughput of a word count and a windowed sum. Also measures the heap as an LMDB store grows.
 //
 //   npm run bench streams -- [--only NAMES] [--quick] [--records N] [--pairs N] [--keys N]
-import { ApacheKafka } from '../chaos/apache-kafka/apache-kafka.ts'
+import { ApacheKafka } from '../launch/apache-kafka/apache-kafka.ts'
 import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
 import { compileJava, compileKafkette } from './streams/applications.ts'
 import { firstResultTimes } from './streams/first-result.ts'

@@ -6,7 +6,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { LaunchedProcess } from '../chaos/process/launched-process.ts'
+import { LaunchedProcess } from '../launch/process/launched-process.ts'
 import type { Cause, Guarantee, ScenarioReport } from '../scenarios/index.ts'
 import { DIST, ROOT } from './build/manifest.ts'
 

@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { build } from 'rolldown'
-import type { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
-import { LaunchedProcess, type Command } from '../../chaos/process/launched-process.ts'
+import type { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess, type Command } from '../../launch/process/launched-process.ts'
 import { BUILT_MAIN } from '../support/contenders.ts'
 
 const BUILT_STREAMS = new URL('../streams/index.js', BUILT_MAIN)

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
-import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
-import { kafketteDistribution, type Distribution } from '../../chaos/process/distribution.ts'
+import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
+import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
+import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)

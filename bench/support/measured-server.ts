@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Distribution } from '../../chaos/process/distribution.ts'
-import { LocalCluster } from '../../chaos/process/local-cluster.ts'
+import type { Distribution } from '../../launch/process/distribution.ts'
+import { LocalCluster } from '../../launch/process/local-cluster.ts'
 import { Admin, OffsetSpec } from '../../src/client/index.ts'
-import { realPorts } from '../../chaos/real/real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 
 const POLL_MS = 20
 const TIMEOUT_MS = 600_000

@@ -1,6 +1,6 @@
-import { ConnectWorker } from '../../chaos/process/connect-worker.ts'
-import type { Distribution } from '../../chaos/process/distribution.ts'
-import { HOST, type Properties } from '../../chaos/process/properties.ts'
+import { ConnectWorker } from '../../launch/process/connect-worker.ts'
+import type { Distribution } from '../../launch/process/distribution.ts'
+import { HOST, type Properties } from '../../launch/process/properties.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 

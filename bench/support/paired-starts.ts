@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { realPorts } from '../../chaos/real/real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 import { Admin } from '../../src/client/index.ts'
 import { touchPageCache } from '../cluster/page-cache.ts'
 import { planRoutes } from '../cluster/routes.ts'

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { LaunchedProcess, type Command } from '../../chaos/process/launched-process.ts'
+import { LaunchedProcess, type Command } from '../../launch/process/launched-process.ts'
 import { commandSpawner, killWindowsTree } from '../../src/real/user-command.ts'
 import type { AppCommand } from './scenario.ts'
 

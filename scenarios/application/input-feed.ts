@@ -6,7 +6,7 @@ import type { RecordPosition } from './report.ts'
 import type { RunClock } from './run-clock.ts'
 import type { Input } from './scenario.ts'
 import { MAX_RECORDS } from './validate.ts'
-import { realPorts } from '../../chaos/real/real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 
 const DEFAULT_RATE = 50
 const TICK_MS = 20

@@ -1,4 +1,4 @@
-import { resolveTarget } from '../../chaos/real/fault-targets.ts'
+import { resolveTarget } from '../real/fault-targets.ts'
 import { startCluster, type Cluster, type RecordedEvent } from '../../fixture/index.ts'
 import type { Broker, RequestFilter, StartClusterOptions } from '../../fixture/index.ts'
 import { findBrokerInstability } from '../../fixture/waits/cluster-stability.ts'

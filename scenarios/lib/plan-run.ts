@@ -5,14 +5,14 @@ import type { InvariantId } from '../../simulator/invariants.ts'
 import type { FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
-import { startExternalStage } from '../../chaos/real/external-stage.ts'
-import { outOfReach, type FaultReach } from '../../chaos/real/process-fault-kinds.ts'
-import type { ProcessStage } from '../../chaos/real/process-stage.ts'
-import { startRealStage } from '../../chaos/real/real-stage.ts'
-import { runOnStage } from '../../chaos/real/run-on-stage.ts'
+import { startExternalStage } from '../real/external-stage.ts'
+import { outOfReach, type FaultReach } from '../real/process-fault-kinds.ts'
+import type { ProcessStage } from '../real/process-stage.ts'
+import { startRealStage } from '../real/real-stage.ts'
+import { runOnStage } from '../real/run-on-stage.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
-import { startKafkaStage } from '../../chaos/apache-kafka/start-kafka-stage.ts'
+import { startKafkaStage } from '../real/start-kafka-stage.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { describeCheck, failureLabel } from './display-names.ts'
@@ -179,7 +179,7 @@ async function watchStage(
   stage: ProcessStage,
   viewer: RunViewer,
 ): Promise<AsyncDisposable> {
-  const { StageSource } = await import('../../chaos/real/stage-source.ts')
+  const { StageSource } = await import('../real/stage-source.ts')
   const recorder = viewer.begin(`${plan.name} (mode ${stage.mode}, seed ${plan.seed})`)
   return viewer.watch(new StageSource(stage, recorder))
 }

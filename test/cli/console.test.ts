@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../../src/client/index.ts'
-import type { ProcessResult } from '../../chaos/process/launched-process.ts'
+import type { ProcessResult } from '../../launch/process/launched-process.ts'
 import { kafkette } from '../support/process/cli-process.ts'
 import {
   clientOf,

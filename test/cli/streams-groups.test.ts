@@ -1,7 +1,7 @@
 // Runs streams groups on a Kafkette cluster over real sockets, and inspects them with the tools.
 // test/comparison/cli checks that the output matches kafka-streams-groups.sh.
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { realPorts } from '../../chaos/real/real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 import { groupsTool } from '../../cli/commands/groups.ts'
 import { streamsGroupsTool } from '../../cli/commands/streams-groups.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'

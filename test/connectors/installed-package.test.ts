@@ -1,7 +1,7 @@
 // Uses the connectors as a new user would: from the packed tarball, outside the checkout.
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startPostgres } from '../../chaos/servers/database-servers.ts'
-import { startMinio, startOpenSearch } from '../../chaos/servers/storage-servers.ts'
+import { startPostgres } from '../../launch/servers/database-servers.ts'
+import { startMinio, startOpenSearch } from '../../launch/servers/storage-servers.ts'
 import { packIntoWorkspace } from '../package/support/global-setup.ts'
 import { UserProject } from '../package/support/user-project.ts'
 import { pinned } from '../package/support/workspace.ts'

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { StageAdmin } from '../../chaos/real/stage-admin.ts'
+import { StageAdmin } from '../../scenarios/real/stage-admin.ts'
 import { startCluster } from '../../fixture/index.ts'
 
 it('applies an admin fault without params.topic to its target, as the simulator does', async () => {

@@ -9,7 +9,7 @@ import { writeDeclarations } from './declarations.ts'
 import { DIST, ROOT } from './manifest.ts'
 
 /** Files that the sources read at run time. */
-const DATA_FILES = ['broker/config/config-documentation.json', 'chaos/apache-kafka/pom.xml']
+const DATA_FILES = ['broker/config/config-documentation.json', 'launch/apache-kafka/pom.xml']
 
 for (const stale of [DIST, join(ROOT, 'node_modules/.cache/kafkette')]) {
   rmSync(stale, { recursive: true, force: true })

@@ -1,5 +1,5 @@
-import type { LocalCluster } from '../../chaos/process/local-cluster.ts'
-import { HOST } from '../../chaos/process/properties.ts'
+import type { LocalCluster } from '../../launch/process/local-cluster.ts'
+import { HOST } from '../../launch/process/properties.ts'
 import { ConnectionError, TimeoutError, WireError } from '../../src/base/errors.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

@@ -3,7 +3,7 @@
 import { createClient } from '../../../src/client/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type { CopyTask } from './copy-process.ts'
-import { realPorts } from '../../../chaos/real/real-ports.ts'
+import { realPorts } from '../../../launch/real-ports.ts'
 
 const REPLACED_EXIT_CODE = 3
 

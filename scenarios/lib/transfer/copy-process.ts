@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
+import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 
 const MAIN = fileURLToPath(new URL(`copy-main${extname(import.meta.url)}`, import.meta.url))
 

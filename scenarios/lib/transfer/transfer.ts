@@ -11,7 +11,7 @@ import { until } from '../until.ts'
 import { CopyProcess } from './copy-process.ts'
 import { killInTurn, type Kills } from './kill-cycle.ts'
 import { readNumbers, writeNumbers, type NumbersFound } from './numbered-topic.ts'
-import { realPorts } from '../../../chaos/real/real-ports.ts'
+import { realPorts } from '../../../launch/real-ports.ts'
 
 const FROM = 'numbers'
 const INTO = 'copies'

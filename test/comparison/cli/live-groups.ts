@@ -2,9 +2,9 @@ import { createClient, type Admin, type Client, type Consumer } from '../../../s
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
+import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { until } from '../../../scenarios/lib/until.ts'
-import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
+import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 
 const POLL_MS = 200
 const PARTITIONS = 2

@@ -3,8 +3,8 @@
 // Java and Maven.
 import { join } from 'node:path'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { kafketteDistribution } from '../../../chaos/process/distribution.ts'
-import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
+import { kafketteDistribution } from '../../../launch/process/distribution.ts'
+import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'
 import { aclKey } from '../../../src/base/acl.ts'
 import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts'

@@ -1,6 +1,6 @@
 // Sends the same requests over quota to Apache Kafka and Kafkette, and compares the outcomes.
 import { expect, it, vi } from 'vitest'
-import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
+import { LocalCluster } from '../../../launch/process/local-cluster.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'

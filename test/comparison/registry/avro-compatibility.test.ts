@@ -1,9 +1,9 @@
 // Compares compatibility verdicts and canonical texts with Apache Avro's Java library.
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { downloadJars } from '../../../chaos/apache-kafka/jars.ts'
-import { findJava, MissingRequirementError } from '../../../chaos/apache-kafka/requirements.ts'
-import { LaunchedProcess, type Command } from '../../../chaos/process/launched-process.ts'
+import { downloadJars } from '../../../launch/apache-kafka/jars.ts'
+import { findJava, MissingRequirementError } from '../../../launch/apache-kafka/requirements.ts'
+import { LaunchedProcess, type Command } from '../../../launch/process/launched-process.ts'
 import { parseAvroSchema } from '../../../registry/formats/avro/avro-schema.ts'
 import { InvalidSchemaError, type ParsedSchema } from '../../../registry/formats/schema-format.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
+import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 
 const MANIFESTS = join(import.meta.dirname, 'npm-clients')
 const LOCK = readFileSync(join(MANIFESTS, 'package-lock.json'))

@@ -6,8 +6,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { kafketteDistribution } from '../../../chaos/process/distribution.ts'
-import { LaunchedProcess, type Command } from '../../../chaos/process/launched-process.ts'
+import { kafketteDistribution } from '../../../launch/process/distribution.ts'
+import { LaunchedProcess, type Command } from '../../../launch/process/launched-process.ts'
 import {
   javaAccess,
   librdkafkaAccess,

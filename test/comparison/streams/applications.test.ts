@@ -3,8 +3,8 @@
 //
 //   STREAMS_ROUNDS=5 npm run compare:streams -- -t exactly
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
-import type { Properties } from '../../../chaos/process/properties.ts'
+import { LocalCluster } from '../../../launch/process/local-cluster.ts'
+import type { Properties } from '../../../launch/process/properties.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'

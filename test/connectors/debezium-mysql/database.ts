@@ -1,5 +1,5 @@
 import { createConnection } from 'mysql2/promise'
-import { PASSWORD, USER, type ExternalServer } from '../../../chaos/servers/external-server.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../../launch/servers/external-server.ts'
 
 export const CLASS_NAME = 'io.debezium.connector.mysql.MySqlConnector'
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from 'vitest'
-import { startMysql } from '../../../chaos/servers/database-servers.ts'
+import { startMysql } from '../../../launch/servers/database-servers.ts'
 import { WorkerPair } from '../support/java-debezium.ts'
 import { startConnectCluster, type Setup } from './capture.ts'
 import { testServerCrash, testWorkerCrash } from './crash-cases.ts'

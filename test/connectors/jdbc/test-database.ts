@@ -1,4 +1,4 @@
-import { PASSWORD, USER, type ExternalServer } from '../../../chaos/servers/external-server.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../../launch/servers/external-server.ts'
 import { Schema, Struct, type Value } from '../../../connect/plugin-api.ts'
 import { connectMysql } from '../../../connectors/databases/mysql.ts'
 import { connectPostgres } from '../../../connectors/databases/postgres.ts'

@@ -6,7 +6,7 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import type { ProcessResult } from '../../../chaos/process/launched-process.ts'
+import type { ProcessResult } from '../../../launch/process/launched-process.ts'
 import { kafkette, type CliProcess } from './cli-process.ts'
 
 export const CLUSTER_ID = 'abcdefghijklmnopqrstuv'

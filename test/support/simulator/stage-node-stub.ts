@@ -1,4 +1,4 @@
-import type { NodeAddresses, StageNode } from '../../../chaos/real/stage-node.ts'
+import type { NodeAddresses, StageNode } from '../../../scenarios/real/stage-node.ts'
 
 /** A `StageNode` without a process. The test decides when and how its startup completes. */
 export class StageNodeStub implements StageNode {

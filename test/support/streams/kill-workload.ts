@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { realPorts } from '../../../chaos/real/real-ports.ts'
+import { realPorts } from '../../../launch/real-ports.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'
 import { sleep } from '../../../src/real/system-timers.ts'
 import {

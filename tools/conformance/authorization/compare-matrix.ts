@@ -1,4 +1,4 @@
-import { kafketteDistribution, type Distribution } from '../../../chaos/process/distribution.ts'
+import { kafketteDistribution, type Distribution } from '../../../launch/process/distribution.ts'
 import type { FoundDifference } from '../comparison.ts'
 import { differencesOf, type Difference } from '../differences.ts'
 import { apiOf } from '../setup-steps.ts'

@@ -3,7 +3,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { ProcessStage } from './process-stage.ts'
 import type { NodeAddresses, StageNode } from './stage-node.ts'
-import { realPorts } from './real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 
 const TIMEOUT_MS = 10_000
 

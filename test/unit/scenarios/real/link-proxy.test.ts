@@ -1,9 +1,9 @@
 // Runs the proxy on loopback sockets, in front of a server that responds to each frame.
 import { createServer, Socket, type Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
-import { LinkProxy } from '../../../../chaos/real/link-proxy.ts'
-import { LinkTable } from '../../../../chaos/real/link-table.ts'
-import { hostOf } from '../../../../chaos/real/stage-layout.ts'
+import { LinkProxy } from '../../../../scenarios/real/link-proxy.ts'
+import { LinkTable } from '../../../../scenarios/real/link-table.ts'
+import { hostOf } from '../../../../scenarios/real/stage-layout.ts'
 import { findFreePort } from '../../../../src/real/free-port.ts'
 import { eventually } from '../../../support/eventually.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { NodeDisks } from '../../../../chaos/real/node-disks.ts'
+import { NodeDisks } from '../../../../scenarios/real/node-disks.ts'
 
 describe('the disks of a node', () => {
   it('excuse its end only in a life in which its first directory has failed', () => {

@@ -3,7 +3,7 @@ import { findFreePort } from '../../src/real/free-port.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../../simulator/plan/consumer-group-settings.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import { HOST, serverProperties, type Properties } from '../process/properties.ts'
+import { HOST, serverProperties, type Properties } from '../../launch/process/properties.ts'
 import type { NodeAddresses } from './stage-node.ts'
 
 /** Overrides of Apache Kafka's defaults that suit a short run. A plan can override them in turn. */

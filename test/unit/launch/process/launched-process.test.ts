@@ -1,8 +1,8 @@
 import { createServer } from 'node:net'
 import { describe, expect, it } from 'vitest'
-import { LaunchedProcess, type LaunchOptions } from '../../../../chaos/process/launched-process.ts'
+import { LaunchedProcess, type LaunchOptions } from '../../../../launch/process/launched-process.ts'
 
-const MODULE = new URL('../../../../chaos/process/launched-process.ts', import.meta.url).href
+const MODULE = new URL('../../../../launch/process/launched-process.ts', import.meta.url).href
 const TIMEOUT_MS = 30_000
 const IDLE = 'setInterval(() => {}, 1000)'
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { flipBit, loseTails, takeAway } from '../../../../chaos/real/process-files.ts'
+import { flipBit, loseTails, takeAway } from '../../../../scenarios/real/process-files.ts'
 import { removeDirectory, temporaryDirectory } from '../../../../fixture/node/data-directory.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 

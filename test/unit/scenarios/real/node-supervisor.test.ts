@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { NodeSupervisor } from '../../../../chaos/real/node-supervisor.ts'
+import { NodeSupervisor } from '../../../../scenarios/real/node-supervisor.ts'
 import { StageNodeStub } from '../../../support/simulator/stage-node-stub.ts'
 
 let failures: string[]

@@ -8,7 +8,7 @@ import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
 import { faultTopic, type Fault } from '../../simulator/plan/fault.ts'
 import type { TopicPlan } from '../../simulator/plan/plan.ts'
 import { reassignmentOf } from '../../simulator/plan/reassignment.ts'
-import { realPorts } from './real-ports.ts'
+import { realPorts } from '../../launch/real-ports.ts'
 
 const TIMEOUT_MS = 5000
 const PREFERRED = 0

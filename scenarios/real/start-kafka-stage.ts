@@ -1,11 +1,11 @@
 import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import { ProcessStage } from '../real/process-stage.ts'
-import { layOut, propertiesOf, type NodeLayout } from '../real/stage-layout.ts'
-import { ApacheKafka } from './apache-kafka.ts'
+import { ProcessStage } from './process-stage.ts'
+import { layOut, propertiesOf, type NodeLayout } from './stage-layout.ts'
+import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
 import { KafkaNode } from './kafka-node.ts'
-import { MissingRequirementError } from './requirements.ts'
+import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
 
 export interface KafkaStageOptions {
   readonly env: NodeJS.ProcessEnv

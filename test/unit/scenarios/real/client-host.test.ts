@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ClientHost } from '../../../../chaos/real/client-host.ts'
+import { ClientHost } from '../../../../scenarios/real/client-host.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { eventually } from '../../../support/eventually.ts'
 

@@ -1,7 +1,7 @@
-import { KafkaServer, type KafkaServerOptions } from '../process/kafka-server.ts'
-import type { LaunchedProcess } from '../process/launched-process.ts'
-import type { NodeLayout } from '../real/stage-layout.ts'
-import type { NodeAddresses, StageNode } from '../real/stage-node.ts'
+import { KafkaServer, type KafkaServerOptions } from '../../launch/process/kafka-server.ts'
+import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
+import type { NodeLayout } from './stage-layout.ts'
+import type { NodeAddresses, StageNode } from './stage-node.ts'
 
 /** There is no timeout, because a fault may keep a starting node from reaching the quorum. */
 const STARTUP = { intervalMs: 100, timeoutMs: Infinity }
