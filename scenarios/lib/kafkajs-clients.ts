@@ -1,4 +1,4 @@
-import { createKafkajsFactory, type KafkajsFactory } from '../../chaos/kafkajs/kafkajs-actor.ts'
+import { createKafkajsFactory, type KafkajsFactory } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { usesKafkajs } from '../../simulator/plan/client-names.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import type { KafkajsPlan } from '../../simulator/plan/workload-plan.ts'

@@ -1,5 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
-import type * as Planting from '../../chaos/mutants/planted-process.ts'
+import type * as Planting from '../../campaigns/mutants/planted-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
@@ -9,7 +9,7 @@ import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from '
 import type { NegativeControl, Play, Scenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
-const PLANTING = new URL('../../chaos/mutants/planted-process.ts', import.meta.url).href
+const PLANTING = new URL('../../campaigns/mutants/planted-process.ts', import.meta.url).href
 const IS_CLONE = import.meta.url.endsWith('.ts')
 
 /** The result of a twin: a negative control that is expected to fail. */

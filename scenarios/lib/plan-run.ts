@@ -1,4 +1,4 @@
-import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
+import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
 import type { InvariantId } from '../../simulator/invariants.ts'

@@ -69,7 +69,7 @@ export interface NegativeControl {
   /** One sentence that describes the defect and its consequence. */
   readonly says: string
   change?(plan: Plan): Plan
-  /** The name of a mutant in chaos/mutants. Mutants run only in the simulator. */
+  /** The name of a mutant in campaigns/mutants. Mutants run only in the simulator. */
   readonly plant?: string
   /** Loads the defective program of a `programScenario`. */
   readonly load?: () => Promise<Play>

@@ -14,7 +14,7 @@ import { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { CliProcess, kafkette } from '../support/process/cli-process.ts'
 import { parsePage, readReplay } from '../support/replay-file.ts'
 
-const SIM = fileURLToPath(new URL('../../chaos/cli/main.ts', import.meta.url))
+const SIM = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
 const SIMULATED = ['scenario', 'zombie-leader', '--mode', 'sim']
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-replay-'))
 afterAll(() => rmSync(directory, { recursive: true }))

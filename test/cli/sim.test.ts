@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { CliProcess } from '../support/process/cli-process.ts'
 
-const MAIN = fileURLToPath(new URL('../../chaos/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../campaigns/cli/main.ts', import.meta.url))
 const RUNNER = new URL('../support/simulator/fake-seed-runner.ts', import.meta.url).href
 let folder = ''
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, producers, topic } from '../../scenarios/lib/plan-builders.ts'
 import { copier, transactional } from '../../scenarios/lib/transaction-builders.ts'
-import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
+import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { validatePlan } from '../../simulator/plan/validate-plan.ts'
 import { chaosPlan } from '../support/simulator/chaos-plan.ts'

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
+import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import { parseSchedule } from '../../simulator/plan/plan-file.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
@@ -14,7 +14,7 @@ const PLANTED = 'test/sim/schedules/truncate-to-high-watermark.json'
 function replay(...more: string[]): { readonly status: number | null; readonly out: string } {
   const { status, stdout } = spawnSync(
     process.execPath,
-    ['--disable-warning=ExperimentalWarning', 'chaos/cli/main.ts', '--replay', PLANTED, ...more],
+    ['--disable-warning=ExperimentalWarning', 'campaigns/cli/main.ts', '--replay', PLANTED, ...more],
     { cwd: ROOT, encoding: 'utf8' },
   )
   return { status, out: stdout }

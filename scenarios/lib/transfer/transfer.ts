@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { createProgress, type Progress } from '../../../chaos/campaign/progress.ts'
+import { createProgress, type Progress } from '../../../campaigns/campaign/progress.ts'
 import type { RunViewer } from '../../../fixture/dashboard/replay/run-viewer.ts'
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { createClient, type Client } from '../../../src/client/index.ts'

@@ -4,8 +4,8 @@ import {
   MAX_FAILURES,
   runCampaign,
   type CampaignOptions,
-} from '../../../../chaos/campaign/campaign.ts'
-import { WorkerProcess, type SeedWorker } from '../../../../chaos/campaign/worker-process.ts'
+} from '../../../../campaigns/campaign/campaign.ts'
+import { WorkerProcess, type SeedWorker } from '../../../../campaigns/campaign/worker-process.ts'
 import { outcome, runSeed } from '../../../support/simulator/fake-seed-runner.ts'
 
 const RUNNER = new URL('../../../support/simulator/fake-seed-runner.ts', import.meta.url).href

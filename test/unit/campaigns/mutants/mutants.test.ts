@@ -4,8 +4,8 @@ import { stripTypeScriptTypes } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
-import { plantedSource } from '../../../../chaos/mutants/mutant.ts'
-import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'
+import { plantedSource } from '../../../../campaigns/mutants/mutant.ts'
+import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const sourceOf = (file: string): string => readFileSync(`${ROOT}/${file}`, 'utf8')

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { CampaignResult } from '../../../../chaos/campaign/campaign.ts'
+import type { CampaignResult } from '../../../../campaigns/campaign/campaign.ts'
 import {
   reportLines,
   reportOf,
   SEEDS_FOR_COVERAGE,
-} from '../../../../chaos/campaign/campaign-report.ts'
-import { expectedInvariants } from '../../../../chaos/campaign/coverage.ts'
-import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
+} from '../../../../campaigns/campaign/campaign-report.ts'
+import { expectedInvariants } from '../../../../campaigns/campaign/coverage.ts'
+import type { SeedOutcome } from '../../../../campaigns/campaign/seed-outcome.ts'
 import type { Probe } from '../../../../simulator/probes/probe.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 

@@ -7,13 +7,13 @@ import {
   totalRuns,
   VARIANTS,
   type DeterminismOptions,
-} from '../../../../chaos/campaign/determinism.ts'
+} from '../../../../campaigns/campaign/determinism.ts'
 import type {
   DeterminismTask,
   SeedHash,
   SeedTrace,
-} from '../../../../chaos/campaign/determinism-messages.ts'
-import type { Environment } from '../../../../chaos/campaign/determinism.ts'
+} from '../../../../campaigns/campaign/determinism-messages.ts'
+import type { Environment } from '../../../../campaigns/campaign/determinism.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7]
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { groupFailures, roleIn, sentenceOf } from '../../../../chaos/campaign/failure-groups.ts'
+import { groupFailures, roleIn, sentenceOf } from '../../../../campaigns/campaign/failure-groups.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const lost = (seed: number, reason: string) =>

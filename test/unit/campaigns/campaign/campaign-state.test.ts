@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { CampaignState } from '../../../../chaos/campaign/campaign-state.ts'
+import { CampaignState } from '../../../../campaigns/campaign/campaign-state.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const HEADER = { profile: 'data', size: 'full', commit: 'abc' } as const

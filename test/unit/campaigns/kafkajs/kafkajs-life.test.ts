@@ -3,7 +3,7 @@
 import type { Consumer, KafkaConfig, LogEntry, Producer } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { History } from '../../../../simulator/history/history.ts'
-import { KafkajsLife, type KafkajsExports } from '../../../../chaos/kafkajs/kafkajs-life.ts'
+import { KafkajsLife, type KafkajsExports } from '../../../../campaigns/kafkajs/kafkajs-life.ts'
 import type { KafkajsPlan } from '../../../../simulator/plan/workload-plan.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { settleFor } from '../../../support/sim/sim-promise.ts'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
-import { readHuntRecord, withHunt } from '../../../../chaos/mutants/hunt-record.ts'
-import type { Hunt } from '../../../../chaos/mutants/hunt.ts'
-import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'
+import { readHuntRecord, withHunt } from '../../../../campaigns/mutants/hunt-record.ts'
+import type { Hunt } from '../../../../campaigns/mutants/hunt.ts'
+import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 
 const record = readHuntRecord()
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import {
   createKafkajsFactory,
   type KafkajsFactory,
-} from '../../../../chaos/kafkajs/kafkajs-actor.ts'
+} from '../../../../campaigns/kafkajs/kafkajs-actor.ts'
 import { History } from '../../../../simulator/history/history.ts'
 import type { KafkajsPlan } from '../../../../simulator/plan/workload-plan.ts'
 import { SimClient } from '../../../support/sim/sim-client.ts'

@@ -1,10 +1,10 @@
 // The first failing seed kills a mutant. A harness error does not count as a kill.
 import { describe, expect, it } from 'vitest'
-import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
-import { areAllKilled, huntLine, huntSummary } from '../../../../chaos/mutants/hunt-report.ts'
-import { huntMutants, type Hunt } from '../../../../chaos/mutants/hunt.ts'
-import type { Mutant } from '../../../../chaos/mutants/mutant.ts'
-import { MUTANTS } from '../../../../chaos/mutants/mutants.ts'
+import type { SeedOutcome } from '../../../../campaigns/campaign/seed-outcome.ts'
+import { areAllKilled, huntLine, huntSummary } from '../../../../campaigns/mutants/hunt-report.ts'
+import { huntMutants, type Hunt } from '../../../../campaigns/mutants/hunt.ts'
+import type { Mutant } from '../../../../campaigns/mutants/mutant.ts'
+import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const mutant = { ...MUTANTS[0]!, name: 'm', invariants: ['R14'] as const, maxSeeds: 50 }
