@@ -205,7 +205,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/index.ts',
     'connect/plugin-api.ts',
     'connectors/testing.ts',
-    'scenarios/index.ts',
+    'chaos/index.ts',
     'streams/index.ts',
   ],
 }

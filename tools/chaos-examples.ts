@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { LaunchedProcess } from '../launch/process/launched-process.ts'
-import type { Cause, Guarantee, ScenarioReport } from '../scenarios/index.ts'
+import type { Cause, Guarantee, ScenarioReport } from '../chaos/index.ts'
 import { DIST, ROOT } from './build/manifest.ts'
 
 const EXAMPLES: Readonly<Record<string, readonly [Guarantee, Cause]>> = {

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander'
-import { isRecordMatch } from '../../scenarios/application/record-id.ts'
+import { isRecordMatch } from '../../chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { choiceOption } from '../log-flags.ts'
 import { duration, integer } from '../option-values.ts'

@@ -16,7 +16,7 @@ import type {
 } from '../../simulator/plan/workload-plan.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 
-export * from './targets.ts'
+export * from '../../simulator/plan/selectors.ts'
 
 const PARTITIONS = 3
 

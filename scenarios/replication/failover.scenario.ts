@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
-import { CONTROLLER, defineScenario, otherController } from '../index.ts'
-import type { AppContext, Cleanup, Cluster } from '../index.ts'
+import { CONTROLLER, defineScenario, otherController } from '../../chaos/index.ts'
+import type { AppContext, Cleanup, Cluster } from '../../chaos/index.ts'
 
 const PRODUCERS = 9
 

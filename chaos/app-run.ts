@@ -1,0 +1,308 @@
+import type { FaultState } from '../observer/model/frame.ts'
+import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
+import { parseDurationMs } from '../fixture/duration.ts'
+import { KafketteError, messageOf } from '../src/base/errors.ts'
+import { outcomeOf } from './app-outcome.ts'
+import type { RunEvidence } from './explain.ts'
+import { InputFeed } from './input-feed.ts'
+import { Judge } from './judge.ts'
+import { OutputWatch } from './output-watch.ts'
+import { quote } from './record-id.ts'
+import type { RunReport, TimelineEntry } from './report.ts'
+import { EVIDENCE_APIS } from './request-evidence.ts'
+import { formatMs, RunClock } from './run-clock.ts'
+import type { Input, Scenario } from './scenario.ts'
+import { createRedactor, redactFindings } from './scenario-secrets.ts'
+import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
+import { AppStage } from './stage.ts'
+import { AppFailure, Supervisor } from './supervisor.ts'
+import { Traffic } from './traffic.ts'
+import { deliveriesOf, expectationsOf, inputOf, isInline, requestsOf } from './validate.ts'
+import type { Redactor } from '../src/base/redaction.ts'
+
+/** Longer than the clients' default session timeouts, which a group may have to wait for. */
+const DEFAULT_TIMEOUT = '60s'
+/** After the first Fetch, how long to wait for the application to fetch the other partitions. */
+const ASSIGNMENT_MS = 2000
+/** The time between SIGTERM and SIGKILL once the verdict no longer depends on the application. */
+const FINAL_GRACE_MS = 200
+
+export interface AppRunOptions {
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly faults: readonly NumberedFault[]
+  readonly signal?: AbortSignal
+  readonly onProgress?: (entry: TimelineEntry) => void
+  readonly onOutput?: (text: string) => void
+  /** Records the run. The caller begins it, and decides whether to keep it. */
+  readonly viewer?: RunViewer
+}
+
+export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
+
+/** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
+export function runApp(options: AppRunOptions): Promise<RunOutcome> {
+  return new AppRun(options).run()
+}
+
+class AppRun {
+  readonly #options: AppRunOptions
+  readonly #clock: RunClock
+  readonly #traffic: Traffic
+  readonly #redactor: Redactor
+  readonly #timeoutMs: number
+  readonly #faults: readonly ReturnType<typeof emptyReport>[]
+  readonly #judge = new Judge(() => this.#evidence())
+  /** The faults whose first action has been logged. */
+  readonly #logged = new Set<number>()
+  #watch: AsyncDisposable | undefined
+  #stage: AppStage | null = null
+  #supervisor: Supervisor | null = null
+  #feed: InputFeed | null = null
+
+  constructor(options: AppRunOptions) {
+    this.#options = options
+    this.#clock = new RunClock(options.signal)
+    this.#traffic = new Traffic(this.#clock)
+    this.#redactor = createRedactor(options.scenario)
+    this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
+    this.#faults = options.faults.map(emptyReport)
+  }
+
+  async run(): Promise<RunOutcome> {
+    const { scenario, seed, signal, viewer } = this.#options
+    let error: string | null = null
+    try {
+      const onEvent = this.#traffic.onEvent.bind(this.#traffic)
+      this.#stage = await AppStage.start(scenario, seed, this.#clock.signal, onEvent)
+      this.#watch = await viewer?.watchCluster(this.#stage.cluster, {
+        nowMs: () => this.#clock.nowMs(),
+        listFaults: (ofCluster) => this.#listFaults(ofCluster),
+      })
+      await this.#clock.unlessAborted(this.#test(this.#stage))
+      error = this.#findMissedFault()
+    } catch (thrown) {
+      const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
+      if (reason instanceof AppFailure && this.#hasFaultFired()) {
+        this.#judge.fail('crashed', capitalize(reason.message))
+      } else error = messageOf(reason)
+    }
+    const { violation } = this.#judge
+    const checks = [...this.#judge.checks]
+    const endMs = this.#clock.nowMs()
+    const stopError = await this.#close()
+    signal?.throwIfAborted()
+    error = violation === null ? (error ?? stopError) : null
+    const findings = redactFindings(this.#redactor, { error, violation, checks })
+    const outcome: RunOutcome = {
+      seed,
+      verdict: violation !== null ? 'fail' : error === null ? 'pass' : 'error',
+      tookMs: this.#clock.nowMs(),
+      error: findings.error,
+      violation: findings.violation,
+      faults: this.#faults.map((fault) => ({ ...fault })),
+      checks: findings.checks,
+      crashes: this.#supervisor?.crashes ?? 0,
+    }
+    viewer?.conclude(outcomeOf(outcome, endMs))
+    return outcome
+  }
+
+  async #test(stage: AppStage): Promise<void> {
+    const { scenario, faults } = this.#options
+    const common = { stage, clock: this.#clock, timeoutMs: this.#timeoutMs }
+    const supervisor = await this.#startApp(stage)
+    const input = inputOf(scenario)
+    const expectations = deliveriesOf(scenario)
+    const outputs = expectations.map(({ output }) => output)
+    const isSingleStage = (): boolean =>
+      isInline(scenario) && !this.#traffic.hasProducedOutside(outputs)
+    const watch = new OutputWatch({
+      ...common,
+      input: input?.topic ?? '',
+      expectations,
+      isSingleStage,
+    })
+    if (input !== null) await this.#startFeed(stage, supervisor, input)
+    const silence = await watch.awaitFirstOutput()
+    if (silence !== null) throw new KafketteError('APPLICATION', supervisor.withOutput(silence))
+    const ready = Promise.resolve(scenario.ready?.(stage.cluster)).then(() => true)
+    if ((await this.#clock.within(this.#timeoutMs, ready)) === undefined) {
+      const text = `"ready" did not resolve within ${formatMs(this.#timeoutMs)}`
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    this.#progress('The application is running')
+    await new Schedule({
+      ...common,
+      traffic: this.#traffic,
+      supervisor,
+      feed: this.#feed,
+      log: (text, fault) => this.#log(text, fault),
+      hasViolation: (fault) => this.#judge.checkSoFar(watch, fault),
+    }).run(faults, this.#faults)
+    if (this.#judge.violation !== null) return
+    if (!(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
+      // This throws an error that describes the state of the cluster.
+      await stage.cluster.until.quiet({ timeoutMs: 1 })
+    }
+    this.#progress('The cluster is healthy; checking the results')
+    if (this.#feed === null) await supervisor.stop(this.#timeoutMs)
+    else await this.#drain(this.#feed, watch, supervisor)
+    for (const each of expectationsOf(scenario)) {
+      if ('check' in each) await this.#judge.checkCustom(each, stage.cluster)
+    }
+  }
+
+  async #startApp(stage: AppStage): Promise<Supervisor> {
+    const { scenario, seed, faults, onOutput } = this.#options
+    const { cluster } = stage
+    this.#progress(`Started ${cluster.brokers.length} brokers at ${cluster.bootstrapServers}`)
+    if (cluster.dashboardUrl !== null && (scenario.cluster?.dashboard ?? false) !== false) {
+      this.#progress(`The dashboard is at ${cluster.dashboardUrl}`)
+    }
+    if (isInline(scenario)) {
+      const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
+      this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), stage.appIds)
+    }
+    await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
+    const supervisor = new Supervisor({
+      scenario,
+      stage,
+      seed,
+      onOutput,
+      clock: this.#clock,
+      timeoutMs: this.#timeoutMs,
+      hasFaultFired: () => this.#hasFaultFired(),
+      log: (text) => this.#log(text, null),
+    })
+    this.#supervisor = supervisor
+    supervisor.start()
+    if (
+      !(await this.#clock.until(this.#timeoutMs, async () => (await stage.countRequests()) > 0))
+    ) {
+      const text =
+        `the application did not connect within ${formatMs(this.#timeoutMs)}; ` +
+        'it must take its brokers from KAFKA_BOOTSTRAP_SERVERS or cluster.bootstrapServers'
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    return supervisor
+  }
+
+  /** The feed waits for the application's fetches, because it may start at the latest offset. */
+  async #startFeed(stage: AppStage, supervisor: Supervisor, input: Input): Promise<void> {
+    const { cluster } = stage
+    const { topic } = input
+    const clock = this.#clock
+    const hasFetched = async (partition?: number): Promise<boolean> =>
+      (await stage.countRequests({ api: 'Fetch', topic, partition })) > 0
+    if (!(await clock.until(this.#timeoutMs, hasFetched))) {
+      const text = `the application did not fetch from ${quote(topic)} within ${formatMs(this.#timeoutMs)}`
+      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+    }
+    const partitions = (await cluster.admin.topics.describeByMetadata([topic]))[0]?.partitions ?? []
+    await clock.until(ASSIGNMENT_MS, async () =>
+      (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
+    )
+    const steps = this.#faults.length + 1
+    const { scenario } = this.#options
+    const [delivery] = isInline(scenario) ? deliveriesOf(scenario) : []
+    const countForwarded = delivery === undefined ? null : this.#traffic.sentCounter(delivery)
+    this.#feed = new InputFeed({
+      cluster,
+      clock,
+      input,
+      partitions: partitions.length,
+      steps,
+      countForwarded,
+    })
+    this.#feed.advance()
+    this.#feed.run().catch((error: unknown) => clock.abort(error))
+  }
+
+  async #drain(feed: InputFeed, watch: OutputWatch, supervisor: Supervisor): Promise<void> {
+    await feed.finish()
+    const { deliveries, isStalled } = await watch.drain(feed.positions)
+    const text = `The application made no progress for ${formatMs(this.#timeoutMs)}, although the cluster was healthy and input remained`
+    if (isStalled) this.#judge.fail('stalled', supervisor.withOutput(text))
+    this.#judge.checkDeliveries(deliveries)
+  }
+
+  /** A run proves nothing about the faults that did not fire. */
+  #findMissedFault(): string | null {
+    const { faults } = this.#options
+    const missed = this.#faults.filter(({ firedMs }) => firedMs === null)
+    const required = missed.find(({ number }) =>
+      faults.some((each) => each.number === number && each.fault.optional !== true),
+    )
+    const shown = required ?? (missed.length === faults.length ? missed[0] : undefined)
+    if (shown === undefined) return null
+    const reason = `fault ${shown.number} (${shown.description}) did not fire: ${shown.missed}`
+    return required === undefined ? `no fault fired; ${reason}` : reason
+  }
+
+  /** Returns the problem if the application did not stop properly. */
+  async #close(): Promise<string | null> {
+    this.#clock.abort(new KafketteError('STOPPED', 'the run has ended'))
+    this.#traffic.dropHeld()
+    const problems: string[] = []
+    const note = (error: unknown): void => void problems.push(messageOf(error))
+    await this.#watch?.[Symbol.asyncDispose]().then(undefined, note)
+    await this.#supervisor?.stop(FINAL_GRACE_MS).catch(note)
+    await this.#stage?.cluster.stop().catch(note)
+    return problems[0] ?? null
+  }
+
+  #hasFaultFired(): boolean {
+    return this.#faults.some(({ firedMs }) => firedMs !== null)
+  }
+
+  /** The schedule's active faults, and their effects on the cluster. */
+  #listFaults(ofCluster: readonly FaultState[]): readonly FaultState[] {
+    const active = this.#faults
+      .filter(({ firedMs, endedMs }) => firedMs !== null && endedMs === null)
+      .map(({ number, description }) => {
+        return {
+          id: String(number),
+          text: `Fault ${number}: ${description}`,
+          hits: null,
+          undo: null,
+        }
+      })
+    return [...active, ...ofCluster]
+  }
+
+  #evidence(): RunEvidence {
+    const { aborted = [], positions = [] } = this.#feed ?? {}
+    return {
+      evidence: this.#traffic.evidence,
+      faults: this.#faults,
+      hasRequests: isInline(this.#options.scenario),
+      abortedCopyOf: ({ partition, offset }) =>
+        aborted.find(
+          ({ index }) =>
+            positions[index]?.partition === partition && positions[index].offset === offset,
+        ),
+    }
+  }
+
+  #log(text: string, fault: number | null): void {
+    this.#traffic.evidence.push({ kind: 'action', atMs: this.#clock.nowMs(), text, fault })
+    const isInjection = fault !== null && !this.#logged.has(fault)
+    if (isInjection) this.#logged.add(fault)
+    this.#progress(text, isInjection)
+  }
+
+  #progress(message: string, isInjection = false): void {
+    if (this.#clock.signal.aborted) return
+    const text = this.#redactor.redact(message)
+    const { viewer, onProgress } = this.#options
+    const atMs = this.#clock.nowMs()
+    if (isInjection) viewer?.feed.noteFault(atMs, text)
+    else viewer?.feed.noteAction(atMs, text)
+    onProgress?.({ atMs, text })
+  }
+}
+
+function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
+}

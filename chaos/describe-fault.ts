@@ -1,0 +1,64 @@
+import { parseDurationMs } from '../fixture/duration.ts'
+import { formatMs } from './run-clock.ts'
+import type { FaultTiming, ScheduledFault } from './scenario.ts'
+import { requestsOf } from './validate.ts'
+
+const VERBS = { kill: 'Kill', stop: 'Stop', pause: 'Pause' }
+const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
+const ORDINAL_SUFFIXES: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' }
+
+/** One sentence: `Kill the application after the 2nd OffsetCommit request`. */
+export function describeFault(fault: ScheduledFault): string {
+  const { at, for: duration, before }: FaultTiming = fault
+  const trigger = describeTrigger(fault)
+  const parts = [
+    describeEffect(fault),
+    duration !== undefined && `for ${formatMs(parseDurationMs(duration))}`,
+    trigger !== null && `${before === undefined ? 'after' : 'before'} ${trigger}`,
+    at !== undefined && `${trigger === null ? 'at' : 'from'} ${formatMs(parseDurationMs(at))}`,
+  ]
+  return parts.filter((part) => part !== false).join(' ')
+}
+
+/** Names the request or event that a fault waits for; null if it waits for neither. */
+export function describeTrigger(timing: FaultTiming): string | null {
+  const { event, topic, nth = 1 } = timing
+  const requests = requestsOf(timing)
+  if (event === undefined && requests.length === 0) return null
+  const name = event === undefined ? `${requests.join(' or ')} request` : `${event} event`
+  const suffix = ORDINAL_SUFFIXES[new Intl.PluralRules('en', { type: 'ordinal' }).select(nth)]
+  const position = nth === 1 ? 'next' : `${nth}${suffix ?? 'th'}`
+  return `the ${position} ${name}${topic === undefined ? '' : ` for "${topic}"`}`
+}
+
+function describeEffect(fault: ScheduledFault): string {
+  switch (fault.fault) {
+    case 'kill':
+    case 'stop':
+    case 'pause': {
+      const action = `${VERBS[fault.fault]} ${describeTarget(fault.target)}`
+      if (fault.unreplicated === true) return `${action} with unreplicated records`
+      return fault.evict === true ? `Evict and pause the application` : action
+    }
+    case 'cut':
+      return `Cut ${describeTarget(fault.target)} off from ${PEERS[fault.peers ?? 'all']}`
+    case 'lost-request':
+      return 'Drop the connection'
+    case 'lost-response':
+      return 'Drop the response'
+    case 'delay':
+      return 'Stall the connection'
+    case 'rebalance':
+      return 'Force a rebalance'
+    case 'aborted-input':
+      return 'Abort a transaction on the input topic'
+    default:
+      return fault.name
+  }
+}
+
+function describeTarget(target: string | number | undefined): string {
+  if (typeof target === 'number') return `broker ${target}`
+  if (target === 'controller') return 'the active controller'
+  return target === 'app' ? 'the application' : (target ?? 'the receiving broker')
+}

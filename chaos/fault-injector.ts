@@ -1,0 +1,265 @@
+import { parseDurationMs } from '../fixture/duration.ts'
+import type { Broker, Cluster, Fault } from '../fixture/index.ts'
+import { KafketteError, messageOf } from '../src/base/errors.ts'
+import { describePosition } from './delivery.ts'
+import type { InputFeed } from './input-feed.ts'
+import { hasCaughtUp, hasUnreplicatedTail, readReplicaSizes } from './replica-sizes.ts'
+import { formatMs, type RunClock } from './run-clock.ts'
+import type {
+  CustomFault,
+  FaultTiming,
+  NetworkFault,
+  ProcessFault,
+  RequestFault,
+  ScheduledFault,
+} from './scenario.ts'
+import type { AppStage } from './stage.ts'
+import type { Supervisor } from './supervisor.ts'
+import type { HeldRequest, Traffic } from './traffic.ts'
+
+const UNREPLICATED_MS = 300
+const UNREPLICATED_ATTEMPTS = 3
+/** Longer than the default `replica.fetch.wait.max.ms`. */
+const PARKED_FETCH_MS = 700
+/** Limits the wait for other brokers to take over, which they cannot if there are none. */
+const TAKEOVER_LIMIT_MS = 5000
+const CUT_MS = 2000
+const DEFAULT_MS = 1000
+
+export interface InjectorOptions {
+  readonly stage: AppStage
+  readonly clock: RunClock
+  readonly traffic: Traffic
+  readonly supervisor: Supervisor
+  readonly feed: InputFeed | null
+  readonly timeoutMs: number
+}
+
+/** One firing of a fault. */
+export interface Firing {
+  readonly number: number
+  readonly held: HeldRequest | null
+  /** Reports an action. The first call marks the fault as fired. */
+  readonly log: (text: string, broker?: number) => void
+}
+
+/** Applies faults to the cluster and the application, and undoes them. */
+export class FaultInjector {
+  readonly #options: InjectorOptions
+  readonly #clock: RunClock
+  readonly #cluster: Cluster
+  /** The brokers that a fault is affecting. */
+  readonly #busy = new Set<Broker>()
+
+  constructor(options: InjectorOptions) {
+    this.#options = options
+    this.#clock = options.clock
+    this.#cluster = options.stage.cluster
+  }
+
+  /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
+  async inject(fault: ScheduledFault, firing: Firing): Promise<string | null> {
+    switch (fault.fault) {
+      case 'kill':
+      case 'stop':
+      case 'pause':
+        return fault.target === 'app' ? this.#onApp(fault, firing) : this.#onBroker(fault, firing)
+      case 'cut':
+        return this.#onBroker(fault, firing)
+      case 'lost-request':
+      case 'lost-response':
+      case 'delay':
+        return this.#onRequest(fault, firing)
+      case 'rebalance':
+        if ((await this.#options.stage.evictMembers()) === 0) return 'no group had members'
+        firing.log("The application's consumers are removed from their group")
+        await this.#awaitRejoin(firing.held)
+        return null
+      case 'aborted-input': {
+        const copy = (await this.#options.feed?.abortNext(firing.number)) ?? null
+        if (copy === null) return 'no input record was left'
+        firing.log(`A transaction is aborted after it wrote to ${describePosition(copy)}`)
+        return null
+      }
+      default:
+        return this.#custom(fault, firing)
+    }
+  }
+
+  async #onRequest(fault: RequestFault, { held, log }: Firing): Promise<null> {
+    if (held === null) return null
+    const what = `${held.api} ${fault.after === undefined ? 'request' : 'response'}`
+    if (fault.fault === 'delay') {
+      log(`The ${what} is delayed by ${formatMs(durationMs(fault, DEFAULT_MS))}`, held.broker)
+      await this.#clock.within(durationMs(fault, DEFAULT_MS), held.ended)
+    } else {
+      log(`The connection to broker ${held.broker} breaks, and the ${what} is lost`, held.broker)
+      held.drop()
+    }
+    return null
+  }
+
+  async #onApp(fault: ProcessFault, { held, log }: Firing): Promise<string | null> {
+    const { supervisor, stage, traffic, timeoutMs } = this.#options
+    const app = supervisor.process
+    if (app === null) return 'the application was not running'
+    if (fault.fault === 'pause') {
+      app.signal('SIGSTOP')
+      log(`The application is paused${fault.evict === true ? ', and its session expires' : ''}`)
+      const evicted = fault.evict === true ? await stage.evictMembers() : 0
+      await this.#clock.sleep(durationMs(fault, DEFAULT_MS))
+      log('The application resumes')
+      app.signal('SIGCONT')
+      if (evicted > 0) await this.#awaitRejoin(held)
+      return null
+    }
+    log(fault.fault === 'kill' ? 'The application is killed' : 'The application gets SIGTERM')
+    if (fault.fault === 'stop') held?.release()
+    await app.stop(fault.fault === 'kill' ? 0 : timeoutMs)
+    traffic.dropHeld()
+    await this.#clock.until(timeoutMs, () => stage.expireSessions())
+    await this.#clock.sleep(durationMs(fault, 0))
+    log('The application restarts')
+    await supervisor.restart()
+    return null
+  }
+
+  async #onBroker(fault: ProcessFault | NetworkFault, firing: Firing): Promise<string | null> {
+    const { stage, timeoutMs } = this.#options
+    const target = fault.target ?? firing.held?.broker ?? -1
+    const broker = await stage.findBroker(target)
+    if (broker === undefined) return `no broker matched ${JSON.stringify(target)}`
+    if (this.#busy.has(broker) || !broker.isResponsive) {
+      return `another fault was affecting broker ${broker.id}`
+    }
+    this.#busy.add(broker)
+    const log = (text: string): void => firing.log(`Broker ${broker.id} ${text}`, broker.id)
+    if (fault.fault === 'cut') await this.#cut(fault, broker, firing.held, log)
+    else await this.#takeDown(fault, broker, firing.held, log)
+    this.#busy.delete(broker)
+    // The next fault must not hit a cluster that is still short of a replica.
+    if (this.#busy.size === 0) await this.#clock.until(timeoutMs, () => stage.isStable())
+    return null
+  }
+
+  async #cut(
+    fault: NetworkFault,
+    { id }: Broker,
+    held: HeldRequest | null,
+    log: (text: string) => void,
+  ): Promise<void> {
+    const { peers = 'all' } = fault
+    const others = peers === 'all' ? ['clients', 'brokers'] : [peers]
+    const cut = this.#cluster.cut({ between: [id, others], optional: true })
+    log(`is cut off from the ${others.join(' and the ').replace('brokers', 'other brokers')}`)
+    held?.release()
+    await this.#clock.sleep(durationMs(fault, CUT_MS))
+    cut.remove()
+    log('is reconnected')
+  }
+
+  async #takeDown(
+    fault: ProcessFault,
+    broker: Broker,
+    held: HeldRequest | null,
+    log: (text: string) => void,
+  ): Promise<void> {
+    if (fault.unreplicated === true) {
+      const blocks = await this.#leaveUnreplicated(broker, held, log)
+      log('is killed')
+      await broker.kill()
+      for (const block of blocks) block.remove()
+    } else {
+      log({ kill: 'is killed', stop: 'shuts down', pause: 'is paused' }[fault.fault])
+      await broker[fault.fault]()
+      // A paused broker keeps its connections.
+      if (fault.fault === 'pause') held?.release()
+      else held?.drop()
+    }
+    if (fault.for !== undefined) await this.#clock.sleep(parseDurationMs(fault.for))
+    else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.stage.isStable())
+    log(fault.fault === 'pause' ? 'resumes' : 'restarts')
+    await (fault.fault === 'pause' ? broker.resume() : broker.start())
+  }
+
+  /** Blocks replication, and starts again if the broker receives no records that it could lose. */
+  async #leaveUnreplicated(
+    broker: Broker,
+    held: HeldRequest | null,
+    log: (text: string) => void,
+  ): Promise<readonly Fault[]> {
+    const read = (): ReturnType<typeof readReplicaSizes> =>
+      readReplicaSizes(this.#cluster, broker.id)
+    for (let attempt = 1; ; attempt += 1) {
+      log('can no longer replicate')
+      const blocks = await this.#blockReplication(broker)
+      held?.release()
+      await this.#clock.sleep(UNREPLICATED_MS)
+      // The write to lose is the held request, which cannot be repeated.
+      if (held !== null || attempt === UNREPLICATED_ATTEMPTS) return blocks
+      // Another fault may keep a broker from responding.
+      const sizes = await this.#clock.within(
+        DEFAULT_MS,
+        read().catch(() => undefined),
+      )
+      if (sizes === undefined || sizes.size === 0) return blocks
+      if (hasUnreplicatedTail([...sizes.values()])) return blocks
+      log('has no records to lose yet, and replicates again')
+      for (const block of blocks) block.remove()
+      await this.#clock.until(TAKEOVER_LIMIT_MS, async () => hasCaughtUp(sizes, await read()))
+    }
+  }
+
+  /**
+   * Internal topics keep replicating. Otherwise a broker that is also the coordinator would lose the
+   * offset commit together with the record, and the redelivery would hide the loss.
+   */
+  async #blockReplication({ id }: Broker): Promise<readonly Fault[]> {
+    const cluster = this.#cluster
+    const blocks = (await cluster.admin.listTopics()).map(({ name }) =>
+      cluster.fault({
+        api: 'Fetch',
+        from: 'brokers',
+        broker: id,
+        topic: name,
+        error: 'NOT_LEADER_OR_FOLLOWER',
+        // The leader still learns the followers' positions, and acknowledges what they already have.
+        applied: true,
+        times: Infinity,
+        optional: true,
+      }),
+    )
+    // A fetch that is already waiting at the leader would still return new records.
+    const followers = cluster.brokers.filter((each) => each.id !== id && each.isResponsive)
+    await this.#clock.until(PARKED_FETCH_MS, () => {
+      const clients = blocks.flatMap(({ requests }) => requests.map(({ clientId }) => clientId))
+      return new Set(clients).size >= followers.length
+    })
+    return blocks
+  }
+
+  async #custom(fault: CustomFault, { held, log }: Firing): Promise<null> {
+    try {
+      log(fault.name)
+      const undo = await fault.fault(this.#cluster)
+      held?.release()
+      await this.#clock.sleep(durationMs(fault, typeof undo === 'function' ? DEFAULT_MS : 0))
+      if (typeof undo === 'function') await undo()
+      return null
+    } catch (error) {
+      const text = `the fault "${fault.name}" threw: ${messageOf(error)}`
+      throw new KafketteError('FAULT_HOOK', text, { cause: error })
+    }
+  }
+
+  /** The next fault would otherwise miss a consumer that has not noticed its eviction yet. */
+  async #awaitRejoin(held: HeldRequest | null): Promise<void> {
+    const { stage, timeoutMs } = this.#options
+    held?.release()
+    await this.#clock.until(timeoutMs, async () => (await stage.members()).length > 0)
+  }
+}
+
+function durationMs(fault: FaultTiming, defaultMs: number): number {
+  return parseDurationMs(fault.for ?? defaultMs)
+}

@@ -1,0 +1,14 @@
+/**
+ * Runs your application against a cluster under faults, and checks what it delivers.
+ *
+ * @module kafkette/scenario
+ */
+export { defineScenario } from './validate.ts'
+export { assertScenario, runScenario, type RunOptions } from './run-scenario.ts'
+export { randomFaults, type RandomFaultKind } from './random-faults.ts'
+export { formatReport } from './report-text.ts'
+export { formatJUnit } from './report-junit.ts'
+export { CONTROLLER, coordinatorOf, followerOf, leaderOf, otherController } from '../simulator/plan/selectors.ts'
+export type { Cluster } from '../fixture/index.ts'
+export type * from './scenario.ts'
+export type * from './report.ts'

@@ -1,0 +1,57 @@
+// Compares a leader's logs with its followers', to tell what killing it would lose.
+import type { Cluster } from '../fixture/index.ts'
+import { topicPartitionKey } from '../src/base/topic-partition.ts'
+
+/** The log sizes of one partition, in bytes. */
+export interface ReplicaSizes {
+  readonly leader: number
+  readonly followers: readonly number[]
+}
+
+/** Covers the non-internal partitions that a broker leads, if they have a responsive follower. */
+export async function readReplicaSizes(
+  { admin, brokers }: Cluster,
+  leaderId: number,
+): Promise<ReadonlyMap<string, ReplicaSizes>> {
+  const names = (await admin.listTopics()).map(({ name }) => name)
+  const led = (await admin.topics.describeByMetadata(names)).flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ leader }) => leader === leaderId)
+      .map(({ partition }) => ({ topic: name, partition })),
+  )
+  const sizesOn = async (id: number): Promise<ReadonlyMap<string, number>> => {
+    const replicas = (await admin.logDirs.describe(id, led)).flatMap((each) => each.replicas)
+    return new Map(
+      replicas.map((each) => [topicPartitionKey(each.topic, each.partition), each.sizeBytes]),
+    )
+  }
+  const others = brokers.filter(({ id, isResponsive }) => id !== leaderId && isResponsive)
+  const copies = await Promise.all(others.map(({ id }) => sizesOn(id)))
+  const sizes = new Map<string, ReplicaSizes>()
+  for (const [key, leader] of await sizesOn(leaderId)) {
+    const followers = copies.flatMap((copy) => copy.get(key) ?? [])
+    if (followers.length > 0) sizes.set(key, { leader, followers })
+  }
+  return sizes
+}
+
+/**
+ * Whether the leader alone has some records. A partition whose last records reached only one of its
+ * followers spoils that: acks=all producers wait for the other, and write nothing that could be lost.
+ */
+export function hasUnreplicatedTail(partitions: readonly ReplicaSizes[]): boolean {
+  const behind = partitions.filter(({ leader, followers }) => Math.min(...followers) < leader)
+  return (
+    behind.length > 0 && behind.every(({ leader, followers }) => Math.max(...followers) < leader)
+  )
+}
+
+/** Whether all followers now have what their leader had earlier. */
+export function hasCaughtUp(
+  earlier: ReadonlyMap<string, ReplicaSizes>,
+  now: ReadonlyMap<string, ReplicaSizes>,
+): boolean {
+  return [...now].every(
+    ([key, { followers }]) => Math.min(...followers) >= (earlier.get(key)?.leader ?? 0),
+  )
+}

@@ -1,0 +1,70 @@
+import { clearTimeout, monotonicMs, setTimeout } from '../src/real/system-timers.ts'
+
+const POLL_MS = 25
+
+/**
+ * The time of one run. Every wait rejects once the run is aborted, so that no step outlives it. The
+ * timers are the real ones, even if a test has installed fake timers.
+ */
+export class RunClock {
+  readonly #startedMs = monotonicMs()
+  readonly #controller = new AbortController()
+  readonly #signal: AbortSignal
+
+  constructor(signal?: AbortSignal) {
+    this.#signal = AbortSignal.any([this.#controller.signal, ...(signal ? [signal] : [])])
+  }
+
+  get signal(): AbortSignal {
+    return this.#signal
+  }
+
+  nowMs(): number {
+    return Math.round(monotonicMs() - this.#startedMs)
+  }
+
+  /** Only the first reason counts. */
+  abort(reason: unknown): void {
+    this.#controller.abort(reason)
+  }
+
+  /** Settles like `promise`, or resolves with undefined after `limitMs`. */
+  async within<T>(limitMs: number, promise: Promise<T>): Promise<T | undefined> {
+    const signal = this.#signal
+    const { promise: limit, resolve, reject } = Promise.withResolvers<undefined>()
+    const timer = limitMs === Infinity ? undefined : setTimeout(() => resolve(undefined), limitMs)
+    const onAbort = (): void => reject(signal.reason)
+    if (signal.aborted) onAbort()
+    signal.addEventListener('abort', onAbort)
+    try {
+      return await Promise.race([limit, promise])
+    } finally {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', onAbort)
+    }
+  }
+
+  unlessAborted<T>(promise: Promise<T>): Promise<T> {
+    return this.within(Infinity, promise) as Promise<T>
+  }
+
+  async sleep(delayMs: number): Promise<void> {
+    await this.within(Math.max(0, delayMs), new Promise(() => undefined))
+  }
+
+  /** Polls a condition, and returns false after `limitMs`. A rejection counts as not met. */
+  async until(limitMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+    const deadlineMs = this.nowMs() + limitMs
+    for (;;) {
+      const attempt = Promise.resolve(isMet()).catch(() => false)
+      if ((await this.within(Math.max(0, deadlineMs - this.nowMs()), attempt)) === true) return true
+      if (this.nowMs() >= deadlineMs) return false
+      await this.sleep(POLL_MS)
+    }
+  }
+}
+
+/** Formats a duration for messages. */
+export function formatMs(durationMs: number): string {
+  return durationMs < 1000 ? `${durationMs} ms` : `${Number((durationMs / 1000).toFixed(1))} s`
+}

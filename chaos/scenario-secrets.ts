@@ -1,0 +1,44 @@
+import { Redactor } from '../src/base/redaction.ts'
+import type { RunReport } from './report.ts'
+import type { Scenario } from './scenario.ts'
+import { commandOf } from './validate.ts'
+
+type Findings = Pick<RunReport, 'error' | 'violation' | 'checks'>
+
+/** Knows the secrets that the application is given, and may therefore print. */
+export function createRedactor(scenario: Scenario): Redactor {
+  const { cluster = {}, connectors = [] } = scenario
+  const app = commandOf(scenario)
+  const redactor = new Redactor()
+  redactor.addSettings(cluster.security?.users ?? {}, () => true)
+  redactor.addCommand(app?.command ?? [])
+  for (const settings of [
+    process.env,
+    app?.env,
+    cluster.properties,
+    cluster.connect?.properties,
+    ...connectors,
+  ]) {
+    redactor.addSettings(settings ?? {})
+  }
+  return redactor
+}
+
+/** Changes only free text, because a password such as "lost" must not change a violation's kind. */
+export function redactFindings(
+  redactor: Redactor,
+  { error, violation, checks }: Findings,
+): Findings {
+  return {
+    error: error === null ? null : redactor.redact(error),
+    violation: violation && {
+      ...violation,
+      summary: redactor.redact(violation.summary),
+      timeline: violation.timeline.map((entry) => ({
+        ...entry,
+        text: redactor.redact(entry.text),
+      })),
+    },
+    checks: checks.map((check) => ({ ...check, detail: redactor.redact(check.detail) })),
+  }
+}

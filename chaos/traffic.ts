@@ -1,0 +1,183 @@
+import type { ArrivedRequest, Cluster, RecordedEvent } from '../fixture/index.ts'
+import type { FetchRequest, FetchResponse } from '../src/wire/messages/01-fetch.ts'
+import { outputMatchOf } from './delivery.ts'
+import type { Evidence, RequestEntry } from './evidence.ts'
+import { idOf } from './record-id.ts'
+import { eventEntry, fetchEntries, noteResults, requestEntries } from './request-evidence.ts'
+import type { RunClock } from './run-clock.ts'
+import type { DeliveryExpectation, FaultTiming, RequestName } from './scenario.ts'
+import { requestsOf } from './validate.ts'
+
+/** A request or its response, which waits until one of the two methods is called. */
+export interface HeldRequest {
+  readonly api: RequestName
+  readonly broker: number
+  /** Resolves when it has been released or dropped. */
+  readonly ended: Promise<unknown>
+  /** Lets it continue. Only the first call of either method has an effect. */
+  release(): void
+  /** Closes its connection instead. */
+  drop(): void
+}
+
+/** `held` is null unless a request was the trigger. */
+export interface Triggered {
+  readonly held: HeldRequest | null
+}
+
+interface ArmedTrigger {
+  readonly timing: FaultTiming
+  left: number
+  readonly fire: (triggered: Triggered) => void
+}
+
+/** The result of a request hook that closes the connection. */
+type Decision = 'close' | undefined
+
+/** Watches the application's requests and the cluster's events, for evidence and for triggers. */
+export class Traffic {
+  /** In order of time. */
+  readonly evidence: Evidence[] = []
+  readonly #clock: RunClock
+  readonly #armed = new Set<ArmedTrigger>()
+  readonly #held = new Set<HeldRequest>()
+  readonly #entries = new WeakMap<ArrivedRequest, readonly RequestEntry[]>()
+  #lastFetchMs = Infinity
+
+  constructor(clock: RunClock) {
+    this.#clock = clock
+  }
+
+  /** Starts to watch these requests of the clients that match `clientId`. */
+  watch(cluster: Cluster, apis: Iterable<RequestName>, clientId: RegExp | undefined): void {
+    for (const api of apis) {
+      cluster.fallbackFault({
+        api,
+        clientId,
+        times: Infinity,
+        optional: true,
+        // The public type of a hook does not include `close`.
+        onRequest: (request, info) => this.#onRequest(info, request) as Promise<undefined>,
+        onResponse: (response, request, info) =>
+          this.#onResponse(info, request, response) as Promise<undefined>,
+      })
+    }
+  }
+
+  onEvent(event: RecordedEvent): void {
+    const entry = eventEntry(event, this.#clock.nowMs())
+    if (entry !== null) this.evidence.push(entry)
+    const { topic } = event.fields as { readonly topic?: unknown }
+    for (const trigger of this.#armed) {
+      const { timing } = trigger
+      if (timing.event !== event.kind || (timing.topic ?? topic) !== topic) continue
+      if (this.#count(trigger)) trigger.fire({ held: null })
+    }
+  }
+
+  /** Resolves with null if the request or event does not occur within `limitMs`. */
+  async awaitTrigger(timing: FaultTiming, limitMs: number): Promise<Triggered | null> {
+    const { promise, resolve } = Promise.withResolvers<Triggered>()
+    const trigger = { timing, left: timing.nth ?? 1, fire: resolve }
+    this.#armed.add(trigger)
+    try {
+      return (await this.#clock.within(limitMs, promise)) ?? null
+    } finally {
+      this.#armed.delete(trigger)
+    }
+  }
+
+  /** Drops every held request, as the death of the application's host would. */
+  dropHeld(): void {
+    for (const held of [...this.#held]) held.drop()
+  }
+
+  /** Whether the application has sent a Fetch request since then. True if requests are not watched. */
+  hasFetchedSince(atMs: number): boolean {
+    return this.#lastFetchMs >= atMs
+  }
+
+  /** Whether the application has produced to any other topic. */
+  hasProducedOutside(topics: readonly string[]): boolean {
+    return this.evidence.some((entry) => entry.kind === 'produce' && !topics.includes(entry.topic))
+  }
+
+  /** Returns a function that counts the distinct records that were sent to an output so far. */
+  sentCounter(expectation: DeliveryExpectation): () => number {
+    const ids = new Set<string | null>()
+    let next = 0
+    return () => {
+      for (const entry of this.evidence.slice(next)) {
+        if (entry.kind !== 'produce' || entry.topic !== expectation.output) continue
+        for (const record of entry.records) ids.add(idOf(record, outputMatchOf(expectation)))
+      }
+      next = this.evidence.length
+      return ids.size
+    }
+  }
+
+  #onRequest(info: ArrivedRequest, request: unknown): Promise<Decision> | undefined {
+    if (info.api === 'Fetch') this.#lastFetchMs = this.#clock.nowMs()
+    const entries = requestEntries(info, request, this.#clock.nowMs())
+    this.#entries.set(info, entries)
+    this.evidence.push(...entries)
+    return this.#hold('before', info)
+  }
+
+  #onResponse(
+    info: ArrivedRequest,
+    request: unknown,
+    response: unknown,
+  ): Promise<Decision> | undefined {
+    const entries = this.#entries.get(info) ?? []
+    noteResults(entries, info, response)
+    const deliver = (): undefined => {
+      for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true
+      if (info.api !== 'Fetch') return
+      const bodies = [request as FetchRequest, response as FetchResponse] as const
+      this.evidence.push(...fetchEntries(info, ...bodies, this.#clock.nowMs()))
+    }
+    const held = hasError(response) ? undefined : this.#hold('after', info)
+    return held?.then((decision) => decision ?? deliver()) ?? deliver()
+  }
+
+  /** Holds the request if it completes a trigger. Another trigger then takes a later request. */
+  #hold(moment: 'before' | 'after', info: ArrivedRequest): Promise<Decision> | undefined {
+    const { api, broker, topics } = info
+    for (const trigger of this.#armed) {
+      const { timing } = trigger
+      if (timing[moment] === undefined || !requestsOf(timing).includes(api)) continue
+      if (timing.topic !== undefined && !topics.some(({ name }) => name === timing.topic)) continue
+      if (!this.#count(trigger)) continue
+      const { promise, resolve } = Promise.withResolvers<Decision>()
+      const end = (decision: Decision): void => {
+        this.#held.delete(held)
+        resolve(decision)
+      }
+      const held = {
+        api,
+        broker,
+        ended: promise,
+        release: () => end(undefined),
+        drop: () => end('close'),
+      }
+      this.#held.add(held)
+      trigger.fire({ held })
+      return promise
+    }
+    return undefined
+  }
+
+  /** Counts a match, and returns true if the trigger should fire. */
+  #count(trigger: ArmedTrigger): boolean {
+    trigger.left -= 1
+    return trigger.left === 0 && this.#armed.delete(trigger)
+  }
+}
+
+/** Whether a decoded response has an error code at any level. */
+function hasError(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
+  const { errorCode = 0 } = value as { readonly errorCode?: number }
+  return errorCode !== 0 || Object.values(value).some(hasError)
+}

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { readRecordsFile } from '../../../chaos/records-file.ts'
+
+const directory = mkdtempSync(join(tmpdir(), 'kafkette-records-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+
+function read(content: string | Buffer) {
+  const path = join(directory, 'orders.jsonl')
+  writeFileSync(path, content)
+  return readRecordsFile(path)
+}
+
+const CLEAN = `{"key":"é","value":{"id":9007199254740993,"price":1.50},"headers":{"n":1}}
+{"key":7,"value":"text","partition":2}
+{"value":null}
+`
+
+it('sends strings as they are, and other values as JSON with their digits', () => {
+  expect(read(CLEAN)).toEqual([
+    { key: 'é', value: '{"id":9007199254740993,"price":1.50}', headers: { n: '1' } },
+    { key: '7', value: 'text', headers: {}, partition: 2 },
+    { key: null, value: null, headers: {} },
+  ])
+})
+
+it.each([
+  ['a BOM', `\uFEFF${CLEAN}`],
+  ['CRLF', CLEAN.replaceAll('\n', '\r\n')],
+  ['blank lines and trailing spaces', CLEAN.replaceAll('\n', ' \t\n\n')],
+  ['UTF-16', Buffer.from(`\uFEFF${CLEAN}`, 'utf16le')],
+])('reads a file with %s like a clean one', (_, content) => {
+  expect(read(content)).toEqual(read(CLEAN))
+})
+
+it.each([
+  ['\n{"value":1}\n{"value":', /orders\.jsonl:3: .*one record per line/],
+  ['{"id":1}', 'unknown field "id"'],
+  ['{"kye":"a","value":1}', 'did you mean "key"?'],
+  ['{"key":"a"}', 'missing field "value"'],
+  ['[1]', 'expected an object'],
+  ['{"value":1,"partition":-1}', 'record.partition: expected an integer'],
+  ['{"value":1,"headers":{"a":{}}}', 'record.headers.a: expected a string'],
+  [`{"value":${'['.repeat(200)}${']'.repeat(200)}}`, 'nested more than 100 levels'],
+  ['\n', 'has 0 records'],
+  [Buffer.from('{"value":"\xe9"}', 'latin1'), 'cannot read the records'],
+])('rejects file %#', (content, message) => {
+  expect(() => read(content)).toThrow(message)
+})
