@@ -175,7 +175,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'simulator/state': [...CORE, 'broker', 'checker'],
   'simulator/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'simulator/run'],
   scenarios: ['src', 'checker', 'fixture', 'chaos', 'streams'],
-  'scenarios/lessons': [
+  'lessons': [
     'src',
     'fixture',
     'scenarios',

@@ -2,7 +2,7 @@ import {
   startDemo,
   type Demo,
   type DemoOptions,
-} from '../../scenarios/lessons/runner/start-demo.ts'
+} from '../../lessons/runner/start-demo.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 

@@ -1,6 +1,6 @@
-import type { LessonSummary } from '../../observer/model/lesson-state.ts'
-import { ConfigError } from '../../src/base/errors.ts'
-import { didYouMean } from '../../src/base/nearest-name.ts'
+import type { LessonSummary } from '../observer/model/lesson-state.ts'
+import { ConfigError } from '../src/base/errors.ts'
+import { didYouMean } from '../src/base/nearest-name.ts'
 import type { Lesson } from './runner/lesson.ts'
 
 /** The lessons in teaching order. Each is loaded when it starts. */

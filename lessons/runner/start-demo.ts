@@ -1,5 +1,5 @@
-import { serveClusterDashboard } from '../../../fixture/dashboard/cluster-dashboard.ts'
-import { startCluster } from '../../../fixture/start-cluster.ts'
+import { serveClusterDashboard } from '../../fixture/dashboard/cluster-dashboard.ts'
+import { startCluster } from '../../fixture/start-cluster.ts'
 import { LESSONS } from '../catalogue.ts'
 import { lessonRoutes } from './lesson-routes.ts'
 import { LessonRunner } from './lesson-runner.ts'

@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { CountedWindow, WindowRun } from '../../../observer/model/windows-state.ts'
+import type { CountedWindow, WindowRun } from '../../observer/model/windows-state.ts'
 import {
   KafkaStreams,
   StreamsBuilder,
   Suppressed,
   TimeWindows,
   type Topology,
-} from '../../../streams/index.ts'
+} from '../../streams/index.ts'
 import type { Stage } from './stage.ts'
 
 const WINDOW_MS = 1000

@@ -2,7 +2,7 @@ import type {
   LessonSummary,
   Observation,
   RoundText,
-} from '../../../observer/model/lesson-state.ts'
+} from '../../observer/model/lesson-state.ts'
 import type { Stage } from './stage.ts'
 
 export interface Round extends RoundText {

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { WindowRun } from '../../observer/model/windows-state.ts'
+import type { WindowRun } from '../observer/model/windows-state.ts'
 import { ClickCount, type ClickCountOptions } from './runner/click-count.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'

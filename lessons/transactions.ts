@@ -1,5 +1,5 @@
 import type { Transaction } from 'kafkajs'
-import type { Observation } from '../../observer/model/lesson-state.ts'
+import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
 import type { Stage } from './runner/stage.ts'

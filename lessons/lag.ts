@@ -1,4 +1,4 @@
-import type { Observation } from '../../observer/model/lesson-state.ts'
+import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, numbered } from './runner/phrases.ts'
 import type { Stage } from './runner/stage.ts'

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../fixture/cluster.ts'
-import { hasErrorCode } from '../../../src/base/errors.ts'
+import type { Cluster } from '../../fixture/cluster.ts'
+import { hasErrorCode } from '../../src/base/errors.ts'
 import type { Stage } from './stage.ts'
 
 /** Repairs the cluster, and removes whatever the closed stages and the viewer have left in it. */

@@ -1,12 +1,12 @@
 import type { Message } from 'kafkajs'
-import type { Cluster } from '../../../fixture/cluster.ts'
-import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
-import type { LogState, PartitionState } from '../../../observer/model/frame.ts'
-import type { MirrorState } from '../../../observer/model/mirror-state.ts'
-import type { WindowRun } from '../../../observer/model/windows-state.ts'
-import { KafketteError } from '../../../src/base/errors.ts'
-import { AppClient } from '../../lib/app-client.ts'
-import { until } from '../../lib/until.ts'
+import type { Cluster } from '../../fixture/cluster.ts'
+import type { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
+import type { LogState, PartitionState } from '../../observer/model/frame.ts'
+import type { MirrorState } from '../../observer/model/mirror-state.ts'
+import type { WindowRun } from '../../observer/model/windows-state.ts'
+import { KafketteError } from '../../src/base/errors.ts'
+import { AppClient } from './app-client.ts'
+import { until } from '../../scenarios/lib/until.ts'
 
 const POLL_MS = 50
 

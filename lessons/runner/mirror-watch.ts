@@ -1,13 +1,13 @@
-import type { ReadRecord } from '../../../fixture/client/text-record.ts'
-import type { Cluster } from '../../../fixture/cluster.ts'
+import type { ReadRecord } from '../../fixture/client/text-record.ts'
+import type { Cluster } from '../../fixture/cluster.ts'
 import type {
   MirrorRow,
   MirrorSide,
   MirrorState,
   RecordPlace,
-} from '../../../observer/model/mirror-state.ts'
-import type { ClusterLink } from '../../../fixture/index.ts'
-import { OffsetSpec } from '../../../src/client/index.ts'
+} from '../../observer/model/mirror-state.ts'
+import type { ClusterLink } from '../../fixture/index.ts'
+import { OffsetSpec } from '../../src/client/index.ts'
 
 const SHOWN_ROWS = 20
 const SHOWN_VALUE_LENGTH = 40
