@@ -1,7 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../observer/model/recording.ts'
-import { describeCheck } from '../scenarios/lib/display-names.ts'
-import type { RunReport, Violation } from './report.ts'
+import type { CheckReport, RunReport, Violation } from './report.ts'
 
 /** The verdict and the explanation of a run, for its replay. `endMs` is when the test ended. */
 export function outcomeOf(
@@ -30,4 +29,14 @@ export function outcomeOf(
 /** A record's timeline ends with what went wrong. Any other violation is found at the end. */
 function timeOf({ record, timeline }: Violation, endMs: number): number {
   return (record === null ? undefined : timeline.at(-1)?.atMs) ?? endMs
+}
+
+/** One line about a check for a replay. `passed` is null if the check did not run. */
+export function describeCheck({
+  name,
+  passed,
+  detail,
+}: Pick<CheckReport, 'name' | 'detail'> & { readonly passed: boolean | null }): string {
+  const result = passed === null ? 'Not checked' : passed ? 'Passed' : 'Failed'
+  return `${result}: ${name}${detail === '' ? '' : ` (${detail})`}`
 }

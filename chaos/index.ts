@@ -8,7 +8,13 @@ export { assertScenario, runScenario, type RunOptions } from './run-scenario.ts'
 export { randomFaults, type RandomFaultKind } from './random-faults.ts'
 export { formatReport } from './report-text.ts'
 export { formatJUnit } from './report-junit.ts'
-export { CONTROLLER, coordinatorOf, followerOf, leaderOf, otherController } from '../simulator/plan/selectors.ts'
+export {
+  CONTROLLER,
+  coordinatorOf,
+  followerOf,
+  leaderOf,
+  otherController,
+} from '../simulator/plan/selectors.ts'
 export type { Cluster } from '../fixture/index.ts'
 export type * from './scenario.ts'
 export type * from './report.ts'

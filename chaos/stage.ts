@@ -1,11 +1,9 @@
-import { resolveTarget } from '../scenarios/real/fault-targets.ts'
+import { resolveTarget } from '../simulator/plan/resolve-target.ts'
 import { startCluster, type Cluster, type RecordedEvent } from '../fixture/index.ts'
 import type { Broker, RequestFilter, StartClusterOptions } from '../fixture/index.ts'
 import { findBrokerInstability } from '../fixture/waits/cluster-stability.ts'
 import { OWN_CLIENT_ID } from '../fixture/watch/request-log.ts'
-import { coordinatorPartition } from '../src/base/java-hash.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
-import { CoordinatorType } from '../src/client/network/coordinator.ts'
 import type { RecordPosition } from './report.ts'
 import type { Scenario } from './scenario.ts'
 import { deliveriesOf, inputOf } from './validate.ts'
@@ -67,22 +65,15 @@ export class AppStage {
     if (typeof target === 'number') return brokers.find(({ id }) => id === target)
     const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name)
     const topics = await admin.topics.describeByMetadata(names)
-    const partitions = topics.flatMap(({ name: topic, partitions: all }) =>
-      all.map((each) => [topicPartitionKey(topic, each.partition), { ...each, topic }] as const),
-    )
-    const [name] = await resolveTarget(target, {
-      nodes: brokers.map(({ id }) => ({ id, name: String(id), isVoter: true })),
-      clients: [],
-      snapshot: {
-        controller: await this.cluster.until.quorumLeader(),
-        partitions: new Map(partitions),
-      },
-      coordinatorOf: (type, key) => {
-        const topic = type === CoordinatorType.GROUP ? '__consumer_offsets' : '__transaction_state'
-        const all = topics.find((each) => each.name === topic)?.partitions ?? []
-        const index = coordinatorPartition(key, Math.max(1, all.length))
-        return Promise.resolve(all.find(({ partition }) => partition === index)?.leader ?? -1)
-      },
+    const [name] = resolveTarget(target, {
+      nodes: brokers.map(({ id }) => ({
+        nodeId: id,
+        name: String(id),
+        isBroker: true,
+        isController: true,
+      })),
+      controller: await this.cluster.until.quorumLeader(),
+      partitionsOf: (topic) => topics.find((each) => each.name === topic)?.partitions ?? [],
     })
     return brokers.find(({ id }) => String(id) === name)
   }

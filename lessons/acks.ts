@@ -1,6 +1,6 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Fault } from '../fixture/faults/fault.ts'
-import { trySend } from './runner/app-client.ts'
+import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
 import { replicated, stallFollowers } from './runner/replication.ts'

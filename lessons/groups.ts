@@ -1,5 +1,5 @@
 import type { ConsumerGroupDescription } from '../src/client/index.ts'
-import { SESSION_TIMEOUT_MS, type AppClient } from './runner/app-client.ts'
+import { SESSION_TIMEOUT_MS, type AppClient } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
 import type { Stage } from './runner/stage.ts'

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const LINK = /\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)/g
 const SOURCE_PATH =
-  /`((?:src|broker|connect|checker|fixture|chaos|scenarios|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
+  /`((?:src|broker|connect|observer|simulator|fixture|launch|chaos|campaigns|scenarios|lessons|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
 const PAGE_PATH = /\b(docs\/[\w/-]+\.md)\b/g
 
 const pages = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.md'], { cwd: ROOT })

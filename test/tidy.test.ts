@@ -12,12 +12,15 @@ const TEST_LIMIT = 800
 /** The top-level folders. Each imports only from itself and from earlier rows. */
 const LAYERS = [
   ['src'],
-  ['broker', 'connect', 'registry', 'monitor', 'checker'],
+  ['broker', 'connect', 'registry', 'monitor'],
   ['mirror', 'streams'],
   ['connectors'],
+  ['observer'],
+  ['simulator'],
   ['fixture'],
-  ['chaos', 'dashboard'],
-  ['scenarios', 'bench'],
+  ['launch', 'dashboard'],
+  ['chaos', 'campaigns'],
+  ['scenarios', 'lessons', 'bench'],
   ['cli'],
   ['tools'],
   ['test', 'examples'],
@@ -56,7 +59,7 @@ const BROKER_SERVICES = [
 ]
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
-const CHAOS = ['src', 'checker', 'fixture', 'broker/index.ts', 'connect/index.ts', 'chaos']
+const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'observer', 'simulator']
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -151,9 +154,32 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connectors/testing.ts': ['connectors', 'connect/testing/index.ts'],
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
-  checker: ['src/base'],
+  observer: ['src/base', 'src/ports', 'broker/index.ts'],
+  'observer/model': [],
+  simulator: [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
   'simulator/plan': ['src/base'],
   'simulator/history': [],
+  'simulator/checks': [
+    'src/base',
+    'simulator/plan',
+    'simulator/history',
+    'simulator/invariants.ts',
+  ],
+  'simulator/state': [
+    ...CORE,
+    'broker',
+    'simulator/plan',
+    'simulator/history',
+    'simulator/invariants.ts',
+  ],
+  'simulator/workload': [
+    ...CORE,
+    'src/client',
+    'connect/index.ts',
+    'simulator/plan',
+    'simulator/history',
+    'simulator/run',
+  ],
   fixture: [
     'src/base',
     'src/ports',
@@ -163,6 +189,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/index.ts',
     'broker/config/config.ts',
     'monitor/index.ts',
+    'observer',
     'registry',
     'mirror',
     'connectors',
@@ -170,18 +197,19 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   // The browser shares only these files with the server.
   dashboard: ['observer/model'],
-  'observer/model': [],
-  chaos: CHAOS,
-  'simulator/state': [...CORE, 'broker', 'checker'],
-  'simulator/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'simulator/run'],
-  scenarios: ['src', 'checker', 'fixture', 'chaos', 'streams'],
-  'lessons': [
+  launch: ['src', 'fixture'],
+  chaos: ['src', 'observer', 'simulator/plan', 'simulator/shrink/subsets.ts', 'fixture', 'launch'],
+  campaigns: ['src', 'simulator', 'fixture'],
+  scenarios: ['src', 'streams', 'observer', 'simulator', 'fixture', 'launch', 'chaos', 'campaigns'],
+  'scenarios/real': ['src', 'broker/index.ts', 'observer', 'simulator', 'fixture', 'launch'],
+  lessons: [
     'src',
-    'fixture',
-    'scenarios',
     'streams',
     'registry/client',
     'registry/formats',
+    'observer/model',
+    'fixture',
+    'launch',
   ],
   // Only dump-log decodes bytes itself; the other tools use the client.
   cli: [
@@ -196,7 +224,9 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'streams',
     'connectors',
     'bench',
+    'chaos',
     'scenarios',
+    'lessons',
     ...CONNECT_ENTRIES,
   ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],
@@ -223,19 +253,15 @@ const EDGES = [
   'connectors',
   'fixture',
   'cli',
-  'launch/apache-kafka',
   'connect/rest',
   'connect/connectors',
   'connect/main',
   'connect/testing',
-  'campaigns/campaign',
-  'campaigns/cli',
-  'campaigns/kafkajs',
-  'campaigns/mutants',
-  'launch/process',
-  'scenarios/real',
-  'launch/servers',
+  'launch',
+  'chaos',
+  'campaigns',
   'scenarios',
+  'lessons',
   'bench',
   'tools',
   'examples',

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-const FOLDERS = ['src', 'broker', 'connect', 'checker', 'fixture', 'chaos'] as const
+const FOLDERS = ['src', 'broker', 'connect', 'observer', 'simulator', 'campaigns'] as const
 /** Inside node_modules, so that the copies can resolve packages. */
 const PLACE = join(ROOT, 'node_modules', '.cache', 'kafkette-sim')
 const TYPESCRIPT_IMPORT = /((?:from|import)\s*\(?\s*['"]\.[^'"]*)\.ts(['"])/g

@@ -1,8 +1,4 @@
-import {
-  startDemo,
-  type Demo,
-  type DemoOptions,
-} from '../../lessons/runner/start-demo.ts'
+import { startDemo, type Demo, type DemoOptions } from '../../lessons/runner/start-demo.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
 import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 

@@ -1,8 +1,4 @@
-import type {
-  LessonSummary,
-  Observation,
-  RoundText,
-} from '../../observer/model/lesson-state.ts'
+import type { LessonSummary, Observation, RoundText } from '../../observer/model/lesson-state.ts'
 import type { Stage } from './stage.ts'
 
 export interface Round extends RoundText {

@@ -5,8 +5,8 @@ import type { LogState, PartitionState } from '../../observer/model/frame.ts'
 import type { MirrorState } from '../../observer/model/mirror-state.ts'
 import type { WindowRun } from '../../observer/model/windows-state.ts'
 import { KafketteError } from '../../src/base/errors.ts'
-import { AppClient } from './app-client.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { AppClient } from '../../launch/app-client.ts'
+import { until } from '../../src/real/until.ts'
 
 const POLL_MS = 50
 

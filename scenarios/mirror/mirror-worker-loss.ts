@@ -1,7 +1,7 @@
 import { linkClusters, type ClusterLink, type MirrorWorker } from '../../fixture/index.ts'
 import type { LiveTimeline } from '../lib/live-timeline.ts'
 import type { Play } from '../lib/scenario.ts'
-import { until } from '../lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { judgeWorkerLoss, type InterruptedFlow } from './mirror-checks.ts'
 import { OrderSite, TIMEOUT, TOPIC } from './order-site.ts'
 

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Producer } from 'kafkajs'
 import { startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
 import { OffsetSpec } from '../../src/client/index.ts'
-import { AppClient } from '../../lessons/runner/app-client.ts'
+import { AppClient } from '../../launch/app-client.ts'
 import type { Order, RemoteTopic } from './mirror-checks.ts'
 
 export const TOPIC = 'orders'

@@ -1,11 +1,9 @@
 import { ClientConnection } from '../../src/client/network/connection.ts'
-import type { CoordinatorType } from '../../src/client/network/coordinator.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { metadataApi, type MetadataResponse } from '../../src/wire/messages/03-metadata.ts'
-import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
 import {
   describeQuorumApi,
   type DescribeQuorumResponse,
@@ -15,7 +13,6 @@ import type { StageNode } from './stage-node.ts'
 
 const METADATA_VERSION = 9
 const QUORUM_VERSION = 1
-const COORDINATOR_VERSION = 4
 const EVERY_MS = 100
 const TIMEOUT_MS = 1000
 const CLIENT_ID = 'watch'
@@ -119,24 +116,6 @@ export class ClusterWatch {
     this.#emitChanges(next)
     this.#snapshot = next
     return next
-  }
-
-  /** Returns the ID of a group or transaction coordinator, or -1 if none is available. */
-  async coordinatorOf(keyType: CoordinatorType, key: string): Promise<number> {
-    const body = { keyType, coordinatorKeys: [key] }
-    for (const node of this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)) {
-      const { port } = node.addresses.client
-      const response = await this.#request(
-        node,
-        port,
-        findCoordinatorApi,
-        COORDINATOR_VERSION,
-        body,
-      )
-      const [found] = response?.coordinators ?? []
-      if (found !== undefined && found.errorCode === ErrorCode.NONE) return found.nodeId
-    }
-    return -1
   }
 
   #quorum(node: StageNode): Promise<DescribeQuorumResponse | null> {

@@ -11,7 +11,7 @@ import { problemOf, type Problem } from '../../simulator/run/problem.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
 import { ClientHost } from './client-host.ts'
 import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
-import { resolveTarget } from './fault-targets.ts'
+import { resolveOnProcesses } from './fault-targets.ts'
 import { LinkProxy } from './link-proxy.ts'
 import { LinkTable, type Undo } from './link-table.ts'
 import { NodeSupervisor } from './node-supervisor.ts'
@@ -258,12 +258,8 @@ export class ProcessStage implements LiveStage {
       this.#undoLater(fault, undo)
       return
     }
-    const names = await resolveTarget(fault.target, {
-      nodes: this.nodes,
-      clients: [...this.#clients.keys()],
-      snapshot: await this.#freshSnapshot(),
-      coordinatorOf: (type, key) => this.#watch.coordinatorOf(type, key),
-    })
+    const snapshot = await this.#freshSnapshot()
+    const names = resolveOnProcesses(fault.target, this.nodes, snapshot, [...this.#clients.keys()])
     if (names.length === 0) this.#note(fault, fault.target, true)
     for (const name of names) {
       const row = this.#note(fault, name, false)

@@ -5,7 +5,7 @@ import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { KafkaStreams, StreamsBuilder, TimeWindows, type Topology } from '../../streams/index.ts'
 import type { LiveTimeline } from '../lib/live-timeline.ts'
 import type { Play, ScenarioResult } from '../lib/scenario.ts'
-import { until } from '../lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { judgeInstanceLoss } from './window-count-checks.ts'
 
 const APPLICATION_ID = 'click-count'

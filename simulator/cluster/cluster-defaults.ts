@@ -1,9 +1,4 @@
-import {
-  CLIENT_PORT,
-  CONTROLLER_PORT,
-  rackOf,
-  type PlannedNode,
-} from '../plan/cluster-nodes.ts'
+import { CLIENT_PORT, CONTROLLER_PORT, rackOf, type PlannedNode } from '../plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../plan/consumer-group-settings.ts'
 import { SHARE_GROUP_SETTINGS } from '../plan/share-group-settings.ts'
 import type { ClusterPlan } from '../plan/plan.ts'

@@ -1,6 +1,6 @@
 import type { NodeView } from '../../broker/index.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
-import { activeController } from './resolve-target.ts'
+import { activeController } from './cluster-metadata.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { SimRandom } from '../../src/sim/sim-random.ts'
-import { newestView } from './resolve-target.ts'
+import { newestView } from './cluster-metadata.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
 const LOG_FILE = /^(.+-\d+)\/\d{20}\.log$/

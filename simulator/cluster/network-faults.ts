@@ -1,6 +1,7 @@
 import type { Fault } from '../plan/fault.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
-import { resolveTarget } from './resolve-target.ts'
+import { resolveTarget } from '../plan/resolve-target.ts'
+import { metadataOf } from './cluster-metadata.ts'
 
 const LATENCY_FACTOR = 50
 const CLOG_STEP_MS = 200
@@ -100,7 +101,9 @@ function peersOf(
       const clients = [...actors.keys()]
       // A comma inside parentheses belongs to a selector.
       const parts = wanted.split(/\s*,\s*(?![^(]*\))/)
-      return others([...new Set(parts.flatMap((part) => resolveTarget(part, cluster, clients)))])
+      return others([
+        ...new Set(parts.flatMap((part) => resolveTarget(part, metadataOf(cluster), clients))),
+      ])
     }
   }
 }

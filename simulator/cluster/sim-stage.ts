@@ -19,7 +19,8 @@ import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 import { Holds } from './holds.ts'
 import { clog, NETWORK_FAULTS } from './network-faults.ts'
 import { PROCESS_FAULTS } from './process-faults.ts'
-import { activeController, resolveTarget } from './resolve-target.ts'
+import { resolveTarget } from '../plan/resolve-target.ts'
+import { activeController, metadataOf } from './cluster-metadata.ts'
 import { SimCluster } from './sim-cluster.ts'
 import { TIME_FAULTS } from './time-faults.ts'
 import { openTransaction, convergenceProblem, healthProblem } from './cluster-health.ts'
@@ -239,7 +240,7 @@ export class SimStage implements Stage {
   #resolve({ kind, target }: Fault): readonly string[] {
     const clients = [...this.#actors.keys()]
     if (target === 'all' && FAULTS[kind].targets === 'client') return clients
-    return resolveTarget(target, this.cluster, clients)
+    return resolveTarget(target, metadataOf(this.cluster), clients)
   }
 
   #undoLater({ kind, target, atMs, untilMs }: Fault, undos: readonly (() => void)[]): void {

@@ -2,22 +2,28 @@ import { readNodeStatus, type NodeStatus, type NodeView } from '../../broker/ind
 import { invariantLabel } from '../invariants.ts'
 import type { NodeSample } from '../../observer/cluster-observer.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
-import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
+import type { Recorder } from '../../observer/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimRun } from '../run/sim-run.ts'
 import type { SimCluster } from '../cluster/sim-cluster.ts'
 import { PlanObserver } from './plan-observer.ts'
 
+/** Keeps the recordings of runs. */
+export interface RecordingSink {
+  begin(title: string): Recorder
+  conclude(outcome: Outcome): void
+}
+
 /**
  * Records simulated runs. It reads the nodes between two scheduler events, and neither schedules an
  * event nor draws a random number, so the trace stays the same.
  */
 export class SimRecording implements RunObserver {
-  readonly #viewer: RunViewer
+  readonly #viewer: RecordingSink
   #sample: () => void = () => undefined
 
-  constructor(viewer: RunViewer) {
+  constructor(viewer: RecordingSink) {
     this.#viewer = viewer
   }
 

@@ -1,10 +1,4 @@
-import type {
-  ClusterPlan,
-  DiskPlan,
-  NetworkPlan,
-  Profile,
-  TopicPlan,
-} from '../plan/plan.ts'
+import type { ClusterPlan, DiskPlan, NetworkPlan, Profile, TopicPlan } from '../plan/plan.ts'
 import type { Draw } from './draw.ts'
 import type { SizeRule } from './swarm-size.ts'
 import { KEYED_TOPIC } from './topics-of-seed.ts'

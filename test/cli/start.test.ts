@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { type CliProcess, isAlive, kafkette } from '../support/process/cli-process.ts'
 

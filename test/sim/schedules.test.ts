@@ -14,7 +14,13 @@ const PLANTED = 'test/sim/schedules/truncate-to-high-watermark.json'
 function replay(...more: string[]): { readonly status: number | null; readonly out: string } {
   const { status, stdout } = spawnSync(
     process.execPath,
-    ['--disable-warning=ExperimentalWarning', 'campaigns/cli/main.ts', '--replay', PLANTED, ...more],
+    [
+      '--disable-warning=ExperimentalWarning',
+      'campaigns/cli/main.ts',
+      '--replay',
+      PLANTED,
+      ...more,
+    ],
     { cwd: ROOT, encoding: 'utf8' },
   )
   return { status, out: stdout }

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'

@@ -14,7 +14,7 @@ import { alterPartitionReassignmentsApi } from '../../src/wire/messages/45-alter
 import { listPartitionReassignmentsApi } from '../../src/wire/messages/46-list-partition-reassignments.ts'
 import { offsetDeleteApi } from '../../src/wire/messages/47-offset-delete.ts'
 import { updateFeaturesApi } from '../../src/wire/messages/57-update-features.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { ask } from '../support/client/raw-client.ts'
 
 let cluster: Cluster

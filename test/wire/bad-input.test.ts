@@ -10,7 +10,7 @@ import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import { decodeResponse, encodeRequest } from '../../src/wire/request.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { ask, sendBytes } from '../support/client/raw-client.ts'
 
 const MAX_FRAME = 1_000_000

@@ -13,7 +13,7 @@ import { MemoryStore } from '../../src/real/memory-store.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { historyProblems } from '../support/simulator/chaos-world.ts'
 
 const LIMIT_MS = 20_000

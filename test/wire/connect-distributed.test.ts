@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { ConfigResourceType, createClient } from '../../src/client/index.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

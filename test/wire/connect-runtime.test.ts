@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { SourceRecord } from '../../connect/api/plugin-types.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { createClient } from '../../src/client/index.ts'
 import { scriptedSink, scriptedSource, sourceRecord } from '../support/connect/connect-scripts.ts'

@@ -16,7 +16,7 @@ import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { kafkette } from '../support/process/cli-process.ts'
 
 const TOPIC = 'connect-test'

@@ -3,7 +3,7 @@ import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { ask } from '../support/client/raw-client.ts'
 
 function kafkaOf(cluster: Cluster): Kafka {

@@ -2,7 +2,7 @@
 // 1) and with our own client (protocol 2).
 import type { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { until } from '../../scenarios/lib/until.ts'
+import { until } from '../../src/real/until.ts'
 import { createClient, type Client, type Producer } from '../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

@@ -1,10 +1,6 @@
 import type { JSX } from 'preact'
 import type { WorkerState } from '../../../observer/model/frame.ts'
-import type {
-  ConnectorRow,
-  RecordPage,
-  RecordRow,
-} from '../../../observer/model/responses.ts'
+import type { ConnectorRow, RecordPage, RecordRow } from '../../../observer/model/responses.ts'
 import { ActionButton } from '../../components/action-button.tsx'
 import { StateBadge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'

@@ -1,10 +1,6 @@
 import type { JSX } from 'preact'
 import type { GroupState } from '../../../observer/model/frame.ts'
-import type {
-  GroupDetail,
-  MemberRow,
-  OffsetRow,
-} from '../../../observer/model/responses.ts'
+import type { GroupDetail, MemberRow, OffsetRow } from '../../../observer/model/responses.ts'
 import { Badge, StateBadge } from '../../components/badge.tsx'
 import { Problem } from '../../components/problem.tsx'
 import { Table, type Column } from '../../components/table.tsx'

@@ -1,9 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact'
-import type {
-  MirrorRow,
-  MirrorSide,
-  MirrorState,
-} from '../../../observer/model/mirror-state.ts'
+import type { MirrorRow, MirrorSide, MirrorState } from '../../../observer/model/mirror-state.ts'
 import { Badge } from '../../components/badge.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
 

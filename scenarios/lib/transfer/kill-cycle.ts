@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { CoordinatorType, type Client } from '../../../src/client/index.ts'
 import type { Cluster } from '../../../fixture/index.ts'
 import type { LiveTimeline } from '../live-timeline.ts'
-import { until } from '../until.ts'
+import { until } from '../../../src/real/until.ts'
 import { coordinatorOf } from './coordinator-lookup.ts'
 import type { CopyProcess } from './copy-process.ts'
 

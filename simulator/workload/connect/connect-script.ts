@@ -1,8 +1,4 @@
-import type {
-  ConnectGroupPlan,
-  ConnectorStep,
-  WorkerRestart,
-} from '../../plan/workload-plan.ts'
+import type { ConnectGroupPlan, ConnectorStep, WorkerRestart } from '../../plan/workload-plan.ts'
 import type { Line } from '../line.ts'
 
 const SETTLED_MS = 1500

@@ -3,7 +3,7 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
-import { until } from '../../../scenarios/lib/until.ts'
+import { until } from '../../../src/real/until.ts'
 import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 
 const POLL_MS = 200

@@ -1,4 +1,4 @@
-import { until } from '../../../scenarios/lib/until.ts'
+import { until } from '../../../src/real/until.ts'
 import { createClient, type ConsumerRecord } from '../../../src/client/index.ts'
 import type { Cluster } from '../../../fixture/index.ts'
 import { MemoryDisk } from '../../../src/real/memory-disk.ts'

@@ -1,5 +1,9 @@
 import { History, type HistoryEntry } from '../../../simulator/history/history.ts'
-import type { Operation, PollOperation, SendOperation } from '../../../simulator/history/operation.ts'
+import type {
+  Operation,
+  PollOperation,
+  SendOperation,
+} from '../../../simulator/history/operation.ts'
 import type { Actor } from '../../../simulator/run/stage.ts'
 import type { WorkloadContext } from '../../../simulator/workload/workload-actor.ts'
 import { SimClient } from '../sim/sim-client.ts'

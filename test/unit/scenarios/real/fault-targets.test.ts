@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterSnapshot } from '../../../../scenarios/real/cluster-watch.ts'
-import { resolveTarget } from '../../../../scenarios/real/fault-targets.ts'
+import { resolveOnProcesses } from '../../../../scenarios/real/fault-targets.ts'
 import { outOfReach } from '../../../../scenarios/real/process-fault-kinds.ts'
 import { hostOf, nodeNameOf } from '../../../../scenarios/real/stage-layout.ts'
 import type { StageNode } from '../../../../scenarios/real/stage-node.ts'
@@ -18,13 +18,12 @@ const snapshot: ClusterSnapshot = {
       't-0',
       { topic: 't', partition: 0, leader: 2, leaderEpoch: 4, replicas: [2, 1, 3], isr: [2, 3] },
     ],
+    // The groups `g` and `h` belong to partitions 1 and 0.
+    ...[-1, 3].map((leader, partition) => {
+      const state = { partition, leader, leaderEpoch: 0, replicas: [3], isr: [3] }
+      return [`__consumer_offsets-${partition}`, { topic: '__consumer_offsets', ...state }] as const
+    }),
   ]),
-}
-const context = {
-  nodes,
-  clients: ['producer-1'],
-  snapshot,
-  coordinatorOf: (type: number, key: string) => Promise.resolve(key === 'g' ? 3 - type : -1),
 }
 
 describe('a target over processes', () => {
@@ -37,7 +36,8 @@ describe('a target over processes', () => {
     ['controller', ['n2']],
     ['other-controller(0)', ['n1']],
     ['coordinator(g)', ['n3']],
-    ['coordinator(other)', []],
+    ['coordinator(h)', []],
+    ['txn-coordinator(g)', []],
     ['any-broker(4)', ['n2']],
     ['all', ['n1', 'n2', 'n3']],
     ['b3', ['n3']],
@@ -46,8 +46,8 @@ describe('a target over processes', () => {
     ['producer-1', ['producer-1']],
     ['n9', []],
     ['nonsense(', []],
-  ])('%s is %j', async (target, names) => {
-    expect(await resolveTarget(target, context)).toEqual(names)
+  ])('%s is %j', (target, names) => {
+    expect(resolveOnProcesses(target, nodes, snapshot, ['producer-1'])).toEqual(names)
   })
 
   it('knows a node by the client ids of both programs, and a client by its own', () => {

@@ -9,7 +9,14 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { NodeEvent } from '../../../../src/ports/events.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
-const EMITTERS = ['broker', 'connect', 'src/client', 'src/sim', 'simulator/cluster', 'simulator/workload']
+const EMITTERS = [
+  'broker',
+  'connect',
+  'src/client',
+  'src/sim',
+  'simulator/cluster',
+  'simulator/workload',
+]
 /** These kinds are built at run time, as `controller.broker-${phase}`. */
 const COMPUTED = /^controller\.broker-(fenced|unfenced|shutting-down|left)$/
 

@@ -8,8 +8,8 @@ import kafkajs, {
   type ProducerConfig,
   type ProducerRecord,
 } from 'kafkajs'
-import type { Cluster } from '../../fixture/cluster.ts'
-import { messageOf } from '../../src/base/errors.ts'
+import type { Cluster } from '../fixture/cluster.ts'
+import { messageOf } from '../src/base/errors.ts'
 
 export const SESSION_TIMEOUT_MS = 6000
 const KILLED = 'The client was killed'

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { TimeoutError } from '../../src/base/errors.ts'
+import { TimeoutError } from '../base/errors.ts'
 
 export interface UntilOptions {
   readonly what: string
