@@ -15,6 +15,7 @@ export {
   leaderOf,
   otherController,
 } from '../simulator/plan/selectors.ts'
+export type { KafketteErrorCode } from '../src/base/code-table.ts'
 export type { Cluster } from '../fixture/index.ts'
 export type * from './scenario.ts'
 export type * from './report.ts'

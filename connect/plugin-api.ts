@@ -4,6 +4,7 @@
  * @module kafkette/connect
  */
 export type { ConfigType, ConfigValue } from '../src/base/config-value.ts'
+export type { KafketteErrorCode } from '../src/base/code-table.ts'
 export { ConfigError } from '../src/base/errors.ts'
 export type * from './api/plugin-types.ts'
 export {

@@ -1,4 +1,5 @@
 // The public API of `kafkette/streams`.
+export type { KafketteErrorCode } from '../src/base/code-table.ts'
 export { RecordError, StreamsError, TopologyError } from './api/errors.ts'
 export type {
   ExceptionHandler,

@@ -5,6 +5,7 @@ import { apiCoverage } from './api-coverage.ts'
 import { connectSettings } from './connect-settings.ts'
 import { connectorSettingsPage } from './connector-settings.ts'
 import { controlApi } from './control-api.ts'
+import { errorReference } from './error-reference.ts'
 import { eventKinds, eventReference } from './event-reference.ts'
 import { faultReference } from './fault-reference.ts'
 import { generateConfigKeys } from './generate-configs.ts'
@@ -29,6 +30,7 @@ files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
 files.set('docs/reference/invariants.md', invariantReference())
 files.set('docs/reference/mutants.md', mutantReference())
+files.set('docs/reference/errors.md', errorReference())
 files.set('docs/reference/events.md', eventReference())
 files.set('fixture/watch/event-kinds.ts', eventKinds())
 for (const folder of OWNED_FOLDERS) {

@@ -1,6 +1,5 @@
 import { isError, KafketteError } from '../../src/base/errors.ts'
 
-const RETRIABLE = 'CONNECT_RETRIABLE'
 /** A worker has not run a request that it rejects with this message. */
 export const REBALANCE_EXPECTED = 'Request cannot be completed because a rebalance is expected'
 
@@ -16,12 +15,12 @@ export class TooManyTasksError extends ConnectError {}
 
 /** A failure that the worker retries (Java's RetriableException). */
 export class RetriableConnectError extends ConnectError {
-  override readonly code: string = RETRIABLE
+  override readonly code: string = 'CONNECT_RETRIABLE'
 
   /** Matches by code, because a plugin may bring its own copy of this package. */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (this !== RetriableConnectError) return super[Symbol.hasInstance](value)
-    return isError(value) && 'code' in value && value.code === RETRIABLE
+    return isError(value) && 'code' in value && value.code === 'CONNECT_RETRIABLE'
   }
 }
 

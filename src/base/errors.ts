@@ -1,15 +1,20 @@
+import type { KafketteErrorCode } from './code-table.ts'
+
+/** One of Kafkette's codes, the name of a Kafka protocol error, or a program's own code. */
+type AnyErrorCode = KafketteErrorCode | (string & {})
+
 /** The base class of Kafkette's errors. `code` is stable; messages may change between releases. */
 export class KafketteError extends Error {
-  readonly code: string
+  readonly code: AnyErrorCode
 
-  constructor(code: string, message: string, options?: { readonly cause?: unknown }) {
+  constructor(code: AnyErrorCode, message: string, options?: { readonly cause?: unknown }) {
     super(message, options)
     this.code = code
     this.name = new.target.name
   }
 }
 
-export function hasErrorCode(error: unknown, ...codes: readonly string[]): boolean {
+export function hasErrorCode(error: unknown, ...codes: readonly AnyErrorCode[]): boolean {
   return error instanceof KafketteError && codes.includes(error.code)
 }
 
