@@ -1,225 +1,273 @@
 /**
- * The name and rule of every invariant, keyed by its code. Codes appear in `verdict:` lines, JSON
- * output and saved schedules, so they must not change. All other text uses the name.
+ * The code and rule of every invariant, keyed by its name. The source uses only names. Codes appear
+ * in `verdict:` lines, JSON output and stored files, so they must not change.
  */
 export const INVARIANTS = {
-  R1: [
-    'log-matching',
+  'log-matching': [
+    'R1',
     'Replicas with the same offset and leader epoch have identical logs up to that offset.',
   ],
-  R2: ['replicas-agree', 'Two replicas have the same records below both of their high watermarks.'],
-  R3: [
-    'offsets-increase',
+  'replicas-agree': [
+    'R2',
+    'Two replicas have the same records below both of their high watermarks.',
+  ],
+  'offsets-increase': [
+    'R3',
     'Within a log, offsets increase, batches do not overlap and epochs never decrease.',
   ],
-  R4: ['real-time-order', 'A record sent after another was acknowledged has a higher offset.'],
-  R5: ['one-leader-per-epoch', 'A partition has at most one leader in each leader epoch.'],
-  R6: ['leader-epoch-monotonic', 'The leader epoch that a broker acts on never decreases.'],
-  R7: ['leader-completeness', 'A cleanly elected leader has every committed record.'],
-  R8: ['isr-completeness', 'Every live ISR member has every committed record.'],
-  R9: [
-    'leader-waits-for-isr',
+  'real-time-order': ['R4', 'A record sent after another was acknowledged has a higher offset.'],
+  'one-leader-per-epoch': ['R5', 'A partition has at most one leader in each leader epoch.'],
+  'leader-epoch-monotonic': ['R6', 'The leader epoch that a broker acts on never decreases.'],
+  'leader-completeness': ['R7', 'A cleanly elected leader has every committed record.'],
+  'isr-completeness': ['R8', 'Every live ISR member has every committed record.'],
+  'leader-waits-for-isr': [
+    'R9',
     'The leader waits for every member of the ISR that the controller has.',
   ],
-  R10: [
-    'high-watermark-bounded',
+  'high-watermark-bounded': [
+    'R10',
     'The high watermark is within every log of the maximal ISR, and does not advance below min.insync.replicas.',
   ],
-  R11: ['high-watermark-monotonic', 'The high watermark that clients see never decreases.'],
-  R12: [
-    'compaction-keeps-latest',
+  'high-watermark-monotonic': ['R11', 'The high watermark that clients see never decreases.'],
+  'compaction-keeps-latest': [
+    'R12',
     'Compaction keeps the newest record of every key at its offset.',
   ],
-  R13: [
-    'log-start-bounded',
+  'log-start-bounded': [
+    'R13',
     'The log start offset never decreases and never passes the high watermark.',
   ],
-  R14: [
-    'safe-truncation',
+  'safe-truncation': [
+    'R14',
     'A follower truncates only by leader epoch, and never removes committed records.',
   ],
-  R15: [
-    'stale-fetches-ignored',
+  'stale-fetches-ignored': [
+    'R15',
     'A leader counts only fetches from its own epoch and a registered broker incarnation.',
   ],
-  R16: [
-    'valid-isr-changes',
+  'valid-isr-changes': [
+    'R16',
     'The ISR contains only unfenced replicas, and changes by compare-and-set.',
   ],
-  D1: ['acknowledged-writes-survive', 'No record acknowledged with acks=all is lost.'],
-  D2: ['no-phantom-reads', 'Every record that is read was sent.'],
-  D3: [
-    'reads-are-stable',
+  'acknowledged-writes-survive': ['D1', 'No record acknowledged with acks=all is lost.'],
+  'no-phantom-reads': ['D2', 'Every record that is read was sent.'],
+  'reads-are-stable': [
+    'D3',
     'Consumers read only committed records, and a record that was read stays in the log.',
   ],
-  D4: ['failed-writes-invisible', 'A record whose send definitely failed is never read.'],
-  D5: ['reads-in-order', 'A consumer never skips a record and never goes back.'],
-  D6: [
-    'acknowledged-offset-correct',
+  'failed-writes-invisible': ['D4', 'A record whose send definitely failed is never read.'],
+  'reads-in-order': ['D5', 'A consumer never skips a record and never goes back.'],
+  'acknowledged-offset-correct': [
+    'D6',
     'An acknowledgement carries the actual offset, even for a retry.',
   ],
-  D7: [
-    'corruption-contained',
+  'corruption-contained': [
+    'D7',
     'Corrupt data is not served or replicated, and a corrupt replica is not elected.',
   ],
-  D8: [
-    'acks-all-waits',
+  'acks-all-waits': [
+    'D8',
     'A response to acks=all waits for the high watermark and min.insync.replicas.',
   ],
-  D9: ['replicas-converge', 'In an idle cluster, all replicas are equal and match their files.'],
-  P1: ['no-duplicates', 'A record sent in one producer session is in the log at most once.'],
-  P2: [
-    'sequence-gaps-rejected',
+  'replicas-converge': ['D9', 'In an idle cluster, all replicas are equal and match their files.'],
+  'no-duplicates': ['P1', 'A record sent in one producer session is in the log at most once.'],
+  'sequence-gaps-rejected': [
+    'P2',
     'A sequence gap is rejected, and a duplicate is not reported as a gap.',
   ],
-  P3: ['old-producer-epoch-rejected', 'A batch with an older producer epoch is rejected.'],
-  P4: ['producer-state-matches-log', 'The producer state equals a replay of the log.'],
-  P5: ['producer-order', 'The records of a producer session are in the log in send order.'],
-  T1: ['atomic-transactions', 'Either all records of a transaction are committed or none are.'],
-  T2: ['no-aborted-reads', 'A read_committed consumer never receives an aborted record.'],
-  T3: [
-    'no-dirty-reads',
+  'old-producer-epoch-rejected': ['P3', 'A batch with an older producer epoch is rejected.'],
+  'producer-state-matches-log': ['P4', 'The producer state equals a replay of the log.'],
+  'producer-order': ['P5', 'The records of a producer session are in the log in send order.'],
+  'atomic-transactions': ['T1', 'Either all records of a transaction are committed or none are.'],
+  'no-aborted-reads': ['T2', 'A read_committed consumer never receives an aborted record.'],
+  'no-dirty-reads': [
+    'T3',
     'A read_committed consumer never receives a record before its commit was requested.',
   ],
-  T4: ['zombie-producers-fenced', 'A producer that was replaced cannot write or commit.'],
-  T5: ['transactions-isolated', 'A request of one transaction never takes effect in another.'],
-  T6: [
-    'last-stable-offset-correct',
+  'zombie-producers-fenced': ['T4', 'A producer that was replaced cannot write or commit.'],
+  'transactions-isolated': ['T5', 'A request of one transaction never takes effect in another.'],
+  'last-stable-offset-correct': [
+    'T6',
     'Transactions end in time, and the last stable offset is where the first open one starts.',
   ],
-  T7: ['aborted-index-matches-log', 'The list of aborted transactions matches the log.'],
-  T8: [
-    'exactly-once-processing',
+  'aborted-index-matches-log': ['T7', 'The list of aborted transactions matches the log.'],
+  'exactly-once-processing': [
+    'T8',
     'The output records and input offsets of a transaction commit together.',
   ],
-  T9: [
-    'transaction-log-valid',
+  'transaction-log-valid': [
+    'T9',
     'The transaction log goes from decision to markers to completion, and the coordinator state equals its replay.',
   ],
-  G1: [
-    'single-owner',
+  'single-owner': [
+    'G1',
     'A partition has one owner per generation or, under KIP-848, one whose commits are accepted.',
   ],
-  G2: ['generations-increase', 'Generations increase, and each has one protocol and one leader.'],
-  G3: ['stale-commits-rejected', 'An offset commit from an old generation has no effect.'],
-  G4: ['committed-offset-current', 'The committed offset is that of the last accepted commit.'],
-  G5: ['group-state-matches-log', 'The group coordinator state equals a replay of its log.'],
-  G6: [
-    'delivery-semantics',
+  'generations-increase': ['G2', 'Generations increase, and each has one protocol and one leader.'],
+  'stale-commits-rejected': ['G3', 'An offset commit from an old generation has no effect.'],
+  'committed-offset-current': ['G4', 'The committed offset is that of the last accepted commit.'],
+  'group-state-matches-log': ['G5', 'The group coordinator state equals a replay of its log.'],
+  'delivery-semantics': [
+    'G6',
     'Committing after processing is at-least-once, and committing before it is at-most-once.',
   ],
-  G7: [
-    'cooperative-handover',
+  'cooperative-handover': [
+    'G7',
     'A cooperative member keeps partitions that do not move, and those that move are unowned for one rebalance.',
   ],
-  G8: [
-    'static-membership',
+  'static-membership': [
+    'G8',
     'A static member that returns in time keeps its assignment, and an older duplicate is fenced.',
   ],
-  G9: [
-    'group-stabilizes',
+  'group-stabilizes': [
+    'G9',
     'Without membership changes, a group becomes stable with every partition assigned.',
   ],
-  S1: ['share-state-matches-log', 'The share coordinator state equals a replay of its log.'],
-  S2: [
-    'no-redelivery',
+  'share-state-matches-log': ['S1', 'The share coordinator state equals a replay of its log.'],
+  'no-redelivery': [
+    'S2',
     'An accepted record is not redelivered, and no record exceeds the delivery limit.',
   ],
-  S3: [
-    'all-records-accepted',
+  'all-records-accepted': [
+    'S3',
     'A share group accepts every record that does not reach the delivery limit.',
   ],
-  Q1: ['one-quorum-leader', 'The quorum has at most one leader in each epoch.'],
-  Q2: [
-    'one-vote-per-epoch',
+  'one-quorum-leader': ['Q1', 'The quorum has at most one leader in each epoch.'],
+  'one-vote-per-epoch': [
+    'Q2',
     'A voter votes once per epoch, and persists the vote before it responds.',
   ],
-  Q3: ['quorum-epoch-monotonic', 'The quorum epoch never decreases, even across a crash.'],
-  Q4: [
-    'metadata-log-matching',
+  'quorum-epoch-monotonic': ['Q3', 'The quorum epoch never decreases, even across a crash.'],
+  'metadata-log-matching': [
+    'Q4',
     'Metadata logs with the same offset and epoch are identical up to that offset.',
   ],
-  Q5: [
-    'quorum-leader-completeness',
+  'quorum-leader-completeness': [
+    'Q5',
     'Every later quorum leader has every committed metadata record.',
   ],
-  Q6: ['metadata-agreement', 'All nodes apply the same metadata.'],
-  Q7: [
-    'majority-commit',
+  'metadata-agreement': ['Q6', 'All nodes apply the same metadata.'],
+  'majority-commit': [
+    'Q7',
     'A majority has the log up to the metadata high watermark, including an entry of the current epoch.',
   ],
-  Q8: ['metadata-watermark-monotonic', 'The metadata high watermark never decreases.'],
-  Q9: [
-    'snapshot-matches-log',
+  'metadata-watermark-monotonic': ['Q8', 'The metadata high watermark never decreases.'],
+  'snapshot-matches-log': [
+    'Q9',
     'The metadata log starts at a snapshot, which equals a replay of the committed records before it.',
   ],
-  Q10: ['committed-metadata-kept', 'The metadata log is never truncated below its high watermark.'],
-  Q11: [
-    'safe-metadata-truncation',
+  'committed-metadata-kept': [
+    'Q10',
+    'The metadata log is never truncated below its high watermark.',
+  ],
+  'safe-metadata-truncation': [
+    'Q11',
     'Only uncommitted metadata is truncated, and a voter never retracts an acknowledgement.',
   ],
-  Q12: [
-    'metadata-applied-in-order',
+  'metadata-applied-in-order': [
+    'Q12',
     'A broker applies a growing prefix of the committed metadata.',
   ],
-  Q13: ['deposed-controller-fenced', 'A deposed controller changes nothing.'],
-  Q14: ['one-broker-epoch', 'Each broker ID has one live broker epoch.'],
-  C1: ['source-records-durable', 'Every source record with a stored offset is in Kafka.'],
-  C2: [
-    'source-offsets-monotonic',
+  'deposed-controller-fenced': ['Q13', 'A deposed controller changes nothing.'],
+  'one-broker-epoch': ['Q14', 'Each broker ID has one live broker epoch.'],
+  'source-records-durable': ['C1', 'Every source record with a stored offset is in Kafka.'],
+  'source-offsets-monotonic': [
+    'C2',
     'A source offset is stored after its record, and never decreases.',
   ],
-  C3: [
-    'exactly-once-source',
+  'exactly-once-source': [
+    'C3',
     'An exactly-once source writes each record to Kafka once, without gaps.',
   ],
-  C4: ['sink-receives-all', 'A sink skips no records.'],
-  C5: ['one-worker-per-task', 'A task runs on one worker at a time.'],
-  C6: [
-    'configs-converge',
+  'sink-receives-all': ['C4', 'A sink skips no records.'],
+  'one-worker-per-task': ['C5', 'A task runs on one worker at a time.'],
+  'configs-converge': [
+    'C6',
     'All workers converge on the same connector configuration, and tasks are generated from it.',
   ],
-  C7: ['task-status-correct', 'The status of a task names the worker that runs it.'],
-  C8: [
-    'dead-letters-exact',
+  'task-status-correct': ['C7', 'The status of a task names the worker that runs it.'],
+  'dead-letters-exact': [
+    'C8',
     'The dead letter queue contains exactly the records that the sink rejected.',
   ],
-  C9: [
-    'config-read-your-writes',
+  'config-read-your-writes': [
+    'C9',
     'An accepted configuration can be read back, and a rejected one is never returned.',
   ],
-  C10: ['task-isolation', 'A task that fails or hangs does not stop other tasks.'],
-  L1: [
-    'cluster-recovers',
+  'task-isolation': ['C10', 'A task that fails or hangs does not stop other tasks.'],
+  'cluster-recovers': [
+    'L1',
     'After healing, there is one active controller, and every live broker is unfenced and up to date.',
   ],
-  L2: [
-    'partitions-recover',
+  'partitions-recover': [
+    'L2',
     'After healing, every partition has a leader and all live replicas are in the ISR.',
   ],
-  L3: [
-    'requests-complete',
+  'requests-complete': [
+    'L3',
     'After healing, every request completes and a new send with acks=all succeeds.',
   ],
-  L4: ['consumers-catch-up', 'After healing, consumers reach the end of the log.'],
-  L5: ['groups-and-tasks-run', 'After healing, consumer groups and Connect tasks are running.'],
-  L6: [
-    'transactions-end',
+  'consumers-catch-up': ['L4', 'After healing, consumers reach the end of the log.'],
+  'groups-and-tasks-run': ['L5', 'After healing, consumer groups and Connect tasks are running.'],
+  'transactions-end': [
+    'L6',
     'After healing, no transaction is open: the last stable offset equals the high watermark.',
   ],
-  L7: ['reassignments-complete', 'After healing, no reassignment is in progress.'],
-  L8: ['cluster-goes-idle', 'A cluster without client traffic becomes idle.'],
-} as const satisfies Record<string, readonly [name: string, rule: string]>
+  'reassignments-complete': ['L7', 'After healing, no reassignment is in progress.'],
+  'cluster-goes-idle': ['L8', 'A cluster without client traffic becomes idle.'],
+} as const satisfies Record<string, readonly [code: string, rule: string]>
 
-export type InvariantId = keyof typeof INVARIANTS
+export type Invariant = keyof typeof INVARIANTS
 
-/** Returns other failure codes, such as `CRASH`, unchanged. */
+export type LivenessInvariant = {
+  [Name in Invariant]: (typeof INVARIANTS)[Name][0] extends `L${number}` ? Name : never
+}[Invariant]
+
+const CODES = new Map<string, string>(
+  Object.entries(INVARIANTS).map(([name, [code]]) => [name, code]),
+)
+const NAMES = new Map([...CODES].map(([name, code]) => [code, name]))
+
+/** Returns other failures, such as `CRASH`, unchanged. */
+export function invariantCode(name: string): string {
+  return CODES.get(name) ?? name
+}
+
 export function invariantName(code: string): string {
-  return Object.hasOwn(INVARIANTS, code) ? INVARIANTS[code as InvariantId][0] : code
+  return NAMES.get(code) ?? code
 }
 
 /** Returns `name (code)`, for text that the reader has to match to a `verdict:` line. */
-export function invariantLabel(code: string): string {
-  const name = invariantName(code)
-  return name === code ? code : `${name} (${code})`
+export function invariantLabel(name: string): string {
+  return CODES.has(name) ? `${name} (${invariantCode(name)})` : name
+}
+
+/** The JSON fields that hold an invariant, a list of invariants or an object keyed by invariant. */
+const INVARIANT_FIELDS: ReadonlySet<string> = new Set([
+  'invariant',
+  'invariants',
+  'broken',
+  'expected',
+  'evaluated',
+  'foundBy',
+  'invariantsNeverEvaluated',
+])
+
+/** A replacer for `JSON.stringify` that writes invariants as codes. */
+export function withInvariantCodes(field: string, value: unknown): unknown {
+  return INVARIANT_FIELDS.has(field) ? translate(value, CODES) : value
+}
+
+/** A reviver for `JSON.parse` that turns codes into names. */
+export function withInvariantNames(field: string, value: unknown): unknown {
+  return INVARIANT_FIELDS.has(field) ? translate(value, NAMES) : value
+}
+
+function translate(value: unknown, table: ReadonlyMap<string, string>): unknown {
+  if (typeof value === 'string') return table.get(value) ?? value
+  if (Array.isArray(value)) return value.map((each) => translate(each, table))
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([key, each]) => [table.get(key) ?? key, each]),
+  )
 }

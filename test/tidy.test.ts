@@ -157,7 +157,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   observer: ['src/base', 'src/ports', 'broker/index.ts'],
   'observer/model': [],
   simulator: [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
-  'simulator/plan': ['src/base'],
+  'simulator/plan': ['src/base', 'simulator/invariants.ts'],
   'simulator/history': [],
   'simulator/checks': [
     'src/base',
@@ -227,6 +227,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'chaos',
     'scenarios',
     'lessons',
+    'simulator/invariants.ts',
     ...CONNECT_ENTRIES,
   ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],

@@ -17,8 +17,8 @@ const SECTIONS = {
 export function invariantReference(): string {
   const sections = Object.entries(SECTIONS).map(([letter, title]) => {
     const rows = Object.entries(INVARIANTS)
-      .filter(([code]) => code.startsWith(letter))
-      .map(([code, [name, rule]]) => `| \`${name}\` | ${code} | ${rule} |`)
+      .filter(([, [code]]) => code.startsWith(letter))
+      .map(([name, [code, rule]]) => `| \`${name}\` | ${code} | ${rule} |`)
     return `## ${title}\n\n| name | code | rule |\n| --- | --- | --- |\n${rows.join('\n')}\n`
   })
   return `# Invariants

@@ -1,4 +1,4 @@
-import { invariantName, INVARIANTS } from '../simulator/invariants.ts'
+import { INVARIANTS } from '../simulator/invariants.ts'
 import { readHuntRecord, type RecordedKill } from '../campaigns/mutants/hunt-record.ts'
 import { MUTANTS } from '../campaigns/mutants/mutants.ts'
 
@@ -15,12 +15,12 @@ export function mutantReference(): string {
   const killed = record.hunts.filter(({ ending }) => ending === 'killed')
   const seeds = killed.map((run) => run.seeds).toSorted((a, b) => a - b)
   const median = seeds[Math.floor((seeds.length - 1) / 2)] ?? 0
-  const invariants = Object.keys(INVARIANTS).map((code) => {
-    const first = killed.filter(({ invariant }) => invariant === code).map(({ name }) => name)
+  const invariants = Object.keys(INVARIANTS).map((detector) => {
+    const first = killed.filter(({ invariant }) => invariant === detector).map(({ name }) => name)
     const later = record.goingOn
-      .filter(({ name, foundBy }) => foundBy[code] !== undefined && !first.includes(name))
+      .filter(({ name, foundBy }) => foundBy[detector] !== undefined && !first.includes(name))
       .map(({ name }) => name)
-    return `| \`${invariantName(code)}\` | ${abbreviate(first)} | ${abbreviate(later)} |`
+    return `| \`${detector}\` | ${abbreviate(first)} | ${abbreviate(later)} |`
   })
   return `# Mutants
 
@@ -47,7 +47,7 @@ ${invariants.join('\n')}
 
 function killedBy(run: RecordedKill | undefined): string {
   if (run?.ending !== 'killed') return run?.ending ?? 'not run'
-  return run.invariant === null ? 'a stuck cluster' : `\`${invariantName(run.invariant)}\``
+  return run.invariant === null ? 'a stuck cluster' : `\`${run.invariant}\``
 }
 
 function abbreviate(names: readonly string[]): string {

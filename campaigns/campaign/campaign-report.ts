@@ -1,4 +1,4 @@
-import { invariantLabel, invariantName } from '../../simulator/invariants.ts'
+import { invariantLabel } from '../../simulator/invariants.ts'
 import { FAULT_KINDS, faultName } from '../../simulator/plan/fault.ts'
 import type { Probe } from '../../simulator/probes/probe.ts'
 import type { Verdict } from '../../simulator/run/run-result.ts'
@@ -114,7 +114,7 @@ function invariantLines({ coverage, seeds }: CampaignReport): readonly string[] 
   if (never.length > 0) {
     const weight =
       seeds >= SEEDS_FOR_COVERAGE ? 'this fails the campaign' : 'not a failure with so few seeds'
-    lines.push(`  never evaluated (${weight}): ${never.map(invariantName).join(', ')}`)
+    lines.push(`  never evaluated (${weight}): ${never.join(', ')}`)
   }
   return [...lines, '']
 }

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { withInvariantCodes, withInvariantNames } from '../../simulator/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
@@ -57,13 +58,14 @@ export class CampaignState {
     // Rewrite the file so that new lines are not appended to a partially written one.
     const temporary = `${state.path}.tmp`
     writeFileSync(temporary, '')
-    for (const value of [found, ...done]) appendFileSync(temporary, `${JSON.stringify(value)}\n`)
+    for (const value of [found, ...done])
+      appendFileSync(temporary, `${JSON.stringify(value, withInvariantCodes)}\n`)
     renameSync(temporary, state.path)
     return { state, done }
   }
 
   add(outcome: SeedOutcome): void {
-    appendFileSync(this.path, `${JSON.stringify(outcome)}\n`)
+    appendFileSync(this.path, `${JSON.stringify(outcome, withInvariantCodes)}\n`)
   }
 }
 
@@ -81,7 +83,7 @@ function* jsonLines(path: string): Generator<unknown, undefined> {
       let bytes = Buffer.concat([rest, chunk.subarray(0, length)])
       for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE)) {
         try {
-          yield JSON.parse(bytes.toString('utf8', 0, end))
+          yield JSON.parse(bytes.toString('utf8', 0, end), withInvariantNames)
         } catch {
           return undefined
         }

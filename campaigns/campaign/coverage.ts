@@ -1,4 +1,4 @@
-import { INVARIANTS, type InvariantId } from '../../simulator/invariants.ts'
+import { invariantCode, INVARIANTS, type Invariant } from '../../simulator/invariants.ts'
 import { FAULT_KINDS, type FaultKind } from '../../simulator/plan/fault.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
@@ -21,7 +21,7 @@ export interface Coverage {
   readonly probesNeverHit: readonly string[]
   /** Evaluations that could have failed, by invariant. */
   readonly evaluated: Readonly<Record<string, number>>
-  readonly invariantsNeverEvaluated: readonly InvariantId[]
+  readonly invariantsNeverEvaluated: readonly Invariant[]
 }
 
 /** Summarizes what a campaign exercised, which shows how much a pass proves. */
@@ -40,7 +40,9 @@ export function coverageOf(
     probesNeverHit: known
       .filter((probe) => isExpected(probe) && (probes.get(probe.name) ?? 0) === 0)
       .map(({ name }) => name),
-    evaluated: Object.fromEntries([...evaluated].toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    evaluated: Object.fromEntries(
+      [...evaluated].toSorted(([a], [b]) => (invariantCode(a) < invariantCode(b) ? -1 : 1)),
+    ),
     invariantsNeverEvaluated: expectedInvariants(profiles).filter(
       (id) => (evaluated.get(id) ?? 0) === 0,
     ),
@@ -48,16 +50,17 @@ export function coverageOf(
 }
 
 /** Returns the invariants that plans of these profiles should exercise. */
-export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly InvariantId[] {
+export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly Invariant[] {
   const has = (...names: readonly Profile[]): boolean => names.some((name) => profiles.has(name))
-  return (Object.keys(INVARIANTS) as InvariantId[]).filter((id) => {
-    if (id.startsWith('G')) return has('groups')
-    if (id.startsWith('T')) return has('transactions')
-    if (id.startsWith('S')) return has('shares')
+  return (Object.keys(INVARIANTS) as Invariant[]).filter((name) => {
+    const code = invariantCode(name)
+    if (code.startsWith('G')) return has('groups')
+    if (code.startsWith('T')) return has('transactions')
+    if (code.startsWith('S')) return has('shares')
     // For consumer groups, liveness is covered by group-stabilizes instead.
-    if (id.startsWith('C') || id === 'L5') return has('connect')
+    if (code.startsWith('C') || name === 'groups-and-tasks-run') return has('connect')
     // The quorum profile has too few records to need several producers, readers or segments.
-    return id.startsWith('Q') || id.startsWith('L') ? profiles.size > 0 : has('data', 'groups')
+    return code.startsWith('Q') || code.startsWith('L') ? profiles.size > 0 : has('data', 'groups')
   })
 }
 

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { invariantLabel } from '../../simulator/invariants.ts'
+import { invariantLabel, withInvariantCodes } from '../../simulator/invariants.ts'
 import { present } from '../../src/base/assert.ts'
 import { MAX_FAILURES, runCampaign, type CampaignResult } from '../campaign/campaign.ts'
 import { reportLines, reportOf } from '../campaign/campaign-report.ts'
@@ -50,7 +50,8 @@ export async function campaignCommand(options: SimOptions, signal: AbortSignal):
   })
   progress.end()
   const report = reportOf(swarm, result)
-  const lines = options.json === true ? [JSON.stringify(report, null, 2)] : reportLines(report)
+  const lines =
+    options.json === true ? [JSON.stringify(report, withInvariantCodes, 2)] : reportLines(report)
   process.stdout.write(`${lines.join('\n')}\n`)
   printResumeHint(result, options, folder)
   return report.isGood

@@ -1,4 +1,4 @@
-import { invariantName } from '../../simulator/invariants.ts'
+import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { currentCommit } from '../campaign/current-commit.ts'
@@ -37,19 +37,20 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
     },
   })
   progress.end()
-  if (options.json === true) process.stdout.write(`${JSON.stringify(hunts.map(asData), null, 2)}\n`)
+  if (options.json === true)
+    process.stdout.write(`${JSON.stringify(hunts.map(asData), withInvariantCodes, 2)}\n`)
   else process.stdout.write(`${huntSummary(hunts, mutants.length).join('\n')}\n`)
   return areAllKilled(hunts, mutants.length)
 }
 
 export function listMutantsCommand({ json }: SimOptions): void {
   if (json === true) {
-    process.stdout.write(`${JSON.stringify(MUTANTS, null, 2)}\n`)
+    process.stdout.write(`${JSON.stringify(MUTANTS, withInvariantCodes, 2)}\n`)
     return
   }
   const lines = MUTANTS.map(
     ({ name, says, profile, invariants, file }) =>
-      `${name}\n  ${says}\n  ${file}, profile ${profile}, violates ${invariants.map(invariantName).join(' or ')}`,
+      `${name}\n  ${says}\n  ${file}, profile ${profile}, violates ${invariants.join(' or ')}`,
   )
   process.stdout.write(`${lines.join('\n')}\n${MUTANTS.length} mutants\n`)
 }

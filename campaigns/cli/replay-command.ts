@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import { isFailure } from '../campaign/seed-outcome.ts'
@@ -21,7 +22,7 @@ export async function replayCommand(
     const result = await runAnyPlan(schedule.plan, { observer })
     const { history: _, ...shown } = result
     const isReproduced = isAsExpected(schedule, result)
-    process.stdout.write(`${JSON.stringify({ ...shown, isReproduced }, null, 2)}\n`)
+    process.stdout.write(`${JSON.stringify({ ...shown, isReproduced }, withInvariantCodes, 2)}\n`)
     return !isFailure(result)
   }
   const { result, text } = await runWithReport(schedule.plan, {

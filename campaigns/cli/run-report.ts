@@ -1,4 +1,4 @@
-import { invariantLabel } from '../../simulator/invariants.ts'
+import { invariantCode, invariantLabel } from '../../simulator/invariants.ts'
 import { faultName } from '../../simulator/plan/fault.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
@@ -59,7 +59,7 @@ export async function runWithReport(
 
 /** Returns text such as `pass` or `fail (R14)`. */
 export function verdictOf({ verdict, invariant }: Expectation): string {
-  return invariant === null ? verdict : `${verdict} (${invariant})`
+  return invariant === null ? verdict : `${verdict} (${invariantCode(invariant)})`
 }
 
 function pageOf(result: RunResult, body: readonly string[], events: readonly TimedEvent[]): string {

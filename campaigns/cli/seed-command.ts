@@ -1,3 +1,4 @@
+import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import { isFailure } from '../campaign/seed-outcome.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
@@ -17,7 +18,7 @@ export async function seedCommand(
   if (options.json === true) {
     const result = await runAnyPlan(plan, { observer })
     const { history: _, ...shown } = result
-    process.stdout.write(`${JSON.stringify(shown, null, 2)}\n`)
+    process.stdout.write(`${JSON.stringify(shown, withInvariantCodes, 2)}\n`)
     return !isFailure(result)
   }
   const { result, text } = await runWithReport(plan, {

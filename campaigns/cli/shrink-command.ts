@@ -76,7 +76,7 @@ function summary(plan: Plan, shrunk: Shrunk, file: string): string {
   ].join('\n')
 }
 
-/** Adds the invariant's name to a failure such as `fail R14`. */
+/** Adds the invariant's code to a failure such as `fail safe-truncation`. */
 function describe(failure: string): string {
   return failure.split(' ').map(invariantLabel).join(' ')
 }

@@ -5,7 +5,13 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
   {
     name: 'compaction-takes-the-newest',
     says: 'the cleaner removes the newest record of a key along with the older ones',
-    invariants: ['D1', 'R12', 'G5', 'P4', 'D5'],
+    invariants: [
+      'acknowledged-writes-survive',
+      'compaction-keeps-latest',
+      'group-state-matches-log',
+      'producer-state-matches-log',
+      'reads-in-order',
+    ],
     profile: 'data',
     file: 'broker/log/batch-cleaner.ts',
     find: 'record.offset < map.get(record.key)',
@@ -15,7 +21,12 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
   {
     name: 'compaction-of-the-undecided',
     says: 'the cleaner passes the last stable offset, so a transaction that later aborts supersedes committed records',
-    invariants: ['R12', 'D1', 'T2', 'T7'],
+    invariants: [
+      'compaction-keeps-latest',
+      'acknowledged-writes-survive',
+      'no-aborted-reads',
+      'aborted-index-matches-log',
+    ],
     profile: 'transactions',
     file: 'broker/log/log-compactor.ts',
     find: 'limit: Math.min(log.lastStableOffset, log.flusher.recoveryPoint),',

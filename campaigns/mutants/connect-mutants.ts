@@ -5,7 +5,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'source-offset-before-the-ack',
     says: 'a source offset is stored when its record is sent instead of when it is acknowledged',
-    invariants: ['C1', 'C2'],
+    invariants: ['source-records-durable', 'source-offsets-monotonic'],
     profile: 'connect',
     file: 'connect/runtime/source/submitted-offsets.ts',
     find: 'findIndex(({ isAcked }) => !isAcked)',
@@ -15,7 +15,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'source-begins-anew',
     says: 'a source task does not get its stored offset, so it starts over and its offset goes back',
-    invariants: ['C2', 'C3'],
+    invariants: ['source-offsets-monotonic', 'exactly-once-source'],
     profile: 'connect',
     file: 'connect/runtime/source/source-task.ts',
     find: 'return own === undefined ? offsets.read(id.connector, partition) : own',
@@ -25,7 +25,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'sink-puts-part-of-a-batch',
     says: 'a sink task receives only the last records of a large batch, but the entire batch is committed',
-    invariants: ['C4'],
+    invariants: ['sink-receives-all'],
     profile: 'connect',
     file: 'connect/runtime/sink/sink-task.ts',
     find: 'await task.put([...this.#batch])',
@@ -35,7 +35,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'given-up-at-the-second-refusal',
     says: 'a producer fails a batch on its second error instead of at delivery.timeout.ms, which fails a source task',
-    invariants: ['L5'],
+    invariants: ['groups-and-tasks-run'],
     profile: 'connect',
     file: 'src/client/producer/producer-partition.ts',
     find: `return isRetriable || isOutOfOrder ? 'retry' : 'fail'`,
@@ -45,7 +45,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'transaction-without-its-offset',
     says: 'an exactly-once source commits its records without the offset of the first source partition',
-    invariants: ['C3'],
+    invariants: ['exactly-once-source'],
     profile: 'connect',
     file: 'connect/runtime/source/exactly-once.ts',
     find: 'for (const record of records(offsets)) {',
@@ -55,7 +55,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'given-before-it-is-given-up',
     says: 'the Connect group leader reassigns a task in the same rebalance that revokes it',
-    invariants: ['C5', 'C3'],
+    invariants: ['one-worker-per-task', 'exactly-once-source'],
     profile: 'connect',
     file: 'connect/herder/distributed/incremental-assignor.ts',
     find: 'const toAssign = mergeWork(created, reassigned)',
@@ -65,7 +65,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'tasks-keep-their-settings',
     says: 'a new connector configuration reaches the tasks only if the task count changes',
-    invariants: ['C6'],
+    invariants: ['configs-converge'],
     profile: 'connect',
     file: 'connect/store/task-configs.ts',
     find: `    configs.some((config, task) => !areEqual(config, taskConfigs[task] ?? {})) ||
@@ -78,7 +78,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'known-state-not-told',
     says: 'a worker does not report a task as running if a dead worker’s status already says so',
-    invariants: ['C7'],
+    invariants: ['task-status-correct'],
     profile: 'connect',
     file: 'connect/herder/abstract-herder.ts',
     find: 'else this.statuses.put(id, status)',
@@ -90,7 +90,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'dead-letters-lost',
     says: 'a rejected record at every third offset is not written to the dead letter queue',
-    invariants: ['C8'],
+    invariants: ['dead-letters-exact'],
     profile: 'connect',
     file: 'connect/runtime/errors/dead-letter-queue.ts',
     find: 'if (raw === null) {',
@@ -100,7 +100,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'status-keeps-its-worker',
     says: 'the status of a moved task still names its previous worker',
-    invariants: ['C7'],
+    invariants: ['task-status-correct'],
     profile: 'connect',
     file: 'connect/herder/abstract-herder.ts',
     find: 'workerId: this.options.workerId,',
@@ -112,7 +112,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'settings-told-before-they-are-read',
     says: 'a configuration update is acknowledged before it is read back, so a read returns the old one',
-    invariants: ['C9'],
+    invariants: ['config-read-your-writes'],
     profile: 'connect',
     file: 'src/client/topic-log/topic-log.ts',
     find: 'await Promise.all(stored.map((metadata) => this.#whenRead(metadata)))',
@@ -122,7 +122,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'failure-holds-up-the-others',
     says: 'a task failure stalls the other tasks of its worker for a while',
-    invariants: ['C10'],
+    invariants: ['task-isolation'],
     profile: 'connect',
     file: 'connect/runtime/worker.ts',
     find: 'this.#listener.onTask(id, state, trace)',

@@ -5,7 +5,12 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'unclean-election-by-default',
     says: 'a replica outside the ISR is elected although unclean elections are disabled (the default before KIP-106)',
-    invariants: ['R16', 'R7', 'R8', 'D1'],
+    invariants: [
+      'valid-isr-changes',
+      'leader-completeness',
+      'isr-completeness',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: `const unclean = election === 'unclean' ? replicas.find(isAcceptableLeader) : undefined`,
@@ -15,7 +20,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'last-leader-forgotten',
     says: 'the last leader is forgotten when all replicas shut down uncleanly, so no leader is ever elected',
-    invariants: ['L2'],
+    invariants: ['partitions-recover'],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: 'change.lastKnownElr = [partition.leader]',
@@ -25,7 +30,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'fenced-broker-stays-in-the-isr',
     says: 'a fenced broker loses its leaderships but stays in the ISRs',
-    invariants: ['R16', 'D8', 'R10'],
+    invariants: ['valid-isr-changes', 'acks-all-waits', 'high-watermark-bounded'],
     profile: 'data',
     file: 'broker/controller/replica-changes.ts',
     find: 'partition.isr.includes(removed) ? partition.isr.filter((id) => id !== removed) : null,',
@@ -35,7 +40,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'fenced-broker-joins-the-isr',
     says: 'a leader with stale metadata can add a fenced broker to the ISR (KIP-841)',
-    invariants: ['R16', 'R15', 'R8'],
+    invariants: ['valid-isr-changes', 'stale-fetches-ignored', 'isr-completeness'],
     profile: 'data',
     file: 'broker/controller/alter-partition.ts',
     find: `  return members.every((member) => isEligible(context, member))
@@ -49,7 +54,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'leader-epoch-not-raised',
     says: 'the leader epoch is not bumped on an election, so the old leader is not fenced',
-    invariants: ['R6', 'R5', 'R1', 'CRASH'],
+    invariants: ['leader-epoch-monotonic', 'one-leader-per-epoch', 'log-matching', 'CRASH'],
     profile: 'data',
     file: 'broker/metadata/partition-state.ts',
     find: 'leaderEpoch: isLeaderNamed ? before.leaderEpoch + 1 : before.leaderEpoch,',
@@ -59,7 +64,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'partition-epoch-not-raised',
     says: 'an ISR change does not bump the partition epoch, which defeats compare-and-set',
-    invariants: ['R16', 'R9', 'R8'],
+    invariants: ['valid-isr-changes', 'leader-waits-for-isr', 'isr-completeness'],
     profile: 'data',
     file: 'broker/metadata/partition-state.ts',
     find: 'partitionEpoch: before.partitionEpoch + 1,',
@@ -69,7 +74,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'broker-epoch-reused',
     says: 'a restarted broker is registered with its previous broker epoch',
-    invariants: ['Q14', 'R15'],
+    invariants: ['one-broker-epoch', 'stale-fetches-ignored'],
     profile: 'quorum',
     file: 'broker/controller/broker-registration.ts',
     find: 'const epoch = isSame ? existing.epoch : nextOffset + fencing.length',
@@ -79,7 +84,19 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'controller-answers-before-commit',
     says: 'the controller responds once its records are appended, before they are committed',
-    invariants: ['Q13', 'R9', 'R10', 'Q14', 'Q12', 'P1', 'P2', 'P3', 'D6', 'CRASH', 'L1'],
+    invariants: [
+      'deposed-controller-fenced',
+      'leader-waits-for-isr',
+      'high-watermark-bounded',
+      'one-broker-epoch',
+      'metadata-applied-in-order',
+      'no-duplicates',
+      'sequence-gaps-rejected',
+      'old-producer-epoch-rejected',
+      'acknowledged-offset-correct',
+      'CRASH',
+      'cluster-recovers',
+    ],
     profile: 'quorum',
     file: 'broker/controller/deferred-responses.ts',
     find: 'if (last === undefined && offset <= this.#committedOffset) commit()',
@@ -89,7 +106,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'controller-shares-the-image',
     says: 'the controller writes to its node’s metadata image, which publishes uncommitted changes',
-    invariants: ['Q12', 'Q6', 'CRASH'],
+    invariants: ['metadata-applied-in-order', 'metadata-agreement', 'CRASH'],
     profile: 'quorum',
     file: 'broker/node/controller-server.ts',
     find: 'this.#options.quorum().publisher.image.clone()',
@@ -99,7 +116,14 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'producer-ids-lost-on-failover',
     says: 'a new controller allocates producer IDs from the start, so two producers get the same one',
-    invariants: ['P1', 'P2', 'P3', 'D6', 'Q6', 'L4'],
+    invariants: [
+      'no-duplicates',
+      'sequence-gaps-rejected',
+      'old-producer-epoch-rejected',
+      'acknowledged-offset-correct',
+      'metadata-agreement',
+      'consumers-catch-up',
+    ],
     profile: 'quorum',
     file: 'broker/metadata/image.ts',
     find: '    copy.nextProducerId = this.nextProducerId\n',
@@ -109,7 +133,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'reassignment-waits-for-those-that-leave',
     says: 'a reassignment waits for the removed replicas to be in the new ISR, so it never completes',
-    invariants: ['L7'],
+    invariants: ['reassignments-complete'],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: 'staying.every((id) => isr.includes(id))',

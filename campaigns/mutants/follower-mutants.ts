@@ -5,7 +5,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'one-step-truncation',
     says: 'a leader compares only epoch end offsets, so one truncation seems enough after two fast failovers (before KIP-279)',
-    invariants: ['R1', 'R2', 'R14', 'D9', 'CRASH'],
+    invariants: ['log-matching', 'replicas-agree', 'safe-truncation', 'replicas-converge', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const isDiverging = end.epoch < entry.lastFetchedEpoch || end.endOffset < entry.fetchOffset',
@@ -15,7 +15,16 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'divergence-not-told',
     says: 'a leader does not report the diverging epoch to a diverged follower (KIP-595)',
-    invariants: ['R1', 'R2', 'R8', 'R7', 'R15', 'D9', 'D3', 'CRASH'],
+    invariants: [
+      'log-matching',
+      'replicas-agree',
+      'isr-completeness',
+      'leader-completeness',
+      'stale-fetches-ignored',
+      'replicas-converge',
+      'reads-are-stable',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const diverging = entry.lastFetchedEpoch === -1 ? null : divergence(partition, entry)',
@@ -25,7 +34,13 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'cut-at-the-leaders-end-of-another-epoch',
     says: 'a follower that lacks the leader’s epoch truncates to the end of that epoch instead of its own',
-    invariants: ['R1', 'R2', 'R14', 'L2', 'D9'],
+    invariants: [
+      'log-matching',
+      'replicas-agree',
+      'safe-truncation',
+      'partitions-recover',
+      'replicas-converge',
+    ],
     profile: 'data',
     file: 'broker/replica/follower/follower-truncation.ts',
     find: `  const common = own.epoch === leaderEpoch ? leaderEndOffset : Infinity
@@ -36,7 +51,15 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'answers-matched-by-topic-only',
     says: 'a follower applies the fetch response for a topic’s last partition to all of its partitions',
-    invariants: ['R1', 'R3', 'R10', 'R14', 'R15', 'L2', 'CRASH'],
+    invariants: [
+      'log-matching',
+      'offsets-increase',
+      'high-watermark-bounded',
+      'safe-truncation',
+      'stale-fetches-ignored',
+      'partitions-recover',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/follower/follower-fetcher.ts',
     find: 'const fetched = fetchedByIndex?.get(data.partitionIndex)',
@@ -46,7 +69,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'follower-trusts-its-own-end',
     says: 'a follower uses its log end offset as its high watermark',
-    invariants: ['R10', 'D3', 'R2'],
+    invariants: ['high-watermark-bounded', 'reads-are-stable', 'replicas-agree'],
     profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
     find: 'Math.min(data.highWatermark, log.logEndOffset)',
@@ -56,7 +79,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'high-watermark-only-with-records',
     says: 'a follower updates its high watermark only from responses with records, so it misses the last update',
-    invariants: ['D9', 'L2'],
+    invariants: ['replicas-converge', 'partitions-recover'],
     profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
     find: 'const hasMoved = highWatermark !== log.highWatermark',
@@ -66,7 +89,13 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'resigned-leader-keeps-its-role',
     says: 'a deposed leader adopts the new epoch and keeps leading',
-    invariants: ['R5', 'R1', 'R4', 'R14', 'CRASH'],
+    invariants: [
+      'one-leader-per-epoch',
+      'log-matching',
+      'real-time-order',
+      'safe-truncation',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    const wasLeader = this.#role !== null
@@ -79,7 +108,13 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'cut-to-the-checkpoint-on-start',
     says: 'a restarting replica truncates to its checkpointed high watermark (Kafka before KIP-101)',
-    invariants: ['R8', 'R7', 'R14', 'R15', 'D1'],
+    invariants: [
+      'isr-completeness',
+      'leader-completeness',
+      'safe-truncation',
+      'stale-fetches-ignored',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/replica/hosted-partitions.ts',
     find: '    log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))\n',

@@ -5,7 +5,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'stale-generation-accepted',
     says: 'a member from an earlier generation can still commit offsets',
-    invariants: ['G3', 'G4', 'G6'],
+    invariants: ['stale-commits-rejected', 'committed-offset-current', 'delivery-semantics'],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: 'if (generation !== this.generation) return ErrorCode.ILLEGAL_GENERATION',
@@ -15,7 +15,13 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'offsets-cache-differs-from-replay',
     says: 'the coordinator applies records to its state although the log rejected them',
-    invariants: ['G5', 'G4', 'G6', 'G2', 'CRASH'],
+    invariants: [
+      'group-state-matches-log',
+      'committed-offset-current',
+      'delivery-semantics',
+      'generations-increase',
+      'CRASH',
+    ],
     profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
     find: `    if (error !== ErrorCode.NONE) return error
@@ -34,7 +40,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'assignments-by-place',
     says: 'every member receives the first assignment that the group leader sent',
-    invariants: ['G1'],
+    invariants: ['single-owner'],
     profile: 'groups',
     file: 'broker/group/membership.ts',
     find: 'assignment: assignments.get(memberId) ?? NO_BYTES,',
@@ -44,7 +50,12 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'generation-not-raised',
     says: 'a rebalance does not bump the generation, so evicted members can still commit',
-    invariants: ['G2', 'G1', 'G3', 'G4'],
+    invariants: [
+      'generations-increase',
+      'single-owner',
+      'stale-commits-rejected',
+      'committed-offset-current',
+    ],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: 'this.generation += 1\n',
@@ -54,7 +65,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-sync-gets-nothing',
     says: 'a member whose SyncGroup arrives after the leader’s gets an empty assignment',
-    invariants: ['G9', 'L4', 'G6'],
+    invariants: ['group-stabilizes', 'consumers-catch-up', 'delivery-semantics'],
     profile: 'groups',
     file: 'broker/group/membership.ts',
     find: 'response: syncResponse(group, group.member(memberId).assignment) }',
@@ -64,7 +75,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-of-a-stranger-accepted',
     says: 'a non-member can commit offsets if it knows the generation',
-    invariants: ['G3', 'G4'],
+    invariants: ['stale-commits-rejected', 'committed-offset-current'],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: `    const error = this.validateMember(memberId, groupInstanceId)
@@ -76,7 +87,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'coordinator-answers-before-commit',
     says: 'the coordinator responds once its record is in the local log, before it is replicated',
-    invariants: ['G4', 'G2', 'D1'],
+    invariants: ['committed-offset-current', 'generations-increase', 'acknowledged-writes-survive'],
     profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
     find: 'const isCommitted = this.#log.highWatermark(this.#partition) > this.#lastOffset',
@@ -86,7 +97,12 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'uncommitted-not-loaded',
     says: 'a new coordinator does not load records above its high watermark, although they will be committed',
-    invariants: ['G5', 'G4', 'G2', 'CRASH'],
+    invariants: [
+      'group-state-matches-log',
+      'committed-offset-current',
+      'generations-increase',
+      'CRASH',
+    ],
     profile: 'groups',
     file: 'broker/coordinator/loader.ts',
     find: `    if (header.lastOffset < this.#offsetNext) return
@@ -102,7 +118,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'committed-offset-of-the-record',
     says: 'the offset of the last processed record is committed instead of the next offset',
-    invariants: ['G4', 'G6', 'D5'],
+    invariants: ['committed-offset-current', 'delivery-semantics', 'reads-in-order'],
     profile: 'groups',
     file: 'broker/group/offsets.ts',
     find: 'offset: partition.committedOffset,',
@@ -112,7 +128,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'subscription-of-the-first-join',
     says: 'the group leader receives members’ original subscriptions instead of their currently owned partitions',
-    invariants: ['G7', 'G1'],
+    invariants: ['cooperative-handover', 'single-owner'],
     profile: 'groups',
     file: 'broker/group/join.ts',
     find: 'group.setProtocols(member, copyProtocols(request.protocols))',
@@ -123,7 +139,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'static-return-rebalances',
     says: 'the coordinator rebalances when a static member returns',
-    invariants: ['G8'],
+    invariants: ['static-membership'],
     profile: 'groups',
     file: 'broker/group/join.ts',
     find: 'if (next === group.protocolName) {',
@@ -133,7 +149,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'given-before-released',
     says: 'a partition is assigned to its next owner before the previous one has revoked it (KIP-848)',
-    invariants: ['G1', 'G6'],
+    invariants: ['single-owner', 'delivery-semantics'],
     profile: 'groups',
     file: 'broker/group/consumer/reconcile.ts',
     find: 'if (to.isOwned(topicId, partition) && !isOwn) isWaiting = true',
@@ -143,7 +159,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'any-member-epoch-commits',
     says: 'a member can commit with a stale epoch, even for partitions that it never owned (KIP-848)',
-    invariants: ['G3', 'G4'],
+    invariants: ['stale-commits-rejected', 'committed-offset-current'],
     profile: 'groups',
     file: 'broker/group/consumer/consumer-group.ts',
     find: 'if (epoch === null || generation < epoch) return stale',
@@ -153,7 +169,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'offsets-of-the-wrong-order',
     says: 'OffsetFetch returns the committed offset of the previous partition',
-    invariants: ['G6', 'G4', 'D5'],
+    invariants: ['delivery-semantics', 'committed-offset-current', 'reads-in-order'],
     profile: 'groups',
     file: 'broker/group/offsets.ts',
     find: 'return fetchedOffset(partitionIndex, store.get(groupId, name, partitionIndex))',

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { withInvariantCodes, withInvariantNames } from '../../simulator/invariants.ts'
 import type { Hunt } from './hunt.ts'
 import { MUTANTS } from './mutants.ts'
 
@@ -19,11 +20,11 @@ export interface HuntRecord {
 }
 
 export function readHuntRecord(): HuntRecord {
-  return JSON.parse(readFileSync(FILE, 'utf8')) as HuntRecord
+  return JSON.parse(readFileSync(FILE, 'utf8'), withInvariantNames) as HuntRecord
 }
 
 export function writeHuntRecord(record: HuntRecord): void {
-  writeFileSync(FILE, `${JSON.stringify(record, null, 2)}\n`)
+  writeFileSync(FILE, `${JSON.stringify(record, withInvariantCodes, 2)}\n`)
 }
 
 /** Replaces the mutant's previous result, unless this run was interrupted. */

@@ -1,17 +1,13 @@
-import { invariantName } from '../../simulator/invariants.ts'
 import type { Hunt } from './hunt.ts'
 
 export function huntLine({ mutant, ending, seeds, seed, ...hunt }: Hunt): string {
   const seconds = (hunt.wallMs / 1000).toFixed(1)
   const name = mutant.name.padEnd(40)
   if (ending === 'killed') {
-    const odd = hunt.isAsExpected
-      ? ''
-      : `, expected ${mutant.invariants.map(invariantName).join(' or ')}`
+    const odd = hunt.isAsExpected ? '' : `, expected ${mutant.invariants.join(' or ')}`
     const others = Object.keys(hunt.foundBy).filter((id) => id !== hunt.invariant)
-    const also =
-      others.length === 0 ? '' : `, also detected by ${others.map(invariantName).join(', ')}`
-    return `${name} killed by ${invariantName(hunt.invariant ?? 'a stuck cluster')} after ${seeds} seeds (seed ${seed}, ${seconds} s${odd}${also}): ${firstLine(hunt.reason)}`
+    const also = others.length === 0 ? '' : `, also detected by ${others.join(', ')}`
+    return `${name} killed by ${hunt.invariant ?? 'a stuck cluster'} after ${seeds} seeds (seed ${seed}, ${seconds} s${odd}${also}): ${firstLine(hunt.reason)}`
   }
   if (ending === 'broken') return `${name} BROKEN: ${firstLine(hunt.reason)}`
   if (ending === 'interrupted') return `${name} interrupted after ${seeds} seeds`

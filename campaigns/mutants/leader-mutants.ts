@@ -5,7 +5,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'strict-min-isr-off',
     says: 'the high watermark advances while the ISR is below min.insync.replicas (Kafka before KIP-966)',
-    invariants: ['R10', 'D8'],
+    invariants: ['high-watermark-bounded', 'acks-all-waits'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
     find: 'if (this.inSync.committed.size < minInsyncReplicas) return null',
@@ -15,7 +15,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'min-isr-checked-after-append',
     says: 'min.insync.replicas is checked after the append, but the error says that nothing was written (KAFKA-13574)',
-    invariants: ['D4', 'P1', 'P2'],
+    invariants: ['failed-writes-invisible', 'no-duplicates', 'sequence-gaps-rejected'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
@@ -48,7 +48,12 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'unheard-follower-not-waited-for',
     says: 'a new leader’s high watermark ignores ISR members that have not fetched from it yet',
-    invariants: ['R10', 'R8', 'R7', 'D1'],
+    invariants: [
+      'high-watermark-bounded',
+      'isr-completeness',
+      'leader-completeness',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
     find: 'if (follower.logEndOffset >= upTo) continue',
@@ -58,7 +63,14 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'isr-admits-with-the-first-fetch',
     says: 'a follower joins the ISR on its first fetch, however far behind it is',
-    invariants: ['R8', 'R7', 'R10', 'R11', 'R14', 'D1'],
+    invariants: [
+      'isr-completeness',
+      'leader-completeness',
+      'high-watermark-bounded',
+      'high-watermark-monotonic',
+      'safe-truncation',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
     find: 'follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.epochStartOffset',
@@ -68,7 +80,13 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'isr-proposal-rolled-back-unanswered',
     says: 'a leader rolls back an ISR proposal that got no response, although the controller may have accepted it (KIP-497)',
-    invariants: ['R9', 'R10', 'R8', 'R7', 'D1'],
+    invariants: [
+      'leader-waits-for-isr',
+      'high-watermark-bounded',
+      'isr-completeness',
+      'leader-completeness',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/replica/isr-updates.ts',
     find: `if (outcome === 'retry' && !isSuperseded) this.#retry(update)`,
@@ -80,7 +98,14 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'fetch-of-a-past-life-counts',
     says: 'a fetch sent before a broker’s restart still counts towards its position (KIP-903)',
-    invariants: ['R15', 'R10', 'R8', 'R7', 'D1', 'CRASH'],
+    invariants: [
+      'stale-fetches-ignored',
+      'high-watermark-bounded',
+      'isr-completeness',
+      'leader-completeness',
+      'acknowledged-writes-survive',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'return partition.isStaleBrokerEpoch(reader.brokerId, reader.brokerEpoch)\n    ? ErrorCode.NOT_LEADER_OR_FOLLOWER\n    : ErrorCode.NONE',
@@ -90,7 +115,16 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'diverging-fetch-counts',
     says: 'a leader counts a follower’s fetch offset before checking that their logs have not diverged',
-    invariants: ['R15', 'R10', 'R8', 'R7', 'R14', 'R2', 'D1', 'D3'],
+    invariants: [
+      'stale-fetches-ignored',
+      'high-watermark-bounded',
+      'isr-completeness',
+      'leader-completeness',
+      'safe-truncation',
+      'replicas-agree',
+      'acknowledged-writes-survive',
+      'reads-are-stable',
+    ],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: `  if (diverging !== null) {
@@ -108,7 +142,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'consumer-sees-the-log-end',
     says: 'consumers read up to the log end offset, past the high watermark',
-    invariants: ['D3', 'D5'],
+    invariants: ['reads-are-stable', 'reads-in-order'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'return reader.isCommittedOnly ? log.lastStableOffset : log.highWatermark',
@@ -118,7 +152,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'latest-offset-answered-too-early',
     says: 'a new leader returns its high watermark as the latest offset before it reaches its epoch’s start (before KIP-207)',
-    invariants: ['R11'],
+    invariants: ['high-watermark-monotonic'],
     profile: 'data',
     file: 'broker/replica/offset-lookup.ts',
     find: 'const isLagging = isClient && (partition.leaderRole?.epochStartOffset ?? -1) > log.highWatermark',
@@ -128,7 +162,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'latest-offset-is-the-log-end',
     says: 'ListOffsets returns the log end offset, which can decrease after a failover',
-    invariants: ['R11'],
+    invariants: ['high-watermark-monotonic'],
     profile: 'data',
     file: 'broker/replica/offset-lookup.ts',
     find: 'return isolationLevel === READ_COMMITTED ? log.lastStableOffset : log.highWatermark',
@@ -138,7 +172,13 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'waiting-fetch-gets-the-newest',
     says: 'a delayed fetch returns only the newest batch when several have arrived',
-    invariants: ['D5', 'G6', 'R3', 'L2', 'L4'],
+    invariants: [
+      'reads-in-order',
+      'delivery-semantics',
+      'offsets-increase',
+      'partitions-recover',
+      'consumers-catch-up',
+    ],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const offset = request.entry.fetchOffset\n',
@@ -150,7 +190,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'long-poll-without-waiting',
     says: 'followers fetch again immediately when there is no new data',
-    invariants: ['L8'],
+    invariants: ['cluster-goes-idle'],
     profile: 'data',
     file: 'broker/replica/follower/follower-fetcher.ts',
     find: 'maxWaitMs: settings.waitMaxMs,',
@@ -160,7 +200,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'short-of-replicas-for-ever',
     says: 'a leader that once had too few in-sync replicas keeps rejecting writes after they return',
-    invariants: ['L3', 'CRASH'],
+    invariants: ['requests-complete', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: 'if (requiredAcks === -1 && isUnderMinIsr)',

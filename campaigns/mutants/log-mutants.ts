@@ -5,7 +5,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'next-offset-is-the-last',
     says: 'the next batch starts at the last record’s offset instead of the one after it',
-    invariants: ['R3', 'R1', 'CRASH'],
+    invariants: ['offsets-increase', 'log-matching', 'CRASH'],
     profile: 'data',
     file: 'broker/log/segment.ts',
     find: `    this.sizeBytes = position + sizeBytes
@@ -17,7 +17,15 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'index-entry-after-its-batch',
     says: 'an index entry points past its batch, so reads start one batch too late',
-    invariants: ['D1', 'D5', 'D9', 'D7', 'L4', 'L2', 'CRASH'],
+    invariants: [
+      'acknowledged-writes-survive',
+      'reads-in-order',
+      'replicas-converge',
+      'corruption-contained',
+      'consumers-catch-up',
+      'partitions-recover',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/segment.ts',
     find: 'this.offsetIndex.append(lastOffset, position)',
@@ -27,7 +35,13 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'epoch-begins-with-its-last-record',
     says: 'a follower records that a leader epoch starts at the last offset of its first batch',
-    invariants: ['D9', 'R14', 'R1', 'R15', 'CRASH'],
+    invariants: [
+      'replicas-converge',
+      'safe-truncation',
+      'log-matching',
+      'stale-fetches-ignored',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/log-writer.ts',
     find: 'this.#log.epochs.assign(epoch, header.baseOffset)',
@@ -37,7 +51,16 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'retry-after-failed-fsync',
     says: 'a failed fsync is retried although its dirty pages are gone (PostgreSQL’s fsyncgate)',
-    invariants: ['D7', 'R8', 'R7', 'D1', 'D9', 'R3', 'L2', 'CRASH'],
+    invariants: [
+      'corruption-contained',
+      'isr-completeness',
+      'leader-completeness',
+      'acknowledged-writes-survive',
+      'replicas-converge',
+      'offsets-increase',
+      'partitions-recover',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/log-flusher.ts',
     find: '    else this.fail(error)\n',
@@ -47,7 +70,15 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'unclean-stop-not-recovered',
     says: 'logs are not recovered after an unclean shutdown, so a torn tail stays',
-    invariants: ['D7', 'R1', 'R3', 'P4', 'D9', 'L2', 'CRASH'],
+    invariants: [
+      'corruption-contained',
+      'log-matching',
+      'offsets-increase',
+      'producer-state-matches-log',
+      'replicas-converge',
+      'partitions-recover',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/recovery.ts',
     find: `const mustRecover = !isCleanShutdown && isUnflushed
@@ -59,7 +90,13 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'lost-segment-end-overlooked',
     says: 'recovery misses the lost end of an unsynced segment and continues with the next one',
-    invariants: ['R3', 'R1', 'D9', 'D1', 'CRASH'],
+    invariants: [
+      'offsets-increase',
+      'log-matching',
+      'replicas-converge',
+      'acknowledged-writes-survive',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/recovery.ts',
     find: 'const isBroken = next !== undefined && this.#isGap(segment, next)',
@@ -69,7 +106,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'duplicate-appended-again',
     says: 'a duplicate batch is detected but appended anyway',
-    invariants: ['P1'],
+    invariants: ['no-duplicates'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: `if (batch !== undefined) return { kind: 'duplicate', batch }`,
@@ -79,7 +116,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'out-of-order-on-duplicate',
     says: 'a duplicate is rejected as out of order, so clients resend it in a new epoch (seen in Redpanda)',
-    invariants: ['P2', 'P1'],
+    invariants: ['sequence-gaps-rejected', 'no-duplicates'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: `if (batch !== undefined) return { kind: 'duplicate', batch }`,
@@ -89,7 +126,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'gap-in-the-sequence-accepted',
     says: 'any higher sequence number is accepted, even after a gap',
-    invariants: ['P2', 'P5', 'P1'],
+    invariants: ['sequence-gaps-rejected', 'producer-order', 'no-duplicates'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: 'return header.baseSequence === (last + 1) % SEQUENCES',
@@ -99,7 +136,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'old-producer-epoch-accepted',
     says: 'a producer that was fenced by a newer epoch can still write',
-    invariants: ['P3'],
+    invariants: ['old-producer-epoch-rejected'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: 'if (producer !== undefined && header.producerEpoch < producer.epoch) {',
@@ -109,7 +146,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'duplicate-answered-with-zero',
     says: 'a duplicate is acknowledged with offset 0 instead of its original offset (seen in Redpanda)',
-    invariants: ['D6', 'R3'],
+    invariants: ['acknowledged-offset-correct', 'offsets-increase'],
     profile: 'data',
     file: 'broker/log/log-writer.ts',
     find: '      baseOffset: lastOffset - offsetDelta,\n      lastOffset,',
@@ -119,7 +156,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'acknowledged-by-the-last-offset',
     says: 'a batch is acknowledged with its last offset instead of its base offset',
-    invariants: ['D6', 'R3', 'R4'],
+    invariants: ['acknowledged-offset-correct', 'offsets-increase', 'real-time-order'],
     profile: 'data',
     file: 'broker/api/00-produce.ts',
     find: 'baseOffset: result.baseOffset,',
@@ -129,7 +166,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'retention-passes-the-high-watermark',
     says: 'retention deletes segments above the high watermark',
-    invariants: ['R13', 'R10', 'CRASH'],
+    invariants: ['log-start-bounded', 'high-watermark-bounded', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-trimmer.ts',
     find: `      highWatermark,
@@ -154,7 +191,12 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'unlimited-retention-taken-for-a-size',
     says: 'retention.bytes=-1 is treated as a size, so all committed segments are deleted',
-    invariants: ['D1', 'R11', 'D5', 'L4'],
+    invariants: [
+      'acknowledged-writes-survive',
+      'high-watermark-monotonic',
+      'reads-in-order',
+      'consumers-catch-up',
+    ],
     profile: 'data',
     file: 'broker/log/retention.ts',
     find: 'mayDelete && config.retentionBytes >= 0',

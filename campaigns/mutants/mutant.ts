@@ -1,4 +1,4 @@
-import type { InvariantId } from '../../simulator/invariants.ts'
+import type { Invariant } from '../../simulator/invariants.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
 
 /** A deliberate bug, patched into one source file at load time in a dedicated process. */
@@ -7,7 +7,7 @@ export interface Mutant {
   /** A description of the bug, with any real-world precedent. */
   readonly says: string
   /** One of these is expected to fail first. `CRASH` is an assertion failure in a node. */
-  readonly invariants: readonly (InvariantId | 'CRASH')[]
+  readonly invariants: readonly (Invariant | 'CRASH')[]
   /** The profile whose plans are run. */
   readonly profile: Profile
   /** Relative to the repository root. */

@@ -5,7 +5,14 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'vote-not-persisted-before-reply',
     says: 'a vote is sent before it is persisted, so a crash can undo it',
-    invariants: ['Q2', 'Q3', 'Q1', 'Q5', 'Q7', 'CRASH'],
+    invariants: [
+      'one-vote-per-epoch',
+      'quorum-epoch-monotonic',
+      'one-quorum-leader',
+      'quorum-leader-completeness',
+      'majority-commit',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft.ts',
     find: `      const response = this.#elections.handleVote(request)
@@ -18,7 +25,12 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-of-older-epoch-entry',
     says: 'a new leader commits entries of earlier epochs once a majority has them (figure 8 of the Raft paper)',
-    invariants: ['Q7', 'Q5', 'Q10', 'CRASH'],
+    invariants: [
+      'majority-commit',
+      'quorum-leader-completeness',
+      'committed-metadata-kept',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/leader.ts',
     find: 'if (candidate <= this.epochStartOffset || candidate <= this.#highWatermark) return false',
@@ -28,7 +40,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes-twice',
     says: 'a voter votes for every candidate of an epoch whose log is long enough',
-    invariants: ['Q2', 'Q1', 'CRASH'],
+    invariants: ['one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/unattached.ts',
     find: `    if (isPreVote || this.votedKey === null) return isLogUpToDate
@@ -39,7 +51,14 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes-for-a-shorter-log',
     says: 'a voter compares the epoch of the candidate’s last entry but not its log end offset',
-    invariants: ['Q5', 'Q10', 'Q11', 'Q7', 'Q6', 'CRASH'],
+    invariants: [
+      'quorum-leader-completeness',
+      'committed-metadata-kept',
+      'safe-metadata-truncation',
+      'majority-commit',
+      'metadata-agreement',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/elections.ts',
     find: '(lastOffsetEpoch === log.lastEpoch && lastOffset >= log.endOffset)',
@@ -49,7 +68,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'quorum-epoch-not-stored',
     says: 'an epoch in which the node has not voted is not persisted',
-    invariants: ['Q3', 'Q2', 'Q1', 'CRASH'],
+    invariants: ['quorum-epoch-monotonic', 'one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'if (isSameElection(election, this.#stored)) return',
@@ -59,7 +78,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'quorum-state-not-read-at-start',
     says: 'after a restart, the quorum epoch is taken from the last log entry and the vote is lost',
-    invariants: ['Q2', 'Q1', 'CRASH'],
+    invariants: ['one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'this.#stored = fromStored(found)',
@@ -69,7 +88,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'quorum-epoch-back-after-restart',
     says: 'a node that has not voted in its epoch restarts in the previous epoch',
-    invariants: ['Q3'],
+    invariants: ['quorum-epoch-monotonic'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'if (lastLogEpoch > epoch) return new Unattached(lastLogEpoch, null, deadlineMs)',
@@ -80,7 +99,12 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits-without-a-majority',
     says: 'the quorum leader commits with one voter fewer than a majority',
-    invariants: ['Q7', 'Q5', 'Q11', 'Q12'],
+    invariants: [
+      'majority-commit',
+      'quorum-leader-completeness',
+      'safe-metadata-truncation',
+      'metadata-applied-in-order',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/leader.ts',
     find: 'ends[this.#voters.majority - 1]',
@@ -90,7 +114,12 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'follower-acknowledges-before-fsync',
     says: 'a voter fetches the next entry, which acknowledges the previous one, before its fsync',
-    invariants: ['Q7', 'Q5', 'Q11', 'CRASH'],
+    invariants: [
+      'majority-commit',
+      'quorum-leader-completeness',
+      'safe-metadata-truncation',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
     find: 'if (state.isVoter && log.durableEnd < log.endOffset) return Infinity',
@@ -100,7 +129,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'quorum-high-watermark-goes-back',
     says: 'a follower adopts the high watermark of every response, even a lower one from a new leader',
-    invariants: ['Q8', 'Q12', 'CRASH'],
+    invariants: ['metadata-watermark-monotonic', 'metadata-applied-in-order', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'if (next <= this.#highWatermark) return false',
@@ -110,7 +139,13 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'diverging-quorum-log-served',
     says: 'the quorum leader serves a diverged replica as if their logs matched',
-    invariants: ['Q4', 'Q7', 'Q6', 'Q5', 'CRASH'],
+    invariants: [
+      'metadata-log-matching',
+      'majority-commit',
+      'metadata-agreement',
+      'quorum-leader-completeness',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'return end.epoch === epoch && end.endOffset >= offset ? null : end',
@@ -120,7 +155,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'drops-its-log-on-divergence',
     says: 'a diverged quorum replica deletes its entire log and fetches the leader’s from the start',
-    invariants: ['Q10', 'Q11', 'CRASH'],
+    invariants: ['committed-metadata-kept', 'safe-metadata-truncation', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: `    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
@@ -138,7 +173,13 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'high-watermark-taken-before-the-cut',
     says: 'a replica adopts the leader’s high watermark before truncating its diverged entries',
-    invariants: ['Q6', 'Q10', 'Q11', 'Q12', 'CRASH'],
+    invariants: [
+      'metadata-agreement',
+      'committed-metadata-kept',
+      'safe-metadata-truncation',
+      'metadata-applied-in-order',
+      'CRASH',
+    ],
     profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
     find: 'if (divergingEpoch.epoch >= 0 && divergingEpoch.endOffset >= 0) {\n',
@@ -150,7 +191,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'applies-what-is-not-committed',
     says: 'metadata records are applied on arrival, before they are committed',
-    invariants: ['Q12', 'Q6', 'CRASH'],
+    invariants: ['metadata-applied-in-order', 'metadata-agreement', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/commit-feed.ts',
     find: `    while (this.#nextOffset < this.#log.highWatermark) {
@@ -162,7 +203,18 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'dead-incarnation-callback',
     says: 'timers, responses and data still reach the previous incarnation of a killed node',
-    invariants: ['CRASH', 'Q2', 'Q3', 'R1', 'R2', 'R3', 'R5', 'D9', 'Q14', 'L8'],
+    invariants: [
+      'CRASH',
+      'one-vote-per-epoch',
+      'quorum-epoch-monotonic',
+      'log-matching',
+      'replicas-agree',
+      'offsets-increase',
+      'one-leader-per-epoch',
+      'replicas-converge',
+      'one-broker-epoch',
+      'cluster-goes-idle',
+    ],
     profile: 'data',
     file: 'src/base/lifetime.ts',
     find: `  end(): void {
@@ -176,7 +228,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'snapshot-forgets-the-fence',
     says: 'a metadata snapshot omits which brokers are fenced',
-    invariants: ['Q9'],
+    invariants: ['snapshot-matches-log'],
     profile: 'quorum',
     file: 'broker/metadata/image-records.ts',
     find: 'const brokers = [...image.brokers.values()].map(registerBrokerRecord)',
@@ -187,7 +239,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'metadata-let-go-beyond-the-snapshot',
     says: 'the metadata log deletes all committed records, not just those covered by a snapshot',
-    invariants: ['Q9'],
+    invariants: ['snapshot-matches-log'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'this.#log.incrementLogStartOffset(next.endOffset)',

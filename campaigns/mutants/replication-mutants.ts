@@ -5,7 +5,15 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'truncate-to-high-watermark',
     says: 'a follower of a new leader truncates to its own high watermark (Kafka before KIP-101)',
-    invariants: ['R14', 'R8', 'R7', 'R1', 'R2', 'D1', 'CRASH'],
+    invariants: [
+      'safe-truncation',
+      'isr-completeness',
+      'leader-completeness',
+      'log-matching',
+      'replicas-agree',
+      'acknowledged-writes-survive',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    if (isNewEpoch || wasLeader) {
@@ -20,7 +28,16 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'unfenced-fetch',
     says: 'a leader serves fetches from any leader epoch and counts them for the ISR (before KIP-320)',
-    invariants: ['R15', 'R14', 'R1', 'R2', 'R8', 'R7', 'R10', 'CRASH'],
+    invariants: [
+      'stale-fetches-ignored',
+      'safe-truncation',
+      'log-matching',
+      'replicas-agree',
+      'isr-completeness',
+      'leader-completeness',
+      'high-watermark-bounded',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const error = partition.accessError(entry.currentLeaderEpoch, needsLeader)',
@@ -30,7 +47,13 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'isr-expansion-too-early',
     says: 'a follower joins the ISR at the high watermark, before reaching the current epoch (KAFKA-7128)',
-    invariants: ['R8', 'R7', 'R11', 'D1', 'R14'],
+    invariants: [
+      'isr-completeness',
+      'leader-completeness',
+      'high-watermark-monotonic',
+      'acknowledged-writes-survive',
+      'safe-truncation',
+    ],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
     find: 'follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.epochStartOffset',
@@ -40,7 +63,13 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'hw-over-committed-isr',
     says: 'the high watermark waits only for the confirmed ISR, not for proposed members (KIP-497)',
-    invariants: ['R9', 'R10', 'R8', 'R7', 'D1'],
+    invariants: [
+      'leader-waits-for-isr',
+      'high-watermark-bounded',
+      'isr-completeness',
+      'leader-completeness',
+      'acknowledged-writes-survive',
+    ],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
     find: 'this.inSync.maximal.has(follower.brokerId) || this.#isJoining(follower, logEndOffset, nowMs)',
@@ -50,7 +79,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'ack-before-hw',
     says: 'acks=all is acknowledged as soon as the leader has appended the records',
-    invariants: ['D8', 'D1'],
+    invariants: ['acks-all-waits', 'acknowledged-writes-survive'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: 'if (this.log.highWatermark < offset) return null',

@@ -5,7 +5,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
   {
     name: 'shared-records-forgotten',
     says: 'a new leader restores a share group’s start offset but not its later acknowledgements, and redelivers records',
-    invariants: ['S2'],
+    invariants: ['no-redelivery'],
     profile: 'shares',
     file: 'broker/share/share-partition.ts',
     find: 'new ShareWindow(startOffset, state.batches)',
@@ -15,7 +15,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
   {
     name: 'shared-records-skipped',
     says: 'a new leader skips all records that a share group had in flight',
-    invariants: ['S3'],
+    invariants: ['all-records-accepted'],
     profile: 'shares',
     file: 'broker/share/share-partition.ts',
     find: 'new ShareWindow(startOffset, state.batches)',
@@ -25,7 +25,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
   {
     name: 'share-state-pruned-too-far',
     says: 'the share coordinator prunes its log up to the newest snapshot, deleting the only snapshots of other partitions',
-    invariants: ['S1', 'S2'],
+    invariants: ['share-state-matches-log', 'no-redelivery'],
     profile: 'shares',
     file: 'broker/share-coordinator/share-shard.ts',
     find: 'offset = Math.min(offset, state.snapshotOffset)',

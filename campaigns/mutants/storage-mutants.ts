@@ -5,7 +5,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'crc-skipped-in-replication',
     says: 'a follower does not verify CRCs, so a flipped bit is replicated',
-    invariants: ['D7', 'R1', 'R2', 'D2', 'D9', 'CRASH'],
+    invariants: [
+      'corruption-contained',
+      'log-matching',
+      'replicas-agree',
+      'no-phantom-reads',
+      'replicas-converge',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/append-checks.ts',
     find: `    if (!isBatchCrcValid(records, at)) {
@@ -20,7 +27,15 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'producer-state-kept-over-truncation',
     says: 'producer state is not rolled back on truncation, so a resent batch looks like a duplicate or a gap',
-    invariants: ['P4', 'P1', 'P2', 'D1', 'D6', 'L3', 'CRASH'],
+    invariants: [
+      'producer-state-matches-log',
+      'no-duplicates',
+      'sequence-gaps-rejected',
+      'acknowledged-writes-survive',
+      'acknowledged-offset-correct',
+      'requests-complete',
+      'CRASH',
+    ],
     profile: 'data',
     file: 'broker/log/log-trimmer.ts',
     find: 'if (!producers.isEmpty) loadProducers(',
@@ -30,7 +45,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'offline-directory-not-heard',
     says: 'the controller ignores a failed log directory, so its replicas remain leaders',
-    invariants: ['R16'],
+    invariants: ['valid-isr-changes'],
     profile: 'data',
     file: 'broker/controller/replica-changes.ts',
     find: 'broker.logDirs.filter((id) => offline.includes(id))',

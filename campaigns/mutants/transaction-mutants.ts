@@ -5,7 +5,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'markers-before-the-decision',
     says: 'markers are sent once the decision is in the coordinator’s local log, before it is replicated',
-    invariants: ['T9', 'T1'],
+    invariants: ['transaction-log-valid', 'atomic-transactions'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'onAppended: () => this.#remember(next),',
@@ -18,7 +18,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'complete-before-the-last-marker',
     says: 'a transaction is completed while one partition still lacks its marker',
-    invariants: ['T9', 'L6'],
+    invariants: ['transaction-log-valid', 'transactions-end'],
     profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
     find: 'if (this.#remaining.size > 0) return',
@@ -28,7 +28,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'abort-forgets-a-partition',
     says: 'the last partition of an aborted transaction gets no marker, so its consumers block forever',
-    invariants: ['T9', 'L6'],
+    invariants: ['transaction-log-valid', 'transactions-end'],
     profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
     find: 'this.#remaining = transaction.partitions\n',
@@ -41,7 +41,13 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'new-partitions-replace-the-old',
     says: 'a partition added to a transaction replaces those already in it',
-    invariants: ['T4', 'L6', 'T1', 'T9', 'L3'],
+    invariants: [
+      'zombie-producers-fenced',
+      'transactions-end',
+      'atomic-transactions',
+      'transaction-log-valid',
+      'requests-complete',
+    ],
     profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
     find: 'partitions: before.partitions.with(added),',
@@ -51,7 +57,12 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'every-marker-commits',
     says: 'an aborted transaction gets commit markers',
-    invariants: ['T9', 'T2', 'T1', 'T8'],
+    invariants: [
+      'transaction-log-valid',
+      'no-aborted-reads',
+      'atomic-transactions',
+      'exactly-once-processing',
+    ],
     profile: 'transactions',
     file: 'broker/transaction/marker-queue.ts',
     find: "transactionResult: transaction.state === 'PrepareCommit',",
@@ -61,7 +72,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'decided-ends-not-taken-up',
     says: 'a new coordinator does not complete the transactions that its predecessor had prepared',
-    invariants: ['L6', 'L3', 'T6'],
+    invariants: ['transactions-end', 'requests-complete', 'last-stable-offset-correct'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'if (prepared.length === 0) return NO_OUTCOME',
@@ -71,7 +82,12 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'new-producer-keeps-the-epoch',
     says: 'InitProducerId does not bump the epoch, so the previous producer is not fenced',
-    invariants: ['T4', 'P1', 'P2', 'T1'],
+    invariants: [
+      'zombie-producers-fenced',
+      'no-duplicates',
+      'sequence-gaps-rejected',
+      'atomic-transactions',
+    ],
     profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
     find: 'const bumped = producerEpoch + 1\n',
@@ -81,7 +97,15 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'time-out-without-a-new-epoch',
     says: 'a timed-out transaction is aborted without an epoch bump, so its producer unknowingly continues in a new one',
-    invariants: ['T5', 'T1', 'T8', 'D5', 'T2', 'T4', 'L6'],
+    invariants: [
+      'transactions-isolated',
+      'atomic-transactions',
+      'exactly-once-processing',
+      'reads-in-order',
+      'no-aborted-reads',
+      'zombie-producers-fenced',
+      'transactions-end',
+    ],
     profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
     find: 'const plan = planOf(false, 2, mustRotate ? newProducerId : null)',
@@ -91,7 +115,14 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-end-ends-the-next',
     says: 'a delayed EndTxn ends the next transaction, as in transaction protocol 1 (KAFKA-17754)',
-    invariants: ['T1', 'T2', 'T3', 'T5', 'T4', 'T8'],
+    invariants: [
+      'atomic-transactions',
+      'no-aborted-reads',
+      'no-dirty-reads',
+      'transactions-isolated',
+      'zombie-producers-fenced',
+      'exactly-once-processing',
+    ],
     profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
     find: `    return isCurrentEpoch
@@ -103,7 +134,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-writes-join-the-open-transaction',
     says: 'a delayed write from an older transaction joins the producer’s open transaction',
-    invariants: ['P3', 'T5', 'T1'],
+    invariants: ['old-producer-epoch-rejected', 'transactions-isolated', 'atomic-transactions'],
     profile: 'transactions',
     file: 'broker/log/producer-state.ts',
     find: 'producer.txnFirstOffset >= 0 && producer.epoch === epoch',
@@ -117,7 +148,12 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'unverified-writes-taken',
     says: 'a leader verifies a transaction with the coordinator but ignores the result (before KIP-890)',
-    invariants: ['L6', 'T4', 'T6', 'L3'],
+    invariants: [
+      'transactions-end',
+      'zombie-producers-fenced',
+      'last-stable-offset-correct',
+      'requests-complete',
+    ],
     profile: 'transactions',
     file: 'broker/replica/produce/transactional-appends.ts',
     find: 'if (error !== undefined) results.errors.set(index, error)',
@@ -127,7 +163,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'last-stable-offset-one-too-far',
     says: 'the last stable offset is one too high, which exposes the first record of an open transaction',
-    invariants: ['T6', 'D3'],
+    invariants: ['last-stable-offset-correct', 'reads-are-stable'],
     profile: 'transactions',
     file: 'broker/log/local-log.ts',
     find: 'return Math.min(this.highWatermark, unstable)',
@@ -137,7 +173,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'stable-before-the-marker-is-replicated',
     says: 'a transaction counts as decided once its marker is in the leader’s log, before it is replicated',
-    invariants: ['T6', 'D3'],
+    invariants: ['last-stable-offset-correct', 'reads-are-stable'],
     profile: 'transactions',
     file: 'broker/log/producer-state.ts',
     find: 'for (const ended of this.#unreplicated) first = Math.min(first, ended.firstOffset)',
@@ -147,7 +183,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'committed-readers-see-open-transactions',
     says: 'isolation.level=read_committed reads up to the high watermark',
-    invariants: ['D3', 'T3', 'T2'],
+    invariants: ['reads-are-stable', 'no-dirty-reads', 'no-aborted-reads'],
     profile: 'transactions',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'return reader.isCommittedOnly ? log.lastStableOffset : log.highWatermark',
@@ -157,7 +193,12 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'aborted-list-lost-at-a-truncation',
     says: 'a replica that truncates its log forgets the aborted transactions below the truncation point',
-    invariants: ['T7', 'T2', 'D9', 'D3'],
+    invariants: [
+      'aborted-index-matches-log',
+      'no-aborted-reads',
+      'replicas-converge',
+      'reads-are-stable',
+    ],
     profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
     find: 'while (count > 0 && this.#at(count - 1).lastOffset >= offset) count -= 1',
@@ -167,7 +208,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'aborted-list-ends-too-early',
     says: 'the search for aborted transactions stops at the first entry with no open transaction before the range',
-    invariants: ['T7', 'T2', 'D3'],
+    invariants: ['aborted-index-matches-log', 'no-aborted-reads', 'reads-are-stable'],
     profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
     find: 'if (transaction.lastStableOffset >= to) return true',
@@ -177,7 +218,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'pending-offsets-not-waited-for',
     says: 'OffsetFetch returns the old offset while a transaction with a newer one is being committed',
-    invariants: ['T8'],
+    invariants: ['exactly-once-processing'],
     profile: 'transactions',
     file: 'broker/group/offsets.ts',
     find: 'if (requireStable && store.isPending(groupId, name, partitionIndex)) {',
@@ -187,7 +228,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'offsets-of-open-transactions-count',
     says: 'a transactional offset commit takes effect as soon as it is written',
-    invariants: ['T8', 'D5'],
+    invariants: ['exactly-once-processing', 'reads-in-order'],
     profile: 'transactions',
     file: 'broker/group/offset-store.ts',
     find: 'if (producerId === NO_PRODUCER_ID) {',
@@ -197,7 +238,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'offsets-of-aborted-transactions-count',
     says: 'transactional offset commits take effect even when the transaction aborts',
-    invariants: ['T8', 'D5'],
+    invariants: ['exactly-once-processing', 'reads-in-order'],
     profile: 'transactions',
     file: 'broker/group/offset-store.ts',
     find: 'if (table === undefined || !isCommitted) return',
@@ -207,7 +248,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'transaction-forgotten-while-loading',
     says: 'a new coordinator forgets open transactions and starts new ones in their place',
-    invariants: ['T9', 'L6', 'T1', 'CRASH'],
+    invariants: ['transaction-log-valid', 'transactions-end', 'atomic-transactions', 'CRASH'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'if (transaction === null || value === null) this.#entries.delete(transactionalId)',
@@ -218,7 +259,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'commit-overlooks-a-lost-batch',
     says: 'the client commits a transaction although one of its batches failed while the commit was waiting',
-    invariants: ['T1'],
+    invariants: ['atomic-transactions'],
     profile: 'transactions',
     file: 'src/client/producer/sender.ts',
     find: `      this.#options.transactions?.onBatchFailed(error)

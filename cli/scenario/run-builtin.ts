@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { withInvariantCodes } from '../../simulator/invariants.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -149,7 +150,9 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
   const verdict = { verdict: worst === undefined ? 'pass' : 'fail', broken: worst?.broken ?? null }
   if (options.isJson) {
     const seeds = failed.map(({ seed, broken, reason }) => ({ seed, broken, reason }))
-    process.stdout.write(`${JSON.stringify({ ...summary, ...verdict, failures: seeds })}\n`)
+    process.stdout.write(
+      `${JSON.stringify({ ...summary, ...verdict, failures: seeds }, withInvariantCodes)}\n`,
+    )
   } else {
     const line =
       worst === undefined ? verdictLine({ verdict: 'pass', broken: null }) : verdictLine(worst)

@@ -28,5 +28,10 @@ export const connectConfigRace = scenario('connect-config-race', {
       return { isMet: count >= 8, detail: `${count} times` }
     }),
   ],
-  invariants: ['C6', 'C9', 'C1', 'C4'],
+  invariants: [
+    'configs-converge',
+    'config-read-your-writes',
+    'source-records-durable',
+    'sink-receives-all',
+  ],
 })

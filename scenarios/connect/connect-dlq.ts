@@ -26,5 +26,5 @@ export const connectDlq = scenario('connect-dlq', {
       return { isMet: share > 0.1 && share < 0.18, detail: `${refused} lines` }
     }),
   ],
-  invariants: ['C8', 'C4'],
+  invariants: ['dead-letters-exact', 'sink-receives-all'],
 })

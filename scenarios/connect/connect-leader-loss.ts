@@ -26,5 +26,5 @@ export const connectLeaderLoss = scenario('connect-leader-loss', {
       return { isMet: count >= 3, detail: `${count} changes` }
     }),
   ],
-  invariants: ['C5', 'C6', 'L5'],
+  invariants: ['one-worker-per-task', 'configs-converge', 'groups-and-tasks-run'],
 })

@@ -66,5 +66,11 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
     ),
     copiesLines(100),
   ],
-  invariants: ['C3', 'C4', 'C5', 'C6', 'L5'],
+  invariants: [
+    'exactly-once-source',
+    'sink-receives-all',
+    'one-worker-per-task',
+    'configs-converge',
+    'groups-and-tasks-run',
+  ],
 })

@@ -39,5 +39,11 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
       return { isMet, detail: [...incarnations].join(', ') }
     }),
   ],
-  invariants: ['C1', 'C2', 'C4', 'C5', 'L5'],
+  invariants: [
+    'source-records-durable',
+    'source-offsets-monotonic',
+    'sink-receives-all',
+    'one-worker-per-task',
+    'groups-and-tasks-run',
+  ],
 })

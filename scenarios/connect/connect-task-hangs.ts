@@ -33,5 +33,5 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
       return { isMet: beyond, detail: beyond ? 'it made progress again' : 'it made no progress' }
     }),
   ],
-  invariants: ['C1', 'C4', 'C6', 'C10'],
+  invariants: ['source-records-durable', 'sink-receives-all', 'configs-converge', 'task-isolation'],
 })

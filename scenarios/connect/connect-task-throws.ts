@@ -15,13 +15,18 @@ export const connectTaskThrows = scenario('connect-task-throws', {
   chaos: '8s',
   profile: 'connect',
   expect: [copiesLines(100), failuresOf(1)],
-  invariants: ['C1', 'C4', 'C7', 'C10'],
+  invariants: [
+    'source-records-durable',
+    'sink-receives-all',
+    'task-status-correct',
+    'task-isolation',
+  ],
   twins: [
     {
       name: 'no isolation',
       says: 'A failing task stalls the other tasks on its worker.',
       plant: 'failure-holds-up-the-others',
-      mustFail: ['C10'],
+      mustFail: ['task-isolation'],
     },
   ],
 })

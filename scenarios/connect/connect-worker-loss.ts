@@ -39,5 +39,5 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
       return { isMet: stops.length === 0, detail: `${stops.length} were stopped` }
     }),
   ],
-  invariants: ['C1', 'C4', 'C5'],
+  invariants: ['source-records-durable', 'sink-receives-all', 'one-worker-per-task'],
 })

@@ -24,5 +24,5 @@ export const connectZombieWorker = scenario('connect-zombie-worker', {
       return { isMet: count > 0, detail: `${count}` }
     }),
   ],
-  invariants: ['C3', 'C5', 'C7'],
+  invariants: ['exactly-once-source', 'one-worker-per-task', 'task-status-correct'],
 })

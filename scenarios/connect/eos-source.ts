@@ -22,7 +22,7 @@ export const eosSource = scenario('eos-source', {
   profile: 'connect',
   expect: [copiesLines(50)],
   figures: [linesTwice],
-  invariants: ['C3', 'C1', 'C4'],
+  invariants: ['exactly-once-source', 'source-records-durable', 'sink-receives-all'],
   twins: [
     {
       name: 'without transactions',
@@ -40,7 +40,7 @@ export const eosSource = scenario('eos-source', {
       says: 'The transaction omits the source offset, so the next worker starts from the beginning.',
       plant: 'transaction-without-its-offset',
       seeds: 2,
-      mustFail: ['C3'],
+      mustFail: ['exactly-once-source'],
     },
   ],
 })

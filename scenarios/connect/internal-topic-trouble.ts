@@ -44,5 +44,10 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
       return { isMet: length > 0, detail: `${length} times` }
     }),
   ],
-  invariants: ['C1', 'C2', 'C4', 'L5'],
+  invariants: [
+    'source-records-durable',
+    'source-offsets-monotonic',
+    'sink-receives-all',
+    'groups-and-tasks-run',
+  ],
 })

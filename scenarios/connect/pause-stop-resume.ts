@@ -47,5 +47,5 @@ export const pauseStopResume = scenario('pause-stop-resume', {
       return { isMet, detail: `a first line arrived ${firsts.length} times` }
     }),
   ],
-  invariants: ['C7', 'C4'],
+  invariants: ['task-status-correct', 'sink-receives-all'],
 })

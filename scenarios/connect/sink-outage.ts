@@ -22,5 +22,5 @@ export const sinkOutage = scenario('sink-outage', {
       return { isMet: gapMs > 5000, detail: `the longest gap is ${Math.round(gapMs)} ms` }
     }),
   ],
-  invariants: ['C4', 'L5'],
+  invariants: ['sink-receives-all', 'groups-and-tasks-run'],
 })

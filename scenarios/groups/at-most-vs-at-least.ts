@@ -51,7 +51,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
       }
     }),
   ],
-  invariants: ['G6', 'G4', 'G1'],
+  invariants: ['delivery-semantics', 'committed-offset-current', 'single-owner'],
   figures: [
     figure('at least once: processed twice', (evidence) => processedTwice(evidence, 'least')),
     figure('at most once: never processed', (evidence) => neverProcessed(evidence, 'most')),

@@ -51,7 +51,7 @@ export const consumerLag = scenario('consumer-lag', {
       return { isMet: last.size === 3 && left === 0, detail: `${left} records` }
     }),
   ],
-  invariants: ['G4', 'L4'],
+  invariants: ['committed-offset-current', 'consumers-catch-up'],
   figures: [{ name: 'greatest lag of a partition', value: mostLag }],
   twins: [
     {

@@ -53,14 +53,26 @@ export const cooperative = scenario('cooperative', {
     }),
     processesAll('member'),
   ],
-  invariants: ['G7', 'G1', 'G2', 'G6', 'G9', 'L4'],
+  invariants: [
+    'cooperative-handover',
+    'single-owner',
+    'generations-increase',
+    'delivery-semantics',
+    'group-stabilizes',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'old subscriptions',
       says: 'The group leader receives each member’s first subscription, with outdated owned partitions.',
       plant: 'subscription-of-the-first-join',
       seeds: 5,
-      mustFail: ['G7', 'G1', 'G6', ...LIVENESS_INVARIANTS],
+      mustFail: [
+        'cooperative-handover',
+        'single-owner',
+        'delivery-semantics',
+        ...LIVENESS_INVARIANTS,
+      ],
     },
     {
       name: 'an eager assignor',

@@ -52,14 +52,28 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     processesAll('modern'),
     getsWhatWasAcked('kjs'),
   ],
-  invariants: ['G4', 'G5', 'G2', 'G3', 'G6', 'L4'],
+  invariants: [
+    'committed-offset-current',
+    'group-state-matches-log',
+    'generations-increase',
+    'stale-commits-rejected',
+    'delivery-semantics',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'the tail is not read',
       says: 'A new coordinator does not load the records above its high watermark.',
       plant: 'uncommitted-not-loaded',
       seeds: 5,
-      mustFail: ['G5', 'G4', 'G2', 'G6', ...LIVENESS_INVARIANTS, 'CRASH'],
+      mustFail: [
+        'group-state-matches-log',
+        'committed-offset-current',
+        'generations-increase',
+        'delivery-semantics',
+        ...LIVENESS_INVARIANTS,
+        'CRASH',
+      ],
     },
   ],
 })

@@ -52,7 +52,7 @@ export const offsetReset = scenario('offset-reset', {
       return { isMet, detail: `${refused} rejected, ${accepted} accepted` }
     }),
   ],
-  invariants: ['G3', 'G4'],
+  invariants: ['stale-commits-rejected', 'committed-offset-current'],
 })
 
 type Reset = HistoryEntry & { readonly operation: CommitOperation }

@@ -49,7 +49,12 @@ export const poisonPill = scenario('poison-pill', {
       return { isMet, detail: `${aside.size} dead-lettered; missing: ${listOf(missing)}` }
     }),
   ],
-  invariants: ['G6', 'G4', 'D1', 'D2'],
+  invariants: [
+    'delivery-semantics',
+    'committed-offset-current',
+    'acknowledged-writes-survive',
+    'no-phantom-reads',
+  ],
   twins: [
     {
       name: 'nobody decided',

@@ -49,13 +49,20 @@ export const rebalanceBasic = scenario('rebalance-basic', {
     processesAll('member'),
     getsWhatWasAcked('kjs'),
   ],
-  invariants: ['G1', 'G2', 'G3', 'G6', 'G9', 'L4'],
+  invariants: [
+    'single-owner',
+    'generations-increase',
+    'stale-commits-rejected',
+    'delivery-semantics',
+    'group-stabilizes',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'one assignment for all',
       says: 'Every member receives the first assignment in the leader’s SyncGroup request.',
       plant: 'assignments-by-place',
-      mustFail: ['G1', 'G6', ...LIVENESS_INVARIANTS],
+      mustFail: ['single-owner', 'delivery-semantics', ...LIVENESS_INVARIANTS],
     },
   ],
 })

@@ -56,7 +56,14 @@ export const rebalanceStorm = scenario('rebalance-storm', {
     }),
     ...KINDS.map(processesAll),
   ],
-  invariants: ['G1', 'G3', 'G6', 'G9', 'L4', 'L8'],
+  invariants: [
+    'single-owner',
+    'stale-commits-rejected',
+    'delivery-semantics',
+    'group-stabilizes',
+    'consumers-catch-up',
+    'cluster-goes-idle',
+  ],
   figures: KINDS.flatMap(figuresOf),
 })
 

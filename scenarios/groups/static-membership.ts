@@ -58,7 +58,7 @@ export const staticMembership = scenario('static-membership', {
     }),
     processesAll('member'),
   ],
-  invariants: ['G8', 'G1', 'G6', 'L4'],
+  invariants: ['static-membership', 'single-owner', 'delivery-semantics', 'consumers-catch-up'],
   twins: [
     {
       name: 'dynamic members',
@@ -75,7 +75,7 @@ export const staticMembership = scenario('static-membership', {
       name: 'a restart is a rebalance',
       says: 'The coordinator starts a rebalance when a static member returns.',
       plant: 'static-return-rebalances',
-      mustFail: ['G8', 'no rebalance for who is back in time'],
+      mustFail: ['static-membership', 'no rebalance for who is back in time'],
     },
   ],
 })

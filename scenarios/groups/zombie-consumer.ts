@@ -64,14 +64,25 @@ export const zombieConsumer = scenario('zombie-consumer', {
       return { isMet: count === 3, detail: `the other reads ${count} of 3 partitions` }
     }),
   ],
-  invariants: ['G3', 'G4', 'G6', 'G1', 'L4'],
+  invariants: [
+    'stale-commits-rejected',
+    'committed-offset-current',
+    'delivery-semantics',
+    'single-owner',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'any generation may commit',
       says: 'A stale commit is accepted and overwrites the new owner’s offset.',
       plant: 'stale-generation-accepted',
       seeds: 5,
-      mustFail: ['G3', 'G4', 'G6', 'what it asks to commit then is refused'],
+      mustFail: [
+        'stale-commits-rejected',
+        'committed-offset-current',
+        'delivery-semantics',
+        'what it asks to commit then is refused',
+      ],
     },
   ],
 })

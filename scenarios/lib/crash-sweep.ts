@@ -124,7 +124,7 @@ function withPrefix(
   return {
     ...result,
     verdict: 'fail',
-    invariant: 'D9',
+    invariant: 'replicas-converge',
     reason: `${where}: ${problem}`,
     atMs: crashMs,
   }

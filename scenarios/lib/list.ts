@@ -1,3 +1,4 @@
+import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { SECTIONS, type Scenario, type Section } from './scenario.ts'
 
 /** Lists the scenarios by section, one per line. */
@@ -29,6 +30,7 @@ export function listJson(scenarios: readonly Scenario[]): string {
       expect: rest.expect.map((each) => each.name),
       twins: rest.twins.map((twin) => twin.name),
     })),
+    withInvariantCodes,
   )
 }
 

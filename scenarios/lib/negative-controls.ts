@@ -1,3 +1,4 @@
+import { withInvariantNames } from '../../simulator/invariants.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type * as Planting from '../../campaigns/mutants/planted-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
@@ -152,7 +153,7 @@ async function runWithMutant(
   const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
   const { stdout, stderr } = await child.exited
   try {
-    return JSON.parse(stdout) as ChildReport
+    return JSON.parse(stdout, withInvariantNames) as ChildReport
   } catch (error) {
     return `The run with mutant ${plant} printed no report (${messageOf(error)}): ${stderr.trim()}`
   }

@@ -1,5 +1,5 @@
 import Table from 'cli-table3'
-import { invariantName } from '../../simulator/invariants.ts'
+import { invariantCode, withInvariantCodes } from '../../simulator/invariants.ts'
 import { faultName } from '../../simulator/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
 import { capitalize, displayName, failureLabel } from './display-names.ts'
@@ -35,7 +35,7 @@ export function planReportText(report: PlanReport, isVerbose: boolean): string {
 export function verdictLine({ verdict, broken }: Pick<PlanReport, 'verdict' | 'broken'>): string {
   return verdict === 'pass'
     ? `verdict: ${colors.green('pass')}`
-    : `verdict: ${colors.red('fail')} (${broken ?? 'unknown'})`
+    : `verdict: ${colors.red('fail')} (${invariantCode(broken ?? 'unknown')})`
 }
 
 /** The report as one line of JSON. The history is written to a separate file. */
@@ -46,7 +46,7 @@ export function planReportJson(report: PlanReport): string {
     verdict,
     evaluated,
   }))
-  return JSON.stringify({ ...rest, historyEntries: history.length, checks })
+  return JSON.stringify({ ...rest, historyEntries: history.length, checks }, withInvariantCodes)
 }
 
 /** The complete timeline as a Markdown table. */
@@ -67,7 +67,7 @@ export function timelineMarkdown(report: PlanReport): string {
     ...Object.entries(report.figures).map(([name, value]) => `- ${displayName(name)}: ${value}`),
     '',
     ...(report.traceHash === null ? [] : [`trace: ${report.traceHash}`]),
-    `verdict: ${report.verdict}${report.broken === null ? '' : ` (${report.broken})`}`,
+    `verdict: ${report.verdict}${report.broken === null ? '' : ` (${invariantCode(report.broken)})`}`,
     '',
   ].join('\n')
 }
@@ -116,10 +116,10 @@ export function failureReason({ broken, reason }: PlanReport): string {
 function invariants(report: PlanReport): readonly string[] {
   const checked = Object.entries(report.invariants).filter(([, count]) => count !== null)
   const unseen = Object.entries(report.invariants).filter(([, count]) => count === null)
-  const texts = checked.map(([id, count]) => `${invariantName(id)} ${count}`)
+  const texts = checked.map(([id, count]) => `${id} ${count}`)
   const lines = [`Invariants (times checked): ${texts.join(', ')}`]
   if (unseen.length > 0) {
-    const ids = unseen.map(([id]) => invariantName(id)).join(', ')
+    const ids = unseen.map(([id]) => id).join(', ')
     lines.push(`Invariants not checked in this run: ${ids}`)
   }
   return lines

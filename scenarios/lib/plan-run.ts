@@ -1,7 +1,7 @@
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
-import type { InvariantId } from '../../simulator/invariants.ts'
+import type { Invariant } from '../../simulator/invariants.ts'
 import type { FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
@@ -45,7 +45,7 @@ export interface PlanReport {
   readonly mode: Mode
   readonly seed: number
   readonly verdict: 'pass' | 'fail'
-  /** The code of the failed invariant, or the name of the failed expectation. */
+  /** The name of the failed invariant or expectation. */
   readonly broken: string | null
   readonly reason: string | null
   readonly traceHash: string | null
@@ -69,7 +69,7 @@ export interface ScenarioRun {
 }
 
 /** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
-const RARELY_EXERCISED: ReadonlySet<InvariantId> = new Set<InvariantId>(['D4'])
+const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
 
 /** Runs one plan of a scenario and evaluates its invariants and expectations. */
 export async function runScenario(

@@ -11,7 +11,7 @@
 //     cluster: c3(), topics: [topic('t')], workload: [producers(4), readers(2)],
 //     faults: [at('3s', 'pause', leaderOf('t', 0), { until: '8s' })],
 //     expect: [sometimes('replica.truncated'), within('3s', leaderChange('t', 0))],
-//     invariants: ['R5', 'D1'],
+//     invariants: ['one-leader-per-epoch', 'acknowledged-writes-survive'],
 //   })
 //
 // - Fault times count from the start of the chaos phase, when the cluster and clients are running.
@@ -23,8 +23,8 @@
 // - `plan` replaces `cluster`, `topics`, `workload`, `faults` and `chaos` if the schedule depends on
 //   the seed. `play`, `simPlay` and `bulk` replace the standard runner with a custom program.
 //
-// Faults and invariant codes are listed in docs/reference/faults.md and invariants.md.
-import type { InvariantId } from '../../simulator/invariants.ts'
+// Faults and invariants are listed in docs/reference/faults.md and invariants.md.
+import type { Invariant } from '../../simulator/invariants.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../simulator/plan/plan.ts'
 import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
@@ -59,7 +59,14 @@ export interface Figure {
 }
 
 /** The liveness invariants, one of which fails when a cluster does not recover. */
-export const LIVENESS_INVARIANTS = ['L1', 'L2', 'L3', 'L4', 'L5', 'L8'] as const
+export const LIVENESS_INVARIANTS = [
+  'cluster-recovers',
+  'partitions-recover',
+  'requests-complete',
+  'consumers-catch-up',
+  'groups-and-tasks-run',
+  'cluster-goes-idle',
+] as const
 
 /**
  * A negative control: a variant of the scenario with one deliberate defect that must be detected.
@@ -75,7 +82,7 @@ export interface NegativeControl {
   readonly load?: () => Promise<Play>
   /** The number of consecutive seeds to try until the control fails. Default: 1. */
   readonly seeds?: number
-  /** Invariant codes, expectation names or check names, at least one of which must fail. */
+  /** Names of invariants, expectations or checks, at least one of which must fail. */
   readonly mustFail?: readonly string[]
   /** Expectations that must all be met by the defective variant. */
   readonly mustShow?: readonly Expectation[]
@@ -103,7 +110,7 @@ export interface ScenarioDefinition {
   readonly profile?: Profile
   readonly plan?: (seed: number) => Plan
   readonly expect: readonly Expectation[]
-  readonly invariants: readonly InvariantId[]
+  readonly invariants: readonly Invariant[]
   readonly figures?: readonly Figure[]
   /** The partition that the timeline follows. Default: partition 0 of the first topic. */
   readonly watch?: { readonly topic: string; readonly partition: number }
@@ -133,7 +140,7 @@ export interface Scenario {
   readonly defaultMode: Mode
   plan(seed: number): Plan
   readonly expect: readonly Expectation[]
-  readonly invariants: readonly InvariantId[]
+  readonly invariants: readonly Invariant[]
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
   readonly twins: readonly NegativeControl[]

@@ -37,7 +37,12 @@ export const asymmetricController = scenario('asymmetric-controller', {
     }),
     LOSES_NOTHING,
   ],
-  invariants: ['Q1', 'L1', 'L8', 'D1'],
+  invariants: [
+    'one-quorum-leader',
+    'cluster-recovers',
+    'cluster-goes-idle',
+    'acknowledged-writes-survive',
+  ],
   figures: [{ name: 'elections', value: electionsSince }],
 })
 

@@ -79,7 +79,18 @@ export const controllerFailover = scenario('controller-failover', {
     within('8s', leaderChange('t', 0), { after: '10s' }),
     LOSES_NOTHING,
   ],
-  invariants: ['Q1', 'Q2', 'Q3', 'Q4', 'Q5', 'Q6', 'Q7', 'Q8', 'L1', 'D1'],
+  invariants: [
+    'one-quorum-leader',
+    'one-vote-per-epoch',
+    'quorum-epoch-monotonic',
+    'metadata-log-matching',
+    'quorum-leader-completeness',
+    'metadata-agreement',
+    'majority-commit',
+    'metadata-watermark-monotonic',
+    'cluster-recovers',
+    'acknowledged-writes-survive',
+  ],
 })
 
 /** The time from each kill of the active controller until the next one is active. */

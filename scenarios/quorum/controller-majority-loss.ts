@@ -74,7 +74,12 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
     within('8s', ackedBy('t', 0), { after: BACK_MS }),
     LOSES_NOTHING,
   ],
-  invariants: ['Q7', 'D1', 'L1', 'Q5'],
+  invariants: [
+    'majority-commit',
+    'acknowledged-writes-survive',
+    'cluster-recovers',
+    'quorum-leader-completeness',
+  ],
 })
 
 /** From the resignation of the remaining controller until the others restart. */

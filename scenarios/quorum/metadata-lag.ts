@@ -59,7 +59,13 @@ export const metadataLag = scenario('metadata-lag', {
     sometimes('replica.truncated'),
     LOSES_NOTHING,
   ],
-  invariants: ['R5', 'R6', 'R9', 'Q12', 'D1'],
+  invariants: [
+    'one-leader-per-epoch',
+    'leader-epoch-monotonic',
+    'leader-waits-for-isr',
+    'metadata-applied-in-order',
+    'acknowledged-writes-survive',
+  ],
 })
 
 /** Fetches rejected because their leader epoch was older or newer than the broker's. */

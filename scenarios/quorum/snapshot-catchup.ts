@@ -45,7 +45,14 @@ export const snapshotCatchup = scenario('snapshot-catchup', {
     }),
     LOSES_NOTHING,
   ],
-  invariants: ['Q4', 'Q5', 'Q6', 'Q8', 'L1', 'D1'],
+  invariants: [
+    'metadata-log-matching',
+    'quorum-leader-completeness',
+    'metadata-agreement',
+    'metadata-watermark-monotonic',
+    'cluster-recovers',
+    'acknowledged-writes-survive',
+  ],
 })
 
 function installedOn({ events }: Evidence): ReadonlySet<string> {

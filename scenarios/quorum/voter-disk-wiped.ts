@@ -48,14 +48,29 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
     }),
     LOSES_NOTHING,
   ],
-  invariants: ['Q1', 'Q2', 'Q5', 'Q6', 'Q7', 'L1', 'D1'],
+  invariants: [
+    'one-quorum-leader',
+    'one-vote-per-epoch',
+    'quorum-leader-completeness',
+    'metadata-agreement',
+    'majority-commit',
+    'cluster-recovers',
+    'acknowledged-writes-survive',
+  ],
   twins: [
     {
       name: 'wiped before the election',
       says: 'Of the two voters with the newest records, one is wiped as the other is killed.',
       change: wipedBefore,
       seeds: 3,
-      mustFail: ['CRASH', 'Q5', 'Q6', 'Q4', 'no committed topic is lost', ...LIVENESS_INVARIANTS],
+      mustFail: [
+        'CRASH',
+        'quorum-leader-completeness',
+        'metadata-agreement',
+        'metadata-log-matching',
+        'no committed topic is lost',
+        ...LIVENESS_INVARIANTS,
+      ],
     },
   ],
 })

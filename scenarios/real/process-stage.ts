@@ -207,7 +207,10 @@ export class ProcessStage implements LiveStage {
 
   pending(): Problem | null {
     const { snapshot } = this.#watch
-    return problemOf('L1', this.#notUp()) ?? problemOf('L2', unhealthyReason(snapshot, this.nodes))
+    return (
+      problemOf('cluster-recovers', this.#notUp()) ??
+      problemOf('partitions-recover', unhealthyReason(snapshot, this.nodes))
+    )
   }
 
   #notUp(): string | null {

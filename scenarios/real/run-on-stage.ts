@@ -145,7 +145,7 @@ class StageRun {
     if (unhealthy !== null) return unhealthy
     await pause(AFTERWARDS_MS)
     const notStopped = (await this.#stopAll(isSource)) ?? (await this.#stopAll(isCopier))
-    return problemOf('L3', notStopped ?? (await this.#verify()))
+    return problemOf('requests-complete', notStopped ?? (await this.#verify()))
   }
 
   /** Stops the selected clients. Returns what was still in flight at the timeout. */
@@ -215,8 +215,10 @@ class StageRun {
 
   /** Describes a consumer or group that has not reached the end of the log, if any. */
   #lag(): string | null {
-    const outcome = this.#check(true).find(({ invariant }) => invariant === 'L4')
-    return outcome?.verdict === 'invalid' ? (outcome.violations[0]?.message ?? 'L4') : null
+    const outcome = this.#check(true).find(({ invariant }) => invariant === 'consumers-catch-up')
+    return outcome?.verdict === 'invalid'
+      ? (outcome.violations[0]?.message ?? 'consumers-catch-up')
+      : null
   }
 
   /** Describes a client that has not completed an operation yet. Faults wait for all clients. */

@@ -40,7 +40,12 @@ export const clockJump = scenario('clock-jump', {
     LOSES_NOTHING,
     acksWithin(200),
   ],
-  invariants: ['D1', 'G9', 'G6', 'L2'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'group-stabilizes',
+    'delivery-semantics',
+    'partitions-recover',
+  ],
   figures: [{ name: 'in the log', value: (evidence) => finalValues(evidence).length }],
   twins: [
     {

@@ -23,7 +23,7 @@ export const failoverClean = scenario('failover-clean', {
     NO_SEND_FAILS,
     acksWithin(200),
   ],
-  invariants: ['D1', 'R5', 'L2'],
+  invariants: ['acknowledged-writes-survive', 'one-leader-per-epoch', 'partitions-recover'],
   twins: [
     {
       name: 'kill -9',

@@ -38,7 +38,15 @@ export const failover = scenario('failover', {
     sometimes('controller.elected'),
     sometimes('isr.whole-again'),
   ],
-  invariants: ['R5', 'R6', 'R7', 'D1', 'L2', 'L3', 'L4'],
+  invariants: [
+    'one-leader-per-epoch',
+    'leader-epoch-monotonic',
+    'leader-completeness',
+    'acknowledged-writes-survive',
+    'partitions-recover',
+    'requests-complete',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'acks=1',

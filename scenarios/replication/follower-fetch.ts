@@ -41,7 +41,12 @@ export const followerFetch = scenario('follower-fetch', {
       return { isMet: count > 0, detail: `${count} fetches` }
     }),
   ],
-  invariants: ['D3', 'D5', 'D1', 'L4'],
+  invariants: [
+    'reads-are-stable',
+    'reads-in-order',
+    'acknowledged-writes-survive',
+    'consumers-catch-up',
+  ],
   twins: [
     {
       name: 'no selector',

@@ -49,7 +49,12 @@ export const isolatedLeader = scenario('isolated-leader', {
     sometimes('replica.truncated'),
     losesAcked(1),
   ],
-  invariants: ['D1', 'D8', 'R14', 'L2'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'acks-all-waits',
+    'safe-truncation',
+    'partitions-recover',
+  ],
   figures: [{ name: 'acks=1 lost', value: (evidence) => lostValues(evidence, 1).length }],
   twins: [
     {

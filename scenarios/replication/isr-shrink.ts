@@ -40,7 +40,13 @@ export const isrShrink = scenario('isr-shrink', {
     }),
     within('7500ms', isrSize('t', 0, 3)),
   ],
-  invariants: ['R9', 'R10', 'R16', 'D1', 'L2'],
+  invariants: [
+    'leader-waits-for-isr',
+    'high-watermark-bounded',
+    'valid-isr-changes',
+    'acknowledged-writes-survive',
+    'partitions-recover',
+  ],
   twins: [
     {
       name: 'replica.lag.time.max.ms=30000',

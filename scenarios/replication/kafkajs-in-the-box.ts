@@ -34,5 +34,12 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
     sometimes('group.rebalanced'),
     within('4s', leaderChange('t', 0), { after: '5s' }),
   ],
-  invariants: ['D1', 'P1', 'D3', 'L2', 'L3', 'L4'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'no-duplicates',
+    'reads-are-stable',
+    'partitions-recover',
+    'requests-complete',
+    'consumers-catch-up',
+  ],
 })

@@ -32,7 +32,12 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
     within('4s', leaderChange('t', 0), { after: '7s' }),
     LOSES_NOTHING,
   ],
-  invariants: ['R15', 'R16', 'D9', 'L2'],
+  invariants: [
+    'stale-fetches-ignored',
+    'valid-isr-changes',
+    'replicas-converge',
+    'partitions-recover',
+  ],
   twins: [
     {
       name: 'min.insync.replicas=1',

@@ -27,7 +27,12 @@ export const lostAck = scenario('lost-ack', {
       return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
   ],
-  invariants: ['P1', 'D6', 'D1', 'L3'],
+  invariants: [
+    'no-duplicates',
+    'acknowledged-offset-correct',
+    'acknowledged-writes-survive',
+    'requests-complete',
+  ],
   twins: [
     {
       name: 'idempotence off',

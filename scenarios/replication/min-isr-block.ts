@@ -42,7 +42,13 @@ export const minIsrBlock = scenario('min-isr-block', {
     }),
     within('4s', ackedBy('t', 0), { after: BACK_MS }),
   ],
-  invariants: ['D8', 'R10', 'D1', 'L2', 'L3'],
+  invariants: [
+    'acks-all-waits',
+    'high-watermark-bounded',
+    'acknowledged-writes-survive',
+    'partitions-recover',
+    'requests-complete',
+  ],
   twins: [
     {
       name: 'min.insync.replicas=1',
@@ -55,7 +61,12 @@ export const minIsrBlock = scenario('min-isr-block', {
       says: 'The leader responds to acks=all as soon as it has appended the batch.',
       plant: 'ack-before-hw',
       seeds: 3,
-      mustFail: ['D8', 'D1', 'R10', 'no acks=all while the leader is alone'],
+      mustFail: [
+        'acks-all-waits',
+        'acknowledged-writes-survive',
+        'high-watermark-bounded',
+        'no acks=all while the leader is alone',
+      ],
     },
   ],
 })

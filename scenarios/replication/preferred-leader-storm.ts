@@ -40,7 +40,14 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
       return { isMet: slowest > 0, detail: `${slowest} in the slowest second` }
     }),
   ],
-  invariants: ['R5', 'R6', 'P1', 'P5', 'D1', 'L2'],
+  invariants: [
+    'one-leader-per-epoch',
+    'leader-epoch-monotonic',
+    'no-duplicates',
+    'producer-order',
+    'acknowledged-writes-survive',
+    'partitions-recover',
+  ],
   figures: [
     {
       name: 'acks a second',

@@ -40,7 +40,13 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
       return { isMet: size >= 2, detail: `the smallest ISR size was ${size}` }
     }),
   ],
-  invariants: ['R8', 'D1', 'R7', 'L2', 'L3'],
+  invariants: [
+    'isr-completeness',
+    'acknowledged-writes-survive',
+    'leader-completeness',
+    'partitions-recover',
+    'requests-complete',
+  ],
 })
 
 /** The ISR of every partition consists of exactly these brokers. */

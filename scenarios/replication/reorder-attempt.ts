@@ -40,7 +40,14 @@ export const reorderAttempt = scenario('reorder-attempt', {
       return { isMet: open === 0, detail: `${open} without an ack` }
     }),
   ],
-  invariants: ['P2', 'P5', 'P1', 'D1', 'D6', 'R4'],
+  invariants: [
+    'sequence-gaps-rejected',
+    'producer-order',
+    'no-duplicates',
+    'acknowledged-writes-survive',
+    'acknowledged-offset-correct',
+    'real-time-order',
+  ],
 })
 
 /** Values have the form `producer:number`, with increasing numbers. */

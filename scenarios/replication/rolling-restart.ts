@@ -32,7 +32,14 @@ export const rollingRestart = scenario('rolling-restart', {
     sometimes('controller.resigned'),
     sometimes('isr.whole-again'),
   ],
-  invariants: ['D1', 'R4', 'P1', 'P5', 'L1', 'L2'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'real-time-order',
+    'no-duplicates',
+    'producer-order',
+    'cluster-recovers',
+    'partitions-recover',
+  ],
   twins: [
     {
       name: 'without waiting',

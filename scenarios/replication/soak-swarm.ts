@@ -24,7 +24,13 @@ export const soakSwarm = scenario('soak-swarm', {
       return { isMet: count > 0, detail: `${count} operations succeeded` }
     }),
   ],
-  invariants: ['L1', 'L2', 'L8', 'R5', 'Q1'],
+  invariants: [
+    'cluster-recovers',
+    'partitions-recover',
+    'cluster-goes-idle',
+    'one-leader-per-epoch',
+    'one-quorum-leader',
+  ],
 })
 
 /** Skips seeds whose schedule has no faults. */

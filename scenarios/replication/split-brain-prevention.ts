@@ -49,7 +49,14 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
     sometimes('replica.truncated'),
     sometimes('isr.whole-again'),
   ],
-  invariants: ['R5', 'Q1', 'D1', 'D9', 'L1', 'L2'],
+  invariants: [
+    'one-leader-per-epoch',
+    'one-quorum-leader',
+    'acknowledged-writes-survive',
+    'replicas-converge',
+    'cluster-recovers',
+    'partitions-recover',
+  ],
 })
 
 function isolate(name: string): Fault {

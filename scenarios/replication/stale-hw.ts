@@ -75,7 +75,13 @@ export const staleHw = scenario('stale-hw', {
       return { isMet: count === 0, detail: `${count} times OFFSET_OUT_OF_RANGE` }
     }),
   ],
-  invariants: ['R11', 'D5', 'D3', 'D1', 'L4'],
+  invariants: [
+    'high-watermark-monotonic',
+    'reads-in-order',
+    'reads-are-stable',
+    'acknowledged-writes-survive',
+    'consumers-catch-up',
+  ],
   figures: [
     // These are equal if the new leader received the last update just in time.
     { name: 'end seen by clients', value: (evidence) => seenBefore(evidence, beginOf(evidence)) },
@@ -90,7 +96,7 @@ export const staleHw = scenario('stale-hw', {
       says: 'A new leader returns its stale high watermark to clients, as before KIP-207.',
       plant: 'latest-offset-answered-too-early',
       seeds: 5,
-      mustFail: ['R11'],
+      mustFail: ['high-watermark-monotonic'],
     },
   ],
 })

@@ -50,7 +50,7 @@ export const uncleanElection = scenario('unclean-election', {
       return { isMet: count > 0, detail: `${count} fetches got OFFSET_OUT_OF_RANGE` }
     }),
   ],
-  invariants: ['D2', 'D9', 'L2', 'L3'],
+  invariants: ['no-phantom-reads', 'replicas-converge', 'partitions-recover', 'requests-complete'],
   twins: [
     {
       name: 'unclean.leader.election.enable=false',

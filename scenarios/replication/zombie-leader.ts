@@ -34,7 +34,15 @@ export const zombieLeader = scenario('zombie-leader', {
     sometimes('replica.truncated'),
     sometimes('isr.whole-again'),
   ],
-  invariants: ['R5', 'R14', 'R15', 'D1', 'D4', 'L2', 'L3'],
+  invariants: [
+    'one-leader-per-epoch',
+    'safe-truncation',
+    'stale-fetches-ignored',
+    'acknowledged-writes-survive',
+    'failed-writes-invisible',
+    'partitions-recover',
+    'requests-complete',
+  ],
   twins: [
     {
       name: 'acks=1',

@@ -54,14 +54,21 @@ export const bitFlip = scenario('bit-flip', {
     LOSES_NOTHING,
     sometimes('replica.caught-up'),
   ],
-  invariants: ['D7', 'D2', 'R1', 'D9'],
+  invariants: ['corruption-contained', 'no-phantom-reads', 'log-matching', 'replicas-converge'],
   twins: [
     {
       name: 'crc-skipped-in-replication',
       says: 'Followers skip the CRC check and replicate the corruption.',
       plant: 'crc-skipped-in-replication',
       seeds: 3,
-      mustFail: ['D7', 'R1', 'R2', 'D2', 'D9', 'a follower refuses what it cannot check'],
+      mustFail: [
+        'corruption-contained',
+        'log-matching',
+        'replicas-agree',
+        'no-phantom-reads',
+        'replicas-converge',
+        'a follower refuses what it cannot check',
+      ],
     },
   ],
 })

@@ -43,14 +43,14 @@ export const compactionWithTransactions = scenario('compaction-with-transactions
       return { isMet, detail: `${left} of ${sent} are left` }
     }),
   ],
-  invariants: ['R12', 'T2', 'T7'],
+  invariants: ['compaction-keeps-latest', 'no-aborted-reads', 'aborted-index-matches-log'],
   twins: [
     {
       name: 'a cleaner that does not wait',
       says: 'A record of an open transaction supersedes a committed one, and is then aborted.',
       plant: 'compaction-of-the-undecided',
       seeds: 5,
-      mustFail: ['R12', 'D1'],
+      mustFail: ['compaction-keeps-latest', 'acknowledged-writes-survive'],
     },
   ],
   figures: [

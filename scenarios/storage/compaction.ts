@@ -51,7 +51,12 @@ export const compaction = scenario('compaction', {
       }
     }),
   ],
-  invariants: ['R12', 'D1', 'D5', 'D2'],
+  invariants: [
+    'compaction-keeps-latest',
+    'acknowledged-writes-survive',
+    'reads-in-order',
+    'no-phantom-reads',
+  ],
   figures: [
     { name: 'values written', value: ackedCount },
     { name: 'values left', value: (evidence) => finalValues(evidence).length },
@@ -67,7 +72,7 @@ export const compaction = scenario('compaction', {
       name: 'a cleaner that takes too much',
       says: 'The cleaner removes the newest record of a key along with the older ones.',
       plant: 'compaction-takes-the-newest',
-      mustFail: ['R12', 'D1'],
+      mustFail: ['compaction-keeps-latest', 'acknowledged-writes-survive'],
     },
   ],
 })

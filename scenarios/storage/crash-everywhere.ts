@@ -61,14 +61,29 @@ export const crashEverywhere = scenario('crash-everywhere', {
     sometimes('disk.lost-names'),
     sometimes('controller.topic-deleted'),
   ],
-  invariants: ['D9', 'R13', 'P4', 'R3', 'D2'],
+  invariants: [
+    'replicas-converge',
+    'log-start-bounded',
+    'producer-state-matches-log',
+    'offsets-increase',
+    'no-phantom-reads',
+  ],
   figures: [{ name: 'crashes', value: (evidence) => sweepOf(evidence).crashes }],
   twins: [
     {
       name: 'a disk that lies',
       says: 'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
       change: (plan) => ({ ...plan, faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
-      mustFail: ['D9', 'Q2', 'Q3', 'R13', 'P4', 'CRASH', ...LIVENESS_INVARIANTS, 'unavailable'],
+      mustFail: [
+        'replicas-converge',
+        'one-vote-per-epoch',
+        'quorum-epoch-monotonic',
+        'log-start-bounded',
+        'producer-state-matches-log',
+        'CRASH',
+        ...LIVENESS_INVARIANTS,
+        'unavailable',
+      ],
     },
   ],
 })

@@ -47,7 +47,13 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
     }),
     within('6s', ackedBy('t', 0), { after: AGAIN_MS + 1000 }),
   ],
-  invariants: ['D2', 'R3', 'D9', 'L2', 'L3'],
+  invariants: [
+    'no-phantom-reads',
+    'offsets-increase',
+    'replicas-converge',
+    'partitions-recover',
+    'requests-complete',
+  ],
 })
 
 /** The times at which the topic was re-created. */

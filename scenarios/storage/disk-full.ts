@@ -33,5 +33,10 @@ export const diskFull = scenario('disk-full', {
     sometimes('isr.whole-again'),
     LOSES_NOTHING,
   ],
-  invariants: ['D1', 'L2', 'L3', 'R16'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'partitions-recover',
+    'requests-complete',
+    'valid-isr-changes',
+  ],
 })

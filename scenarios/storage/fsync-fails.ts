@@ -25,5 +25,11 @@ export const fsyncFails = scenario('fsync-fails', {
     within('4s', leaderChange('t', 0)),
     LOSES_NOTHING,
   ],
-  invariants: ['D1', 'D7', 'D9', 'L2', 'L3'],
+  invariants: [
+    'acknowledged-writes-survive',
+    'corruption-contained',
+    'replicas-converge',
+    'partitions-recover',
+    'requests-complete',
+  ],
 })

@@ -48,7 +48,7 @@ export const logDirLoss = scenario('log-dir-loss', {
     acksWithin(2000),
     LOSES_NOTHING,
   ],
-  invariants: ['L2', 'D9', 'D1'],
+  invariants: ['partitions-recover', 'replicas-converge', 'acknowledged-writes-survive'],
   twins: [
     {
       name: 'one log directory',
@@ -60,7 +60,7 @@ export const logDirLoss = scenario('log-dir-loss', {
       name: 'nobody is told',
       says: 'The controller never learns of the failure, so the broker remains leader of offline replicas.',
       plant: 'offline-directory-not-heard',
-      mustFail: ['R16'],
+      mustFail: ['valid-isr-changes'],
     },
   ],
 })

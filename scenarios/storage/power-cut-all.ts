@@ -27,7 +27,15 @@ export const powerCutAll = scenario('power-cut-all', {
     within('6s', ackedBy('t', 0), { after: BACK_MS }),
     losesAcked(),
   ],
-  invariants: ['D2', 'D9', 'Q2', 'Q5', 'L1', 'L2', 'L3'],
+  invariants: [
+    'no-phantom-reads',
+    'replicas-converge',
+    'one-vote-per-epoch',
+    'quorum-leader-completeness',
+    'cluster-recovers',
+    'partitions-recover',
+    'requests-complete',
+  ],
   twins: [
     {
       name: 'kill -9 of everything',

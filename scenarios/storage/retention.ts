@@ -53,7 +53,7 @@ export const retention = scenario('retention', {
       return { isMet: gap === 0, detail: `${gap} records skipped` }
     }),
   ],
-  invariants: ['R13', 'D5', 'D2', 'L4'],
+  invariants: ['log-start-bounded', 'reads-in-order', 'no-phantom-reads', 'consumers-catch-up'],
   figures: [
     { name: 'records that the sleeper missed', value: (evidence) => gapOf(evidence, 'sleeper') },
     { name: 'records that the dozer missed', value: (evidence) => gapOf(evidence, 'dozer') },

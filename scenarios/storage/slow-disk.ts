@@ -47,7 +47,13 @@ export const slowDisk = scenario('slow-disk', {
     sometimes('isr.whole-again'),
     LOSES_NOTHING,
   ],
-  invariants: ['R16', 'L8', 'D1', 'R9', 'R10'],
+  invariants: [
+    'valid-isr-changes',
+    'cluster-goes-idle',
+    'acknowledged-writes-survive',
+    'leader-waits-for-isr',
+    'high-watermark-bounded',
+  ],
   figures: [
     {
       name: 'p99 of acks in the stall',

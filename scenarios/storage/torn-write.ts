@@ -58,5 +58,5 @@ export const tornWrite = scenario('torn-write', {
       return { isMet: length > 0, detail: `${length} records` }
     }),
   ],
-  invariants: ['D7', 'D9', 'R14'],
+  invariants: ['corruption-contained', 'replicas-converge', 'safe-truncation'],
 })

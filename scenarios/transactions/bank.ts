@@ -43,21 +43,33 @@ export const bank = scenario('bank', {
   ],
   chaos: '11s',
   expect: [MONEY, commitsAtLeast(50), sometimes('transaction.aborted')],
-  invariants: ['T1', 'T2', 'T3', 'T9', 'L6'],
+  invariants: [
+    'atomic-transactions',
+    'no-aborted-reads',
+    'no-dirty-reads',
+    'transaction-log-valid',
+    'transactions-end',
+  ],
   twins: [
     {
       name: 'a partition forgotten',
       says: 'Adding a partition to a transaction replaces the earlier ones, which never get a marker.',
       plant: 'new-partitions-replace-the-old',
       seeds: 3,
-      mustFail: ['T1', 'T9', 'L6', 'L3', MONEY.name],
+      mustFail: [
+        'atomic-transactions',
+        'transaction-log-valid',
+        'transactions-end',
+        'requests-complete',
+        MONEY.name,
+      ],
     },
     {
       name: 'aborts that commit',
       says: 'Aborted transactions get commit markers, so partial transfers become visible.',
       plant: 'every-marker-commits',
       seeds: 3,
-      mustFail: ['T1', 'T2', 'T9', MONEY.name],
+      mustFail: ['atomic-transactions', 'no-aborted-reads', 'transaction-log-valid', MONEY.name],
     },
   ],
 })

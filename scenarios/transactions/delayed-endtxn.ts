@@ -47,21 +47,33 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
       return { isMet: held.length > 0, detail: `${held.length} times` }
     }),
   ],
-  invariants: ['T5', 'T1', 'T2', 'T3', 'T4', 'L6'],
+  invariants: [
+    'transactions-isolated',
+    'atomic-transactions',
+    'no-aborted-reads',
+    'no-dirty-reads',
+    'zombie-producers-fenced',
+    'transactions-end',
+  ],
   twins: [
     {
       name: 'transaction protocol 1',
       says: 'With clients older than 4.0, the delayed EndTxn ends the next transaction (KAFKA-17754).',
       change: (plan) => ({ ...plan, workload: withProtocol1(plan) }),
       seeds: 10,
-      mustFail: ['T1', 'T2', 'T3'],
+      mustFail: ['atomic-transactions', 'no-aborted-reads', 'no-dirty-reads'],
     },
     {
       name: 'epochs not compared',
       says: 'The coordinator ignores the epoch and applies the delayed EndTxn to the current transaction.',
       plant: 'late-end-ends-the-next',
       seeds: 10,
-      mustFail: ['T1', 'T2', 'T3', 'T5'],
+      mustFail: [
+        'atomic-transactions',
+        'no-aborted-reads',
+        'no-dirty-reads',
+        'transactions-isolated',
+      ],
     },
   ],
 })

@@ -55,21 +55,29 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
     sometimes('transaction.session-began'),
     sometimes('coordinator.loaded-much'),
   ],
-  invariants: ['T1', 'T2', 'T3', 'T8', 'T9', 'D1', 'L6'],
+  invariants: [
+    'atomic-transactions',
+    'no-aborted-reads',
+    'no-dirty-reads',
+    'exactly-once-processing',
+    'transaction-log-valid',
+    'acknowledged-writes-survive',
+    'transactions-end',
+  ],
   bulk: transfer,
   twins: [
     {
       name: 'offsets that do not wait',
       says: 'OffsetFetch returns the old offset while a transaction with a newer one is still committing.',
       plant: 'pending-offsets-not-waited-for',
-      mustFail: ['T8', EXACTLY_ONCE.name],
+      mustFail: ['exactly-once-processing', EXACTLY_ONCE.name],
     },
     {
       name: 'offsets of their own',
       says: 'Offsets take effect before the commit, so the input of an aborted transaction is skipped.',
       plant: 'offsets-of-open-transactions-count',
       seeds: 5,
-      mustFail: ['T8', EXACTLY_ONCE.name],
+      mustFail: ['exactly-once-processing', EXACTLY_ONCE.name],
     },
   ],
 })

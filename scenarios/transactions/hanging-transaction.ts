@@ -46,14 +46,26 @@ export const hangingTransaction = scenario('hanging-transaction', {
   faults: [at('2s', 'client-kill', 'dying', { until: '10s' })],
   chaos: '11s',
   expect: [sometimes('transaction.timed-out'), READERS_RESUME, commitsAtLeast(20)],
-  invariants: ['T6', 'T5', 'T1', 'T2', 'L6'],
+  invariants: [
+    'last-stable-offset-correct',
+    'transactions-isolated',
+    'atomic-transactions',
+    'no-aborted-reads',
+    'transactions-end',
+  ],
   twins: [
     {
       name: 'writes that nobody asked for',
       says: 'A leader accepts writes for a finished transaction, which never get a marker.',
       plant: 'unverified-writes-taken',
       seeds: 5,
-      mustFail: [READERS_RESUME.name, 'L6', 'T4', 'T6', 'L3'],
+      mustFail: [
+        READERS_RESUME.name,
+        'transactions-end',
+        'zombie-producers-fenced',
+        'last-stable-offset-correct',
+        'requests-complete',
+      ],
     },
   ],
 })

@@ -46,14 +46,20 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
       return { isMet: waitMs > 500, detail }
     }),
   ],
-  invariants: ['T2', 'T3', 'D3', 'T6', 'T7'],
+  invariants: [
+    'no-aborted-reads',
+    'no-dirty-reads',
+    'reads-are-stable',
+    'last-stable-offset-correct',
+    'aborted-index-matches-log',
+  ],
   twins: [
     {
       name: 'levels that are none',
       says: 'read_committed fetches return everything up to the high watermark.',
       plant: 'committed-readers-see-open-transactions',
       seeds: 2,
-      mustFail: ['D3', 'T3', 'T2'],
+      mustFail: ['reads-are-stable', 'no-dirty-reads', 'no-aborted-reads'],
     },
   ],
   figures: [

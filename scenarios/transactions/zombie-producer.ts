@@ -66,14 +66,29 @@ export const zombieProducer = scenario('zombie-producer', {
     }),
     commitsAtLeast(20),
   ],
-  invariants: ['T4', 'T1', 'T2', 'T5', 'L6'],
+  invariants: [
+    'zombie-producers-fenced',
+    'atomic-transactions',
+    'no-aborted-reads',
+    'transactions-isolated',
+    'transactions-end',
+  ],
   twins: [
     {
       name: 'the same epoch',
       says: 'The new producer gets the old producer’s epoch, so both can write.',
       plant: 'new-producer-keeps-the-epoch',
       seeds: 5,
-      mustFail: ['T4', 'T1', 'T9', 'P1', 'P2', 'P5', 'D6', 'L3'],
+      mustFail: [
+        'zombie-producers-fenced',
+        'atomic-transactions',
+        'transaction-log-valid',
+        'no-duplicates',
+        'sequence-gaps-rejected',
+        'producer-order',
+        'acknowledged-offset-correct',
+        'requests-complete',
+      ],
     },
   ],
 })

@@ -9,7 +9,7 @@ import { isCommitted } from './partition-history.ts'
  * acks=1 the position is not checked: the leader may lose the record and a retry may survive.
  */
 export const acknowledgedOffset: HistoryRule = {
-  invariant: 'D6',
+  invariant: 'acknowledged-offset-correct',
   check(history, recorder) {
     for (const send of history.sends) {
       if (send.kind !== 'ok' || send.operation.acks === 0) continue

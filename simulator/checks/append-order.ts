@@ -8,7 +8,7 @@ import type { CheckRecorder } from './check-recorder.ts'
  * offset acknowledged with acks=1 may be reused after a failover.
  */
 export const offsetAssignment: HistoryRule = {
-  invariant: 'R3',
+  invariant: 'offsets-increase',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) checkOffsets(partition, recorder)
@@ -21,7 +21,7 @@ export const offsetAssignment: HistoryRule = {
  * after its invocation.
  */
 export const realTimeOrder: HistoryRule = {
-  invariant: 'R4',
+  invariant: 'real-time-order',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) checkOrder(partition, recorder)

@@ -9,7 +9,7 @@ import type { Session, Transaction } from './transaction-index.ts'
  * and all or none of a transaction with an unknown outcome.
  */
 export const allOrNothing: HistoryRule = {
-  invariant: 'T1',
+  invariant: 'atomic-transactions',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const transaction of history.transactions.byName.values()) {
@@ -26,7 +26,7 @@ export const allOrNothing: HistoryRule = {
 
 /** A read_committed consumer never receives a record of a transaction that was not committed. */
 export const noAbortedReads: HistoryRule = {
-  invariant: 'T2',
+  invariant: 'no-aborted-reads',
   check(history, recorder) {
     eachCommittedRead(history, recorder, ({ transaction, value, where, atMs }) => {
       if (transaction.outcome !== 'aborted') return
@@ -40,7 +40,7 @@ export const noAbortedReads: HistoryRule = {
 
 /** A read_committed consumer never receives a record before its commit was requested. */
 export const noEarlyReads: HistoryRule = {
-  invariant: 'T3',
+  invariant: 'no-dirty-reads',
   check(history, recorder) {
     eachCommittedRead(history, recorder, ({ transaction, value, where, index, atMs }) => {
       const isEarly = transaction.outcome !== 'aborted' && transaction.commitRequestedIndex > index
@@ -53,7 +53,7 @@ export const noEarlyReads: HistoryRule = {
 
 /** Once a newer session of its transactional ID has begun, a producer cannot write or commit. */
 export const zombiesFenced: HistoryRule = {
-  invariant: 'T4',
+  invariant: 'zombie-producers-fenced',
   check(history, recorder) {
     if (!history.isDurable) return
     const { sessions, byName } = history.transactions

@@ -1,4 +1,4 @@
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import type { CheckOutcome, Violation } from './history-check.ts'
 
 /** One bug tends to cause many violations, and further ones add no information. */
@@ -6,12 +6,12 @@ const VIOLATIONS_MAX = 20
 
 /** Collects the result of one rule while it runs. */
 export class CheckRecorder {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   readonly #violations: Violation[] = []
   #evaluated = 0
   #isUnknown = false
 
-  constructor(invariant: InvariantId) {
+  constructor(invariant: Invariant) {
     this.invariant = invariant
   }
 

@@ -18,7 +18,7 @@ import { countUpTo } from './read-ranges.ts'
  * memberships are rejected. A commit with generation -1 belongs to no member.
  */
 export const staleCommits: HistoryRule = {
-  invariant: 'G3',
+  invariant: 'stale-commits-rejected',
   check(history, recorder) {
     if (!history.isDurable) return
     const newest = newestGenerations(history)
@@ -49,7 +49,7 @@ export const staleCommits: HistoryRule = {
  * coordinator.
  */
 export const committedRegister: HistoryRule = {
-  invariant: 'G4',
+  invariant: 'committed-offset-current',
   check(history, recorder) {
     if (!history.isDurable) return
     const registers = new Map<string, Register>()

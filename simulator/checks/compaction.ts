@@ -8,7 +8,7 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
  * at its offset, unless the log has a newer record of that key that may also be committed.
  */
 export const compaction: HistoryRule = {
-  invariant: 'R12',
+  invariant: 'compaction-keeps-latest',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {

@@ -16,7 +16,7 @@ const LINE = /^[^:]+#\d+$/
 
 /** A read_committed consumer finds every source line exactly once, without gaps. */
 export const exactlyOnceLines: HistoryRule = {
-  invariant: 'C3',
+  invariant: 'exactly-once-source',
   check(history, recorder) {
     for (const { topic, name, exactlyOnce } of history.planInfo.connectGroups) {
       if (!exactlyOnce || !history.isDurable || !history.keepsAllRecords(topic)) continue
@@ -52,7 +52,7 @@ function checkSequences(task: string, found: readonly number[], recorder: CheckR
  * also stops on one worker before it starts on another.
  */
 export const oneWorkerPerTask: HistoryRule = {
-  invariant: 'C5',
+  invariant: 'one-worker-per-task',
   check(history, recorder) {
     const crashed = new Set(history.evidence.plan.faults.map(({ target }) => target))
     const last = new Map<string, EntryOf<TaskRunOperation>>()
@@ -84,7 +84,7 @@ export const oneWorkerPerTask: HistoryRule = {
  * or any one if an update had an unknown outcome.
  */
 export const settledConnectors: HistoryRule = {
-  invariant: 'C6',
+  invariant: 'configs-converge',
   check(history, recorder) {
     if (!history.isDurable || !history.evidence.isFinalReadComplete) return
     const editions = new Map<string, Set<number>>()
@@ -112,7 +112,7 @@ export const settledConnectors: HistoryRule = {
 
 /** A running task's status is RUNNING and names its worker. */
 export const ownStatuses: HistoryRule = {
-  invariant: 'C7',
+  invariant: 'task-status-correct',
   check(history, recorder) {
     for (const { operation, process, atMs } of history.taskRuns) {
       if (operation.op !== 'task-status' || operation.forMs < STATUS_MS) continue
@@ -127,7 +127,7 @@ export const ownStatuses: HistoryRule = {
 
 /** The dead letter queue contains exactly the lines that the sink rejected. */
 export const deadLetters: HistoryRule = {
-  invariant: 'C8',
+  invariant: 'dead-letters-exact',
   check(history, recorder) {
     const groups = history.planInfo.connectGroups.filter(
       ({ poisonEvery }) => poisonEvery !== undefined,

@@ -6,7 +6,7 @@ import type { HistoryRule } from './history-rule.ts'
 
 /** Every line up to the committed source offset is in Kafka, as `task#sequence`. */
 export const committedLines: HistoryRule = {
-  invariant: 'C1',
+  invariant: 'source-records-durable',
   check(history, recorder) {
     if (!keepsLines(history)) return
     const furthest = furthestOf(history, ['line-committed'])
@@ -22,7 +22,7 @@ export const committedLines: HistoryRule = {
  * still commit an offset that its successor has passed, and lines are then copied again.
  */
 export const sourceOffsets: HistoryRule = {
-  invariant: 'C2',
+  invariant: 'source-offsets-monotonic',
   check(history, recorder) {
     const last = new Map<string, number>()
     const mayGoBack = history.planInfo.connectGroups.filter(
@@ -55,7 +55,7 @@ export const sourceOffsets: HistoryRule = {
 
 /** After healing, the sink has received every line up to the last one committed or written. */
 export const sunkLines: HistoryRule = {
-  invariant: 'C4',
+  invariant: 'sink-receives-all',
   check(history, recorder) {
     if (!keepsLines(history)) return
     const furthest = furthestOf(history, ['line-committed', 'line-sunk', 'line-refused'])
@@ -74,7 +74,7 @@ export const sunkLines: HistoryRule = {
  * an out-of-order sequence error.
  */
 export const runningTasks: HistoryRule = {
-  invariant: 'L5',
+  invariant: 'groups-and-tasks-run',
   check(history, recorder) {
     if (!history.isDurable) return
     recorder.evaluated(new Set(history.lines.map(({ operation }) => operation.task)).size)

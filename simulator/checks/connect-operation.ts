@@ -19,7 +19,7 @@ interface Change {
  * never returns a rejected update.
  */
 export const readBackSettings: HistoryRule = {
-  invariant: 'C9',
+  invariant: 'config-read-your-writes',
   check(history, recorder) {
     const changes = new Map<string, Change>()
     /** The last successful update by connector and worker. */
@@ -68,7 +68,7 @@ function isAboutSettings(
  * another worker. This is checked only if lines were flowing and no other fault starts.
  */
 export const isolatedTasks: HistoryRule = {
-  invariant: 'C10',
+  invariant: 'task-isolation',
   check(history, recorder) {
     const isSteady = history.planInfo.connectGroups.every(
       ({ steps, sinkOutage }) => steps === undefined && sinkOutage === undefined,

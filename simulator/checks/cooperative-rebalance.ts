@@ -7,7 +7,7 @@ import type { HistoryRule } from './history-rule.ts'
  * leave or are evicted do not take part in that rebalance.
  */
 export const cooperativeRebalance: HistoryRule = {
-  invariant: 'G7',
+  invariant: 'cooperative-handover',
   check(history, recorder) {
     const owners = assignments(history)
     for (const { operation, process, atMs } of history.ownerships) {

@@ -11,7 +11,7 @@ import type { PartitionHistory } from './partition-history.ts'
  * polls whose commit was acknowledged, and processes no record twice.
  */
 export const groupDelivery: HistoryRule = {
-  invariant: 'G6',
+  invariant: 'delivery-semantics',
   check(history, recorder) {
     if (!history.isDurable) return
     const polls = pollsByGroup(history)

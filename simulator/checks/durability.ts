@@ -11,7 +11,7 @@ import { ReadRanges } from './read-ranges.ts'
  * give no guarantee that a history can check.
  */
 export const durability: HistoryRule = {
-  invariant: 'D1',
+  invariant: 'acknowledged-writes-survive',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {

@@ -12,7 +12,7 @@ import type { OffsetInTransaction } from './transaction-index.ts'
  * Kafka, so the resulting duplicates are tolerated.
  */
 export const exactlyOnce: HistoryRule = {
-  invariant: 'T8',
+  invariant: 'exactly-once-processing',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const copier of history.planInfo.copiers) {

@@ -1,5 +1,5 @@
 import type { HistoryEntry } from '../history/history.ts'
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
@@ -19,13 +19,13 @@ export interface HistoryEvidence {
 }
 
 export interface Violation {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   readonly message: string
   readonly atMs: number
 }
 
 export interface CheckOutcome {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   /** Number of evaluations that could have failed. */
   readonly evaluated: number
@@ -34,6 +34,6 @@ export interface CheckOutcome {
 
 /** Checks one invariant on a complete history, in O(n log n) of its length. */
 export interface HistoryCheck {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   check(evidence: HistoryEvidence): CheckOutcome
 }

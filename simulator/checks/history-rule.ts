@@ -1,11 +1,11 @@
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import { CheckRecorder } from './check-recorder.ts'
 import type { CheckOutcome, HistoryCheck } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
 
 /** A check that runs on the shared `HistoryIndex`. */
 export interface HistoryRule {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   check(history: HistoryIndex, recorder: CheckRecorder): void
 }
 

@@ -5,7 +5,7 @@ import { actorOf } from '../history/process-name.ts'
 
 /** After healing and shutdown, every operation of a live client has completed. */
 export const requestsComplete: HistoryRule = {
-  invariant: 'L3',
+  invariant: 'requests-complete',
   check(history, recorder) {
     if (!history.evidence.isFinalReadComplete) return recorder.unknown()
     recorder.evaluated(history.sends.length)
@@ -19,7 +19,7 @@ export const requestsComplete: HistoryRule = {
 
 /** After healing, every group and the last incarnation of every reader has reached the log end. */
 export const reachedEnd: HistoryRule = {
-  invariant: 'L4',
+  invariant: 'consumers-catch-up',
   check(history, recorder) {
     if (!history.isDurable) return
     if (!history.evidence.isFinalReadComplete) return recorder.unknown()

@@ -14,7 +14,7 @@ import { actorOf } from '../history/process-name.ts'
  * may not know yet. For KIP-848 member epochs, see `checkReleasedFirst`.
  */
 export const singleOwner: HistoryRule = {
-  invariant: 'G1',
+  invariant: 'single-owner',
   check(history, recorder) {
     const owners = new Owners((process) => instanceOf(history, process))
     checkReleasedFirst(history, recorder)
@@ -37,7 +37,7 @@ const QUIET_SESSIONS = 3
 
 /** A stable generation assigns every partition. Members that stop at the end start no new one. */
 export const completeAssignment: HistoryRule = {
-  invariant: 'G9',
+  invariant: 'group-stabilizes',
   check(history, recorder) {
     for (const [group, plan] of history.planInfo.groups)
       checkComplete(history, group, plan, recorder)

@@ -11,7 +11,7 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
  * kafkajs, are excluded because they may send one value in two sessions or to two leaders.
  */
 export const noDuplicates: HistoryRule = {
-  invariant: 'P1',
+  invariant: 'no-duplicates',
   check(history, recorder) {
     if (history.evidence.budget.holdsQuorum) checkOwners(history, recorder)
     for (const partition of history.lastingPartitions()) {
@@ -24,7 +24,7 @@ export const noDuplicates: HistoryRule = {
 
 /** A sequence gap is rejected and not appended; a duplicate is not reported as a gap. */
 export const noGaps: HistoryRule = {
-  invariant: 'P2',
+  invariant: 'sequence-gaps-rejected',
   check(history, recorder) {
     if (!history.isDurable) return
     checkProbes(history, 'gap', 'a sequence far beyond the next one', recorder)
@@ -44,7 +44,7 @@ export const noGaps: HistoryRule = {
 
 /** A batch with an older producer epoch is rejected and not appended. */
 export const epochFencing: HistoryRule = {
-  invariant: 'P3',
+  invariant: 'old-producer-epoch-rejected',
   check(history, recorder) {
     if (history.isDurable) checkProbes(history, 'fenced', 'an older producer epoch', recorder)
   },
@@ -52,7 +52,7 @@ export const epochFencing: HistoryRule = {
 
 /** The records of a producer session are in the log in send order. */
 export const sessionOrder: HistoryRule = {
-  invariant: 'P5',
+  invariant: 'producer-order',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {

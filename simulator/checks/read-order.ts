@@ -12,7 +12,7 @@ import { countUpTo } from './read-ranges.ts'
  * never returned to readers.
  */
 export const readOrder: HistoryRule = {
-  invariant: 'D5',
+  invariant: 'reads-in-order',
   check(history, recorder) {
     const starts = new CommittedStarts(history)
     for (const partition of history.lastingPartitions()) {

@@ -7,7 +7,7 @@ import type { PartitionHistory } from './partition-history.ts'
 
 /** Every record read was sent to that partition with that key. */
 export const noPhantoms: HistoryRule = {
-  invariant: 'D2',
+  invariant: 'no-phantom-reads',
   check(history, recorder) {
     for (const partition of history.lastingPartitions()) {
       if (history.planInfo.foreignTopics.has(partition.topic)) continue
@@ -34,7 +34,7 @@ export const noPhantoms: HistoryRule = {
 
 /** A record that was read is in the final log at the same offset, and all reads of it agree. */
 export const consistentReads: HistoryRule = {
-  invariant: 'D3',
+  invariant: 'reads-are-stable',
   check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {
@@ -50,7 +50,7 @@ export const consistentReads: HistoryRule = {
 
 /** A send that definitely failed is never read. A duplicate probe counts as its original. */
 export const noFailedReads: HistoryRule = {
-  invariant: 'D4',
+  invariant: 'failed-writes-invisible',
   check(history, recorder) {
     let failed = 0
     for (const { kind } of history.sendOf.values()) failed += kind === 'fail' ? 1 : 0
@@ -75,7 +75,7 @@ export const noFailedReads: HistoryRule = {
  * Apache Kafka serves its files as they are and leaves CRC checks to the client.
  */
 export const readableBytes: HistoryRule = {
-  invariant: 'D7',
+  invariant: 'corruption-contained',
   check(history, recorder) {
     if (!history.planInfo.hasNoCorruption) return
     for (const { operation, isRejected, atMs } of history.polls) {

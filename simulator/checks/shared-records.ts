@@ -7,7 +7,7 @@ import type { HistoryRule } from './history-rule.ts'
 
 /** An accepted record is not redelivered, and no record exceeds the delivery limit. */
 export const sharedOnce: HistoryRule = {
-  invariant: 'S2',
+  invariant: 'no-redelivery',
   check(history, recorder) {
     if (!history.isDurable) return
     const accepted = new Set<string>()
@@ -32,7 +32,7 @@ export const sharedOnce: HistoryRule = {
 
 /** After healing, every record has been accepted or has reached the delivery limit. */
 export const sharedAll: HistoryRule = {
-  invariant: 'S3',
+  invariant: 'all-records-accepted',
   check(history, recorder) {
     if (!history.isDurable) return
     if (!history.evidence.isFinalReadComplete) return recorder.unknown()

@@ -13,7 +13,7 @@ import type { HistoryRule } from './history-rule.ts'
  * two members with the same group.instance.id, the older one is fenced.
  */
 export const staticMembers: HistoryRule = {
-  invariant: 'G8',
+  invariant: 'static-membership',
   check(history, recorder) {
     const plans = [...history.planInfo.groups.values()].filter(({ isStatic }) => isStatic)
     if (plans.length === 0) return

@@ -10,7 +10,7 @@ import { RunningMax } from './running-max.ts'
  * epoch. Responses to different clients are therefore compared only when there are no zombies.
  */
 export const visibleEnd: HistoryRule = {
-  invariant: 'R11',
+  invariant: 'high-watermark-monotonic',
   check(history, recorder) {
     if (!history.isDurable) return
     checkLatest(history, recorder)

@@ -14,9 +14,9 @@ export function healthProblem(cluster: SimCluster): Problem | null {
     brokerProblem(cluster) ??
     metadataProblem(cluster)
   return (
-    problemOf('L1', quorum) ??
-    problemOf('L7', reassignmentProblem(cluster)) ??
-    problemOf('L2', partitionProblem(cluster))
+    problemOf('cluster-recovers', quorum) ??
+    problemOf('reassignments-complete', reassignmentProblem(cluster)) ??
+    problemOf('partitions-recover', partitionProblem(cluster))
   )
 }
 
@@ -55,7 +55,7 @@ export function openTransaction(cluster: SimCluster): Problem | null {
       const { lastStableOffset: stable, highWatermark } = log
       const reason = `a transaction is open on ${key} since offset ${stable} (high watermark ${highWatermark})`
       // Only the transaction log records that it has to be ended.
-      return { invariant: 'L6', reason, needsRecords: true }
+      return { invariant: 'transactions-end', reason, needsRecords: true }
     }
   }
   return null

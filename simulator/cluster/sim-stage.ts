@@ -172,14 +172,14 @@ export class SimStage implements Stage {
   pending(): Problem | null {
     const [topic] = this.lostTopics
     const lost = topic === undefined ? null : `topic ${topic} is no longer in the metadata`
-    return healthProblem(this.cluster) ?? problemOf('L2', lost)
+    return healthProblem(this.cluster) ?? problemOf('partitions-recover', lost)
   }
 
   /** Returns why the selected topics have not converged although the clients are idle. */
   convergenceProblem(isSelected?: (topic: string) => boolean): Problem | null {
     return (
       this.pending() ??
-      problemOf('L8', convergenceProblem(this.cluster, isSelected)) ??
+      problemOf('cluster-goes-idle', convergenceProblem(this.cluster, isSelected)) ??
       openTransaction(this.cluster)
     )
   }

@@ -1,4 +1,5 @@
 import * as v from 'valibot'
+import { invariantName, withInvariantCodes } from '../invariants.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { kindOfName } from './fault.ts'
 import type { Plan } from './plan.ts'
@@ -11,7 +12,7 @@ const VERSION = 1
 /** The expected result of running a schedule. */
 export interface Expectation {
   readonly verdict: string
-  /** The code of the violated invariant, or null. */
+  /** The violated invariant, or null. The file has its code. */
   readonly invariant: string | null
 }
 
@@ -33,7 +34,7 @@ const fileSchema = object({
 
 /** Returns canonical JSON, which does not depend on the order in which fields were added. */
 export function printSchedule({ plan, expect }: Schedule): string {
-  return `${JSON.stringify(sorted({ format: FORMAT, version: VERSION, plan, expect }), null, 2)}\n`
+  return `${JSON.stringify(sorted({ format: FORMAT, version: VERSION, plan, expect }), withInvariantCodes, 2)}\n`
 }
 
 /** Accepts faults by name or by stored kind. Throws a one-line `ConfigError` for invalid input. */
@@ -51,7 +52,8 @@ export function parseSchedule(text: string): Schedule {
   for (const fault of faults.filter(isObject)) {
     fault['kind'] = kindOfName(fault['kind']) ?? fault['kind']
   }
-  return { plan: validatePlan(plan), expect }
+  const invariant = expect.invariant && invariantName(expect.invariant)
+  return { plan: validatePlan(plan), expect: { ...expect, invariant } }
 }
 
 function sorted(value: unknown): unknown {

@@ -1,8 +1,8 @@
-import type { InvariantId } from '../invariants.ts'
+import type { LivenessInvariant } from '../invariants.ts'
 
 /** An unmet recovery condition and the liveness invariant that requires it. */
 export interface Problem {
-  readonly invariant: InvariantId & `L${number}`
+  readonly invariant: LivenessInvariant
   readonly reason: string
   /**
    * Recovery depends on acknowledged records, such as Connect's configurations or a transaction's

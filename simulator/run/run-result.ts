@@ -26,7 +26,7 @@ export interface FiredFault {
 export interface RunResult {
   readonly plan: Plan
   readonly verdict: Verdict
-  /** The code of the violated invariant, `CRASH` for an exception, or null on a pass. */
+  /** The name of the violated invariant, `CRASH` for an exception, or null on a pass. */
   readonly invariant: string | null
   /** Every violated invariant. There is at most one unless `keepGoing` is set. */
   readonly broken: readonly string[]

@@ -1,3 +1,4 @@
+import { invariantCode } from '../invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { SimWorld } from '../../src/sim/sim-world.ts'
@@ -40,7 +41,10 @@ const ARRIVAL_LIMITS = 5
 const IDLE_MS = 500
 const STORM_EVENTS_PER_SECOND = 500
 
-const UNSTABLE: Problem = { invariant: 'L2', reason: 'the cluster does not stay healthy' }
+const UNSTABLE: Problem = {
+  invariant: 'partitions-recover',
+  reason: 'the cluster does not stay healthy',
+}
 
 /** A request to advance the simulation until a condition holds or a time limit passes. */
 export interface Wait {
@@ -129,7 +133,7 @@ export class SimRun {
     { verdict, invariant, reason, atMs }: Ending,
     outcomes: readonly CheckOutcome[],
   ): RunResult {
-    this.#trace('run.ended', { verdict, invariant })
+    this.#trace('run.ended', { verdict, invariant: invariant && invariantCode(invariant) })
     const { world, stage, history } = this
     return {
       plan: this.plan,
@@ -218,7 +222,11 @@ export class SimRun {
       })
     }
     const areMade = yield* this.#wait(() => missing === 0, SETUP_LIMIT_MS)
-    if (!areMade) return this.#stuck({ invariant: 'L3', reason: 'the topics could not be created' })
+    if (!areMade)
+      return this.#stuck({
+        invariant: 'requests-complete',
+        reason: 'the topics could not be created',
+      })
     const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
     if (unhealthy !== null) return this.#stuck(unhealthy, 'the topics did not become ready: ')
     for (const plan of this.plan.workload) {
@@ -235,7 +243,7 @@ export class SimRun {
     const isWarm = (): boolean => this.#progress.silentProducer() === null
     if (yield* this.#wait(isWarm, WARM_UP_LIMIT_MS)) return null
     const reason = `no record of producer ${this.#progress.silentProducer()} was acknowledged`
-    return this.#stuck({ invariant: 'L3', reason })
+    return this.#stuck({ invariant: 'requests-complete', reason })
   }
 
   *#chaos(): Steps<Ending | null> {
@@ -302,10 +310,10 @@ export class SimRun {
     verification.start(this.world.node(verification.name).ports)
     const { healLimitMs } = this.plan
     const missing = yield* this.#settled(healLimitMs, 0, () =>
-      problemOf('L3', verification.pending()),
+      problemOf('requests-complete', verification.pending()),
     )
     verification.stop()
-    this.#watch.evaluated('L3')
+    this.#watch.evaluated('requests-complete')
     if (missing !== null) return this.#stuck(missing)
     const restless = yield* this.#settled(healLimitMs, 0, () => this.stage.convergenceProblem())
     return restless === null ? null : this.#stuck(restless)
@@ -316,7 +324,7 @@ export class SimRun {
     for (const reader of readers) reader.start(this.world.node(reader.name).ports)
     const missing = yield* this.#settled(this.plan.healLimitMs, 0, () => {
       const reason = readers.map((reader) => reader.pending()).find((each) => each !== null)
-      return problemOf('L4', reason)
+      return problemOf('consumers-catch-up', reason)
     })
     this.#isFinalReadComplete = readers.length > 0 && readers.every((reader) => reader.done())
     for (const reader of readers) reader.stop()
@@ -330,10 +338,10 @@ export class SimRun {
     yield* this.#wait(() => false, IDLE_MS)
     const perSecond = ((scheduler.eventsRun - before) * 1000) / IDLE_MS
     const limit = STORM_EVENTS_PER_SECOND * this.stage.cluster.nodes.length
-    this.#watch.evaluated('L8')
+    this.#watch.evaluated('cluster-goes-idle')
     if (perSecond > limit) {
       this.#watch.violated(
-        'L8',
+        'cluster-goes-idle',
         `an idle cluster ran ${perSecond} events per second; the limit is ${limit}`,
       )
     }
@@ -341,7 +349,13 @@ export class SimRun {
       this.stage.convergenceProblem(),
     )
     if (restless !== null) return this.#stuck(restless)
-    for (const invariant of ['L1', 'L2', 'L6', 'L7'] as const) this.#watch.evaluated(invariant)
+    for (const invariant of [
+      'cluster-recovers',
+      'partitions-recover',
+      'transactions-end',
+      'reassignments-complete',
+    ] as const)
+      this.#watch.evaluated(invariant)
     asHarness(() => {
       this.#watch.barrier()
       this.#watch.atEnd()
@@ -368,7 +382,7 @@ export class SimRun {
       for (const { plan, actor } of selected) {
         const reason = actor.pending()
         if (reason === null) continue
-        const invariant = isMember(plan) ? 'L5' : 'L3'
+        const invariant = isMember(plan) ? 'groups-and-tasks-run' : 'requests-complete'
         const needsRecords = plan.kind === 'connect-group' || hasTransactions(plan)
         return { invariant, reason: `${actor.name} did not stop: ${reason}`, needsRecords }
       }

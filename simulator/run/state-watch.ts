@@ -2,7 +2,7 @@ import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Violation } from '../checks/history-check.ts'
 import type { HistoryEntry } from '../history/history.ts'
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import type { StateCheck, StateReport } from '../state/state-check.ts'
 
 const EVENTS_PER_BARRIER = 2000
@@ -22,7 +22,7 @@ export class StateWatch implements StateReport {
   /** Faults beyond the budget destroyed committed metadata. */
   isMetadataLost = false
   readonly #nowMs: () => number
-  readonly #evaluated = new Map<InvariantId, { evaluations: number }>()
+  readonly #evaluated = new Map<Invariant, { evaluations: number }>()
   /** These three hooks are hot, so only the checks that define them are listed. */
   #afterNode: readonly Hook<'afterNode'>[] = []
   #onEvent: readonly Hook<'onEvent'>[] = []
@@ -47,12 +47,12 @@ export class StateWatch implements StateReport {
     return this.violations.length > 0
   }
 
-  violated(invariant: InvariantId, message: string): void {
+  violated(invariant: Invariant, message: string): void {
     if (this.violations.some((known) => known.invariant === invariant)) return
     this.violations.push({ invariant, message, atMs: this.#nowMs() })
   }
 
-  evaluated(invariant: InvariantId): void {
+  evaluated(invariant: Invariant): void {
     const counted = this.#evaluated.get(invariant)
     if (counted === undefined) this.#evaluated.set(invariant, { evaluations: 1 })
     else counted.evaluations += 1
@@ -63,7 +63,7 @@ export class StateWatch implements StateReport {
   }
 
   /** Evaluations by invariant. */
-  counts(): ReadonlyMap<InvariantId, number> {
+  counts(): ReadonlyMap<Invariant, number> {
     return new Map(
       [...this.#evaluated].map(([invariant, { evaluations }]) => [invariant, evaluations]),
     )

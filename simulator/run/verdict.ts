@@ -1,4 +1,3 @@
-import { invariantName } from '../invariants.ts'
 import type { CheckOutcome } from '../checks/history-check.ts'
 import type { Verdict } from './run-result.ts'
 
@@ -33,6 +32,6 @@ export function finalVerdict(
   const unknown = outcomes.find(({ verdict }) => verdict === 'unknown')
   if (unknown === undefined) return { verdict: 'pass', invariant: null, reason: null, atMs: nowMs }
   const { invariant } = unknown
-  const reason = `the history has too little evidence to check ${invariantName(invariant)}`
+  const reason = `the history has too little evidence to check ${invariant}`
   return { verdict: 'harness-error', invariant, reason, atMs: nowMs }
 }

@@ -15,7 +15,11 @@ const SEQUENCES = 0x8000_0000
  * one of which must match.
  */
 export class AcknowledgementsCheck implements StateCheck {
-  readonly invariants = ['D3', 'D6', 'D8'] as const
+  readonly invariants = [
+    'reads-are-stable',
+    'acknowledged-offset-correct',
+    'acks-all-waits',
+  ] as const
   readonly #watch: ReplicaWatch
   readonly #highWatermarks: HighWatermarkCheck
 
@@ -36,17 +40,20 @@ export class AcknowledgementsCheck implements StateCheck {
     if (ghosts.length === 0 || offset < 0) return
     const { report } = this.#watch
     const where = `"${send.value}" was acknowledged at offset ${offset} of ${send.topic}-${send.partition}`
-    report.evaluated('D8')
+    report.evaluated('acks-all-waits')
     const committing = ghosts.filter((ghost) => ghost.trueHighWatermark > offset)
     if (committing.length === 0) {
       const most = Math.max(...ghosts.map((ghost) => ghost.trueHighWatermark))
-      report.violated('D8', `${where}, but the committed end offset is ${most}`)
+      report.violated('acks-all-waits', `${where}, but the committed end offset is ${most}`)
       return
     }
     const weak = committing.map((ghost) => this.#highWatermarks.weakCommitOf(ghost, offset))
     const inSync = weak[0]
     if (typeof inSync === 'number' && weak.every((count) => count !== null)) {
-      report.violated('D8', `${where}, but it was committed with an ISR of only ${inSync}`)
+      report.violated(
+        'acks-all-waits',
+        `${where}, but it was committed with an ISR of only ${inSync}`,
+      )
     }
     this.#checkPlace(send, offset, committing, where)
   }
@@ -61,12 +68,12 @@ export class AcknowledgementsCheck implements StateCheck {
     if (!this.#watch.state.budget.holdsDurability || ghosts.some((ghost) => ghost.isUnclean)) return
     const batches = ghosts.map((ghost) => batchAt(ghost.committed, offset))
     if (batches.some((batch) => batch === null)) return
-    this.#watch.report.evaluated('D6')
+    this.#watch.report.evaluated('acknowledged-offset-correct')
     if (batches.some((batch) => batch !== null && isOf(batch, send, offset))) return
     const found = batches.map((batch) => describe(batch, offset)).join(', ')
     const sent = `${send.producerId}/${send.producerEpoch}, sequence ${send.sequence ?? -1}`
     this.#watch.report.violated(
-      'D6',
+      'acknowledged-offset-correct',
       `${where} for producer ${sent}, but that offset belongs to producer ${found}`,
     )
   }
@@ -76,16 +83,16 @@ export class AcknowledgementsCheck implements StateCheck {
     const last = poll.records?.at(-1)
     if (ghosts.length === 0 || last === undefined) return
     const { report } = this.#watch
-    report.evaluated('D3')
+    report.evaluated('reads-are-stable')
     const committed = Math.max(...ghosts.map((ghost) => ghost.trueHighWatermark))
     const where = `${poll.topic}-${poll.partition}`
     if (last.offset >= committed) {
       const what = `"${last.value}" was read at ${last.offset} of ${where}`
-      report.violated('D3', `${what}, but the committed end offset is ${committed}`)
+      report.violated('reads-are-stable', `${what}, but the committed end offset is ${committed}`)
     }
     if ((poll.highWatermark ?? 0) > committed) {
       const told = `${where}: a consumer received high watermark ${poll.highWatermark}`
-      report.violated('D3', `${told}, but the committed end offset is ${committed}`)
+      report.violated('reads-are-stable', `${told}, but the committed end offset is ${committed}`)
     }
   }
 

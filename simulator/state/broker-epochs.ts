@@ -8,7 +8,7 @@ import type { StateCheck } from './state-check.ts'
  * epoch. The same incarnation keeps its epoch, and no two running nodes share an epoch.
  */
 export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['Q14'] as const
+  readonly invariants = ['one-broker-epoch'] as const
   readonly #metadata: MetadataWatch
 
   constructor(metadata: MetadataWatch) {
@@ -23,18 +23,27 @@ export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
     if (existing === undefined) return
     const { report } = this.#metadata
     const where = `broker ${brokerId}, registered at ${offset} with epoch ${brokerEpoch}`
-    report.evaluated('Q14')
+    report.evaluated('one-broker-epoch')
     if (existing.incarnationId === incarnationId) {
       if (existing.epoch !== brokerEpoch) {
-        report.violated('Q14', `${where}: the same incarnation had epoch ${existing.epoch}`)
+        report.violated(
+          'one-broker-epoch',
+          `${where}: the same incarnation had epoch ${existing.epoch}`,
+        )
       }
       return
     }
     if (brokerEpoch <= existing.epoch) {
-      report.violated('Q14', `${where}: the previous incarnation had epoch ${existing.epoch}`)
+      report.violated(
+        'one-broker-epoch',
+        `${where}: the previous incarnation had epoch ${existing.epoch}`,
+      )
     }
     if (!existing.isFenced) {
-      report.violated('Q14', `${where}: the incarnation of epoch ${existing.epoch} is not fenced`)
+      report.violated(
+        'one-broker-epoch',
+        `${where}: the incarnation of epoch ${existing.epoch} is not fenced`,
+      )
     }
   }
 
@@ -44,10 +53,13 @@ export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
     const owners = new Map<number, number>()
     for (const { nodeId, brokerEpoch } of state.nodes.values()) {
       if (brokerEpoch === -1) continue
-      report.evaluated('Q14')
+      report.evaluated('one-broker-epoch')
       const other = owners.get(brokerEpoch)
       if (other !== undefined) {
-        report.violated('Q14', `nodes ${other} and ${nodeId} both hold broker epoch ${brokerEpoch}`)
+        report.violated(
+          'one-broker-epoch',
+          `nodes ${other} and ${nodeId} both hold broker epoch ${brokerEpoch}`,
+        )
       }
       owners.set(brokerEpoch, nodeId)
     }

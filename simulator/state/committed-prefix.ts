@@ -7,7 +7,7 @@ import type { StateCheck } from './state-check.ts'
  * there covers the entire prefix. The check does not apply after an unclean election.
  */
 export class CommittedPrefixCheck implements StateCheck {
-  readonly invariants = ['R2'] as const
+  readonly invariants = ['replicas-agree'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -29,10 +29,10 @@ export class CommittedPrefixCheck implements StateCheck {
         const own = batchAt(replica.log.batches, last)
         const committed = batchAt(ghost.committed, last)
         if (own === null || committed === null) continue
-        report.evaluated('R2')
+        report.evaluated('replicas-agree')
         if (own === committed) continue
         report.violated(
-          'R2',
+          'replicas-agree',
           `${replica.name} has epoch ${own.epoch} at ${last} below its high watermark ` +
             `${log.highWatermark}, but a different batch of epoch ${committed.epoch} is committed there`,
         )

@@ -10,7 +10,7 @@ const ISR_EVENTS: ReadonlySet<string> = new Set(['partition.isr-shrunk', 'partit
  * ahead of the committed metadata. Otherwise a controller failover could lose the change.
  */
 export class ControllerResponsesCheck implements StateCheck {
-  readonly invariants = ['Q13'] as const
+  readonly invariants = ['deposed-controller-fenced'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
 
@@ -30,11 +30,11 @@ export class ControllerResponsesCheck implements StateCheck {
     const committed = this.#metadata.partition(ghost)
     if (committed === null || committed.leaderEpoch !== partition.leaderEpoch) return
     const { report } = this.#watch
-    report.evaluated('Q13')
+    report.evaluated('deposed-controller-fenced')
     if (partition.partitionEpoch <= committed.partitionEpoch) return
     const isr = [...(partition.leaderRole?.inSync.committed ?? [])].join()
     report.violated(
-      'Q13',
+      'deposed-controller-fenced',
       `${name} leads with the ISR [${isr}] of partition epoch ${partition.partitionEpoch}, ` +
         `but the committed partition epoch is ${committed.partitionEpoch}`,
     )

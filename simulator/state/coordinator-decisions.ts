@@ -56,7 +56,11 @@ interface Known {
  * Events are ordered by a counter of observed appends. The log is read at barriers.
  */
 export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['T4', 'T5', 'T9'] as const
+  readonly invariants = [
+    'zombie-producers-fenced',
+    'transactions-isolated',
+    'transaction-log-valid',
+  ] as const
   readonly #watch: ReplicaWatch
   #now = 0
   /** When each batch was first appended, and when the transaction log was committed. */
@@ -159,11 +163,14 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     if (offset < ghost.compactedTo) return
     const state = value.transactionStatus
     const where = `${ghost.key} at ${offset}: ${transactionalId}`
-    report.evaluated('T9')
+    report.evaluated('transaction-log-valid')
     const from = before?.value.transactionStatus ?? -1
     if (BEFORE[state]?.includes(from) !== true) {
       const words = [from, state].map((id) => STATES[id] ?? 'nothing')
-      report.violated('T9', `${where} made an invalid transition from ${words.join(' to ')}`)
+      report.violated(
+        'transaction-log-valid',
+        `${where} made an invalid transition from ${words.join(' to ')}`,
+      )
     }
     const { producerId, producerEpoch: epoch, clientTransactionVersion } = value
     if (state === EMPTY) this.#fences.push({ producerId, epoch, at })
@@ -186,7 +193,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       const [first] = this.#markers.get(`${key} ${value.producerId} ${value.producerEpoch}`) ?? []
       if (first === undefined || first.at > at) continue
       this.#watch.report.violated(
-        'T9',
+        'transaction-log-valid',
         `${where}: ${key} received its marker before the outcome was committed`,
       )
     }
@@ -201,13 +208,16 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       if (this.#watch.ghostsByKey.get(key)?.length !== 1) continue
       const markers = this.#markers.get(`${key} ${producerId} ${producerEpoch}`) ?? []
       const marker = markers.find((each) => each.at > at && each.at < appendedAt)
-      report.evaluated('T5')
+      report.evaluated('transactions-isolated')
       if (marker === undefined) {
-        report.violated('T9', `${where} completed before ${key} received its marker`)
+        report.violated(
+          'transaction-log-valid',
+          `${where} completed before ${key} received its marker`,
+        )
       } else if (marker.isCommit !== isCommit) {
         const said = marker.isCommit ? 'a commit' : 'an abort'
         report.violated(
-          'T9',
+          'transaction-log-valid',
           `${where}: ${key} received ${said} marker, contrary to the prepared outcome`,
         )
       }
@@ -215,18 +225,18 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       if (clientTransactionVersion < BUMPING || dataEpoch < 0) continue
       if (dataEpoch === producerEpoch - 1) continue
       const ended = `the marker of epoch ${producerEpoch} ended records of epoch ${dataEpoch}`
-      report.violated('T5', `${where}: on ${key} ${ended}`)
+      report.violated('transactions-isolated', `${where}: on ${key} ${ended}`)
     }
   }
 
   #checkFences(): void {
     const { report } = this.#watch
     for (const { producerId, epoch, at } of this.#fences) {
-      report.evaluated('T4')
+      report.evaluated('zombie-producers-fenced')
       for (const [old, last] of this.#writes.get(producerId) ?? []) {
         if (old >= epoch || last <= at) continue
         const what = `producer ${producerId} wrote in epoch ${old} after being fenced by epoch ${epoch}`
-        report.violated('T4', what)
+        report.violated('zombie-producers-fenced', what)
       }
     }
   }

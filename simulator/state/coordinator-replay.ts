@@ -3,7 +3,7 @@ import type { NodeView } from '../../broker/index.ts'
 import { dumpOfShareReplay } from '../../broker/share-coordinator/share-dump.ts'
 import { dumpOfTransactionReplay } from '../../broker/transaction/transaction-dump.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import { differenceOf } from './dump-difference.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
@@ -17,7 +17,7 @@ interface ShardView {
 }
 
 export interface ReplayedCoordinator {
-  readonly invariant: InvariantId
+  readonly invariant: Invariant
   /** As used in the coordinator's events. */
   readonly name: string
   readonly topic: string
@@ -26,7 +26,7 @@ export interface ReplayedCoordinator {
 }
 
 export const REPLAYED_GROUPS: ReplayedCoordinator = {
-  invariant: 'G5',
+  invariant: 'group-state-matches-log',
   name: 'group',
   topic: '__consumer_offsets',
   shardsOf: (node) => node.groupShards(),
@@ -34,7 +34,7 @@ export const REPLAYED_GROUPS: ReplayedCoordinator = {
 }
 
 export const REPLAYED_TRANSACTIONS: ReplayedCoordinator = {
-  invariant: 'T9',
+  invariant: 'transaction-log-valid',
   name: 'transaction',
   topic: TRANSACTIONS_TOPIC,
   shardsOf: (node) => node.transactionShards(),
@@ -42,7 +42,7 @@ export const REPLAYED_TRANSACTIONS: ReplayedCoordinator = {
 }
 
 export const REPLAYED_SHARES: ReplayedCoordinator = {
-  invariant: 'S1',
+  invariant: 'share-state-matches-log',
   name: 'share',
   topic: '__share_group_state',
   shardsOf: (node) => node.shareShards(),
@@ -51,7 +51,7 @@ export const REPLAYED_SHARES: ReplayedCoordinator = {
 
 /** A coordinator's memory equals a replay of its log, after every load and at the end. */
 export class CoordinatorReplayCheck implements StateCheck {
-  readonly invariants: readonly InvariantId[]
+  readonly invariants: readonly Invariant[]
   readonly #watch: ReplicaWatch
   readonly #coordinator: ReplayedCoordinator
   /** Partitions loaded since the last check, by node. */

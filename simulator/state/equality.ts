@@ -17,7 +17,7 @@ const END_OF_VALUE = '|'
  * caches match their batches. A sample of acknowledged records is at the reported offsets.
  */
 export class EqualityCheck implements StateCheck {
-  readonly invariants = ['D9', 'D6'] as const
+  readonly invariants = ['replicas-converge', 'acknowledged-offset-correct'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #acknowledged = new Map<string, SendOperation[]>()
@@ -51,17 +51,23 @@ export class EqualityCheck implements StateCheck {
 
   #compare(first: ReplicaGhost, other: ReplicaGhost): void {
     const { report } = this.#watch
-    report.evaluated('D9')
+    report.evaluated('replicas-converge')
     const [a, b] = [first.partition.log, other.partition.log]
     const where = `${first.ghost.key} differs between idle nodes ${first.nodeId} and ${other.nodeId}`
     if (a.logEndOffset !== b.logEndOffset) {
-      report.violated('D9', `${where}: log ends ${a.logEndOffset} and ${b.logEndOffset}`)
+      report.violated(
+        'replicas-converge',
+        `${where}: log ends ${a.logEndOffset} and ${b.logEndOffset}`,
+      )
     } else if (a.highWatermark !== b.highWatermark) {
-      report.violated('D9', `${where}: high watermarks ${a.highWatermark} and ${b.highWatermark}`)
+      report.violated(
+        'replicas-converge',
+        `${where}: high watermarks ${a.highWatermark} and ${b.highWatermark}`,
+      )
     }
     if (!first.log.isRooted || !other.log.isRooted || first.log.last === other.log.last) return
     const ends = `${wordsOf(first.log.last)} and ${wordsOf(other.log.last)}`
-    report.violated('D9', `${where}: the logs end with ${ends}`)
+    report.violated('replicas-converge', `${where}: the logs end with ${ends}`)
   }
 
   /** Every epoch in the cache starts at its first batch. */
@@ -77,7 +83,7 @@ export class EqualityCheck implements StateCheck {
       // An epoch begins with its leader, which may write its first record later.
       if (own !== undefined && own <= due && this.#isWithinEpoch(log.batches, own, batch)) continue
       const message = `${name}: the cached start offset of epoch ${epoch} is ${own ?? 'missing'}, but its records start at ${due}`
-      this.#watch.report.violated('D9', message)
+      this.#watch.report.violated('replicas-converge', message)
     }
   }
 
@@ -109,13 +115,13 @@ export class EqualityCheck implements StateCheck {
     const request = { offset, maxBytes: 1, minOneBatch: true, endOffset: log.logEndOffset }
     const { records } = log.read(request)
     if (records.length === 0) return
-    this.#watch.report.evaluated('D6')
+    this.#watch.report.evaluated('acknowledged-offset-correct')
     const found = readRecords(records, 0).find((record) => record.offset === offset)
     const text = found?.value?.toString() ?? null
     if (text === value || text?.startsWith(value + END_OF_VALUE) === true) return
     const what = text === null ? 'nothing' : `"${text.slice(0, 80)}"`
     this.#watch.report.violated(
-      'D6',
+      'acknowledged-offset-correct',
       `${name}: "${value}" was acknowledged at ${offset}, but that offset holds ${what}`,
     )
   }

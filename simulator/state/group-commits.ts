@@ -15,7 +15,7 @@ interface Commits {
  * coordinator never stores an offset that only rejected commits contained.
  */
 export class GroupCommitsCheck implements StateCheck {
-  readonly invariants = ['G3'] as const
+  readonly invariants = ['stale-commits-rejected'] as const
   readonly #state: ClusterState
   readonly #report: StateReport
   readonly #groups = new Map<string, Map<string, Commits>>()
@@ -66,11 +66,14 @@ export class GroupCommitsCheck implements StateCheck {
     if (!this.#state.budget.holdsDurability) return
     // KIP-848 accepts an older epoch for partitions that the member has owned since then.
     if (commit.isMemberEpoch === true && commit.expects === undefined) return
-    this.#report.evaluated('G3')
+    this.#report.evaluated('stale-commits-rejected')
     if (commit.generation >= told) return
     const what = `${commit.member} committed ${offset} of ${commit.topic}-${commit.partition}`
     const when = `in generation ${commit.generation} of ${commit.group}`
-    this.#report.violated('G3', `${what} ${when}, after generation ${told} had begun`)
+    this.#report.violated(
+      'stale-commits-rejected',
+      `${what} ${when}, after generation ${told} had begun`,
+    )
   }
 
   #checkHeld(): void {
@@ -95,10 +98,10 @@ export class GroupCommitsCheck implements StateCheck {
   ): void {
     const known = commits.get(key)
     if (known === undefined || known.refused.size === 0) return
-    this.#report.evaluated('G3')
+    this.#report.evaluated('stale-commits-rejected')
     if (!known.refused.has(offset) || (known.possible.get(offset) ?? 0) > 0) return
     const message = `group ${groupId} stores offset ${offset} for ${key}, but every commit of it was rejected`
-    this.#report.violated('G3', message)
+    this.#report.violated('stale-commits-rejected', message)
   }
 
   #commitsOf({ group, topic, partition }: CommitOperation): Commits {

@@ -22,7 +22,7 @@ interface Seen {
  * generation older than one that a member has received.
  */
 export class GroupGenerationsCheck implements StateCheck {
-  readonly invariants = ['G2'] as const
+  readonly invariants = ['generations-increase'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #seen = new Map<string, Seen>()
@@ -88,20 +88,29 @@ export class GroupGenerationsCheck implements StateCheck {
     const seen = this.#metadata.isLost ? undefined : this.#seen.get(key)
     const isComplete = state === 'Stable' || state === 'CompletingRebalance'
     if (seen !== undefined && seen.leaderEpoch === leaderEpoch) {
-      report.evaluated('G2')
+      report.evaluated('generations-increase')
       const where = `group ${groupId} on node ${nodeId}`
       if (generation < seen.generation) {
-        report.violated('G2', `${where}: generation ${seen.generation} decreased to ${generation}`)
+        report.violated(
+          'generations-increase',
+          `${where}: generation ${seen.generation} decreased to ${generation}`,
+        )
       }
       const isSame = generation === seen.generation && isComplete
       if (isSame && protocol !== seen.protocol) {
         const both = `${seen.protocol} and ${protocol}`
-        report.violated('G2', `${where}: generation ${generation} has two protocols, ${both}`)
+        report.violated(
+          'generations-increase',
+          `${where}: generation ${generation} has two protocols, ${both}`,
+        )
       }
       const isReplaced = seen.leader === null || !members.includes(seen.leader)
       if (isSame && leader !== seen.leader && !isReplaced) {
         const both = `${seen.leader} and ${leader}`
-        report.violated('G2', `${where}: generation ${generation} has two leaders, ${both}`)
+        report.violated(
+          'generations-increase',
+          `${where}: generation ${generation} has two leaders, ${both}`,
+        )
       }
     }
     if (isComplete) this.#seen.set(key, { leaderEpoch, generation, leader, protocol })
@@ -114,10 +123,10 @@ export class GroupGenerationsCheck implements StateCheck {
     const current = this.#metadata.image.partition(OFFSETS_TOPIC, partition)
     // A stale coordinator may have loaded an older state.
     if (this.#metadata.isLost || current?.leaderEpoch !== leaderEpoch) return
-    report.evaluated('G2')
+    report.evaluated('generations-increase')
     if (group.generation >= told) return
     const what = `group ${group.groupId} is loaded on node ${nodeId} with generation ${group.generation}`
-    report.violated('G2', `${what}, but a member has received generation ${told}`)
+    report.violated('generations-increase', `${what}, but a member has received generation ${told}`)
   }
 }
 

@@ -21,7 +21,11 @@ interface WeakCommit {
  * The ISRs are read during the event, because they may change later in the same step.
  */
 export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['R9', 'R10', 'R11'] as const
+  readonly invariants = [
+    'leader-waits-for-isr',
+    'high-watermark-bounded',
+    'high-watermark-monotonic',
+  ] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #weak = new Map<PartitionGhost, WeakCommit[]>()
@@ -64,26 +68,29 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const { report } = this.#watch
     const { partition, ghost, name } = replica
     const { log } = partition
-    report.evaluated('R10')
+    report.evaluated('high-watermark-bounded')
     if (now > log.logEndOffset || now < log.logStartOffset) {
       const range = `[${log.logStartOffset}, ${log.logEndOffset}]`
-      report.violated('R10', `${name}: the high watermark ${now} is outside of its log ${range}`)
+      report.violated(
+        'high-watermark-bounded',
+        `${name}: the high watermark ${now} is outside of its log ${range}`,
+      )
     }
     if (!partition.isLeader) {
       if (now > ghost.trueHighWatermark) {
         const most = ghost.trueHighWatermark
         report.violated(
-          'R10',
+          'high-watermark-bounded',
           `${name} has high watermark ${now} as a follower, but no leader has exceeded ${most}`,
         )
       }
       return
     }
-    report.evaluated('R11')
+    report.evaluated('high-watermark-monotonic')
     if (replica.isLeader && now < before) {
       const epoch = partition.leaderEpoch
       report.violated(
-        'R11',
+        'high-watermark-monotonic',
         `${name} leads epoch ${epoch} and its high watermark decreased from ${before} to ${now}`,
       )
     }
@@ -98,7 +105,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     commits.push({ from, to, inSync })
     this.#weak.set(ghost, commits)
     this.#watch.report.violated(
-      'R10',
+      'high-watermark-bounded',
       `${name} moved its high watermark to ${to} with an ISR of ${inSync}, but min.insync.replicas is ${wanted}`,
     )
   }
@@ -109,10 +116,10 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
       if (id === replica.nodeId) continue
       const member = this.#memberOf(replica, role, id)
       if (member === null) continue
-      report.evaluated('R10')
+      report.evaluated('high-watermark-bounded')
       if (member.log.logEndOffset >= now) continue
       report.violated(
-        'R10',
+        'high-watermark-bounded',
         `${replica.name} moved its high watermark to ${now}, but member ${id} of its maximal ISR ` +
           `[${[...role.inSync.maximal].join()}] ends at ${member.log.logEndOffset}`,
       )
@@ -136,11 +143,11 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const state = this.#metadata.partition(ghost)
     if (state === null || state.leaderEpoch !== partition.leaderEpoch) return
     const { report } = this.#watch
-    report.evaluated('R9')
+    report.evaluated('leader-waits-for-isr')
     const maximal = role.inSync.maximal
     if (state.isr.every((id) => maximal.has(id))) return
     report.violated(
-      'R9',
+      'leader-waits-for-isr',
       `${name} waits for [${[...maximal].join()}], but the controller may elect any of [${state.isr.join()}]`,
     )
   }

@@ -11,7 +11,7 @@ import type { StateCheck } from './state-check.ts'
  * changes and at barriers, unless the faults or an unclean election allow data loss.
  */
 export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['R8'] as const
+  readonly invariants = ['isr-completeness'] as const
   readonly #metadata: MetadataWatch
   readonly #watch: ReplicaWatch
 
@@ -42,11 +42,11 @@ export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
       const replica = node?.partition(ghost.key) ?? null
       if (node === undefined || replica === null || replica.topicId !== ghost.topicId) continue
       if (!this.#isElectable(node)) continue
-      report.evaluated('R8')
+      report.evaluated('isr-completeness')
       const end = replica.log.logEndOffset
       if (end >= committed) continue
       report.violated(
-        'R8',
+        'isr-completeness',
         `${ghost.key}: replica ${id} in ISR [${isr.join()}] or ELR [${elr.join()}] ends at ${end}, but the committed end offset is ${committed}`,
       )
     }

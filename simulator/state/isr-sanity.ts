@@ -18,7 +18,7 @@ import type { StateCheck } from './state-check.ts'
  *   that was reported as failed (KIP-858).
  */
 export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObserver {
-  readonly invariants = ['R16', 'R6'] as const
+  readonly invariants = ['valid-isr-changes', 'leader-epoch-monotonic'] as const
   readonly #metadata: MetadataWatch
   readonly #watch: ReplicaWatch
   /** Partitions that have had an unclean election, by topic id and index. */
@@ -38,18 +38,24 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
   onPartition(before: PartitionState | null, now: PartitionState): void {
     const { report } = this.#metadata
     const where = `${now.topic}-${now.partition} at partition epoch ${now.partitionEpoch}`
-    report.evaluated('R16')
+    report.evaluated('valid-isr-changes')
     if (now.elr.some((id) => now.isr.includes(id))) {
-      report.violated('R16', `${where}: ELR [${now.elr.join()}] overlaps ISR [${now.isr.join()}]`)
+      report.violated(
+        'valid-isr-changes',
+        `${where}: ELR [${now.elr.join()}] overlaps ISR [${now.isr.join()}]`,
+      )
     }
     if (!now.isr.every((id) => now.replicas.includes(id))) {
       report.violated(
-        'R16',
+        'valid-isr-changes',
         `${where}: ISR [${now.isr.join()}] is not a subset of replicas [${now.replicas.join()}]`,
       )
     }
     if (now.leader !== NO_LEADER && !now.isr.includes(now.leader)) {
-      report.violated('R16', `${where}: leader ${now.leader} is not in the ISR [${now.isr.join()}]`)
+      report.violated(
+        'valid-isr-changes',
+        `${where}: leader ${now.leader} is not in the ISR [${now.isr.join()}]`,
+      )
     }
     if (before !== null) this.#checkChange(before, now, where)
   }
@@ -69,7 +75,10 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
         if (state.isr.length < 2 || !state.isr.includes(broker)) continue
         if (assignedDirectory(state, broker) !== fields['id']) continue
         const who = `${state.topic}-${state.partition}: ${broker} of the ISR [${state.isr.join()}]`
-        report.violated('R16', `${who} is still in the ISR after reporting a failed log directory`)
+        report.violated(
+          'valid-isr-changes',
+          `${who} is still in the ISR after reporting a failed log directory`,
+        )
       }
     }
   }
@@ -77,14 +86,17 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
   #checkChange(before: PartitionState, now: PartitionState, where: string): void {
     const { report } = this.#metadata
     if (now.partitionEpoch <= before.partitionEpoch) {
-      report.violated('R16', `${where}: the epoch did not increase from ${before.partitionEpoch}`)
+      report.violated(
+        'valid-isr-changes',
+        `${where}: the epoch did not increase from ${before.partitionEpoch}`,
+      )
     }
     if (now.leader === before.leader) return
-    report.evaluated('R6')
+    report.evaluated('leader-epoch-monotonic')
     if (now.leaderEpoch <= before.leaderEpoch) {
       const change = `${before.leader} to ${now.leader}`
       report.violated(
-        'R6',
+        'leader-epoch-monotonic',
         `${where}: the leader changed from ${change} within leader epoch ${now.leaderEpoch}`,
       )
     }
@@ -103,7 +115,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     if (!state.budget.isUnclean || !isMarked) {
       const isr = before.isr.join()
       report.violated(
-        'R16',
+        'valid-isr-changes',
         `${where}: leader ${now.leader} was elected from outside the ISR [${isr}]`,
       )
     }
@@ -121,7 +133,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     const { report } = this.#metadata
     const where = `${state.topic}-${state.partition}`
     report.violated(
-      'R16',
+      'valid-isr-changes',
       `${where}: ${bad} of the ISR [${state.isr.join()}] is fenced or shutting down`,
     )
   }

@@ -11,7 +11,11 @@ import type { StateCheck } from './state-check.ts'
  * data loss.
  */
 export class LeadershipCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['R5', 'R6', 'R7'] as const
+  readonly invariants = [
+    'one-leader-per-epoch',
+    'leader-epoch-monotonic',
+    'leader-completeness',
+  ] as const
   readonly #watch: ReplicaWatch
   readonly #committedAtStart = new Map<ReplicaGhost, number>()
 
@@ -35,10 +39,13 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     if (!partition.isLeader) return
     const { report } = this.#watch
     const known = ghost.leaders.get(leaderEpoch)
-    report.evaluated('R5')
+    report.evaluated('one-leader-per-epoch')
     if (known !== undefined && known !== node.nodeId) {
       const leaders = `${known} and ${node.nodeId}`
-      report.violated('R5', `${ghost.key} has two leaders in epoch ${leaderEpoch}: ${leaders}`)
+      report.violated(
+        'one-leader-per-epoch',
+        `${ghost.key} has two leaders in epoch ${leaderEpoch}: ${leaders}`,
+      )
     }
     if (known === undefined) {
       ghost.leaders.set(leaderEpoch, node.nodeId)
@@ -52,8 +59,12 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     if (!state.budget.holdsQuorum || epoch === -1) return
     const seen = ghost.epochSeen.get(nodeId)
     if (seen !== undefined) {
-      report.evaluated('R6')
-      if (epoch < seen) report.violated('R6', `${name} went from leader epoch ${seen} to ${epoch}`)
+      report.evaluated('leader-epoch-monotonic')
+      if (epoch < seen)
+        report.violated(
+          'leader-epoch-monotonic',
+          `${name} went from leader epoch ${seen} to ${epoch}`,
+        )
     }
     ghost.epochSeen.set(nodeId, Math.max(seen ?? epoch, epoch))
   }
@@ -62,12 +73,12 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     const { state, report } = this.#watch
     const { ghost, partition, name } = replica
     if (ghost.isUnclean || !state.budget.holdsDurability || committedEnd === 0) return
-    report.evaluated('R7')
+    report.evaluated('leader-completeness')
     const start = partition.leaderRole?.epochStartOffset ?? partition.log.logEndOffset
     const where = `${name} leads epoch ${partition.leaderEpoch}`
     if (start < committedEnd) {
       report.violated(
-        'R7',
+        'leader-completeness',
         `${where} with log end offset ${start}, but the committed end offset is ${committedEnd}`,
       )
       return
@@ -80,7 +91,7 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     if (own !== last) {
       const held = own === null ? 'nothing' : `epoch ${own.epoch}`
       report.violated(
-        'R7',
+        'leader-completeness',
         `${where} with ${held} at ${last.base}, where epoch ${last.epoch} is committed`,
       )
     }

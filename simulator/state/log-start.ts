@@ -7,7 +7,7 @@ import type { StateCheck } from './state-check.ts'
  * one segment. It may decrease on restart, because DeleteRecords is checkpointed later.
  */
 export class LogStartCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['R13'] as const
+  readonly invariants = ['log-start-bounded'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -18,19 +18,22 @@ export class LogStartCheck implements StateCheck, ReplicaObserver {
   onLogStart(replica: ReplicaGhost, before: number, now: number): void {
     const { report } = this.#watch
     const { log } = replica.partition
-    report.evaluated('R13')
+    report.evaluated('log-start-bounded')
     if (now < before) {
-      report.violated('R13', `${replica.name}: the log start went from ${before} back to ${now}`)
+      report.violated(
+        'log-start-bounded',
+        `${replica.name}: the log start went from ${before} back to ${now}`,
+      )
     }
     if (now > log.highWatermark) {
       const limit = log.highWatermark
       report.violated(
-        'R13',
+        'log-start-bounded',
         `${replica.name}: the log start ${now} passed the high watermark ${limit}`,
       )
     }
     if (log.segmentBaseOffsets.length === 0) {
-      report.violated('R13', `${replica.name}: no segment is left`)
+      report.violated('log-start-bounded', `${replica.name}: no segment is left`)
     }
   }
 }

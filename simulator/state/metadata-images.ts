@@ -9,7 +9,7 @@ import type { StateCheck } from './state-check.ts'
  * equals a replay of the committed records up to the same offset.
  */
 export class MetadataImagesCheck implements StateCheck {
-  readonly invariants = ['Q6', 'Q12'] as const
+  readonly invariants = ['metadata-agreement', 'metadata-applied-in-order'] as const
   readonly #metadata: MetadataWatch
   readonly #applied = new Map<number, number>()
   readonly #compared = new Map<number, number>()
@@ -33,13 +33,16 @@ export class MetadataImagesCheck implements StateCheck {
     this.#applied.set(nodeId, now)
     const { report, committedEnd } = this.#metadata
     if (!this.#metadata.isWithinBudget) return
-    report.evaluated('Q12')
+    report.evaluated('metadata-applied-in-order')
     if (now < before) {
-      report.violated('Q12', `node ${nodeId} went from metadata offset ${before} back to ${now}`)
+      report.violated(
+        'metadata-applied-in-order',
+        `node ${nodeId} went from metadata offset ${before} back to ${now}`,
+      )
     }
     if (now >= committedEnd) {
       report.violated(
-        'Q12',
+        'metadata-applied-in-order',
         `node ${nodeId} applied ${now}, but the committed end offset is ${committedEnd}`,
       )
     }
@@ -53,10 +56,13 @@ export class MetadataImagesCheck implements StateCheck {
       if (offset < 0 || offset !== image.lastOffset) continue
       if (this.#compared.get(node.nodeId) === offset) continue
       this.#compared.set(node.nodeId, offset)
-      report.evaluated('Q6')
+      report.evaluated('metadata-agreement')
       const difference = imageDifference(dumpOfImage(node.image), this.#expected(image))
       if (difference === null) continue
-      report.violated('Q6', `node ${node.nodeId} at offset ${offset}: ${difference}`)
+      report.violated(
+        'metadata-agreement',
+        `node ${node.nodeId} at offset ${offset}: ${difference}`,
+      )
     }
   }
 

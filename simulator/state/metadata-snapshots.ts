@@ -23,7 +23,7 @@ interface Seen {
  * replay of the committed records, and a leader never replaces its log with one.
  */
 export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['Q9'] as const
+  readonly invariants = ['snapshot-matches-log'] as const
   readonly #metadata: MetadataWatch
   readonly #committed: { readonly record: MetadataRecord; readonly offset: number }[] = []
   /** By end offset: most nodes take their snapshots at the same ones. */
@@ -53,15 +53,18 @@ export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
     this.#seen.set(node.nodeId, { startOffset, snapshots })
     if (!this.#metadata.isWithinBudget) return
     const { report } = this.#metadata
-    report.evaluated('Q9')
+    report.evaluated('snapshot-matches-log')
     if (startOffset > 0 && snapshots.every(({ endOffset }) => endOffset !== startOffset)) {
       const where = `the metadata log of node ${node.nodeId} begins at ${startOffset}`
-      report.violated('Q9', `${where}, where no snapshot ends`)
+      report.violated('snapshot-matches-log', `${where}, where no snapshot ends`)
     }
     for (const id of snapshots) {
       const problem = seen?.snapshots.includes(id) === true ? null : this.#problemOf(node, id)
       if (problem === null) continue
-      report.violated('Q9', `the snapshot of node ${node.nodeId} at ${id.endOffset}: ${problem}`)
+      report.violated(
+        'snapshot-matches-log',
+        `the snapshot of node ${node.nodeId} at ${id.endOffset}: ${problem}`,
+      )
     }
   }
 
@@ -69,7 +72,10 @@ export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
     if (kind !== 'quorum.snapshot-installed' || !this.#metadata.isWithinBudget) return
     const { state, report } = this.#metadata
     if (state.nodes.get(nodeIdOf(node) ?? -1)?.quorum.role !== 'leader') return
-    report.violated('Q9', `${node} replaced its log with a snapshot while it was the leader`)
+    report.violated(
+      'snapshot-matches-log',
+      `${node} replaced its log with a snapshot while it was the leader`,
+    )
   }
 
   #problemOf({ nodeId, quorum }: NodeView, id: SnapshotId): string | null {

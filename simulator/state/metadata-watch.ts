@@ -46,7 +46,7 @@ const PROBLEM_WORDS: Readonly<Record<LogProblem, string>> = {
  * into a reference image for the other checks.
  */
 export class MetadataWatch implements StateCheck {
-  readonly invariants = ['Q4'] as const
+  readonly invariants = ['metadata-log-matching'] as const
   readonly state: ClusterState
   readonly report: StateReport
   readonly image = new MetadataImage()
@@ -141,11 +141,11 @@ export class MetadataWatch implements StateCheck {
       compactedTo: () => 0,
       onProblem: (problem, message) => {
         const what = `${message} (${PROBLEM_WORDS[problem]})`
-        if (problem === 'checksum') this.report.violated('D7', what)
-        else if (this.state.budget.holdsQuorum) this.report.violated('Q4', what)
+        if (problem === 'checksum') this.report.violated('corruption-contained', what)
+        else if (this.state.budget.holdsQuorum) this.report.violated('metadata-log-matching', what)
       },
       onBatch: (batch, isNew, bytes, position) => {
-        if (!isNew) return this.report.evaluated('Q4')
+        if (!isNew) return this.report.evaluated('metadata-log-matching')
         const end = position + batchSizeBytes(bytes, position)
         this.#bytes.set(batch, Buffer.from(bytes.subarray(position, end)))
       },
@@ -197,7 +197,10 @@ export class MetadataWatch implements StateCheck {
     } catch (error) {
       if (!(error instanceof CorruptionError) && !(error instanceof WireError)) throw error
       this.#isLost = true
-      this.report.violated('Q6', `committed metadata at ${batch.base}: ${error.message}`)
+      this.report.violated(
+        'metadata-agreement',
+        `committed metadata at ${batch.base}: ${error.message}`,
+      )
       return
     }
     if (this.image.isInTransaction) return

@@ -15,7 +15,12 @@ import type { StateCheck } from './state-check.ts'
  * - A read_committed consumer receives no record of an open or aborted transaction.
  */
 export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['T5', 'T6', 'T7', 'D3'] as const
+  readonly invariants = [
+    'transactions-isolated',
+    'last-stable-offset-correct',
+    'aborted-index-matches-log',
+    'reads-are-stable',
+  ] as const
   readonly #watch: ReplicaWatch
   readonly #transactions = new Map<PartitionGhost, PartitionTransactions>()
   readonly #stable = new Map<ReplicaGhost, { readonly epoch: number; readonly offset: number }>()
@@ -61,18 +66,21 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   #checkBatch(ghost: PartitionGhost, known: PartitionTransactions, batch: Batch): void {
     const { producerId, producerEpoch: epoch, base, isControl } = batch
     const { report } = this.#watch
-    report.evaluated('T5')
+    report.evaluated('transactions-isolated')
     const where = `${ghost.key} at ${base}`
     const marked = known.markers.get(producerId) ?? -1
     if (!isControl && epoch < marked) {
       const late = `a record of producer ${producerId} in epoch ${epoch}`
-      report.violated('T5', `${where}: ${late} after the marker of epoch ${marked}`)
+      report.violated(
+        'transactions-isolated',
+        `${where}: ${late} after the marker of epoch ${marked}`,
+      )
     }
     const open = known.open.get(producerId)
     if (open === undefined || epoch >= open.epoch) return
     const what = isControl ? 'a marker' : 'a record'
     report.violated(
-      'T5',
+      'transactions-isolated',
       `${where}: ${what} of epoch ${epoch} in a transaction of epoch ${open.epoch} of producer ${producerId}`,
     )
   }
@@ -86,14 +94,20 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
       const { report } = this.#watch
       const due = Math.max(known.stableOffset, log.logStartOffset)
       const own = log.lastStableOffset
-      report.evaluated('T6')
+      report.evaluated('last-stable-offset-correct')
       if (own !== due) {
-        report.violated('T6', `${replica.name} has the last stable offset ${own}, expected ${due}`)
+        report.violated(
+          'last-stable-offset-correct',
+          `${replica.name} has the last stable offset ${own}, expected ${due}`,
+        )
       }
       const before = this.#stable.get(replica)
       if (before?.epoch === epoch && own < before.offset) {
         const went = `went from ${before.offset} back to ${own}`
-        report.violated('T6', `the last stable offset of ${replica.name} ${went} in epoch ${epoch}`)
+        report.violated(
+          'last-stable-offset-correct',
+          `the last stable offset of ${replica.name} ${went} in epoch ${epoch}`,
+        )
       }
       this.#stable.set(replica, { epoch, offset: own })
     }
@@ -120,7 +134,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     const to = Math.min(log.highWatermark, known.endOffset)
     if (from >= to) return
     const { report } = this.#watch
-    report.evaluated('T7')
+    report.evaluated('aborted-index-matches-log')
     const words = (transaction: ListedTransaction): readonly string[] => {
       const firstOffset = firstMet(replica.ghost, transaction, from)
       if (firstOffset === null || transaction.lastOffset >= to) return []
@@ -131,7 +145,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     if (own === due) return
     const range = `for [${from}, ${to})`
     report.violated(
-      'T7',
+      'aborted-index-matches-log',
       `${replica.name} lists aborted transactions [${own}] ${range}, expected [${due}]`,
     )
   }
@@ -143,7 +157,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   ): void {
     if (records.length === 0) return
     const { report } = this.#watch
-    report.evaluated('D3')
+    report.evaluated('reads-are-stable')
     let index = indexAt(committed, records[0]?.offset ?? 0)
     for (const { offset, value } of records) {
       while ((committed[index]?.end ?? Infinity) <= offset) index += 1
@@ -155,7 +169,10 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
       if (ending === null && highWatermark > known.endOffset) continue
       const state = ending === null ? 'is open' : 'was aborted'
       const where = `"${value}" at ${offset} of ${topic}-${partition}`
-      report.violated('D3', `${where} was read with read_committed, but its transaction ${state}`)
+      report.violated(
+        'reads-are-stable',
+        `${where} was read with read_committed, but its transaction ${state}`,
+      )
       return
     }
   }

@@ -15,7 +15,7 @@ interface Replayed {
  * whose batches were deleted or compacted. Logs with transactions are skipped.
  */
 export class ProducerReplayCheck implements StateCheck {
-  readonly invariants = ['P4'] as const
+  readonly invariants = ['producer-state-matches-log'] as const
   readonly #watch: ReplicaWatch
   /** Each replica's log end at its last comparison, to skip unchanged logs. */
   readonly #compared = new Map<ReplicaGhost, number>()
@@ -49,22 +49,22 @@ export class ProducerReplayCheck implements StateCheck {
       if (expected === undefined) {
         if (log.logStartOffset > 0 || replica.ghost.compactedTo > 0) continue
         report.violated(
-          'P4',
+          'producer-state-matches-log',
           `${replica.name} has state for producer ${entry.producerId}, which is not in its log`,
         )
         continue
       }
-      report.evaluated('P4')
+      report.evaluated('producer-state-matches-log')
       const own = wordsOf(entry.producerEpoch, entry.lastSequence, entry.lastOffset)
       const due = wordsOf(expected.epoch, expected.lastSequence, expected.lastOffset)
       if (own === due) continue
       const where = `${replica.name}: producer ${entry.producerId}`
-      report.violated('P4', `${where} has ${own}, but the log has ${due}`)
+      report.violated('producer-state-matches-log', `${where} has ${own}, but the log has ${due}`)
     }
     const missing = [...replayed.keys()].find((producerId) => !seen.has(producerId))
     if (missing === undefined) return
     report.violated(
-      'P4',
+      'producer-state-matches-log',
       `${replica.name} has no state for producer ${missing}, which is in its log`,
     )
   }

@@ -19,7 +19,11 @@ interface Session {
  * first batch may have any sequence number.
  */
 export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['P1', 'P2', 'P3'] as const
+  readonly invariants = [
+    'no-duplicates',
+    'sequence-gaps-rejected',
+    'old-producer-epoch-rejected',
+  ] as const
   readonly #watch: ReplicaWatch
   readonly #sessions = new Map<PartitionGhost, Map<number, Session>>()
 
@@ -58,22 +62,25 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     const { producerEpoch, firstSequence } = batch
     const where = `${ghost.key} at ${batch.base}: producer ${batch.producerId}, epoch ${producerEpoch}`
     if (producerEpoch !== session.epoch) {
-      report.evaluated('P3')
+      report.evaluated('old-producer-epoch-rejected')
       if (producerEpoch < session.epoch) {
-        report.violated('P3', `${where}, follows a batch of epoch ${session.epoch}`)
+        report.violated(
+          'old-producer-epoch-rejected',
+          `${where}, follows a batch of epoch ${session.epoch}`,
+        )
       } else if (firstSequence !== 0) {
-        report.violated('P2', `${where}, begins with sequence ${firstSequence}`)
+        report.violated('sequence-gaps-rejected', `${where}, begins with sequence ${firstSequence}`)
       }
       return
     }
-    report.evaluated('P1')
-    report.evaluated('P2')
+    report.evaluated('no-duplicates')
+    report.evaluated('sequence-gaps-rejected')
     const expected = (session.lastSequence + 1) % SEQUENCES
     if (firstSequence === expected) return
     // Sequence numbers wrap: up to half the range ahead is a gap, and the rest is a duplicate.
     const isAhead = (firstSequence - expected + SEQUENCES) % SEQUENCES < SEQUENCES / 2
     const message = `${where}, has sequence ${firstSequence}, expected ${expected}`
-    report.violated(isAhead ? 'P2' : 'P1', message)
+    report.violated(isAhead ? 'sequence-gaps-rejected' : 'no-duplicates', message)
   }
 
   #forgets(ghost: PartitionGhost): boolean {

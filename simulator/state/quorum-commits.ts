@@ -15,7 +15,15 @@ import type { StateCheck } from './state-check.ts'
  * - The entries of an epoch are first written by its leader.
  */
 export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['Q5', 'Q6', 'Q7', 'Q8', 'Q10', 'Q11', 'Q13'] as const
+  readonly invariants = [
+    'quorum-leader-completeness',
+    'metadata-agreement',
+    'majority-commit',
+    'metadata-watermark-monotonic',
+    'committed-metadata-kept',
+    'safe-metadata-truncation',
+    'deposed-controller-fenced',
+  ] as const
   readonly #metadata: MetadataWatch
   readonly #elections: QuorumElectionsCheck
   readonly #written = new Map<number, number>()
@@ -66,10 +74,10 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
       const isLeaderUp = this.#metadata.state.nodes.has(leader)
       if (!isLeaderUp || !this.#metadata.isWithinBudget) continue
       this.#written.set(epoch, quorum.nodeId)
-      this.#metadata.report.evaluated('Q13')
+      this.#metadata.report.evaluated('deposed-controller-fenced')
       if (quorum.nodeId === leader) continue
       const message = `node ${quorum.nodeId} wrote entries of epoch ${epoch}, which ${leader} leads`
-      this.#metadata.report.violated('Q13', message)
+      this.#metadata.report.violated('deposed-controller-fenced', message)
     }
   }
 
@@ -81,14 +89,17 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (from === batches.length || !this.#metadata.isWithinBudget) return
     const { report, committed } = this.#metadata
     const where = `the metadata log of node ${quorum.nodeId} was truncated to ${to}`
-    report.evaluated('Q10')
-    report.evaluated('Q11')
+    report.evaluated('committed-metadata-kept')
+    report.evaluated('safe-metadata-truncation')
     if (to < quorum.highWatermark) {
-      report.violated('Q10', `${where}, below its high watermark ${quorum.highWatermark}`)
+      report.violated(
+        'committed-metadata-kept',
+        `${where}, below its high watermark ${quorum.highWatermark}`,
+      )
     }
     const cut = batches[from]
     if (cut !== undefined && hasBatch(committed, cut)) {
-      report.violated('Q11', `${where}, but offset ${cut.base} is committed`)
+      report.violated('safe-metadata-truncation', `${where}, but offset ${cut.base} is committed`)
     }
   }
 
@@ -96,21 +107,21 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const { report, committed, committedEnd } = this.#metadata
     if (!this.#metadata.isWithinBudget) return
     const { highWatermark, nodeId, log } = quorum
-    report.evaluated('Q8')
+    report.evaluated('metadata-watermark-monotonic')
     if (highWatermark < before) {
       report.violated(
-        'Q8',
+        'metadata-watermark-monotonic',
         `node ${nodeId}: the high watermark went from ${before} to ${highWatermark}`,
       )
     }
     const last = highWatermark - 1
     if (last < 0 || last >= log.endOffset || !log.isRooted) return
-    report.evaluated('Q6')
+    report.evaluated('metadata-agreement')
     const own = batchAt(log.batches, last)
     if (highWatermark <= committedEnd && own === batchAt(committed, last)) return
     const held = own === null ? 'nothing' : `an entry of epoch ${own.epoch}`
     const what = `node ${nodeId} treats ${held} at offset ${last} as committed`
-    report.violated('Q6', `${what}, but other nodes committed a different log`)
+    report.violated('metadata-agreement', `${what}, but other nodes committed a different log`)
   }
 
   atBarrier(): void {
@@ -118,10 +129,10 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (last === undefined || !this.#metadata.isWithinBudget) return
     const voters = [...this.#metadata.nodes.values()].filter(({ isVoter }) => isVoter)
     const holders = voters.filter(({ log }) => hasBatch(log.batches, last)).length
-    this.#metadata.report.evaluated('Q11')
+    this.#metadata.report.evaluated('safe-metadata-truncation')
     if (holders * 2 > voters.length) return
     const message = `the committed entry ${last.base} is on ${holders} of ${voters.length} voters`
-    this.#metadata.report.violated('Q11', message)
+    this.#metadata.report.violated('safe-metadata-truncation', message)
   }
 
   get #isLossExcused(): boolean {
@@ -134,7 +145,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
 
   #onCommittedLost({ node, fields }: NodeEvent): void {
     const { report } = this.#metadata
-    report.evaluated('Q10')
+    report.evaluated('committed-metadata-kept')
     if (this.#isLossExcused) {
       this.#metadata.noteLost()
       return
@@ -142,7 +153,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const { to, highWatermark, epoch } = fields
     const where = `from ${String(to)} to ${String(highWatermark)}, and no fault has destroyed them`
     const what = `the leader of epoch ${String(epoch)} lacks entries that ${node} has committed`
-    report.violated('Q10', `${what}, ${where}`)
+    report.violated('committed-metadata-kept', `${what}, ${where}`)
   }
 
   #checkComplete(node: NodeView): void {
@@ -150,16 +161,19 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const last = committed.at(-1)
     const quorum = this.#metadata.nodes.get(node.nodeId)
     if (last === undefined || quorum === undefined) return
-    report.evaluated('Q5')
+    report.evaluated('quorum-leader-completeness')
     const { logEndOffset, epoch } = node.quorum
     const where = `node ${node.nodeId} is elected in epoch ${epoch}`
     if (logEndOffset < committedEnd) {
       report.violated(
-        'Q5',
+        'quorum-leader-completeness',
         `${where} with log end offset ${logEndOffset}, but the committed end offset is ${committedEnd}`,
       )
     } else if (quorum.log.endOffset >= last.end && !hasBatch(quorum.log.batches, last)) {
-      report.violated('Q5', `${where} without the committed entry at ${last.base}`)
+      report.violated(
+        'quorum-leader-completeness',
+        `${where} without the committed entry at ${last.base}`,
+      )
     }
   }
 
@@ -167,19 +181,25 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const { report, committedEnd } = this.#metadata
     const { highWatermark, epoch, log } = node.quorum
     const where = `node ${node.nodeId} commits up to ${highWatermark} in epoch ${epoch}`
-    report.evaluated('Q7')
+    report.evaluated('majority-commit')
     const entryEpoch = log.epochAt(highWatermark - 1)
     if (entryEpoch !== epoch) {
-      report.violated('Q7', `${where} by an entry of epoch ${entryEpoch}`)
+      report.violated('majority-commit', `${where} by an entry of epoch ${entryEpoch}`)
     }
     const voters = [...this.#metadata.nodes.values()].filter(({ isVoter }) => isVoter)
     const holders = voters.filter((voter) => this.#endOf(voter) >= highWatermark).length
     if (holders * 2 <= voters.length) {
-      report.violated('Q7', `${where}, which ${holders} of ${voters.length} voters have on disk`)
+      report.violated(
+        'majority-commit',
+        `${where}, which ${holders} of ${voters.length} voters have on disk`,
+      )
     }
     const newest = Math.max(...this.#elections.leaders.keys())
     if (epoch >= newest && highWatermark < committedEnd) {
-      report.violated('Q8', `${where}, but the committed end offset was already ${committedEnd}`)
+      report.violated(
+        'metadata-watermark-monotonic',
+        `${where}, but the committed end offset was already ${committedEnd}`,
+      )
     }
   }
 

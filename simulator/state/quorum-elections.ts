@@ -20,7 +20,11 @@ class Voter {
  * synced before the response is sent.
  */
 export class QuorumElectionsCheck implements StateCheck {
-  readonly invariants = ['Q1', 'Q2', 'Q3'] as const
+  readonly invariants = [
+    'one-quorum-leader',
+    'one-vote-per-epoch',
+    'quorum-epoch-monotonic',
+  ] as const
   /** Leader by epoch. */
   readonly leaders = new Map<number, number>()
   readonly #state: ClusterState
@@ -60,9 +64,9 @@ export class QuorumElectionsCheck implements StateCheck {
 
   #onElected(nodeId: number, epoch: number, granting: unknown): void {
     const known = this.leaders.get(epoch)
-    this.#report.evaluated('Q1')
+    this.#report.evaluated('one-quorum-leader')
     if (known !== undefined && known !== nodeId) {
-      this.#broken('Q1', `epoch ${epoch} has two leaders, ${known} and ${nodeId}`)
+      this.#broken('one-quorum-leader', `epoch ${epoch} has two leaders, ${known} and ${nodeId}`)
     }
     this.leaders.set(epoch, known ?? nodeId)
     if (!Array.isArray(granting)) return
@@ -79,7 +83,7 @@ export class QuorumElectionsCheck implements StateCheck {
     const { leaderEpoch, votedId } = fromStored(this.#state.durableValue(voterId, QUORUM_STATE_KEY))
     if (leaderEpoch > epoch || (leaderEpoch === epoch && votedId === candidate)) return
     this.#broken(
-      'Q2',
+      'one-vote-per-epoch',
       `the vote of node ${voterId} in epoch ${epoch} was counted before it was synced to disk`,
     )
   }
@@ -91,18 +95,24 @@ export class QuorumElectionsCheck implements StateCheck {
       votes.set(epoch, candidate)
       return
     }
-    this.#report.evaluated('Q2')
+    this.#report.evaluated('one-vote-per-epoch')
     if (known === candidate) return
-    this.#broken('Q2', `node ${voterId} voted for ${known} and for ${candidate} in epoch ${epoch}`)
+    this.#broken(
+      'one-vote-per-epoch',
+      `node ${voterId} voted for ${known} and for ${candidate} in epoch ${epoch}`,
+    )
   }
 
   /** Compares the node's current epoch and vote with its earlier ones. */
   #checkStored(node: NodeView, voter: Voter): void {
     const { nodeId } = node
     const { epoch, votedFor } = node.quorum
-    if (voter.epoch > 0) this.#report.evaluated('Q3')
+    if (voter.epoch > 0) this.#report.evaluated('quorum-epoch-monotonic')
     if (epoch < voter.epoch) {
-      this.#broken('Q3', `node ${nodeId} went from epoch ${voter.epoch} back to ${epoch}`)
+      this.#broken(
+        'quorum-epoch-monotonic',
+        `node ${nodeId} went from epoch ${voter.epoch} back to ${epoch}`,
+      )
     }
     voter.epoch = Math.max(epoch, voter.epoch)
     voter.votedFor = votedFor
@@ -111,10 +121,13 @@ export class QuorumElectionsCheck implements StateCheck {
       if (votedFor !== -1) voter.votes.set(epoch, votedFor)
       return
     }
-    this.#report.evaluated('Q2')
+    this.#report.evaluated('one-vote-per-epoch')
     if (vote === votedFor) return
     const now = votedFor === -1 ? 'then lost that vote' : `now has a vote for ${votedFor}`
-    this.#broken('Q2', `node ${nodeId} voted for ${vote} in epoch ${epoch} and ${now}`)
+    this.#broken(
+      'one-vote-per-epoch',
+      `node ${nodeId} voted for ${vote} in epoch ${epoch} and ${now}`,
+    )
   }
 
   #forgetUncounted(voter: Voter): void {
@@ -126,7 +139,10 @@ export class QuorumElectionsCheck implements StateCheck {
     }
   }
 
-  #broken(invariant: 'Q1' | 'Q2' | 'Q3', message: string): void {
+  #broken(
+    invariant: 'one-quorum-leader' | 'one-vote-per-epoch' | 'quorum-epoch-monotonic',
+    message: string,
+  ): void {
     if (this.#state.budget.holdsQuorum) this.#report.violated(invariant, message)
   }
 

@@ -6,7 +6,7 @@ const EXPIRATION_MIN_MS = 3_600_000
 
 /** An idle replica's indexes, epoch cache and producer state equal a rebuild from its files. */
 export class RebuiltStateCheck implements StateCheck {
-  readonly invariants = ['D9'] as const
+  readonly invariants = ['replicas-converge'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -22,14 +22,14 @@ export class RebuiltStateCheck implements StateCheck {
         const { log } = replica.partition
         // Expired producers are still in the files.
         if (log.config.producerIdExpirationMs < EXPIRATION_MIN_MS) continue
-        report.evaluated('D9')
+        report.evaluated('replicas-converge')
         const [live, rebuilt] = [liveStateOf(log).split('\n'), rebuiltStateOf(log).split('\n')]
         const at = live.findIndex((line, index) => line !== rebuilt[index])
         if (at === -1 && live.length === rebuilt.length) continue
         const index = at === -1 ? live.length : at
         const [own, due] = [live[index] ?? '(end of state)', rebuilt[index] ?? '(end of state)']
         report.violated(
-          'D9',
+          'replicas-converge',
           `${replica.name}: memory has "${own}", but rebuilding from the files produces "${due}"`,
         )
       }

@@ -7,10 +7,11 @@ import { LogGhost, type LogProblem } from './log-ghost.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
-const PROBLEMS = { order: 'R3', match: 'R1', checksum: 'D7' } as const satisfies Record<
-  LogProblem,
-  string
->
+const PROBLEMS = {
+  order: 'offsets-increase',
+  match: 'log-matching',
+  checksum: 'corruption-contained',
+} as const satisfies Record<LogProblem, string>
 
 interface Looked {
   /** The node returns a new array whenever its set of partitions changes. */
@@ -24,7 +25,7 @@ interface Looked {
  * chained checksum matches the other replicas.
  */
 export class ReplicaWatch implements StateCheck {
-  readonly invariants = ['R1', 'R3', 'D7'] as const
+  readonly invariants = ['log-matching', 'offsets-increase', 'corruption-contained'] as const
   readonly state: ClusterState
   readonly report: StateReport
   /** By topic ID and partition, including deleted topics. */
@@ -137,10 +138,10 @@ export class ReplicaWatch implements StateCheck {
         this.report.violated(PROBLEMS[problem], message)
       },
       onBatch: (_batch, isNew) => {
-        this.report.evaluated('R3')
+        this.report.evaluated('offsets-increase')
         if (isNew) return
-        this.report.evaluated('R1')
-        this.report.evaluated('D7')
+        this.report.evaluated('log-matching')
+        this.report.evaluated('corruption-contained')
       },
     })
     const hasLostPast = this.#lostPast.has(nodeId)

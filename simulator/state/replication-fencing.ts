@@ -8,7 +8,7 @@ import type { StateCheck } from './state-check.ts'
  * position for such a follower therefore never exceeds that follower's log end offset.
  */
 export class ReplicationFencingCheck implements StateCheck {
-  readonly invariants = ['R15'] as const
+  readonly invariants = ['stale-fetches-ignored'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -44,11 +44,11 @@ export class ReplicationFencingCheck implements StateCheck {
         replica.leaderEpoch === role.leaderEpoch &&
         (follower.brokerEpoch === -1 || follower.brokerEpoch === node.brokerEpoch)
       if (!isSame) continue
-      report.evaluated('R15')
+      report.evaluated('stale-fetches-ignored')
       const end = replica.log.logEndOffset
       if (end >= follower.logEndOffset) continue
       report.violated(
-        'R15',
+        'stale-fetches-ignored',
         `${leader.name} records follower ${follower.brokerId} at offset ${follower.logEndOffset} in epoch ` +
           `${role.leaderEpoch}, but the follower's log ends at ${end}`,
       )

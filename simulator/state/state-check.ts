@@ -1,7 +1,7 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { HistoryEntry } from '../history/history.ts'
-import type { InvariantId } from '../invariants.ts'
+import type { Invariant } from '../invariants.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
 /** The cluster as the state checks see it. */
@@ -21,9 +21,9 @@ export interface ClusterState {
 
 export interface StateReport {
   /** Records a violation, which ends the run. */
-  violated(invariant: InvariantId, message: string): void
+  violated(invariant: Invariant, message: string): void
   /** Counts an evaluation of the invariant that could have failed. */
-  evaluated(invariant: InvariantId): void
+  evaluated(invariant: Invariant): void
   /** Records that faults beyond the budget destroyed committed metadata. */
   metadataLost(): void
   readonly isMetadataLost: boolean
@@ -34,7 +34,7 @@ export interface StateReport {
  * logs are read only at barriers. Checks are stateful, so each run needs new instances.
  */
 export interface StateCheck {
-  readonly invariants: readonly InvariantId[]
+  readonly invariants: readonly Invariant[]
   /** A node ran one event (and is up). */
   afterNode?(node: NodeView): void
   onEvent?(event: NodeEvent): void

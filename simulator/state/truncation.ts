@@ -8,7 +8,7 @@ import type { StateCheck } from './state-check.ts'
  * batch is below the leader's log start offset (KIP-101, KIP-279, KIP-320).
  */
 export class TruncationCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['R14'] as const
+  readonly invariants = ['safe-truncation'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -21,10 +21,13 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
     const from = indexAt(batches, to)
     if (from === batches.length) return
     const { report, state } = this.#watch
-    report.evaluated('R14')
+    report.evaluated('safe-truncation')
     const { ghost, partition, name } = replica
     if (partition.isLeader) {
-      report.violated('R14', `${name} truncated its log to ${to} while it was the leader`)
+      report.violated(
+        'safe-truncation',
+        `${name} truncated its log to ${to} while it was the leader`,
+      )
     }
     const leader = this.#leaderOf(replica)
     const isCommittedSafe = state.budget.holdsDurability && !ghost.isUnclean
@@ -35,7 +38,7 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
       if (isCommittedSafe && hasBatch(ghost.committed, batch)) {
         const committed = ghost.trueHighWatermark
         report.violated(
-          'R14',
+          'safe-truncation',
           `${name} truncated its log to ${to}, but offset ${batch.base} is committed (high watermark ${committed})`,
         )
         return
@@ -43,7 +46,7 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
       if (leader !== null && hasBatch(leader.log.batches, batch)) {
         const who = leader.nodeId
         report.violated(
-          'R14',
+          'safe-truncation',
           `${name} truncated its log to ${to}, but its leader ${who} has the batch at ${batch.base}`,
         )
         return

@@ -51,7 +51,18 @@ describe('a run', () => {
     const { verdict, reason, fired, evaluated } = runPlan(plan)
     expect({ verdict, reason }).toEqual({ verdict: 'pass', reason: null })
     expect(fired.every(({ isIdle }) => !isIdle)).toBe(true)
-    const looked = ['R1', 'R3', 'R5', 'R10', 'D2', 'D5', 'Q1', 'Q6', 'L3', 'L8']
+    const looked = [
+      'log-matching',
+      'offsets-increase',
+      'one-leader-per-epoch',
+      'high-watermark-bounded',
+      'no-phantom-reads',
+      'reads-in-order',
+      'one-quorum-leader',
+      'metadata-agreement',
+      'requests-complete',
+      'cluster-goes-idle',
+    ]
     expect(looked.filter((invariant) => (evaluated[invariant] ?? 0) === 0)).toEqual([])
   })
 

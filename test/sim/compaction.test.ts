@@ -62,7 +62,7 @@ describe('a run with compaction', () => {
       const { verdict, reason, probes, evaluated } = runPlan(compactedPlan(seed, faults))
       expect({ seed, verdict, reason }).toEqual({ seed, verdict: 'pass', reason: null })
       expect(probes['log.segment-compacted'] ?? 0).toBeGreaterThan(10)
-      expect(evaluated['G5'] ?? 0).toBeGreaterThan(0)
+      expect(evaluated['group-state-matches-log'] ?? 0).toBeGreaterThan(0)
     }
   })
 })

@@ -19,7 +19,7 @@ describe('a copier of kafkajs', () => {
   it('is back at once after a crash, though nobody else awaits a promise, and copies each record once', async () => {
     const { reason, history, fired, evaluated } = await runAnyPlan(PLAN)
     expect(reason).toBeNull()
-    expect(evaluated['T8']).toBeGreaterThan(10)
+    expect(evaluated['exactly-once-processing']).toBeGreaterThan(10)
     const back = history.find(({ process }) => process === 'copier/2')!
     expect(back.atMs - fired[0]!.atMs).toBeLessThan(500)
   })

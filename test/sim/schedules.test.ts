@@ -43,7 +43,10 @@ describe('a schedule file', () => {
 it("takes a transaction that hangs for no bug when the plan has destroyed its coordinator's log", async () => {
   const file = new URL('schedules/transaction-without-its-log.json', import.meta.url)
   const { plan } = parseSchedule(readFileSync(file, 'utf8'))
-  expect(await runAnyPlan(plan)).toMatchObject({ verdict: 'unavailable', invariant: 'L6' })
+  expect(await runAnyPlan(plan)).toMatchObject({
+    verdict: 'unavailable',
+    invariant: 'transactions-end',
+  })
 })
 
 describe('schedules of bugs that campaigns found', () => {

@@ -175,8 +175,14 @@ export class GroupModel {
     for (const { value, held } of this.#commits) {
       const error = held.isAnswered ? errorOf(held.response) : null
       const isRefused = error !== null && REFUSALS.has(error)
-      assert(!isRefused || !written.has(value), `G3: refused commit ${value} is in the log`)
-      assert(error !== ErrorCode.NONE || written.has(value), `G4: acked commit ${value} is lost`)
+      assert(
+        !isRefused || !written.has(value),
+        `stale-commits-rejected: refused commit ${value} is in the log`,
+      )
+      assert(
+        error !== ErrorCode.NONE || written.has(value),
+        `committed-offset-current: acked commit ${value} is lost`,
+      )
     }
   }
 
@@ -188,14 +194,17 @@ export class GroupModel {
     }
     this.check()
     const group = present(this.world.shard.classicGroup(GROUP), 'the group')
-    assert(group.state === 'Stable', `G9: the group is ${group.state} in the end`)
+    assert(group.state === 'Stable', `group-stabilizes: the group is ${group.state} in the end`)
     assert(
       group.members.size === this.clients.length,
-      `G9: ${group.members.size} members in the end`,
+      `group-stabilizes: ${group.members.size} members in the end`,
     )
     for (const { generation, owned } of this.clients) {
-      assert(generation === group.generation, `G9: a client is at ${generation} in the end`)
-      assert(owned !== null, 'G9: a client has no assignment in the end')
+      assert(
+        generation === group.generation,
+        `group-stabilizes: a client is at ${generation} in the end`,
+      )
+      assert(owned !== null, 'group-stabilizes: a client has no assignment in the end')
     }
   }
 
@@ -259,7 +268,7 @@ export class GroupModel {
     for (const partition of client.owned) {
       const key = `${client.generation} ${partition}`
       const owner = this.#owners.get(key) ?? identity
-      assert(owner === identity, `G1: ${owner} and ${identity} both own ${partition}`)
+      assert(owner === identity, `single-owner: ${owner} and ${identity} both own ${partition}`)
       this.#owners.set(key, identity)
     }
   }
@@ -270,7 +279,7 @@ export class GroupModel {
     if (seen.leaderEpoch === leaderEpoch) {
       assert(
         generationId >= seen.generation,
-        `G2: generation ${generationId} after ${seen.generation}`,
+        `generations-increase: generation ${generationId} after ${seen.generation}`,
       )
     }
     this.#generationSeen = { leaderEpoch, generation: generationId }
@@ -279,20 +288,26 @@ export class GroupModel {
     const known = this.#generations.get(key)
     this.#generations.set(key, { protocol: protocolName, leader: identity })
     if (known === undefined) return
-    assert(known.protocol === protocolName, `G2: two protocols in generation ${generationId}`)
+    assert(
+      known.protocol === protocolName,
+      `generations-increase: two protocols in generation ${generationId}`,
+    )
     const leaderNow = this.#identities.get(known.leader) ?? known.leader
-    assert(leaderNow === identity, `G2: ${leaderNow} and ${identity} lead ${generationId}`)
+    assert(
+      leaderNow === identity,
+      `generations-increase: ${leaderNow} and ${identity} lead ${generationId}`,
+    )
   }
 
   #checkCommits(): void {
     for (const { value, held, isStale } of this.#commits) {
       if (!held.isAnswered || errorOf(held.response) !== ErrorCode.NONE) continue
-      assert(!isStale, `G3: commit ${value} of another generation was taken`)
+      assert(!isStale, `stale-commits-rejected: commit ${value} of another generation was taken`)
       this.#ackedValue = Math.max(this.#ackedValue, value)
     }
     for (const held of this.#staleSyncs) {
       const isTaken = held.isAnswered && held.response.errorCode === ErrorCode.NONE
-      assert(!isTaken, 'G1: a SyncGroup of another generation was answered')
+      assert(!isTaken, 'single-owner: a SyncGroup of another generation was answered')
     }
   }
 
@@ -305,8 +320,14 @@ export class GroupModel {
       const [group] = held.response.groups
       if (group?.errorCode !== ErrorCode.NONE) continue
       const value = present(group.topics[0]?.partitions[0], 'a partition').committedOffset
-      assert(value >= atLeast, `G4: fetched ${value} after ${atLeast} was acked`)
-      assert(value >= this.#fetchedValue, `G4: fetched ${value} after ${this.#fetchedValue}`)
+      assert(
+        value >= atLeast,
+        `committed-offset-current: fetched ${value} after ${atLeast} was acked`,
+      )
+      assert(
+        value >= this.#fetchedValue,
+        `committed-offset-current: fetched ${value} after ${this.#fetchedValue}`,
+      )
       this.#fetchedValue = Number(value)
     }
   }
@@ -316,18 +337,27 @@ export class GroupModel {
     if (shard === null) return
     const live = shard.persisted()
     const replayed = this.world.replayed()
-    assert(sameText(live, replayed), 'G5: live state differs from a replay of the log')
-    assert(dumpOfGroups(shard) === this.world.replayedDump(), 'G5: the dump differs from a replay')
+    assert(
+      sameText(live, replayed),
+      'group-state-matches-log: live state differs from a replay of the log',
+    )
+    assert(
+      dumpOfGroups(shard) === this.world.replayedDump(),
+      'group-state-matches-log: the dump differs from a replay',
+    )
     const group = shard.classicGroup(GROUP)
     const bytes = live.groups.get(GROUP)
     if (group?.state !== 'Stable') return
     const value = decodeCoordinatorValue(groupMetadataValue, present(bytes, 'a value'))
-    assert(sameText(group.toValue({}), value), 'G5: a stable group differs from its record')
+    assert(
+      sameText(group.toValue({}), value),
+      'group-state-matches-log: a stable group differs from its record',
+    )
     const owned = [...group.members.values()]
       .flatMap(({ assignment }) => [...assignment])
       .sort((a, b) => a - b)
     const all = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition)
-    assert(sameText(owned, all), `G1: a stable group owns ${owned.join()}`)
+    assert(sameText(owned, all), `single-owner: a stable group owns ${owned.join()}`)
   }
 }
 

@@ -95,7 +95,7 @@ export class RaftChecker implements RaftProbe {
       const next = this.#committedNext.get(nodeId) ?? 0
       check(
         batch.baseOffset === next,
-        `Q6: ${nodeId} got ${batch.baseOffset} where ${next} was due`,
+        `metadata-agreement: ${nodeId} got ${batch.baseOffset} where ${next} was due`,
       )
       this.#committedNext.set(nodeId, batch.lastOffset + 1)
       this.#onCommittedBatch(nodeId, batch)
@@ -105,13 +105,16 @@ export class RaftChecker implements RaftProbe {
   /** Checks `snapshot-matches-log`. Here a snapshot holds every record below its end offset. */
   onSnapshot(nodeId: number, { endOffset, records }: CommittedSnapshot): void {
     const next = this.#committedNext.get(nodeId) ?? 0
-    check(endOffset > next, `Q6: ${nodeId} went from ${next} back to a snapshot at ${endOffset}`)
+    check(
+      endOffset > next,
+      `metadata-agreement: ${nodeId} went from ${next} back to a snapshot at ${endOffset}`,
+    )
     this.#committedNext.set(nodeId, endOffset)
     const below = this.#committed.slice(0, endOffset).filter((entry) => entry !== undefined)
     const expected = below.flatMap(({ content }) => (JSON.parse(content) as unknown[])[3])
     check(
       JSON.stringify(records) === JSON.stringify(expected),
-      `Q9: the snapshot of ${nodeId} at ${endOffset} is not what the log says`,
+      `snapshot-matches-log: the snapshot of ${nodeId} at ${endOffset} is not what the log says`,
     )
     this.counts.snapshots += 1
   }
@@ -124,7 +127,10 @@ export class RaftChecker implements RaftProbe {
       const place = `${baseOffset} of epoch ${epoch}`
       const known = this.#chains.get(place)
       if (known !== undefined) this.counts.comparisons += 1
-      check(known === undefined || known === chain, `R1: the log of ${nodeId} differs at ${place}`)
+      check(
+        known === undefined || known === chain,
+        `log-matching: the log of ${nodeId} differs at ${place}`,
+      )
       this.#chains.set(place, chain)
     }
     if (isComplete) this.#checkComplete(nodeId, entries, log.logStartOffset)
@@ -135,14 +141,20 @@ export class RaftChecker implements RaftProbe {
     for (const { baseOffset, epoch } of this.#committed.filter((entry) => entry !== undefined)) {
       if (baseOffset < startOffset) continue
       const own = epochs.get(baseOffset)
-      check(own === epoch, `Q5: ${nodeId} has epoch ${own} at ${baseOffset}, committed is ${epoch}`)
+      check(
+        own === epoch,
+        `quorum-leader-completeness: ${nodeId} has epoch ${own} at ${baseOffset}, committed is ${epoch}`,
+      )
     }
   }
 
   #onElected(epoch: number, nodeId: number): void {
     this.counts.elections += 1
     const other = this.elected.get(epoch)
-    check(other === undefined || other === nodeId, `Q1: ${other} and ${nodeId} lead epoch ${epoch}`)
+    check(
+      other === undefined || other === nodeId,
+      `one-quorum-leader: ${other} and ${nodeId} lead epoch ${epoch}`,
+    )
     this.elected.set(epoch, nodeId)
   }
 
@@ -150,20 +162,26 @@ export class RaftChecker implements RaftProbe {
     this.counts.votes += 1
     const key = `${voter} in ${epoch}`
     const earlier = this.#votes.get(key) ?? candidate
-    check(earlier === candidate, `Q2: ${key} voted for ${earlier} and ${candidate}`)
+    check(earlier === candidate, `one-vote-per-epoch: ${key} voted for ${earlier} and ${candidate}`)
     this.#votes.set(key, candidate)
   }
 
   /** Checks `quorum-epoch-monotonic`: a node's epoch never decreases, even across a crash. */
   #onEpoch(nodeId: number, epoch: number): void {
     const last = this.#epochs.get(nodeId) ?? 0
-    check(epoch >= last, `Q3: ${nodeId} went from epoch ${last} back to ${epoch}`)
+    check(
+      epoch >= last,
+      `quorum-epoch-monotonic: ${nodeId} went from epoch ${last} back to ${epoch}`,
+    )
     this.#epochs.set(nodeId, epoch)
   }
 
   #onCommitted(nodeId: number, highWatermark: number): void {
     const last = this.#highWatermarks.get(nodeId) ?? 0
-    check(highWatermark > last, `Q8: high watermark of ${nodeId} from ${last} to ${highWatermark}`)
+    check(
+      highWatermark > last,
+      `metadata-watermark-monotonic: high watermark of ${nodeId} from ${last} to ${highWatermark}`,
+    )
     this.#highWatermarks.set(nodeId, highWatermark)
   }
 
@@ -173,11 +191,17 @@ export class RaftChecker implements RaftProbe {
     const content = JSON.stringify([baseOffset, lastOffset, epoch, batch.records])
     const known = this.#committed[baseOffset]
     if (known === undefined) {
-      check(baseOffset === this.#committed.length, `Q6: a hole before committed ${baseOffset}`)
+      check(
+        baseOffset === this.#committed.length,
+        `metadata-agreement: a hole before committed ${baseOffset}`,
+      )
       this.#committed[baseOffset] = { baseOffset, epoch, content }
       if (lastOffset > baseOffset) this.#committed.length = lastOffset + 1
     } else {
-      check(known.content === content, `Q6: ${nodeId} applied ${content}, not ${known.content}`)
+      check(
+        known.content === content,
+        `metadata-agreement: ${nodeId} applied ${content}, not ${known.content}`,
+      )
     }
   }
 }

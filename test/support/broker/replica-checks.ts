@@ -6,9 +6,18 @@ import { batchSizeBytes, readBatchHeader, readRecords } from '../../../src/wire/
 import type { Partition } from '../../../broker/replica/partition.ts'
 import type { ReplicaBroker, ReplicaCluster, Send } from './replica-cluster.ts'
 
-/** How often each invariant was exercised, by its code in docs/reference/invariants.md. */
+/** How often each invariant was exercised, by its name in docs/reference/invariants.md. */
 export type Evaluations = Record<
-  'R1' | 'R2' | 'R5' | 'R7' | 'R8' | 'R10' | 'R14' | 'D1' | 'D8' | 'D9',
+  | 'log-matching'
+  | 'replicas-agree'
+  | 'one-leader-per-epoch'
+  | 'leader-completeness'
+  | 'isr-completeness'
+  | 'high-watermark-bounded'
+  | 'safe-truncation'
+  | 'acknowledged-writes-survive'
+  | 'acks-all-waits'
+  | 'replicas-converge',
   number
 >
 
@@ -19,16 +28,16 @@ export type Evaluations = Record<
 export class ReplicaChecks {
   readonly violations: string[] = []
   readonly evaluations: Evaluations = {
-    R1: 0,
-    R2: 0,
-    R5: 0,
-    R7: 0,
-    R8: 0,
-    R10: 0,
-    R14: 0,
-    D1: 0,
-    D8: 0,
-    D9: 0,
+    'log-matching': 0,
+    'replicas-agree': 0,
+    'one-leader-per-epoch': 0,
+    'leader-completeness': 0,
+    'isr-completeness': 0,
+    'high-watermark-bounded': 0,
+    'safe-truncation': 0,
+    'acknowledged-writes-survive': 0,
+    'acks-all-waits': 0,
+    'replicas-converge': 0,
   }
   readonly #cluster: ReplicaCluster
   readonly #trueHighWatermark = new Map<string, Offset>()
@@ -71,13 +80,16 @@ export class ReplicaChecks {
   /** Checks `acks-all-waits` when a producer receives a successful response. */
   onAck(send: Send, partition: Partition): void {
     if (send.acks !== -1 || send.result?.error !== ErrorCode.NONE) return
-    this.evaluations.D8 += 1
+    this.evaluations['acks-all-waits'] += 1
     const inSync = partition.leaderRole?.inSync.maximal.size ?? 0
     if (partition.log.highWatermark <= send.result.baseOffset) {
-      this.#broken('D8', `${partition.key}: ${send.value} acked above the high watermark`)
+      this.#broken(
+        'acks-all-waits',
+        `${partition.key}: ${send.value} acked above the high watermark`,
+      )
     }
     if (inSync < partition.effectiveMinInsyncReplicas) {
-      this.#broken('D8', `${partition.key}: ${send.value} acked with ${inSync} in sync`)
+      this.#broken('acks-all-waits', `${partition.key}: ${send.value} acked with ${inSync} in sync`)
     }
   }
 
@@ -89,14 +101,17 @@ export class ReplicaChecks {
         this.#cluster.partition(id, state.topic, state.partition),
       )
       const [first, ...others] = parts.map((partition) => logBytes(partition))
-      this.evaluations.D9 += 1
+      this.evaluations['replicas-converge'] += 1
       if (others.some((bytes) => first === undefined || !bytes.equals(first))) {
-        this.#broken('D9', `${state.topic}-${state.partition}: replicas differ in the end`)
+        this.#broken(
+          'replicas-converge',
+          `${state.topic}-${state.partition}: replicas differ in the end`,
+        )
       }
       const epochs = parts.map((partition) => epochsOf(partition))
       if (new Set(epochs).size > 1) {
         this.#broken(
-          'D9',
+          'replicas-converge',
           `${state.topic}-${state.partition}: epochs differ: ${epochs.join(' | ')}`,
         )
       }
@@ -105,45 +120,59 @@ export class ReplicaChecks {
         const { result } = send
         if (send.acks !== -1 || result?.error !== ErrorCode.NONE) continue
         if (result.topic !== state.topic || result.partition !== state.partition) continue
-        this.evaluations.D1 += 1
+        this.evaluations['acknowledged-writes-survive'] += 1
         if (values.get(result.baseOffset) !== send.value) {
-          this.#broken('D1', `${send.value} was acked at ${result.baseOffset} and is not there`)
+          this.#broken(
+            'acknowledged-writes-survive',
+            `${send.value} was acked at ${result.baseOffset} and is not there`,
+          )
         }
       }
     }
   }
 
   #onLeader(node: string, key: string, epoch: number, logEndOffset: Offset): void {
-    this.evaluations.R5 += 1
+    this.evaluations['one-leader-per-epoch'] += 1
     const known = this.#leaders.get(`${key}:${epoch}`) ?? node
-    if (known !== node) this.#broken('R5', `${key} epoch ${epoch} is led by ${known} and ${node}`)
+    if (known !== node)
+      this.#broken('one-leader-per-epoch', `${key} epoch ${epoch} is led by ${known} and ${node}`)
     this.#leaders.set(`${key}:${epoch}`, node)
     const committed = this.trueHighWatermark(key)
-    if (committed > 0) this.evaluations.R7 += 1
+    if (committed > 0) this.evaluations['leader-completeness'] += 1
     if (logEndOffset < committed) {
-      this.#broken('R7', `${node} leads ${key} from ${logEndOffset} below ${committed}`)
+      this.#broken(
+        'leader-completeness',
+        `${node} leads ${key} from ${logEndOffset} below ${committed}`,
+      )
     }
   }
 
   #onHighWatermark(node: string, key: string, epoch: number, highWatermark: Offset): void {
     this.#trueHighWatermark.set(key, Math.max(this.trueHighWatermark(key), highWatermark))
     const before = this.#leaderHighWatermark.get(`${key}:${epoch}`) ?? -1
-    if (highWatermark <= before) this.#broken('R11', `${key}: ${before} went to ${highWatermark}`)
+    if (highWatermark <= before)
+      this.#broken('high-watermark-monotonic', `${key}: ${before} went to ${highWatermark}`)
     this.#leaderHighWatermark.set(`${key}:${epoch}`, highWatermark)
-    this.evaluations.R10 += 1
+    this.evaluations['high-watermark-bounded'] += 1
     const leader = this.#upBrokers().find((broker) => broker.node.name === node)
     const led = leader?.manager.partitions().find((partition) => partition.key === key)
     const role = led?.leaderRole
     if (led === undefined || role === null || role === undefined) return
     if (role.inSync.committed.size < led.effectiveMinInsyncReplicas) {
-      this.#broken('R10', `${key}: committed ${highWatermark} with too few in sync`)
+      this.#broken(
+        'high-watermark-bounded',
+        `${key}: committed ${highWatermark} with too few in sync`,
+      )
     }
     for (const id of role.inSync.maximal) {
       const broker = this.#cluster.brokers.get(id)
       const member =
         broker?.node.isUp === true ? broker.manager.partition(led.topic, led.partition) : null
       if (member !== null && member.log.logEndOffset < highWatermark) {
-        this.#broken('R10', `${key}: ${highWatermark} is committed, ${id} ends before`)
+        this.#broken(
+          'high-watermark-bounded',
+          `${key}: ${highWatermark} is committed, ${id} ends before`,
+        )
       }
     }
   }
@@ -154,9 +183,12 @@ export class ReplicaChecks {
       .states()
       .find(({ topic, partition }) => `${topic}-${partition}` === key)
     if (state?.isr.some((id) => `broker-${id}` === node) !== true) return
-    this.evaluations.R14 += 1
+    this.evaluations['safe-truncation'] += 1
     if (to < this.trueHighWatermark(key)) {
-      this.#broken('R14', `${node} cut ${key} at ${to}, below ${this.trueHighWatermark(key)}`)
+      this.#broken(
+        'safe-truncation',
+        `${node} cut ${key} at ${to}, below ${this.trueHighWatermark(key)}`,
+      )
     }
   }
 
@@ -165,7 +197,10 @@ export class ReplicaChecks {
       log.logStartOffset <= log.highWatermark && log.highWatermark <= log.logEndOffset
     if (!isWithin) {
       const seen = `${log.logStartOffset}, ${log.highWatermark}, ${log.logEndOffset}`
-      this.#broken('R10', `${key} on ${broker.id}: start, high watermark, end are ${seen}`)
+      this.#broken(
+        'high-watermark-bounded',
+        `${key} on ${broker.id}: start, high watermark, end are ${seen}`,
+      )
     }
   }
 
@@ -179,16 +214,22 @@ export class ReplicaChecks {
       const header = readBatchHeader(bytes, position)
       const size = batchSizeBytes(bytes, position)
       if (header.baseOffset !== offset || header.partitionLeaderEpoch < epoch) {
-        this.#broken('R3', `${partition.key} on ${broker.id}: order is broken at ${offset}`)
+        this.#broken(
+          'offsets-increase',
+          `${partition.key} on ${broker.id}: order is broken at ${offset}`,
+        )
       }
       const link = Buffer.alloc(4)
       link.writeUInt32BE(chain)
       chain = crc32c(Buffer.concat([link, bytes.subarray(position, position + size)]))
       const name = `${partition.key}:${offset}:${header.partitionLeaderEpoch}`
       const known = this.#chains.get(name)
-      if (known !== undefined) this.evaluations.R1 += 1
+      if (known !== undefined) this.evaluations['log-matching'] += 1
       if (known !== undefined && known !== chain) {
-        this.#broken('R1', `${partition.key} on ${broker.id}: another history below ${offset}`)
+        this.#broken(
+          'log-matching',
+          `${partition.key} on ${broker.id}: another history below ${offset}`,
+        )
       }
       this.#chains.set(name, chain)
       offset = header.lastOffset + 1
@@ -196,7 +237,7 @@ export class ReplicaChecks {
       position += size
     }
     if (offset !== partition.log.logEndOffset) {
-      this.#broken('R3', `${partition.key} on ${broker.id}: ends at ${offset}`)
+      this.#broken('offsets-increase', `${partition.key} on ${broker.id}: ends at ${offset}`)
     }
   }
 
@@ -212,9 +253,9 @@ export class ReplicaChecks {
       for (const [index, a] of parts.entries()) {
         for (const b of parts.slice(index + 1)) {
           const end = Math.min(a.log.highWatermark, b.log.highWatermark)
-          if (end > 0) this.evaluations.R2 += 1
+          if (end > 0) this.evaluations['replicas-agree'] += 1
           if (!logBytes(a, end).equals(logBytes(b, end))) {
-            this.#broken('R2', `${a.key}: committed records below ${end} differ`)
+            this.#broken('replicas-agree', `${a.key}: committed records below ${end} differ`)
           }
         }
       }
@@ -228,11 +269,11 @@ export class ReplicaChecks {
       for (const id of state.isr) {
         const partition = this.#hosted(id, state.topic, state.partition)
         if (partition === null) continue
-        this.evaluations.R8 += 1
+        this.evaluations['isr-completeness'] += 1
         if (partition.log.logEndOffset < this.trueHighWatermark(key)) {
           const seen = `${partition.log.logEndOffset} < ${this.trueHighWatermark(key)}`
           this.#broken(
-            'R8',
+            'isr-completeness',
             `${key}: member ${id} of the ISR [${state.isr.join()}] ends at ${seen}`,
           )
         }

@@ -10,7 +10,7 @@ import type {
   PollOperation,
   SendOperation,
 } from '../../../simulator/history/operation.ts'
-import type { InvariantId } from '../../../simulator/invariants.ts'
+import type { Invariant } from '../../../simulator/invariants.ts'
 import type { Fault } from '../../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../../simulator/plan/plan.ts'
 import type {
@@ -262,7 +262,7 @@ export function evidenceOf(
 }
 
 export function outcome(
-  invariant: InvariantId,
+  invariant: Invariant,
   script: HistoryScript,
   circumstances: Circumstances = {},
 ): CheckOutcome {

@@ -29,7 +29,12 @@ export function outcome(seed: number, changes: Partial<SeedOutcome> = {}): SeedO
 export async function runSeed({ seed }: Pick<SeedRequest, 'seed'>): Promise<SeedOutcome> {
   if (seed === 901) {
     const reason = `b2 lost offset ${seed} of t-0. More follows`
-    return outcome(seed, { verdict: 'fail', invariant: 'D1', reason, atMs: 1234 })
+    return outcome(seed, {
+      verdict: 'fail',
+      invariant: 'acknowledged-writes-survive',
+      reason,
+      atMs: 1234,
+    })
   }
   if (seed === 902) process.exit(9)
   if (seed === 903) for (;;) Math.imul(1, 2)

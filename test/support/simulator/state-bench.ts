@@ -18,7 +18,7 @@ import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import { History } from '../../../simulator/history/history.ts'
-import type { InvariantId } from '../../../simulator/invariants.ts'
+import type { Invariant } from '../../../simulator/invariants.ts'
 import { createStateChecks } from '../../../simulator/state/create-state-checks.ts'
 import type { ClusterState, StateCheck, StateReport } from '../../../simulator/state/state-check.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
@@ -153,7 +153,7 @@ export class StateBench implements StateReport {
   readonly nodes = new Map<number, BenchNode>()
   readonly budget = { holdsDurability: true, isUnclean: false, holdsQuorum: true }
   readonly messages: string[] = []
-  readonly counts = new Map<InvariantId, number>()
+  readonly counts = new Map<Invariant, number>()
   isMetadataLost = false
   readonly history = new History(() => this.world.scheduler.nowMs)
   readonly checks: readonly StateCheck[]
@@ -215,15 +215,15 @@ export class StateBench implements StateReport {
     for (const check of this.checks) check.atEnd?.()
   }
 
-  violated(invariant: InvariantId, message: string): void {
+  violated(invariant: Invariant, message: string): void {
     this.messages.push(`${invariant}: ${message}`)
   }
 
-  evaluated(invariant: InvariantId): void {
+  evaluated(invariant: Invariant): void {
     this.counts.set(invariant, this.count(invariant) + 1)
   }
 
-  count(invariant: InvariantId): number {
+  count(invariant: Invariant): number {
     return this.counts.get(invariant) ?? 0
   }
 

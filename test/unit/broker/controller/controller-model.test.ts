@@ -234,7 +234,10 @@ class Model {
     })
     const after = this.world.image.brokers.get(id)
     const isReplaced = after?.epoch !== before?.epoch
-    assert(!(wasAlive && isReplaced), 'an unfenced incarnation is only amended by itself (Q14)')
+    assert(
+      !(wasAlive && isReplaced),
+      'an unfenced incarnation is only amended by itself (one-broker-epoch)',
+    )
   }
 
   #heartbeat(step: Extract<Operation, { kind: 'heartbeat' }>): void {

@@ -214,7 +214,7 @@ describe('Partition and its ISR', () => {
     expect(bench.highWatermark).toBe(1)
   })
 
-  it('waits for a proposed member even when that one is fenced or lags meanwhile (R9)', () => {
+  it('waits for a proposed member even when that one is fenced or lags meanwhile (leader-waits-for-isr)', () => {
     const bench = new PartitionBench({ lagMs: 100 })
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)

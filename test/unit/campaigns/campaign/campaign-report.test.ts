@@ -63,7 +63,7 @@ describe('reportOf', () => {
   })
 
   it('gives each failing seed the command that runs it again', () => {
-    const failure = outcome(7, { verdict: 'fail', invariant: 'R1', reason: 'b1 differs' })
+    const failure = outcome(7, { verdict: 'fail', invariant: 'log-matching', reason: 'b1 differs' })
     const report = reportOf(
       { profile: 'quorum', size: 'full' },
       result([outcome(6), failure]),
@@ -83,7 +83,7 @@ describe('reportOf', () => {
   it('is not good when an invariant was never evaluated, once there are seeds enough', () => {
     const seeds = (count: number, evaluated: Readonly<Record<string, number>>) =>
       result(Array.from({ length: count }, (_, seed) => outcome(seed, { evaluated })))
-    const { R14: _, ...others } = ALL_EVALUATED
+    const { 'safe-truncation': _, ...others } = ALL_EVALUATED
     const good = reportOf(
       { profile: 'data', size: 'full' },
       seeds(SEEDS_FOR_COVERAGE, ALL_EVALUATED),
@@ -95,7 +95,10 @@ describe('reportOf', () => {
       seeds(SEEDS_FOR_COVERAGE, others),
       PROBES,
     )
-    expect(bad).toMatchObject({ isGood: false, coverage: { invariantsNeverEvaluated: ['R14'] } })
+    expect(bad).toMatchObject({
+      isGood: false,
+      coverage: { invariantsNeverEvaluated: ['safe-truncation'] },
+    })
     expect(reportLines(bad).join('\n')).toContain(
       'never evaluated (this fails the campaign): safe-truncation',
     )

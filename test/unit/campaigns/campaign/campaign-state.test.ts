@@ -17,9 +17,9 @@ describe('CampaignState', () => {
   it('goes on with the outcomes that were written', () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
-    state.add(outcome(2, { verdict: 'fail', invariant: 'R1' }))
+    state.add(outcome(2, { verdict: 'fail', invariant: 'log-matching' }))
     const { done } = CampaignState.resume(folder, HEADER)
-    expect(done).toEqual([outcome(1), outcome(2, { verdict: 'fail', invariant: 'R1' })])
+    expect(done).toEqual([outcome(1), outcome(2, { verdict: 'fail', invariant: 'log-matching' })])
   })
 
   it('leaves out a line that was cut, and writes the next one behind whole ones', () => {

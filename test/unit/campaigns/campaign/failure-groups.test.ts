@@ -3,7 +3,7 @@ import { groupFailures, roleIn, sentenceOf } from '../../../../campaigns/campaig
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const lost = (seed: number, reason: string) =>
-  outcome(seed, { verdict: 'fail', invariant: 'D1', reason })
+  outcome(seed, { verdict: 'fail', invariant: 'acknowledged-writes-survive', reason })
 
 describe('groupFailures', () => {
   it('puts together what differs in numbers only, largest first', () => {
@@ -17,7 +17,7 @@ describe('groupFailures', () => {
     expect(groups).toEqual([
       {
         verdict: 'fail',
-        invariant: 'D1',
+        invariant: 'acknowledged-writes-survive',
         role: 'broker',
         sentence: 'bN lost offset N of t-N',
         count: 2,

@@ -7,7 +7,7 @@ import type { Mutant } from '../../../../campaigns/mutants/mutant.ts'
 import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
-const mutant = { ...MUTANTS[0]!, name: 'm', invariants: ['R14'] as const, maxSeeds: 50 }
+const mutant = { ...MUTANTS[0]!, name: 'm', invariants: ['safe-truncation'] as const, maxSeeds: 50 }
 
 interface HuntChanges {
   readonly keepGoing?: boolean
@@ -43,12 +43,12 @@ const failing = (invariant: string) => (seed: number) =>
 
 describe('huntMutants', () => {
   it('ends with the seed that fails and says whether it was the expected invariant', async () => {
-    const killed = await hunt(failing('R14'))
+    const killed = await hunt(failing('safe-truncation'))
     expect(killed).toMatchObject({ ending: 'killed', seeds: 4, seed: 4, isAsExpected: true })
     expect(huntLine(killed)).toMatch(
       /^m +killed by safe-truncation after 4 seeds \(seed 4, \d+\.\d s\): b1 cut/,
     )
-    const odd = await hunt(failing('D1'))
+    const odd = await hunt(failing('acknowledged-writes-survive'))
     expect(odd).toMatchObject({ ending: 'killed', isAsExpected: false })
     expect(huntLine(odd)).toMatch(
       /killed by acknowledged-writes-survive .*expected safe-truncation/,
@@ -66,29 +66,46 @@ describe('huntMutants', () => {
     const stuckAtTwo = (seed: number): SeedOutcome =>
       outcome(seed, seed === 2 ? { verdict: 'stuck' } : {})
     const killed = await hunt(
-      (seed) => (seed === 2 ? stuckAtTwo(seed) : failing('R14')(seed)),
+      (seed) => (seed === 2 ? stuckAtTwo(seed) : failing('safe-truncation')(seed)),
       stuckAtTwo,
     )
     expect(killed).toMatchObject({ ending: 'killed', seed: 4, isAsExpected: true })
-    const survived = await hunt(failing('R14'), failing('D1'))
+    const survived = await hunt(failing('safe-truncation'), failing('acknowledged-writes-survive'))
     expect(survived).toMatchObject({ ending: 'survived', seeds: 10 })
   })
 
   it('goes on, when it is to, until every check that the mutant names has found it', async () => {
-    const breaks: Readonly<Record<number, readonly string[]>> = { 3: ['D1'], 5: ['D1', 'R7'] }
+    const breaks: Readonly<Record<number, readonly string[]>> = {
+      3: ['acknowledged-writes-survive'],
+      5: ['acknowledged-writes-survive', 'leader-completeness'],
+    }
     const bad = (seed: number): SeedOutcome => {
       const broken = breaks[seed]
       return broken === undefined
         ? outcome(seed)
         : outcome(seed, { verdict: 'fail', invariant: broken[0]!, broken })
     }
-    const named = { keepGoing: true, invariants: ['D1', 'R7', 'CRASH'] as const }
+    const named = {
+      keepGoing: true,
+      invariants: ['acknowledged-writes-survive', 'leader-completeness', 'CRASH'] as const,
+    }
     const killed = await hunt(bad, undefined, named)
-    expect(killed).toMatchObject({ ending: 'killed', seeds: 3, foundBy: { D1: 3, R7: 5 } })
+    expect(killed).toMatchObject({
+      ending: 'killed',
+      seeds: 3,
+      foundBy: { 'acknowledged-writes-survive': 3, 'leader-completeness': 5 },
+    })
     expect(huntLine(killed)).toContain('also detected by leader-completeness')
-    const never = await hunt(bad, undefined, { ...named, invariants: ['D1', 'Q4'] })
-    expect(never).toMatchObject({ ending: 'killed', seeds: 3, foundBy: { D1: 3, R7: 5 } })
-    expect((await hunt(bad)).foundBy).toEqual({ D1: 3 })
+    const never = await hunt(bad, undefined, {
+      ...named,
+      invariants: ['acknowledged-writes-survive', 'metadata-log-matching'],
+    })
+    expect(never).toMatchObject({
+      ending: 'killed',
+      seeds: 3,
+      foundBy: { 'acknowledged-writes-survive': 3, 'leader-completeness': 5 },
+    })
+    expect((await hunt(bad)).foundBy).toEqual({ 'acknowledged-writes-survive': 3 })
   })
 
   it('takes a harness that fails again and again for broken, not for a kill', async () => {
@@ -101,7 +118,7 @@ describe('huntMutants', () => {
   })
 
   it('counts the killed and gives their median', async () => {
-    const killed = await hunt(failing('R14'))
+    const killed = await hunt(failing('safe-truncation'))
     const sooner = { ...killed, seeds: 2 }
     expect(huntSummary([killed, sooner], 2)).toEqual([
       'median: 2 seeds per kill',

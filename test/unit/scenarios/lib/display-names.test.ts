@@ -8,7 +8,7 @@ it('shows a description instead of the name of each expected probe', () => {
 })
 
 it('labels failed invariants and expectations', () => {
-  expect(failureLabel('D1')).toBe('acknowledged-writes-survive (D1)')
+  expect(failureLabel('acknowledged-writes-survive')).toBe('acknowledged-writes-survive (D1)')
   expect(failureLabel('CRASH')).toBe('CRASH')
   expect(failureLabel('acks=all is refused')).toBe('"acks=all writes are rejected"')
   expect(failureLabel('no send fails')).toBe('"no send fails"')

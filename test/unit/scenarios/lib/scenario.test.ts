@@ -32,7 +32,7 @@ const example = scenario('example', {
   workload: [producers(2)],
   faults: [fault],
   expect: [sometimes('isr.shrunk')],
-  invariants: ['D1'],
+  invariants: ['acknowledged-writes-survive'],
 })
 
 function send(

@@ -51,43 +51,51 @@ function planWith(changes: Partial<ConnectGroupPlan> = {}): Plan {
 const plan = planWith()
 const script = (): GroupScript => new GroupScript()
 
-describe('an exactly-once source (C3)', () => {
+describe('an exactly-once source (exactly-once-source)', () => {
   it('may have lines twice that were aborted, and none else', () => {
     const first = `${TASK}#0`
     const second = `${TASK}#1`
-    expect(verdict('C3', script().written(`${first}*`, first, second), { plan })).toBe('valid 2')
-    expect(verdict('C3', script().written(first, first, second), { plan })).toBe('invalid')
-    expect(verdict('C3', script().written(first, `${TASK}#2`), { plan })).toBe('invalid')
+    expect(
+      verdict('exactly-once-source', script().written(`${first}*`, first, second), { plan }),
+    ).toBe('valid 2')
+    expect(verdict('exactly-once-source', script().written(first, first, second), { plan })).toBe(
+      'invalid',
+    )
+    expect(verdict('exactly-once-source', script().written(first, `${TASK}#2`), { plan })).toBe(
+      'invalid',
+    )
   })
 
   it('is asked for nothing without transactions, and unknown without a complete read', () => {
     const lines = (): GroupScript => script().written(`${TASK}#0`, `${TASK}#0`)
     const plain = planWith({ exactlyOnce: false })
-    expect(verdict('C3', lines(), { plan: plain })).toBe('valid 0')
-    expect(verdict('C3', lines(), { plan, isUnfinished: true })).toBe('unknown')
+    expect(verdict('exactly-once-source', lines(), { plan: plain })).toBe('valid 0')
+    expect(verdict('exactly-once-source', lines(), { plan, isUnfinished: true })).toBe('unknown')
   })
 })
 
-describe('a task (C5)', () => {
+describe('a task (one-worker-per-task)', () => {
   it('moves when it has ended, in another generation', () => {
     const moved = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 2)
-    expect(verdict('C5', moved, { plan, chaosAtMs: 0 })).toBe('valid 1')
+    expect(verdict('one-worker-per-task', moved, { plan, chaosAtMs: 0 })).toBe('valid 1')
   })
 
   it('does not begin on two workers in one generation', () => {
     const twice = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 1)
-    expect(verdict('C5', twice, { plan, chaosAtMs: 0 })).toBe('invalid')
+    expect(verdict('one-worker-per-task', twice, { plan, chaosAtMs: 0 })).toBe('invalid')
   })
 
   it('does not begin while another worker runs it, unless that one may be missed', () => {
     const both = script().started('w-1', 1).started('w-2', 2)
-    expect(verdict('C5', both, { plan, chaosAtMs: 0 })).toBe('invalid')
+    expect(verdict('one-worker-per-task', both, { plan, chaosAtMs: 0 })).toBe('invalid')
     const faults = [{ atMs: 0, kind: 'client-crash', target: 'w-1' }] as const
-    expect(verdict('C5', both, { plan: { ...plan, faults }, chaosAtMs: 0 })).toBe('valid 1')
+    expect(verdict('one-worker-per-task', both, { plan: { ...plan, faults }, chaosAtMs: 0 })).toBe(
+      'valid 1',
+    )
   })
 })
 
-describe('settings (C6) and statuses (C7)', () => {
+describe('settings (configs-converge) and statuses (task-status-correct)', () => {
   const changed = (edition: number, isUnknown?: true): Operation => ({
     op: 'connector-changed',
     connector: 'w-source',
@@ -97,21 +105,23 @@ describe('settings (C6) and statuses (C7)', () => {
 
   it('are those that were last told to hold', () => {
     const right = script().note('w-1', changed(1)).started('w-1', 1, 1)
-    expect(verdict('C6', right, { plan })).toBe('valid 1')
-    expect(verdict('C6', right.note('w-1', changed(2)), { plan })).toBe('invalid')
-    expect(verdict('C6', right.note('w-1', changed(3, true)), { plan })).toBe('valid 1')
+    expect(verdict('configs-converge', right, { plan })).toBe('valid 1')
+    expect(verdict('configs-converge', right.note('w-1', changed(2)), { plan })).toBe('invalid')
+    expect(verdict('configs-converge', right.note('w-1', changed(3, true)), { plan })).toBe(
+      'valid 1',
+    )
   })
 
   it('are told by the worker that runs the task, once it had time for it', () => {
     const told = (isHere: boolean, forMs: number): GroupScript =>
       script().note('w-1', { op: 'task-status', task: TASK, state: 'RUNNING', isHere, forMs })
-    expect(verdict('C7', told(true, 5000), { plan })).toBe('valid 1')
-    expect(verdict('C7', told(false, 5000), { plan })).toBe('invalid')
-    expect(verdict('C7', told(false, 500), { plan })).toBe('valid 0')
+    expect(verdict('task-status-correct', told(true, 5000), { plan })).toBe('valid 1')
+    expect(verdict('task-status-correct', told(false, 5000), { plan })).toBe('invalid')
+    expect(verdict('task-status-correct', told(false, 500), { plan })).toBe('valid 0')
   })
 })
 
-describe('settings that are read back (C9)', () => {
+describe('settings that are read back (config-read-your-writes)', () => {
   const note = (
     op: 'settings-asked' | 'settings-refused' | 'settings-read' | 'connector-changed',
     edition: number,
@@ -123,7 +133,7 @@ describe('settings that are read back (C9)', () => {
   const told = (...operations: readonly Operation[]): string => {
     const history = script()
     for (const each of operations) history.note('w-1', each)
-    return verdict('C9', history, { plan })
+    return verdict('config-read-your-writes', history, { plan })
   }
 
   it('are the last ones, or later ones that others asked for', () => {
@@ -140,7 +150,7 @@ describe('settings that are read back (C9)', () => {
   })
 })
 
-describe('the tasks beside one that fails (C10)', () => {
+describe('the tasks beside one that fails (task-isolation)', () => {
   const sunk: Operation = { op: 'line-sunk', task: 'w-source-1', sequence: 1 }
   const failure: Operation = { op: 'task-misfortune', task: TASK, how: 'throw' }
   const other: Operation = { op: 'task-started', task: 'w-source-1', generation: 1, edition: 1 }
@@ -148,7 +158,11 @@ describe('the tasks beside one that fails (C10)', () => {
   /** The verdict when one task fails and another delivers its next line `ms` later. */
   function after(ms: number): string {
     const history = script().note('w-1', other).note('w-1', sunk).note('w-1', failure)
-    return verdict('C10', history.idle(ms).note('w-1', sunk).idle(5000).note('w-1', sunk), { plan })
+    return verdict(
+      'task-isolation',
+      history.idle(ms).note('w-1', sunk).idle(5000).note('w-1', sunk),
+      { plan },
+    )
   }
 
   it('go on soon', () => {
@@ -157,7 +171,7 @@ describe('the tasks beside one that fails (C10)', () => {
   })
 })
 
-describe('the dead letter queue (C8)', () => {
+describe('the dead letter queue (dead-letters-exact)', () => {
   const poisonous = planWith({ poisonEvery: 2 })
   const refused: Operation = { op: 'line-refused', task: TASK, sequence: 1 }
   const letters = (...lines: readonly string[]): GroupScript =>
@@ -171,12 +185,12 @@ describe('the dead letter queue (C8)', () => {
 
   it('has what was refused, and what others write to it', () => {
     const good = letters(`${TASK}#1`, 'verify:1')
-    expect(verdict('C8', good, { plan: poisonous })).toBe('valid 2')
+    expect(verdict('dead-letters-exact', good, { plan: poisonous })).toBe('valid 2')
   })
 
   it('misses nothing and has nothing that the sink can use', () => {
-    expect(verdict('C8', letters('verify:1'), { plan: poisonous })).toBe('invalid')
+    expect(verdict('dead-letters-exact', letters('verify:1'), { plan: poisonous })).toBe('invalid')
     const more = letters(`${TASK}#1`, `${TASK}#2`)
-    expect(verdict('C8', more, { plan: poisonous })).toBe('invalid')
+    expect(verdict('dead-letters-exact', more, { plan: poisonous })).toBe('invalid')
   })
 })

@@ -12,24 +12,27 @@ describe('Connect', () => {
 
   it('has in Kafka and in the sink what it committed', () => {
     const history = lines().line('line-sunk', 't', 0).line('line-sunk', 't', 1)
-    expect(verdict('C1', history, { plan })).toBe('unknown')
-    expect(verdict('C4', history, { plan, isUnfinished: true })).toBe('unknown')
+    expect(verdict('source-records-durable', history, { plan })).toBe('unknown')
+    expect(verdict('sink-receives-all', history, { plan, isUnfinished: true })).toBe('unknown')
     history.final([
       [0, 't#0'],
       [1, 't#1'],
     ])
-    for (const id of ['C1', 'C4'] as const) expect(verdict(id, history, { plan })).toBe('valid 2')
-    expect(verdict('D2', history, { plan })).toBe('valid 0')
+    for (const id of ['source-records-durable', 'sink-receives-all'] as const)
+      expect(verdict(id, history, { plan })).toBe('valid 2')
+    expect(verdict('no-phantom-reads', history, { plan })).toBe('valid 0')
   })
 
   it('is told of lines that are missing, and of offsets that go back', () => {
     const history = lines()
       .line('line-sunk', 't', 1)
       .final([[0, 't#1']])
-    expect(verdict('C1', history, { plan })).toBe('invalid')
-    expect(verdict('C4', history, { plan })).toBe('invalid')
-    expect(verdict('C2', history)).toBe('valid 1')
-    expect(verdict('C2', history.line('line-committed', 't', 0))).toBe('invalid')
+    expect(verdict('source-records-durable', history, { plan })).toBe('invalid')
+    expect(verdict('sink-receives-all', history, { plan })).toBe('invalid')
+    expect(verdict('source-offsets-monotonic', history)).toBe('valid 1')
+    expect(verdict('source-offsets-monotonic', history.line('line-committed', 't', 0))).toBe(
+      'invalid',
+    )
   })
 
   it('asks for no lines where the topic does not keep them', () => {
@@ -41,7 +44,7 @@ describe('Connect', () => {
     for (const configs of settings) {
       const [topic] = plan.topics
       const forgetful = { ...plan, topics: [{ ...topic!, configs }] }
-      for (const id of ['C1', 'C4'] as const) {
+      for (const id of ['source-records-durable', 'sink-receives-all'] as const) {
         expect(verdict(id, history, { plan: forgetful })).toBe('valid 0')
       }
     }
@@ -49,9 +52,9 @@ describe('Connect', () => {
 
   it('lets no task fail, unless records were lost', () => {
     const history = lines()
-    expect(verdict('L5', history, { plan })).toBe('valid 1')
+    expect(verdict('groups-and-tasks-run', history, { plan })).toBe('valid 1')
     history.taskFailed('c-source-0', 'out of order')
-    expect(verdict('L5', history, { plan })).toBe('invalid')
-    expect(verdict('L5', history, { plan, isOverBudget: true })).toBe('valid 0')
+    expect(verdict('groups-and-tasks-run', history, { plan })).toBe('invalid')
+    expect(verdict('groups-and-tasks-run', history, { plan, isOverBudget: true })).toBe('valid 0')
   })
 })

@@ -16,21 +16,21 @@ const script = (): HistoryScript => new HistoryScript()
 describe('consumer groups', () => {
   it('may overlap across generations, and after a crash', () => {
     const zombie = script().own('assigned', 'g-1', 1, [0]).own('assigned', 'g-2', 2, [0])
-    expect(verdict('G1', zombie)).toBe('valid 2')
+    expect(verdict('single-owner', zombie)).toBe('valid 2')
     const crashed = script().own('assigned', 'g-1', 1, [0]).own('assigned', 'g-1/2', 1, [0])
-    expect(verdict('G1', crashed)).toBe('valid 2')
-    expect(verdict('G1', zombie.own('assigned', 'g-1', 2, [0]))).toBe('invalid')
+    expect(verdict('single-owner', crashed)).toBe('valid 2')
+    expect(verdict('single-owner', zombie.own('assigned', 'g-1', 2, [0]))).toBe('invalid')
   })
 
   it('count what a member keeps in the new generation', () => {
     const history = script().own('assigned', 'g-1', 1, [0, 1]).own('assigned', 'g-1', 2, [0])
-    expect(verdict('G1', history.own('assigned', 'g-2', 2, [0]))).toBe('invalid')
+    expect(verdict('single-owner', history.own('assigned', 'g-2', 2, [0]))).toBe('invalid')
   })
 
   it('refuse commits of older generations and of lost memberships', () => {
     const history = script().own('assigned', 'g-1', 2, [0]).commit('g-2', 1, 5, 'fail')
-    expect(verdict('G3', history)).toBe('valid 1')
-    expect(verdict('G3', history.commit('g-1', 2, 6))).toBe('valid 1')
+    expect(verdict('stale-commits-rejected', history)).toBe('valid 1')
+    expect(verdict('stale-commits-rejected', history.commit('g-1', 2, 6))).toBe('valid 1')
     const operation = {
       op: 'commit',
       group: 'group',
@@ -43,56 +43,61 @@ describe('consumer groups', () => {
     } as const
     const index = history.history.invoke('g-2', operation)
     history.history.end(index, 'g-2', 'info', operation)
-    expect(verdict('G3', history)).toBe('valid 1')
-    expect(verdict('G3', history.committed('g-1', 1e9))).toBe('invalid')
+    expect(verdict('stale-commits-rejected', history)).toBe('valid 1')
+    expect(verdict('stale-commits-rejected', history.committed('g-1', 1e9))).toBe('invalid')
   })
 
   it('let a commit without an answer take effect late', () => {
     const late = script().commit('g-1', 1, 5, 'info').commit('g-1', 1, 6).committed('g-1', 5)
-    expect(verdict('G4', late, { plan: grouped })).toBe('valid 1')
+    expect(verdict('committed-offset-current', late, { plan: grouped })).toBe('valid 1')
     const lost = script().commit('g-1', 1, 5).commit('g-1', 1, 6).committed('g-1', 5)
-    expect(verdict('G4', lost, { plan: grouped })).toBe('invalid')
+    expect(verdict('committed-offset-current', lost, { plan: grouped })).toBe('invalid')
     const none = script().commit('g-1', 1, 5).committed('g-1', -1)
-    expect(verdict('G4', none, { plan: grouped })).toBe('invalid')
+    expect(verdict('committed-offset-current', none, { plan: grouped })).toBe('invalid')
   })
 
   it('remember what was shown once', () => {
     const history = script().commit('g-1', 1, 5).commit('g-1', 1, 6, 'info')
     history.committed('g-1', 6).committed('g-1', 5)
-    expect(verdict('G4', history, { plan: grouped })).toBe('invalid')
+    expect(verdict('committed-offset-current', history, { plan: grouped })).toBe('invalid')
   })
 
   it('do not judge observers while a replaced coordinator may answer them', () => {
     const history = script().commit('g-1', 1, 5).committed('g-watch', -1)
     const plan = planOf({ workload: [GROUP], faults: [pause] })
-    expect(verdict('G4', history, { plan })).toBe('valid 0')
-    expect(verdict('G4', history, { plan: grouped })).toBe('invalid')
+    expect(verdict('committed-offset-current', history, { plan })).toBe('valid 0')
+    expect(verdict('committed-offset-current', history, { plan: grouped })).toBe('invalid')
   })
 
   it('process at most once where they commit first', () => {
     const plan = planOf({ workload: [{ ...GROUP, commit: 'before-processing' }] })
     const given = { purpose: 'group' } as const
     const history = script().poll('g-1', 0, [[0, 'a']], given)
-    expect(verdict('G6', history, { plan })).toBe('valid 1')
-    expect(verdict('G6', history.poll('g-2', 0, [[0, 'a']], given), { plan })).toBe('invalid')
-    expect(verdict('G6', history, { plan: grouped })).toBe('unknown')
+    expect(verdict('delivery-semantics', history, { plan })).toBe('valid 1')
+    expect(verdict('delivery-semantics', history.poll('g-2', 0, [[0, 'a']], given), { plan })).toBe(
+      'invalid',
+    )
+    expect(verdict('delivery-semantics', history, { plan: grouped })).toBe('unknown')
   })
 
   it('are complete at the end, if the last generation lasted', () => {
     const history = script().own('assigned', 'g-1', 1, [0])
     const hasty = script().own('assigned', 'g-1', 1, [0]).final([])
-    expect(verdict('G9', history, { plan: grouped })).toBe('unknown')
-    expect(verdict('G9', hasty, { plan: grouped })).toBe('valid 0')
-    expect(verdict('G9', history.idle(9000).final([]), { plan: grouped })).toBe('invalid')
+    expect(verdict('group-stabilizes', history, { plan: grouped })).toBe('unknown')
+    expect(verdict('group-stabilizes', hasty, { plan: grouped })).toBe('valid 0')
+    expect(verdict('group-stabilizes', history.idle(9000).final([]), { plan: grouped })).toBe(
+      'invalid',
+    )
     const whole = script().own('assigned', 'g-1', 1, [0, 1]).idle(9000).final([])
-    expect(verdict('G9', whole, { plan: grouped })).toBe('valid 1')
+    expect(verdict('group-stabilizes', whole, { plan: grouped })).toBe('valid 1')
   })
 
   it('need a generation only when there was time for one after the heal', () => {
     const { entries } = script().idle(9000).final([]).history
     const verdictAt = (healedAtMs: number): string | undefined => {
       const evidence = { ...evidenceOf(entries, { plan: grouped }), healedAtMs }
-      return checkHistory(evidence).find(({ invariant }) => invariant === 'G9')?.verdict
+      return checkHistory(evidence).find(({ invariant }) => invariant === 'group-stabilizes')
+        ?.verdict
     }
     expect(verdictAt(0)).toBe('invalid')
     expect(verdictAt(8000)).toBe('valid')
@@ -102,7 +107,8 @@ describe('consumer groups', () => {
     const { entries } = script().own('assigned', 'g-1', 1, [0]).idle(9000).final([]).history
     const verdictAt = (healedAtMs: number): string | undefined => {
       const evidence = { ...evidenceOf(entries, { plan: grouped }), healedAtMs }
-      return checkHistory(evidence).find(({ invariant }) => invariant === 'G9')?.verdict
+      return checkHistory(evidence).find(({ invariant }) => invariant === 'group-stabilizes')
+        ?.verdict
     }
     expect(verdictAt(0)).toBe('invalid')
     expect(verdictAt(8000)).toBe('valid')
@@ -116,7 +122,8 @@ describe('consumer groups', () => {
         healedAtMs: 0,
         membersStoppedAtMs,
       }
-      return checkHistory(evidence).find(({ invariant }) => invariant === 'G9')?.verdict
+      return checkHistory(evidence).find(({ invariant }) => invariant === 'group-stabilizes')
+        ?.verdict
     }
     expect(verdictAt(9000)).toBe('invalid')
     expect(verdictAt(1000)).toBe('valid')

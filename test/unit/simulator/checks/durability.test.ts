@@ -8,9 +8,11 @@ const script = (): HistoryScript => new HistoryScript()
 describe('durability', () => {
   it('needs the final read', () => {
     const history = script().acked('a', 0)
-    expect(verdict('D1', history)).toBe('unknown')
-    expect(verdict('D1', history.final([[0, 'a']]), { isUnfinished: true })).toBe('unknown')
-    expect(verdict('D1', history)).toBe('valid 1')
+    expect(verdict('acknowledged-writes-survive', history)).toBe('unknown')
+    expect(
+      verdict('acknowledged-writes-survive', history.final([[0, 'a']]), { isUnfinished: true }),
+    ).toBe('unknown')
+    expect(verdict('acknowledged-writes-survive', history)).toBe('valid 1')
   })
 
   it('finds without a final read what readers went past', () => {
@@ -18,22 +20,22 @@ describe('durability', () => {
       .acked('a', 0)
       .acked('b', 1)
       .poll('r', 0, [[1, 'b']])
-    expect(verdict('D1', history, { isUnfinished: true })).toBe('invalid')
+    expect(verdict('acknowledged-writes-survive', history, { isUnfinished: true })).toBe('invalid')
   })
 
   it('claims nothing of acks=1, of probes, and over the budget', () => {
     const weak = script().acked('a', 0, { acks: 1 }).final([])
-    expect(verdict('D1', weak)).toBe('valid 0')
+    expect(verdict('acknowledged-writes-survive', weak)).toBe('valid 0')
     const probe = script().acked('a', 0, { expects: 'gap' }).final([])
-    expect(verdict('D1', probe)).toBe('valid 0')
+    expect(verdict('acknowledged-writes-survive', probe)).toBe('valid 0')
     const lost = script().acked('a', 0).final([])
-    expect(verdict('D1', lost, { isOverBudget: true })).toBe('valid 0')
+    expect(verdict('acknowledged-writes-survive', lost, { isOverBudget: true })).toBe('valid 0')
   })
 
   it('finds a record at another place', () => {
     expect(
       verdict(
-        'D1',
+        'acknowledged-writes-survive',
         script()
           .acked('a', 0)
           .final([[1, 'a']]),
@@ -46,27 +48,30 @@ describe('durability', () => {
       .acked('a', 0)
       .acked('b', 1)
       .final([[1, 'b']], 0, { logStartOffset: 1 })
-    expect(verdict('D1', deleted)).toBe('invalid')
-    expect(verdict('D1', deleted, { plan: expiring })).toBe('valid 1')
+    expect(verdict('acknowledged-writes-survive', deleted)).toBe('invalid')
+    expect(verdict('acknowledged-writes-survive', deleted, { plan: expiring })).toBe('valid 1')
     const replaced = script()
       .acked('a', 0, { key: 'k' })
       .acked('b', 1, { key: 'k' })
       .final([[1, 'b', 'k']])
-    expect(verdict('D1', replaced)).toBe('invalid')
-    expect(verdict('D1', replaced, { plan: compacted })).toBe('valid 1')
+    expect(verdict('acknowledged-writes-survive', replaced)).toBe('invalid')
+    expect(verdict('acknowledged-writes-survive', replaced, { plan: compacted })).toBe('valid 1')
     const both = script().acked('a', 0, { key: 'k' }).acked('b', 1, { key: 'k' }).final([])
-    expect(verdict('D1', both, { plan: compacted })).toBe('invalid')
+    expect(verdict('acknowledged-writes-survive', both, { plan: compacted })).toBe('invalid')
   })
 
   it('does not compare logs of topics that were made anew', () => {
     const faults = [{ atMs: 1, kind: 'recreate-topic', target: TOPIC } as const]
     const history = script().acked('a', 0).final([])
-    expect(verdict('D1', history, { plan: planOf({ faults }) })).toBe('valid 0')
+    expect(verdict('acknowledged-writes-survive', history, { plan: planOf({ faults }) })).toBe(
+      'valid 0',
+    )
   })
 })
 
 describe('compaction', () => {
-  const check = (history: HistoryScript): string => verdict('R12', history, { plan: compacted })
+  const check = (history: HistoryScript): string =>
+    verdict('compaction-keeps-latest', history, { plan: compacted })
   const two = (): HistoryScript =>
     script().acked('a', 0, { key: 'k' }).acked('b', 1, { key: 'k' }).acked('c', 2, { key: 'l' })
 
@@ -76,7 +81,7 @@ describe('compaction', () => {
       [2, 'c', 'l'],
     ])
     expect(check(kept)).toBe('valid 2')
-    expect(verdict('R12', kept)).toBe('valid 0')
+    expect(verdict('compaction-keeps-latest', kept)).toBe('valid 0')
     expect(check(two().final([[1, 'b', 'k']]))).toBe('invalid')
   })
 

@@ -9,17 +9,19 @@ const script = (): HistoryScript => new HistoryScript()
 const planWith = (group: Partial<GroupPlan>, faults: readonly Fault[] = []) =>
   planOf({ workload: [{ ...GROUP, ...group }], faults })
 
-describe('members with epochs of their own (G1, G3, G9)', () => {
+describe('members with epochs of their own (single-owner, stale-commits-rejected, group-stabilizes)', () => {
   const own = { isMemberEpoch: true } as const
   const plan = planWith({ groupProtocol: 'consumer' })
 
   it('may have one partition at once only while one of them does not know that it is out', () => {
     const history = script().own('assigned', 'g-1', 1, [0], own).own('assigned', 'g-2', 2, [0], own)
-    expect(verdict('G1', history, { plan })).toBe('valid 2')
+    expect(verdict('single-owner', history, { plan })).toBe('valid 2')
     history.commit('g-1', 1, 5, 'fail', own).own('lost', 'g-1', 1, [0], own)
-    expect(verdict('G1', history, { plan })).toBe('valid 2')
+    expect(verdict('single-owner', history, { plan })).toBe('valid 2')
     history.own('revoked', 'g-2', 2, [0], own).own('assigned', 'g-1', 3, [0], own)
-    expect(verdict('G1', history.commit('g-1', 3, 6, 'ok', own), { plan })).toBe('valid 3')
+    expect(verdict('single-owner', history.commit('g-1', 3, 6, 'ok', own), { plan })).toBe(
+      'valid 3',
+    )
   })
 
   it('are not given what another has that the coordinator still believes', () => {
@@ -27,7 +29,7 @@ describe('members with epochs of their own (G1, G3, G9)', () => {
       .own('assigned', 'g-1', 1, [0], own)
       .own('assigned', 'g-2', 2, [0], own)
       .commit('g-1', 1, 5, 'ok', own)
-    expect(verdict('G1', history, { plan })).toBe('invalid')
+    expect(verdict('single-owner', history, { plan })).toBe('invalid')
   })
 
   it('commit in their own epoch, whatever that of the others is', () => {
@@ -35,23 +37,27 @@ describe('members with epochs of their own (G1, G3, G9)', () => {
       .own('assigned', 'g-1', 1, [0], own)
       .own('assigned', 'g-2', 2, [1], own)
       .commit('g-1', 1, 5, 'ok', own)
-    expect(verdict('G3', history, { plan })).toBe('valid 0')
+    expect(verdict('stale-commits-rejected', history, { plan })).toBe('valid 0')
     const probe = { ...own, expects: 'refused' } as const
     history.own('assigned', 'g-1', 2, [0], own).commit('g-1', 1, 5, 'ok', own)
-    expect(verdict('G3', history, { plan })).toBe('valid 0')
-    expect(verdict('G3', history.commit('g-1', 1, 5, 'fail', probe), { plan })).toBe('valid 1')
-    expect(verdict('G3', history.commit('g-1', 1, 6, 'ok', probe), { plan })).toBe('invalid')
+    expect(verdict('stale-commits-rejected', history, { plan })).toBe('valid 0')
+    expect(
+      verdict('stale-commits-rejected', history.commit('g-1', 1, 5, 'fail', probe), { plan }),
+    ).toBe('valid 1')
+    expect(
+      verdict('stale-commits-rejected', history.commit('g-1', 1, 6, 'ok', probe), { plan }),
+    ).toBe('invalid')
   })
 
   it('have everything together at the end, each told of it at another time', () => {
     const history = script().own('assigned', 'g-1', 1, [0], own).own('assigned', 'g-2', 2, [1], own)
-    expect(verdict('G9', history.idle(9000).final([]), { plan })).toBe('valid 1')
+    expect(verdict('group-stabilizes', history.idle(9000).final([]), { plan })).toBe('valid 1')
     const short = script().own('assigned', 'g-1', 1, [0, 1], own).own('revoked', 'g-1', 1, [1], own)
-    expect(verdict('G9', short.idle(9000).final([]), { plan })).toBe('invalid')
+    expect(verdict('group-stabilizes', short.idle(9000).final([]), { plan })).toBe('invalid')
   })
 })
 
-describe('cooperative members (G7)', () => {
+describe('cooperative members (cooperative-handover)', () => {
   const plan = planWith({ assignor: 'cooperative-sticky' })
   const begin = (): HistoryScript => script().own('assigned', 'g-1', 1, [0, 1])
 
@@ -61,7 +67,7 @@ describe('cooperative members (G7)', () => {
       .own('assigned', 'g-1', 2, [0])
       .own('assigned', 'g-2', 2, [])
       .own('assigned', 'g-2', 3, [1])
-    expect(verdict('G7', history, { plan })).toBe('valid 1')
+    expect(verdict('cooperative-handover', history, { plan })).toBe('valid 1')
   })
 
   it('are not given what another gives up in the same round', () => {
@@ -69,24 +75,26 @@ describe('cooperative members (G7)', () => {
       .own('assigned', 'g-2', 2, [1])
       .own('revoked', 'g-1', 1, [1])
       .own('assigned', 'g-1', 2, [0])
-    expect(verdict('G7', history, { plan })).toBe('invalid')
-    expect(verdict('G7', history, { plan: planWith({ assignor: 'range' }) })).toBe('valid 0')
+    expect(verdict('cooperative-handover', history, { plan })).toBe('invalid')
+    expect(
+      verdict('cooperative-handover', history, { plan: planWith({ assignor: 'range' }) }),
+    ).toBe('valid 0')
   })
 
   it('do not give up what stays with them', () => {
     const history = begin().own('revoked', 'g-1', 1, [0, 1]).own('assigned', 'g-1', 2, [0, 1])
-    expect(verdict('G7', history, { plan })).toBe('invalid')
+    expect(verdict('cooperative-handover', history, { plan })).toBe('invalid')
   })
 
   it('give up everything when they leave, and others have it at once', () => {
     const history = begin()
       .own('revoked', 'g-1', 1, [0, 1], { isLeaving: true })
       .own('assigned', 'g-2', 2, [0, 1])
-    expect(verdict('G7', history, { plan })).toBe('valid 0')
+    expect(verdict('cooperative-handover', history, { plan })).toBe('valid 0')
   })
 })
 
-describe('static members (G8)', () => {
+describe('static members (static-membership)', () => {
   const crash: Fault = { atMs: 100, kind: 'client-crash', target: 'g-1', untilMs: 200 }
   const plan = planWith({ isStatic: true }, [crash])
   const whole = (): HistoryScript =>
@@ -94,20 +102,22 @@ describe('static members (G8)', () => {
 
   it('have what they had when they are back in time', () => {
     const back = whole().idle(200).own('assigned', 'g-1/2', 3, [0])
-    expect(verdict('G8', back, { plan, chaosAtMs: 1900 })).toBe('valid 1')
+    expect(verdict('static-membership', back, { plan, chaosAtMs: 1900 })).toBe('valid 1')
     const other = whole().idle(200).own('assigned', 'g-1/2', 3, [1])
-    expect(verdict('G8', other, { plan, chaosAtMs: 1900 })).toBe('invalid')
+    expect(verdict('static-membership', other, { plan, chaosAtMs: 1900 })).toBe('invalid')
     const rebalanced = whole().idle(200).own('assigned', 'g-1/2', 4, [0])
-    expect(verdict('G8', rebalanced, { plan, chaosAtMs: 1900 })).toBe('invalid')
+    expect(verdict('static-membership', rebalanced, { plan, chaosAtMs: 1900 })).toBe('invalid')
   })
 
   it('are not judged when their session may be over, or something else went wrong', () => {
     const late = whole().idle(700).own('assigned', 'g-1/2', 4, [1])
-    expect(verdict('G8', late, { plan, chaosAtMs: 1900 })).toBe('valid 0')
+    expect(verdict('static-membership', late, { plan, chaosAtMs: 1900 })).toBe('valid 0')
     const busy = planWith({ isStatic: true }, [crash, { ...crash, target: 'g-2' }])
     const rebalanced = whole().idle(200).own('assigned', 'g-1/2', 4, [0])
-    expect(verdict('G8', rebalanced, { plan: busy, chaosAtMs: 1900 })).toBe('valid 0')
-    expect(verdict('G8', rebalanced, { plan })).toBe('valid 0')
+    expect(verdict('static-membership', rebalanced, { plan: busy, chaosAtMs: 1900 })).toBe(
+      'valid 0',
+    )
+    expect(verdict('static-membership', rebalanced, { plan })).toBe('valid 0')
   })
 
   it('are fenced by another that comes under their name', () => {
@@ -118,7 +128,9 @@ describe('static members (G8)', () => {
     })
     const history = script().own('assigned', 'g-1', 1, [0, 1]).commit('g-1', 1, 5)
     history.own('assigned', 'g-2', 1, [0, 1]).commit('g-1', 1, 6, 'fail')
-    expect(verdict('G8', history, { plan: taken })).toBe('valid 1')
-    expect(verdict('G8', history.commit('g-1', 1, 7), { plan: taken })).toBe('invalid')
+    expect(verdict('static-membership', history, { plan: taken })).toBe('valid 1')
+    expect(verdict('static-membership', history.commit('g-1', 1, 7), { plan: taken })).toBe(
+      'invalid',
+    )
   })
 })

@@ -17,15 +17,19 @@ test('every check has its own invariant, and empty histories are vacuously valid
 
 test('a violation says what is wrong and when', () => {
   const history = script().acked('a', 0).final([])
-  expect(outcome('D1', history).violations).toEqual([
-    { invariant: 'D1', message: 'a was acknowledged at offset 0 of t-0-0 but is missing', atMs: 2 },
+  expect(outcome('acknowledged-writes-survive', history).violations).toEqual([
+    {
+      invariant: 'acknowledged-writes-survive',
+      message: 'a was acknowledged at offset 0 of t-0-0 but is missing',
+      atMs: 2,
+    },
   ])
 })
 
 test('at most twenty violations are reported', () => {
   const history = script()
   for (let offset = 0; offset < 1000; offset += 1) history.acked(`v${offset}`, offset)
-  expect(outcome('D1', history.final([])).violations).toHaveLength(20)
+  expect(outcome('acknowledged-writes-survive', history.final([])).violations).toHaveLength(20)
 })
 
 describe('performance', () => {

@@ -15,10 +15,10 @@ describe('liveness', () => {
     const history = script()
     history.send('a', { process: 'p' })
     history.acked('b', 0, { process: 'p/2' }).final([[0, 'b']])
-    expect(verdict('L3', history)).toBe('valid 2')
+    expect(verdict('requests-complete', history)).toBe('valid 2')
     history.send('c', { process: 'p/2' })
-    expect(verdict('L3', history)).toBe('invalid')
-    expect(verdict('L3', history, { isUnfinished: true })).toBe('unknown')
+    expect(verdict('requests-complete', history)).toBe('invalid')
+    expect(verdict('requests-complete', history, { isUnfinished: true })).toBe('unknown')
   })
 
   it('leaves out what the harness sends when readers have stopped', () => {
@@ -30,7 +30,7 @@ describe('liveness', () => {
       [0, 'a'],
       [1, 'b'],
     ])
-    expect(verdict('L4', history, { plan })).toBe('valid 1')
+    expect(verdict('consumers-catch-up', history, { plan })).toBe('valid 1')
   })
 
   it('finds readers and groups that did not get to the end', () => {
@@ -38,10 +38,10 @@ describe('liveness', () => {
     const history = script()
       .acked('a', 0)
       .final([[0, 'a']])
-    expect(verdict('L4', history, { plan })).toBe('invalid')
+    expect(verdict('consumers-catch-up', history, { plan })).toBe('invalid')
     const groups = planOf({ workload: [PRODUCER, GROUP] })
-    expect(verdict('L4', history, { plan: groups })).toBe('invalid')
+    expect(verdict('consumers-catch-up', history, { plan: groups })).toBe('invalid')
     history.poll('g-2', 0, [[0, 'a']], { purpose: 'group' })
-    expect(verdict('L4', history, { plan: groups })).toBe('valid 1')
+    expect(verdict('consumers-catch-up', history, { plan: groups })).toBe('valid 1')
   })
 })

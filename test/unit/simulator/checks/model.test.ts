@@ -9,7 +9,7 @@ import type {
   PollOperation,
   SendOperation,
 } from '../../../../simulator/history/operation.ts'
-import type { InvariantId } from '../../../../simulator/invariants.ts'
+import type { Invariant } from '../../../../simulator/invariants.ts'
 import { evidenceOf } from '../../../support/simulator/chaos-history.ts'
 import { ModelRun, MODEL_PLAN } from '../../../support/simulator/chaos-model.ts'
 
@@ -28,7 +28,7 @@ function entriesOf(seed: number): Entries {
   return new ModelRun(pickOf(seed)).run(150).script.history.entries
 }
 
-function broken(entries: Entries): readonly InvariantId[] {
+function broken(entries: Entries): readonly Invariant[] {
   return checkHistory(evidenceOf(entries, { plan: MODEL_PLAN }))
     .filter(({ verdict }) => verdict === 'invalid')
     .map(({ invariant }) => invariant)
@@ -128,12 +128,12 @@ function readOf(send: SendOperation, offset: number): PollOperation {
 
 const DAMAGES: readonly {
   readonly name: string
-  readonly by: InvariantId
+  readonly by: Invariant
   readonly damage: (entries: Entries) => Entries | null
 }[] = [
   {
     name: 'an acknowledged record is not in the final log',
-    by: 'D1',
+    by: 'acknowledged-writes-survive',
     damage: (entries) => {
       const acked = entries.find(isAcked)
       if (acked === undefined) return null
@@ -151,12 +151,12 @@ const DAMAGES: readonly {
   },
   {
     name: 'a record that was read is not in the final log',
-    by: 'D3',
+    by: 'reads-are-stable',
     damage: damagePoll('final', 2, (poll) => ({ ...poll, records: poll.records!.slice(0, -1) })),
   },
   {
     name: 'a record is in the log twice',
-    by: 'P1',
+    by: 'no-duplicates',
     damage: damagePoll('final', 1, (poll) => ({
       ...poll,
       records: [
@@ -167,7 +167,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'two records have changed places',
-    by: 'R3',
+    by: 'offsets-increase',
     damage: damagePoll('final', 6, (poll) => {
       const records = poll.records!.map((record, index, all) => ({
         ...all[all.length - 1 - index]!,
@@ -178,7 +178,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'the log has another order than the sends',
-    by: 'P5',
+    by: 'producer-order',
     damage: damagePoll('final', 6, (poll) => {
       const records = poll.records!.map((record, index, all) => ({
         ...all[all.length - 1 - index]!,
@@ -189,7 +189,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a record was sent by nobody',
-    by: 'D2',
+    by: 'no-phantom-reads',
     damage: damagePoll('final', 1, (poll) => ({
       ...poll,
       records: [
@@ -200,7 +200,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a record has another key',
-    by: 'D2',
+    by: 'no-phantom-reads',
     damage: damagePoll('reader', 1, (poll) => ({
       ...poll,
       records: poll.records!.map((record) => ({ ...record, key: 'other' })),
@@ -208,7 +208,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a reader saw another record than the final log has',
-    by: 'D3',
+    by: 'reads-are-stable',
     damage: damagePoll('reader', 2, (poll) => ({
       ...poll,
       records: [...poll.records!].map((record, index, all) => ({
@@ -219,7 +219,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a reader skipped a record',
-    by: 'D5',
+    by: 'reads-in-order',
     damage: damagePoll('reader', 3, (poll) => ({
       ...poll,
       records: poll.records!.filter((_, index) => index !== 1),
@@ -227,7 +227,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a reader went back',
-    by: 'D5',
+    by: 'reads-in-order',
     damage: adding((entries) => {
       const last = lastReader(entries)
       return last === null
@@ -237,7 +237,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a failed send was read',
-    by: 'D4',
+    by: 'failed-writes-invisible',
     damage: adding((entries) => {
       const failed = valueOf(entries, 'fail')
       return failed === null ? null : { operation: readOf(failed, 1000) }
@@ -245,7 +245,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'the latest offset went back',
-    by: 'R11',
+    by: 'high-watermark-monotonic',
     damage: (entries) => {
       const at = entries.findLastIndex(
         ({ operation, kind }) =>
@@ -260,7 +260,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a position was refused as out of range',
-    by: 'R11',
+    by: 'high-watermark-monotonic',
     damage: adding((entries) => {
       const last = lastReader(entries)
       return last === null
@@ -273,7 +273,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a later send has an earlier offset',
-    by: 'R4',
+    by: 'real-time-order',
     damage: (entries) => {
       const acked = entries.filter(isAcked).filter(({ operation }) => operation.partition === 0)
       const [first, last] = [acked[0], acked.at(-1)]
@@ -292,7 +292,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'two records were acknowledged at one offset',
-    by: 'R3',
+    by: 'offsets-increase',
     damage: (entries) => {
       const acked = entries.filter(isAcked).filter(({ operation }) => operation.partition === 0)
       const [first, second] = acked
@@ -306,14 +306,14 @@ const DAMAGES: readonly {
   },
   {
     name: 'an acknowledged offset is not the real one',
-    by: 'D6',
+    by: 'acknowledged-offset-correct',
     damage: damageOne(isAcked, (entry) =>
       withOperation(entry, { ...entry.operation, offset: 4000 } as Operation),
     ),
   },
   {
     name: 'a repeat got another offset',
-    by: 'D6',
+    by: 'acknowledged-offset-correct',
     damage: damageOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'ok' && operation.expects === 'duplicate',
@@ -322,7 +322,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a repeat was called a gap',
-    by: 'P2',
+    by: 'sequence-gaps-rejected',
     damage: damageOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'ok' && operation.expects === 'duplicate',
@@ -335,7 +335,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a gap was acknowledged',
-    by: 'P2',
+    by: 'sequence-gaps-rejected',
     damage: damageOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'fail' && operation.expects === 'gap',
@@ -348,7 +348,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'an older epoch was read',
-    by: 'P3',
+    by: 'old-producer-epoch-rejected',
     damage: adding((entries) => {
       const fenced = valueOf(entries, 'fail', 'fenced')
       return fenced === null ? null : { operation: readOf(fenced, 1000) }
@@ -356,7 +356,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'two members own a partition',
-    by: 'G1',
+    by: 'single-owner',
     damage: damageOne(
       ({ operation }) =>
         operation.op === 'assigned' &&
@@ -367,7 +367,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a commit of an older generation was accepted',
-    by: 'G3',
+    by: 'stale-commits-rejected',
     damage: damageOne(
       ({ operation, kind }) => operation.op === 'commit' && kind === 'fail',
       (entry) => ({ ...entry, kind: 'ok' }),
@@ -375,7 +375,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'the committed offset went back',
-    by: 'G4',
+    by: 'committed-offset-current',
     damage: (entries) => {
       const last = entries.findLast(
         ({ operation, kind }) => operation.op === 'commit' && kind === 'ok',
@@ -389,7 +389,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a refused commit took effect',
-    by: 'G4',
+    by: 'committed-offset-current',
     damage: (entries) => {
       if (!entries.some(({ operation, kind }) => operation.op === 'commit' && kind === 'ok'))
         return null
@@ -401,7 +401,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a record was never given to the group',
-    by: 'G6',
+    by: 'delivery-semantics',
     damage: (entries) => {
       const final = entries.find((entry) => isPoll(entry, 'final', 2))
       if (final === undefined) return null
@@ -418,7 +418,7 @@ const DAMAGES: readonly {
   },
   {
     name: 'a partition has no owner at the end',
-    by: 'G9',
+    by: 'group-stabilizes',
     damage: (entries) => {
       const generation = entries.reduce(
         (most, { operation }) =>
@@ -437,12 +437,12 @@ const DAMAGES: readonly {
   },
   {
     name: 'an operation was never answered',
-    by: 'L3',
+    by: 'requests-complete',
     damage: (entries) => entries.filter((_, index) => index !== entries.findIndex(isAcked)),
   },
   {
     name: 'a reader did not get to the end',
-    by: 'L4',
+    by: 'consumers-catch-up',
     damage: (entries) => {
       const last = lastReader(entries)
       return last === null ? null : entries.filter((entry) => entry !== last)
@@ -469,9 +469,35 @@ describe('history checks', () => {
     const vacuous = [...evaluated]
       .filter(([, times]) => times === 0)
       .map(([invariant]) => invariant)
-    const ofTransactions = ['T1', 'T2', 'T3', 'T4', 'T8']
-    const ofConnect = ['C1', 'C2', 'C4', 'L5', 'C3', 'C5', 'C6', 'C7', 'C8', 'C9', 'C10']
-    expect(vacuous).toEqual(['R12', 'G7', 'G8', ...ofConnect, ...ofTransactions, 'S2', 'S3'])
+    const ofTransactions = [
+      'atomic-transactions',
+      'no-aborted-reads',
+      'no-dirty-reads',
+      'zombie-producers-fenced',
+      'exactly-once-processing',
+    ]
+    const ofConnect = [
+      'source-records-durable',
+      'source-offsets-monotonic',
+      'sink-receives-all',
+      'groups-and-tasks-run',
+      'exactly-once-source',
+      'one-worker-per-task',
+      'configs-converge',
+      'task-status-correct',
+      'dead-letters-exact',
+      'config-read-your-writes',
+      'task-isolation',
+    ]
+    expect(vacuous).toEqual([
+      'compaction-keeps-latest',
+      'cooperative-handover',
+      'static-membership',
+      ...ofConnect,
+      ...ofTransactions,
+      'no-redelivery',
+      'all-records-accepted',
+    ])
   })
 
   for (const { name, by, damage } of DAMAGES) {

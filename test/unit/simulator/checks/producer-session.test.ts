@@ -8,9 +8,9 @@ describe('append order', () => {
     const history = script()
     const [first, second] = [history.send('a'), history.send('b')]
     history.ok(second, 0).ok(first, 1)
-    expect(verdict('R4', history)).toBe('valid 0')
-    expect(verdict('R4', history.acked('c', 2))).toBe('valid 1')
-    expect(verdict('R4', history.acked('d', 1))).toBe('invalid')
+    expect(verdict('real-time-order', history)).toBe('valid 0')
+    expect(verdict('real-time-order', history.acked('c', 2))).toBe('valid 1')
+    expect(verdict('real-time-order', history.acked('d', 1))).toBe('invalid')
   })
 
   it('includes sends without an answer by where they are found', () => {
@@ -18,7 +18,7 @@ describe('append order', () => {
     history.info(history.send('b'))
     expect(
       verdict(
-        'R4',
+        'real-time-order',
         history.final([
           [0, 'b'],
           [1, 'a'],
@@ -29,14 +29,14 @@ describe('append order', () => {
 
   it('leaves acks=1 alone, whose offsets may be given again', () => {
     const history = script().acked('a', 5, { acks: 1 }).acked('b', 5).acked('c', 6)
-    expect(verdict('R3', history)).toBe('valid 2')
-    expect(verdict('R4', history)).toBe('valid 1')
+    expect(verdict('offsets-increase', history)).toBe('valid 2')
+    expect(verdict('real-time-order', history)).toBe('valid 1')
   })
 
   it('finds another record at an acknowledged offset', () => {
     expect(
       verdict(
-        'R3',
+        'offsets-increase',
         script()
           .acked('a', 0)
           .poll('r', 0, [[0, 'b']]),
@@ -53,9 +53,9 @@ describe('producers', () => {
         [0, 'a'],
         [1, 'a'],
       ])
-    expect(verdict('P1', history)).toBe('valid 0')
-    expect(verdict('D6', history)).toBe('valid 2')
-    expect(verdict('P5', history)).toBe('valid 0')
+    expect(verdict('no-duplicates', history)).toBe('valid 0')
+    expect(verdict('acknowledged-offset-correct', history)).toBe('valid 2')
+    expect(verdict('producer-order', history)).toBe('valid 0')
   })
 
   it('keep the order within a session, not across', () => {
@@ -68,7 +68,7 @@ describe('producers', () => {
         [0, 'b'],
         [1, 'a'],
       ])
-    expect(verdict('P5', history)).toBe('invalid')
+    expect(verdict('producer-order', history)).toBe('invalid')
     const other = script()
     const [c, d] = [other.send('c'), other.send('d', { producerEpoch: 1 })]
     other
@@ -78,7 +78,7 @@ describe('producers', () => {
         [0, 'd'],
         [1, 'c'],
       ])
-    expect(verdict('P5', other)).toBe('valid 0')
+    expect(verdict('producer-order', other)).toBe('valid 0')
   })
 
   it('have an id each, as long as the controllers keep what they have', () => {
@@ -89,18 +89,22 @@ describe('producers', () => {
       [1, 'b'],
       [2, 'c'],
     ])
-    expect(verdict('P1', history)).toBe('valid 3')
-    expect(verdict('P1', history.acked('d', 3, { process: 'q' }))).toBe('invalid')
+    expect(verdict('no-duplicates', history)).toBe('valid 3')
+    expect(verdict('no-duplicates', history.acked('d', 3, { process: 'q' }))).toBe('invalid')
   })
 
   it('are unknown without a final read', () => {
-    expect(verdict('P1', script().acked('a', 0))).toBe('unknown')
-    expect(verdict('P5', script().acked('a', 0))).toBe('unknown')
+    expect(verdict('no-duplicates', script().acked('a', 0))).toBe('unknown')
+    expect(verdict('producer-order', script().acked('a', 0))).toBe('unknown')
   })
 
   it('are given real offsets', () => {
-    expect(verdict('D6', script().acked('a', -1, { acks: 1 }))).toBe('invalid')
-    expect(verdict('D6', script().acked('a', -1, { acks: 0 }))).toBe('valid 0')
+    expect(verdict('acknowledged-offset-correct', script().acked('a', -1, { acks: 1 }))).toBe(
+      'invalid',
+    )
+    expect(verdict('acknowledged-offset-correct', script().acked('a', -1, { acks: 0 }))).toBe(
+      'valid 0',
+    )
   })
 
   it('are not asked about a client that keeps its sessions to itself', () => {
@@ -114,6 +118,7 @@ describe('producers', () => {
       [1, 'a'],
       [2, 'a'],
     ])
-    for (const id of ['P1', 'P5'] as const) expect(verdict(id, history)).toBe('valid 0')
+    for (const id of ['no-duplicates', 'producer-order'] as const)
+      expect(verdict(id, history)).toBe('valid 0')
   })
 })

@@ -18,18 +18,26 @@ const script = (): HistoryScript => new HistoryScript()
 describe('the latest offset', () => {
   it('may lag between clients only where a replaced leader can live on', () => {
     const history = script().latest('w1', 10).latest('w2', 5)
-    expect(verdict('R11', history, { plan: planOf({ faults: [crash] }) })).toBe('invalid')
-    expect(verdict('R11', history, { plan: planOf({ faults: [pause] }) })).toBe('valid 0')
-    expect(verdict('R11', history.latest('w2', 4), { plan: planOf({ faults: [pause] }) })).toBe(
-      'invalid',
-    )
+    expect(
+      verdict('high-watermark-monotonic', history, { plan: planOf({ faults: [crash] }) }),
+    ).toBe('invalid')
+    expect(
+      verdict('high-watermark-monotonic', history, { plan: planOf({ faults: [pause] }) }),
+    ).toBe('valid 0')
+    expect(
+      verdict('high-watermark-monotonic', history.latest('w2', 4), {
+        plan: planOf({ faults: [pause] }),
+      }),
+    ).toBe('invalid')
   })
 
   it('compares all clients again when all is healed', () => {
     const { entries } = script().latest('w1', 10).latest('w2', 5).history
     const plan = planOf({ faults: [pause] })
     const outcomes = checkHistory({ ...evidenceOf(entries, { plan }), healedAtMs: 3 })
-    expect(outcomes.find(({ invariant }) => invariant === 'R11')?.verdict).toBe('invalid')
+    expect(
+      outcomes.find(({ invariant }) => invariant === 'high-watermark-monotonic')?.verdict,
+    ).toBe('invalid')
   })
 
   it('counts what was answered before the question only', () => {
@@ -38,23 +46,23 @@ describe('the latest offset', () => {
     const early = history.history.invoke('w1', operation)
     history.latest('w2', 10)
     history.history.end(early, 'w1', 'ok', { ...operation, offset: 5 })
-    expect(verdict('R11', history)).toBe('valid 0')
+    expect(verdict('high-watermark-monotonic', history)).toBe('valid 0')
   })
 
   it('allows a position out of range where records are deleted', () => {
     const history = script().refused('r', 0, 'OFFSET_OUT_OF_RANGE')
-    expect(verdict('R11', history)).toBe('invalid')
-    expect(verdict('R11', history, { plan: expiring })).toBe('valid 0')
+    expect(verdict('high-watermark-monotonic', history)).toBe('invalid')
+    expect(verdict('high-watermark-monotonic', history, { plan: expiring })).toBe('valid 0')
   })
 })
 
 describe('reads', () => {
   it('are of what was sent there', () => {
     const history = script().acked('a', 0)
-    expect(verdict('D2', history.poll('r', 0, [[0, 'a']]))).toBe('valid 1')
+    expect(verdict('no-phantom-reads', history.poll('r', 0, [[0, 'a']]))).toBe('valid 1')
     expect(
       verdict(
-        'D2',
+        'no-phantom-reads',
         script()
           .acked('a', 0)
           .poll('r', 0, [[0, 'a']], { partition: 1 }),
@@ -66,16 +74,18 @@ describe('reads', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
       .poll('s', 0, [[0, 'a']])
-    expect(verdict('D3', history)).toBe('unknown')
-    expect(verdict('D3', history.poll('q', 0, [[0, 'b']]))).toBe('invalid')
-    expect(verdict('D3', history, { isOverBudget: true })).toBe('valid 0')
+    expect(verdict('reads-are-stable', history)).toBe('unknown')
+    expect(verdict('reads-are-stable', history.poll('q', 0, [[0, 'b']]))).toBe('invalid')
+    expect(verdict('reads-are-stable', history, { isOverBudget: true })).toBe('valid 0')
   })
 
   it('are never of a failed send, whatever the budget', () => {
     const history = script()
     history.fail(history.send('a'))
-    expect(verdict('D4', history)).toBe('valid 0')
-    expect(verdict('D4', history.poll('r', 0, [[0, 'a']]), { isOverBudget: true })).toBe('invalid')
+    expect(verdict('failed-writes-invisible', history)).toBe('valid 0')
+    expect(
+      verdict('failed-writes-invisible', history.poll('r', 0, [[0, 'a']]), { isOverBudget: true }),
+    ).toBe('invalid')
   })
 
   describe('of a client that checks no CRC', () => {
@@ -105,27 +115,27 @@ describe('reads', () => {
         readAs('ab\ufffd'),
         readAs('abc', 'j'),
       ]) {
-        expect(verdict('D2', history, { plan: flips })).toBe('valid 2')
-        expect(verdict('D3', history, { plan: flips })).toMatch(/^valid/)
+        expect(verdict('no-phantom-reads', history, { plan: flips })).toBe('valid 2')
+        expect(verdict('reads-are-stable', history, { plan: flips })).toMatch(/^valid/)
       }
       const expired = script()
         .acked('abc', 0)
         .poll('js-1', 0, [[0, 'abb']])
-      expect(verdict('D2', expired, { plan: flips })).toBe('valid 1')
+      expect(verdict('no-phantom-reads', expired, { plan: flips })).toBe('valid 1')
     })
 
     it('may differ in nothing else, by no other fault, and for no other client', () => {
       for (const history of [readAs('abd'), readAs('aaa'), readAs('abcd'), readAs('abb', 'j')]) {
-        expect(verdict('D2', history, { plan: flips })).toBe('invalid')
+        expect(verdict('no-phantom-reads', history, { plan: flips })).toBe('invalid')
       }
       const noFlips = planOf({ faults: [crash], workload: [kafkajs] })
-      expect(verdict('D2', readAs('abb'), { plan: noFlips })).toBe('invalid')
+      expect(verdict('no-phantom-reads', readAs('abb'), { plan: noFlips })).toBe('invalid')
       const other = script()
         .acked('abc', 0)
         .poll('r', 0, [[0, 'abb']])
-      expect(verdict('D2', other, { plan: flips })).toBe('invalid')
+      expect(verdict('no-phantom-reads', other, { plan: flips })).toBe('invalid')
       const nothing = script().poll('js-1', 0, [[0, 'abb']])
-      expect(verdict('D2', nothing, { plan: flips })).toBe('invalid')
+      expect(verdict('no-phantom-reads', nothing, { plan: flips })).toBe('invalid')
     })
 
     it('takes compressed bytes for a record behind the end once for each flipped bit', () => {
@@ -138,14 +148,14 @@ describe('reads', () => {
         }
         return history
       }
-      for (const id of ['D2', 'D3'] as const) {
+      for (const id of ['no-phantom-reads', 'reads-are-stable'] as const) {
         expect(verdict(id, garbled(1), { plan: flips })).toMatch(/^valid/)
       }
-      expect(verdict('D2', garbled(2), { plan: flips })).toBe('invalid')
+      expect(verdict('no-phantom-reads', garbled(2), { plan: flips })).toBe('invalid')
       const below = script()
         .acked('a', 0)
         .poll('js-1', 0, [[0, '']], { highWatermark: 1 })
-      expect(verdict('D2', below, { plan: flips })).toBe('invalid')
+      expect(verdict('no-phantom-reads', below, { plan: flips })).toBe('invalid')
     })
 
     it('skips records once for each flipped bit, as kafkajs when the count of a batch is damaged', () => {
@@ -157,7 +167,7 @@ describe('reads', () => {
         [4, 'e'],
       ])
       const withFlips = (faults: readonly Fault[]): string =>
-        verdict('D5', skips, { plan: planOf({ faults, workload: [kafkajs] }) })
+        verdict('reads-in-order', skips, { plan: planOf({ faults, workload: [kafkajs] }) })
       expect(withFlips([flip, flip])).toMatch(/^valid/)
       expect(withFlips([flip])).toBe('invalid')
       expect(withFlips([crash])).toBe('invalid')
@@ -165,15 +175,15 @@ describe('reads', () => {
         .acked('a', 0)
         .acked('b', 1)
         .poll('r', 0, [[1, 'b']])
-      expect(verdict('D5', other, { plan: planOf({ faults: [flip] }) })).toBe('invalid')
+      expect(verdict('reads-in-order', other, { plan: planOf({ faults: [flip] }) })).toBe('invalid')
     })
   })
 
   it('may meet damaged bytes only where a fault damages some', () => {
     const history = script().refused('r', 3, 'CORRUPT_MESSAGE')
-    expect(verdict('D7', history)).toBe('invalid')
+    expect(verdict('corruption-contained', history)).toBe('invalid')
     const faults = [{ atMs: 1, kind: 'bit-flip', target: 'b1' } as const]
-    expect(verdict('D7', history, { plan: planOf({ faults }) })).toBe('valid 0')
+    expect(verdict('corruption-contained', history, { plan: planOf({ faults }) })).toBe('valid 0')
   })
 })
 
@@ -183,10 +193,10 @@ describe('read order', () => {
       [0, 'a'],
       [2, 'c'],
     ])
-    expect(verdict('D5', gap)).toMatch(/^valid/)
+    expect(verdict('reads-in-order', gap)).toMatch(/^valid/)
     expect(
       verdict(
-        'D5',
+        'reads-in-order',
         gap.poll('s', 0, [
           [0, 'a'],
           [1, 'b'],
@@ -199,14 +209,16 @@ describe('read order', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
       .acked('b', 1)
-    expect(verdict('D5', history.poll('r', 2, [[2, 'c']]))).toBe('invalid')
+    expect(verdict('reads-in-order', history.poll('r', 2, [[2, 'c']]))).toBe('invalid')
   })
 
   it('begins a new assignment at the committed offset', () => {
     const first = { purpose: 'group', isFirst: true } as const
     const history = script().committed('g-1', 5).poll('g-1', 5, [], first)
-    expect(verdict('D5', history)).toBe('valid 1')
-    expect(verdict('D5', history.committed('g-1', 6).poll('g-1', 5, [], first))).toBe('invalid')
+    expect(verdict('reads-in-order', history)).toBe('valid 1')
+    expect(verdict('reads-in-order', history.committed('g-1', 6).poll('g-1', 5, [], first))).toBe(
+      'invalid',
+    )
   })
 
   it('begins by its reset where the log was lost below the committed offset', () => {
@@ -216,26 +228,28 @@ describe('read order', () => {
       .committed('g-1', 5)
       .refused('g-1', 5, 'OFFSET_OUT_OF_RANGE', first)
       .poll('g-1', 0, [], first)
-    expect(verdict('D5', history, overBudget)).not.toBe('invalid')
-    expect(verdict('D5', history)).toBe('invalid')
+    expect(verdict('reads-in-order', history, overBudget)).not.toBe('invalid')
+    expect(verdict('reads-in-order', history)).toBe('invalid')
     // The committed offset applies again if it was fetched after the reset, or if the reader got no
     // error.
     const again = history.committed('g-1', 3).poll('g-1', 0, [], first)
-    expect(verdict('D5', again, overBudget)).toBe('invalid')
+    expect(verdict('reads-in-order', again, overBudget)).toBe('invalid')
     const unasked = script().committed('g-1', 5).poll('g-1', 0, [], first)
-    expect(verdict('D5', unasked, overBudget)).toBe('invalid')
+    expect(verdict('reads-in-order', unasked, overBudget)).toBe('invalid')
   })
 
   it('begins with the first record where nothing is committed', () => {
     const first = { purpose: 'group', isFirst: true } as const
     const history = script().acked('a', 0).committed('g-1', -1).poll('g-1', 1, [], first)
-    expect(verdict('D5', history)).toBe('invalid')
+    expect(verdict('reads-in-order', history)).toBe('invalid')
   })
 
   it('may begin anew after a reset', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
       .refused('r', 1, 'OFFSET_OUT_OF_RANGE')
-    expect(verdict('D5', history.poll('r', 0, [[0, 'a']], { isFirst: false }))).toBe('valid 3')
+    expect(verdict('reads-in-order', history.poll('r', 0, [[0, 'a']], { isFirst: false }))).toBe(
+      'valid 3',
+    )
   })
 })

@@ -52,7 +52,7 @@ const BOTH: readonly Row[] = [
   [1, 'v2'],
 ]
 
-describe('a transaction is there as a whole or not at all (T1)', () => {
+describe('a transaction is there as a whole or not at all (atomic-transactions)', () => {
   it.each([
     ['committed, and there', true, 'ok', BOTH, 'valid 1'],
     ['committed, and half of it is there', true, 'ok', BOTH.slice(1), 'invalid'],
@@ -63,39 +63,43 @@ describe('a transaction is there as a whole or not at all (T1)', () => {
     ['of an unknown end, and torn', true, 'info', BOTH.slice(1), 'invalid'],
   ] as const)('%s', (_, isCommit, kind, committed, expected) => {
     const history = pair().end('a.1', isCommit, kind).finals(BOTH, committed)
-    expect(verdict('T1', history)).toBe(expected)
+    expect(verdict('atomic-transactions', history)).toBe(expected)
   })
 })
 
 describe('readers of committed records', () => {
-  it('are given nothing of an aborted transaction (T2); others are', () => {
+  it('are given nothing of an aborted transaction (no-aborted-reads); others are', () => {
     const aborted = (): Transactions => pair().end('a.1', false)
-    expect(verdict('T2', aborted().poll('r', 0, BOTH))).toBe('valid 0')
-    expect(verdict('T2', aborted().poll('r', 0, BOTH, COMMITTED))).toBe('invalid')
+    expect(verdict('no-aborted-reads', aborted().poll('r', 0, BOTH))).toBe('valid 0')
+    expect(verdict('no-aborted-reads', aborted().poll('r', 0, BOTH, COMMITTED))).toBe('invalid')
   })
 
-  it('are given nothing before its commit is asked for (T3)', () => {
-    expect(verdict('T3', pair().end('a.1', true).poll('r', 0, BOTH, COMMITTED))).toBe('valid 2')
-    expect(verdict('T3', pair().poll('r', 0, BOTH, COMMITTED).end('a.1', true))).toBe('invalid')
+  it('are given nothing before its commit is asked for (no-dirty-reads)', () => {
+    expect(verdict('no-dirty-reads', pair().end('a.1', true).poll('r', 0, BOTH, COMMITTED))).toBe(
+      'valid 2',
+    )
+    expect(verdict('no-dirty-reads', pair().poll('r', 0, BOTH, COMMITTED).end('a.1', true))).toBe(
+      'invalid',
+    )
   })
 })
 
-describe('a producer whose id was taken over (T4)', () => {
+describe('a producer whose id was taken over (zombie-producers-fenced)', () => {
   const takenOver = (): Transactions => pair().session('b')
 
   it('is refused', () => {
     const history = takenOver()
     history.info(history.send('v3', A1), 'INVALID_PRODUCER_EPOCH').end('a.1', true, 'info')
-    expect(verdict('T4', history)).toBe('valid 2')
+    expect(verdict('zombie-producers-fenced', history)).toBe('valid 2')
   })
 
   it('must not write, nor commit', () => {
-    expect(verdict('T4', takenOver().acked('v3', 2, A1))).toBe('invalid')
-    expect(verdict('T4', takenOver().end('a.1', true))).toBe('invalid')
+    expect(verdict('zombie-producers-fenced', takenOver().acked('v3', 2, A1))).toBe('invalid')
+    expect(verdict('zombie-producers-fenced', takenOver().end('a.1', true))).toBe('invalid')
   })
 })
 
-describe('copying exactly once (T8)', () => {
+describe('copying exactly once (exactly-once-processing)', () => {
   const copier: CopierPlan = {
     kind: 'copier',
     name: 'c',
@@ -130,23 +134,23 @@ describe('copying exactly once (T8)', () => {
 
   it('has each record once, and the offset of what is committed', () => {
     const history = finals(copied().committed('c', 1), [[0, 'c1']])
-    expect(verdict('T8', history, { plan })).toBe('valid 2')
+    expect(verdict('exactly-once-processing', history, { plan })).toBe('valid 2')
   })
 
   it('misses nothing and repeats nothing', () => {
-    expect(verdict('T8', finals(copied(), []), { plan })).toBe('invalid')
+    expect(verdict('exactly-once-processing', finals(copied(), []), { plan })).toBe('invalid')
     const again = copied().acked('c2', 1, into('a.2')).end('a.2', true)
     const twice: readonly Row[] = [
       [0, 'c1'],
       [1, 'c2'],
     ]
-    expect(verdict('T8', finals(again, twice), { plan })).toBe('invalid')
+    expect(verdict('exactly-once-processing', finals(again, twice), { plan })).toBe('invalid')
   })
 
   it('is told no offset of an aborted transaction, and none that is over', () => {
     const aborted = copied().offset('a.2', 9).end('a.2', false).committed('c', 9)
-    expect(verdict('T8', aborted, { plan })).toBe('invalid')
+    expect(verdict('exactly-once-processing', aborted, { plan })).toBe('invalid')
     const newer = copied().offset('a.2', 9).end('a.2', true).committed('c', 1)
-    expect(verdict('T8', newer, { plan })).toBe('invalid')
+    expect(verdict('exactly-once-processing', newer, { plan })).toBe('invalid')
   })
 })

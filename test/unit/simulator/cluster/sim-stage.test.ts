@@ -94,7 +94,7 @@ describe('a simulated stage', () => {
     expect(stage.pending()?.reason).toBe('b2 is paused')
     world.runFor(1000)
     expect(world.node('b2').isPaused).toBe(false)
-    expect(stage.pending()).toEqual({ invariant: 'L1', reason: 'b3 is down' })
+    expect(stage.pending()).toEqual({ invariant: 'cluster-recovers', reason: 'b3 is down' })
     stage.heal()
     staged.settle()
   })

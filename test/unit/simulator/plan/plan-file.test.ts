@@ -7,7 +7,7 @@ import type { Plan } from '../../../../simulator/plan/plan.ts'
 import { validatePlan } from '../../../../simulator/plan/validate-plan.ts'
 import { chaosPlan } from '../../../support/simulator/chaos-plan.ts'
 
-const EXPECT = { verdict: 'fail', invariant: 'R14' }
+const EXPECT = { verdict: 'fail', invariant: 'safe-truncation' }
 const REQUIRED = {
   ms: 5,
   permille: 900,

@@ -1,5 +1,6 @@
 // Injects each kind of failure into an otherwise healthy run, and checks the verdict.
 import { describe, expect, it } from 'vitest'
+import { invariantCode } from '../../../../simulator/invariants.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import type { Plan } from '../../../../simulator/plan/plan.ts'
 import { drive, runPlan, runPlanAsync } from '../../../../simulator/run/run-plan.ts'
@@ -46,7 +47,7 @@ describe('a run', () => {
       }
     })
     expect(result.verdict).toBe('fail')
-    expect(result.invariant).toMatch(/^[RDPQ]\d+$/)
+    expect(invariantCode(result.invariant ?? '')).toMatch(/^[RDPQ]\d+$/)
     expect(result.virtualMs).toBeLessThan(6000)
     expect(result.outcomes).toEqual([])
   })
@@ -81,7 +82,9 @@ describe('a run', () => {
     })
     expect(result.verdict).toBe('fail')
     expect(result.reason).toContain('nobody:1')
-    expect(result.outcomes.find(({ invariant }) => invariant === 'D2')?.verdict).toBe('invalid')
+    expect(result.outcomes.find(({ invariant }) => invariant === 'no-phantom-reads')?.verdict).toBe(
+      'invalid',
+    )
   })
 
   it('is stuck, with what is still pending, when the cluster does not recover', () => {
@@ -106,7 +109,10 @@ describe('a run', () => {
       healLimitMs: 5000,
     })
     expect(reason).toBe('topic t is no longer in the metadata')
-    expect({ verdict, invariant }).toEqual({ verdict: 'unavailable', invariant: 'L2' })
+    expect({ verdict, invariant }).toEqual({
+      verdict: 'unavailable',
+      invariant: 'partitions-recover',
+    })
   })
 
   it('is stuck when a topic is gone although no voter lost anything', () => {

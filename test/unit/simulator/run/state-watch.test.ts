@@ -10,7 +10,7 @@ function watched(hooks: Partial<StateCheck> = {}): { watch: StateWatch; calls: s
   const calls: string[] = []
   const watch = new StateWatch(() => 7)
   watch.use([
-    { invariants: ['R1'], atBarrier: () => calls.push('barrier'), ...hooks },
+    { invariants: ['log-matching'], atBarrier: () => calls.push('barrier'), ...hooks },
     { invariants: [], afterNode: ({ nodeId }) => calls.push(`node ${nodeId}`) },
   ])
   return { watch, calls }
@@ -43,13 +43,15 @@ describe('the watch over state checks', () => {
   it('keeps what was found, with its time, and counts the looks', () => {
     const { watch } = watched({
       atEnd: () => {
-        watch.evaluated('R1')
-        watch.violated('R1', 'two logs differ')
+        watch.evaluated('log-matching')
+        watch.violated('log-matching', 'two logs differ')
       },
     })
     expect(watch.hasViolation).toBe(false)
     watch.atEnd()
-    expect(watch.violations).toEqual([{ invariant: 'R1', message: 'two logs differ', atMs: 7 }])
-    expect([...watch.counts()]).toEqual([['R1', 1]])
+    expect(watch.violations).toEqual([
+      { invariant: 'log-matching', message: 'two logs differ', atMs: 7 },
+    ])
+    expect([...watch.counts()]).toEqual([['log-matching', 1]])
   })
 })

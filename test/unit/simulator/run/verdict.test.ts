@@ -2,15 +2,29 @@ import { describe, expect, it } from 'vitest'
 import type { CheckOutcome } from '../../../../simulator/checks/history-check.ts'
 import { finalVerdict, type Ending } from '../../../../simulator/run/verdict.ts'
 
-const valid: CheckOutcome = { invariant: 'D2', verdict: 'valid', evaluated: 3, violations: [] }
-const unknown: CheckOutcome = { ...valid, invariant: 'D1', verdict: 'unknown' }
+const valid: CheckOutcome = {
+  invariant: 'no-phantom-reads',
+  verdict: 'valid',
+  evaluated: 3,
+  violations: [],
+}
+const unknown: CheckOutcome = {
+  ...valid,
+  invariant: 'acknowledged-writes-survive',
+  verdict: 'unknown',
+}
 const invalid: CheckOutcome = {
   ...valid,
-  invariant: 'D5',
+  invariant: 'reads-in-order',
   verdict: 'invalid',
-  violations: [{ invariant: 'D5', message: 'skipped 3', atMs: 5 }],
+  violations: [{ invariant: 'reads-in-order', message: 'skipped 3', atMs: 5 }],
 }
-const stuck: Ending = { verdict: 'stuck', invariant: 'L1', reason: 'b1 is down', atMs: 8 }
+const stuck: Ending = {
+  verdict: 'stuck',
+  invariant: 'cluster-recovers',
+  reason: 'b1 is down',
+  atMs: 8,
+}
 
 describe('the verdict of a run', () => {
   it.each<[string, Ending | null, CheckOutcome[], Partial<Ending>]>([
@@ -19,15 +33,20 @@ describe('the verdict of a run', () => {
       'the broken invariant',
       null,
       [valid, unknown, invalid],
-      { verdict: 'fail', invariant: 'D5', atMs: 5 },
+      { verdict: 'fail', invariant: 'reads-in-order', atMs: 5 },
     ],
-    ['the broken invariant of a stuck run', stuck, [invalid], { verdict: 'fail', invariant: 'D5' }],
+    [
+      'the broken invariant of a stuck run',
+      stuck,
+      [invalid],
+      { verdict: 'fail', invariant: 'reads-in-order' },
+    ],
     ['stuck, although a check could not judge', stuck, [unknown], stuck],
     [
       'a failure of the harness when a check could not judge',
       null,
       [valid, unknown],
-      { verdict: 'harness-error', invariant: 'D1' },
+      { verdict: 'harness-error', invariant: 'acknowledged-writes-survive' },
     ],
   ])('is %s', (_, ending, outcomes, expected) => {
     expect(finalVerdict(ending, outcomes, 9)).toMatchObject(expected)

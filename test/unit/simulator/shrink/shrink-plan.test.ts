@@ -34,14 +34,14 @@ function run(plan: Plan, other: 'pass' | 'fail' = 'pass'): RunResult {
   const hasActor = plan.workload.some(({ name }) => name === 'p1')
   const isFailing = hasCrash && hasActor && plan.cluster.brokers >= 2
   return isFailing
-    ? runResult(plan, 'fail', 'D1')
-    : runResult(plan, other, other === 'fail' ? 'R7' : null)
+    ? runResult(plan, 'fail', 'acknowledged-writes-survive')
+    : runResult(plan, other, other === 'fail' ? 'leader-completeness' : null)
 }
 
 describe('shrinking', () => {
   it('keeps the fault, the actor and the nodes that make it fail, and nothing else', async () => {
     const { plan, result, runs } = await shrinkPlan(run(big), { run, maxRuns: 300 })
-    expect(result.invariant).toBe('D1')
+    expect(result.invariant).toBe('acknowledged-writes-survive')
     expect(plan.faults).toEqual([{ atMs: 2000, kind: 'crash', target: 'leader(t-0)' }])
     expect(plan.workload).toHaveLength(1)
     expect(plan.workload[0]).toMatchObject({ name: 'p1', compression: 'none', batchRecords: 1 })
@@ -66,8 +66,8 @@ describe('shrinking', () => {
   it('does not take another failure for its own, but keeps it', async () => {
     const other = (plan: Plan): RunResult => run(plan, 'fail')
     const { result, others } = await shrinkPlan(run(big), { run: other, maxRuns: 300 })
-    expect(result.invariant).toBe('D1')
-    expect([...others.keys()]).toEqual(['fail R7'])
+    expect(result.invariant).toBe('acknowledged-writes-survive')
+    expect([...others.keys()]).toEqual(['fail leader-completeness'])
   })
 
   it('stops at its limits with what it has', async () => {

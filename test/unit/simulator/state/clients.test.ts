@@ -50,17 +50,19 @@ describe('answers', () => {
     acknowledge(bench, 0, { ...session, sequence: 4 })
     acknowledge(bench, 1, { ...session, sequence: 5, value: 'b' })
     expect(bench.messages).toEqual([])
-    expect([bench.count('D8'), bench.count('D6')]).toEqual([2, 2])
+    expect([bench.count('acks-all-waits'), bench.count('acknowledged-offset-correct')]).toEqual([
+      2, 2,
+    ])
   })
 
-  it('D8: an acknowledged record above the high watermark', () => {
+  it('acks-all-waits: an acknowledged record above the high watermark', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a']))
     acknowledge(bench, 1)
-    expect(bench.broken).toEqual(['D8'])
+    expect(bench.broken).toEqual(['acks-all-waits'])
   })
 
-  it('D8: one that was committed with too few in sync', () => {
+  it('acks-all-waits: one that was committed with too few in sync', () => {
     const bench = new StateBench()
     const leader = bench.replicas()[0]!
     leader.leaderRole!.inSync.commit([1])
@@ -70,21 +72,21 @@ describe('answers', () => {
     bench.emit(1, 'partition.high-watermark', { topic: TOPIC, partition: 0 })
     bench.look(1)
     acknowledge(bench, 0)
-    expect(bench.broken).toContain('D8')
+    expect(bench.broken).toContain('acks-all-waits')
   })
 
-  it('D6: an offset that is of another producer, or of another record', () => {
+  it('acknowledged-offset-correct: an offset that is of another producer, or of another record', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a', 'b'], 4))
     acknowledge(bench, 0)
-    expect(bench.broken).toEqual(['D6'])
+    expect(bench.broken).toEqual(['acknowledged-offset-correct'])
     const other = new StateBench()
     lonely(other)(producedBatch(['a', 'b'], 4))
     acknowledge(other, 1, { producerId: 7, producerEpoch: 0, sequence: 4 })
-    expect(other.broken).toEqual(['D6'])
+    expect(other.broken).toEqual(['acknowledged-offset-correct'])
   })
 
-  it('D6: of a client that keeps its session to itself, only whether the record has one', () => {
+  it('acknowledged-offset-correct: of a client that keeps its session to itself, only whether the record has one', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a'], 4))
     acknowledge(bench, 0, { idempotent: true, producerId: -1 })
@@ -92,10 +94,10 @@ describe('answers', () => {
     const other = new StateBench()
     lonely(other)(producedBatch(['a']))
     acknowledge(other, 0, { idempotent: true, producerId: -1 })
-    expect(other.broken).toEqual(['D6'])
+    expect(other.broken).toEqual(['acknowledged-offset-correct'])
   })
 
-  it('D3: a read above the high watermark', () => {
+  it('reads-are-stable: a read above the high watermark', () => {
     const bench = new StateBench()
     const leader = bench.replicas()[0]!
     produce(leader, producedBatch(['a']))
@@ -111,16 +113,16 @@ describe('answers', () => {
       records: [{ offset: 0, value: 'a', key: null }],
       highWatermark: 0,
     })
-    expect(bench.broken).toEqual(['D3'])
+    expect(bench.broken).toEqual(['reads-are-stable'])
   })
 })
 
 describe('producer sessions', () => {
   it.each([
-    ['P1', 'a sequence twice', [0, 0], [0, 0]],
-    ['P2', 'a gap', [0, 9], [0, 0]],
-    ['P2', 'a new epoch that does not begin at 0', [0, 5], [0, 1]],
-    ['P3', 'an older epoch after a newer one', [0, 0], [1, 0]],
+    ['no-duplicates', 'a sequence twice', [0, 0], [0, 0]],
+    ['sequence-gaps-rejected', 'a gap', [0, 9], [0, 0]],
+    ['sequence-gaps-rejected', 'a new epoch that does not begin at 0', [0, 5], [0, 1]],
+    ['old-producer-epoch-rejected', 'an older epoch after a newer one', [0, 0], [1, 0]],
   ])('%s: %s', (invariant, _what, sequences, epochs) => {
     const bench = new StateBench()
     const leader = bench.replicas()[0]!
@@ -145,16 +147,20 @@ describe('producer sessions', () => {
     append(producedBatch(['d'], 0, 1))
     bench.barrier()
     expect(bench.messages).toEqual([])
-    expect([bench.count('P1'), bench.count('P3'), bench.count('P4')]).toEqual([1, 1, 1])
+    expect([
+      bench.count('no-duplicates'),
+      bench.count('old-producer-epoch-rejected'),
+      bench.count('producer-state-matches-log'),
+    ]).toEqual([1, 1, 1])
   })
 
-  it('P4: a leader that has forgotten a producer of its log', () => {
+  it('producer-state-matches-log: a leader that has forgotten a producer of its log', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a'], 0))
     const { log } = bench.node(1).partition(`${TOPIC}-0`)!
     Object.defineProperty(log, 'producerEntries', { value: () => [] })
     bench.barrier()
-    expect(bench.broken).toEqual(['P4'])
+    expect(bench.broken).toEqual(['producer-state-matches-log'])
   })
 })
 
@@ -185,16 +191,16 @@ describe('groups', () => {
     ['a generation that goes back', { generation: 1 }],
     ['two protocols', { protocol: 'roundrobin' }],
     ['two leaders', { leader: 'm2' }],
-  ])('G2: %s', (_what, change) => {
+  ])('generations-increase: %s', (_what, change) => {
     const bench = new StateBench()
     show(bench, {})
     show(bench, {})
     expect(bench.messages).toEqual([])
     show(bench, change)
-    expect(bench.broken).toEqual(['G2'])
+    expect(bench.broken).toEqual(['generations-increase'])
   })
 
-  it('G2 lets a static leader come back under another member id', () => {
+  it('generations-increase lets a static leader come back under another member id', () => {
     const bench = new StateBench()
     show(bench, {})
     show(bench, { leader: 'm3', members: ['m2', 'm3'] })
@@ -203,17 +209,20 @@ describe('groups', () => {
 
   it.each([
     ['forgets', true, []],
-    ['may not forget, within the budget,', false, ['G2']],
-  ])('G2: a coordinator that lost its disk %s generations', (_what, isOverBudget, broken) => {
-    const bench = new StateBench()
-    bench.budget.holdsDurability = !isOverBudget
-    show(bench, {})
-    bench.begin(1, { lostDisk: true })
-    show(bench, { generation: 1 })
-    expect(bench.broken).toEqual(broken)
-  })
+    ['may not forget, within the budget,', false, ['generations-increase']],
+  ])(
+    'generations-increase: a coordinator that lost its disk %s generations',
+    (_what, isOverBudget, broken) => {
+      const bench = new StateBench()
+      bench.budget.holdsDurability = !isOverBudget
+      show(bench, {})
+      bench.begin(1, { lostDisk: true })
+      show(bench, { generation: 1 })
+      expect(bench.broken).toEqual(broken)
+    },
+  )
 
-  it('G2 begins anew when the voters have lost the metadata, which is over the budget', () => {
+  it('generations-increase begins anew when the voters have lost the metadata, which is over the budget', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -229,7 +238,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual([])
   })
 
-  it('G2: a coordinator that begins before a generation that was told', () => {
+  it('generations-increase: a coordinator that begins before a generation that was told', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     const records = clusterRecords().map((record) =>
@@ -245,10 +254,10 @@ describe('groups', () => {
     bench.node(1).shards = [shard({ generation: 2 })]
     bench.emit(1, 'coordinator.loaded', { partition: 0 })
     bench.look(1)
-    expect(bench.broken).toEqual(['G2'])
+    expect(bench.broken).toEqual(['generations-increase'])
   })
 
-  it('G3: an acknowledged commit of a generation that is over', () => {
+  it('stale-commits-rejected: an acknowledged commit of a generation that is over', () => {
     const bench = new StateBench()
     const assigned = { group: 'g', member: 'm1', topic: TOPIC, partitions: [0] }
     const commit = { group: 'g', member: 'm1', topic: TOPIC, partition: 0, offset: 5 }
@@ -259,10 +268,10 @@ describe('groups', () => {
     expect(bench.messages).toEqual([])
     const stale = { op: 'commit', ...commit, generation: 1 } as const
     history.end(history.invoke('m1', stale), 'm1', 'ok', stale)
-    expect(bench.broken).toEqual(['G3'])
+    expect(bench.broken).toEqual(['stale-commits-rejected'])
   })
 
-  it('G3: a refused commit that has changed the offset', () => {
+  it('stale-commits-rejected: a refused commit that has changed the offset', () => {
     const bench = new StateBench()
     const { history } = bench
     const place = { group: 'g', member: 'm1', generation: 1, topic: TOPIC, partition: 0 }
@@ -273,10 +282,10 @@ describe('groups', () => {
     expect(bench.messages).toEqual([])
     bench.node(1).shards = [shard({ offsets: new Map([[`${TOPIC}-0`, 5]]) })]
     bench.barrier()
-    expect(bench.broken).toEqual(['G3'])
+    expect(bench.broken).toEqual(['stale-commits-rejected'])
   })
 
-  it('G5: memory that is not the replay of the log', () => {
+  it('group-state-matches-log: memory that is not the replay of the log', () => {
     const bench = new StateBench()
     const offsets = bench.node(1).host('__consumer_offsets')
     offsets.log.appendAsLeader(producedBatch(['x']), {
@@ -288,7 +297,7 @@ describe('groups', () => {
     bench.node(1).shards = [shard({}, 'offset of nobody\n')]
     bench.emit(1, 'coordinator.loaded', { coordinator: 'group', partition: 0 })
     bench.look(1)
-    expect(bench.broken).toEqual(['G5'])
+    expect(bench.broken).toEqual(['group-state-matches-log'])
   })
 })
 
@@ -315,7 +324,7 @@ describe('at rest', () => {
     acknowledge(bench, 1, { value: 'b' })
     bench.end()
     expect(bench.messages).toEqual([])
-    expect(bench.count('D9')).toBeGreaterThan(3)
+    expect(bench.count('replicas-converge')).toBeGreaterThan(3)
   })
 
   it.each([
@@ -328,16 +337,16 @@ describe('at rest', () => {
         Object.defineProperty(third.log, 'epochEntries', { value })
       },
     ],
-  ])('D9: %s', (_what, change) => {
+  ])('replicas-converge: %s', (_what, change) => {
     const bench = new StateBench()
     change(rest(bench)[2]!)
     bench.look(3)
     bench.messages.length = 0
     bench.end()
-    expect(bench.broken).toEqual(['D9'])
+    expect(bench.broken).toEqual(['replicas-converge'])
   })
 
-  it('D9: memory that the files do not give', () => {
+  it('replicas-converge: memory that the files do not give', () => {
     const bench = new StateBench()
     const { log } = rest(bench)[1]!
     Object.defineProperty(log, 'producerEntries', {
@@ -355,14 +364,14 @@ describe('at rest', () => {
       ],
     })
     bench.end()
-    expect(bench.broken).toEqual(['D9'])
+    expect(bench.broken).toEqual(['replicas-converge'])
   })
 
-  it('D6: another value at an acknowledged offset', () => {
+  it('acknowledged-offset-correct: another value at an acknowledged offset', () => {
     const bench = new StateBench()
     rest(bench)
     acknowledge(bench, 1, { value: 'other' })
     bench.end()
-    expect(bench.broken).toEqual(['D6'])
+    expect(bench.broken).toEqual(['acknowledged-offset-correct'])
   })
 })

@@ -36,7 +36,18 @@ describe('a quorum without faults', () => {
     bench.barrier()
     bench.end()
     expect(bench.messages).toEqual([])
-    for (const id of ['Q1', 'Q2', 'Q3', 'Q4', 'Q5', 'Q6', 'Q7', 'Q8', 'Q11', 'Q13'] as const) {
+    for (const id of [
+      'one-quorum-leader',
+      'one-vote-per-epoch',
+      'quorum-epoch-monotonic',
+      'metadata-log-matching',
+      'quorum-leader-completeness',
+      'metadata-agreement',
+      'majority-commit',
+      'metadata-watermark-monotonic',
+      'safe-metadata-truncation',
+      'deposed-controller-fenced',
+    ] as const) {
       expect({ id, count: bench.count(id) }).not.toEqual({ id, count: 0 })
     }
   })
@@ -55,31 +66,31 @@ describe('a quorum without faults', () => {
 })
 
 describe('elections', () => {
-  it('Q1: two leaders in one epoch', () => {
+  it('one-quorum-leader: two leaders in one epoch', () => {
     const bench = quorum()
     bench.replicate(1, 3)
     bench.elect(3, 1, [3])
-    expect(bench.broken).toContain('Q1')
+    expect(bench.broken).toContain('one-quorum-leader')
   })
 
-  it('Q2: two votes in one epoch', () => {
+  it('one-vote-per-epoch: two votes in one epoch', () => {
     const bench = quorum()
     bench.emit(3, 'quorum.voted', { epoch: 2, candidate: 1 })
     bench.emit(3, 'quorum.voted', { epoch: 2, candidate: 2 })
-    expect(bench.broken).toEqual(['Q2'])
+    expect(bench.broken).toEqual(['one-vote-per-epoch'])
   })
 
-  it('Q2: a vote that was counted is gone after a power cut', () => {
+  it('one-vote-per-epoch: a vote that was counted is gone after a power cut', () => {
     const bench = quorum()
     bench.begin(2, { lostTail: true })
-    expect(bench.broken).toContain('Q3')
+    expect(bench.broken).toContain('quorum-epoch-monotonic')
     const forgot = quorum()
     forgot.node(2).quorum.votedFor = -1
     forgot.look(2)
-    expect(forgot.broken).toEqual(['Q2'])
+    expect(forgot.broken).toEqual(['one-vote-per-epoch'])
   })
 
-  it('Q2 lets a power cut take a vote that nobody has counted', () => {
+  it('one-vote-per-epoch lets a power cut take a vote that nobody has counted', () => {
     const bench = new StateBench()
     bench.emit(3, 'quorum.voted', { epoch: 1, candidate: 1 })
     bench.begin(3, { lostTail: true })
@@ -87,60 +98,60 @@ describe('elections', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('Q2: but a crash of the process takes none', () => {
+  it('one-vote-per-epoch: but a crash of the process takes none', () => {
     const bench = new StateBench()
     bench.emit(3, 'quorum.voted', { epoch: 1, candidate: 1 })
     bench.begin(3)
     bench.emit(3, 'quorum.voted', { epoch: 1, candidate: 2 })
-    expect(bench.broken).toEqual(['Q2'])
+    expect(bench.broken).toEqual(['one-vote-per-epoch'])
   })
 
-  it('Q3: an epoch that goes back', () => {
+  it('quorum-epoch-monotonic: an epoch that goes back', () => {
     const bench = quorum()
     bench.node(3).quorum.epoch = 4
     bench.look(3)
     bench.node(3).quorum.epoch = 3
     bench.look(3)
-    expect(bench.broken).toEqual(['Q3'])
+    expect(bench.broken).toEqual(['quorum-epoch-monotonic'])
   })
 
-  it('Q5: a leader without a committed entry', () => {
+  it('quorum-leader-completeness: a leader without a committed entry', () => {
     const bench = quorum()
     bench.elect(3, 2, [2, 3])
-    expect(bench.broken).toEqual(['Q5'])
+    expect(bench.broken).toEqual(['quorum-leader-completeness'])
   })
 })
 
 describe('the metadata log', () => {
-  it('Q4: two histories at one place', () => {
+  it('metadata-log-matching: two histories at one place', () => {
     const bench = quorum()
     bench.node(3).quorum.role = 'leader'
     bench.write(3, 1, [metadataRecord('FeatureLevelRecord', { name: 'x', featureLevel: 1 })])
-    expect(bench.broken).toContain('Q4')
+    expect(bench.broken).toContain('metadata-log-matching')
   })
 
-  it('Q6: a node that takes another entry for committed', () => {
+  it('metadata-agreement: a node that takes another entry for committed', () => {
     const bench = quorum()
     bench.write(3, 2, [NO_OP])
     bench.node(3).quorum.highWatermark = 1
     bench.look(3)
-    expect(bench.broken).toContain('Q6')
+    expect(bench.broken).toContain('metadata-agreement')
   })
 
-  it('Q7: a commit that a minority holds, and one by an older entry', () => {
+  it('majority-commit: a commit that a minority holds, and one by an older entry', () => {
     const minority = quorum()
     minority.write(1, 1, [NO_OP])
     minority.commit(1, 3)
-    expect(minority.broken).toEqual(['Q7'])
+    expect(minority.broken).toEqual(['majority-commit'])
     const older = quorum()
     older.write(1, 1, [NO_OP])
     older.replicate(1, 2)
     older.elect(2, 2)
     older.commit(2, 3)
-    expect(older.broken).toEqual(['Q7'])
+    expect(older.broken).toEqual(['majority-commit'])
   })
 
-  it('Q7: a commit that a majority holds, but not on its disks; a restart forgets no fsync', () => {
+  it('majority-commit: a commit that a majority holds, but not on its disks; a restart forgets no fsync', () => {
     const bench = quorum()
     bench.write(1, 1, [NO_OP])
     bench.replicate(1, 2)
@@ -153,23 +164,26 @@ describe('the metadata log', () => {
     bench.write(1, 1, [NO_OP])
     bench.replicate(1, 2)
     bench.commit(1, 4)
-    expect(bench.broken).toContain('Q7')
+    expect(bench.broken).toContain('majority-commit')
   })
 
-  it('Q8: a high watermark that goes back', () => {
+  it('metadata-watermark-monotonic: a high watermark that goes back', () => {
     const bench = quorum()
     bench.node(1).quorum.highWatermark = 1
     bench.look(1)
-    expect(bench.broken).toEqual(['Q8'])
+    expect(bench.broken).toEqual(['metadata-watermark-monotonic'])
   })
 
-  it('Q10 and Q11: a cut below the high watermark', () => {
+  it('committed-metadata-kept and safe-metadata-truncation: a cut below the high watermark', () => {
     const bench = quorum()
     bench.commit(2, 2)
     bench.node(2).quorum.log.truncateTo(0)
     bench.look(2)
     bench.barrier()
-    expect(bench.broken.slice(0, 2)).toEqual(['Q10', 'Q11'])
+    expect(bench.broken.slice(0, 2)).toEqual([
+      'committed-metadata-kept',
+      'safe-metadata-truncation',
+    ])
   })
 
   describe('a node that ends because its leader lacks what is committed', () => {
@@ -192,7 +206,7 @@ describe('the metadata log', () => {
       expect(bench.isMetadataLost).toBe(true)
     })
 
-    it('Q10: is not excused within the budget, nor when no voter has lost anything', () => {
+    it('committed-metadata-kept: is not excused within the budget, nor when no voter has lost anything', () => {
       const within = wiped()
       within.budget.holdsQuorum = true
       within.emit(2, 'quorum.committed-lost', LOST)
@@ -201,7 +215,7 @@ describe('the metadata log', () => {
       whole.begin(1)
       whole.emit(2, 'quorum.committed-lost', LOST)
       for (const bench of [within, whole]) {
-        expect(bench.broken).toEqual(['Q10'])
+        expect(bench.broken).toEqual(['committed-metadata-kept'])
         expect(bench.isMetadataLost).toBe(false)
       }
     })
@@ -218,40 +232,40 @@ describe('the metadata log', () => {
     })
   })
 
-  it('Q11: a committed entry that only a minority still has', () => {
+  it('safe-metadata-truncation: a committed entry that only a minority still has', () => {
     const bench = quorum()
     bench.world.node('n2').disk.tree.remove('__cluster_metadata-0')
     bench.budget.holdsQuorum = false
     bench.begin(2, { lostDisk: true })
     bench.budget.holdsQuorum = true
     bench.barrier()
-    expect(bench.broken).toEqual(['Q11'])
+    expect(bench.broken).toEqual(['safe-metadata-truncation'])
   })
 
-  it('Q13: entries of an epoch by another node than its leader', () => {
+  it('deposed-controller-fenced: entries of an epoch by another node than its leader', () => {
     const bench = quorum()
     bench.elect(1, 2)
     bench.replicate(1, 3)
     bench.write(3, 2, [NO_OP])
-    expect(bench.broken).toEqual(['Q13'])
+    expect(bench.broken).toEqual(['deposed-controller-fenced'])
   })
 })
 
 describe('metadata', () => {
-  it('Q12: a node that applies what is not committed, or goes back', () => {
+  it('metadata-applied-in-order: a node that applies what is not committed, or goes back', () => {
     const bench = quorum()
     bench.node(3).image.lastOffset = 2
     bench.look(3)
-    expect(bench.broken).toEqual(['Q12'])
+    expect(bench.broken).toEqual(['metadata-applied-in-order'])
     const back = quorum()
     back.node(1).image.lastOffset = 1
     back.look(1)
     back.node(1).image.lastOffset = 0
     back.look(1)
-    expect(back.broken).toEqual(['Q12'])
+    expect(back.broken).toEqual(['metadata-applied-in-order'])
   })
 
-  it('Q6: an image that is not what the records say', () => {
+  it('metadata-agreement: an image that is not what the records say', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -266,33 +280,33 @@ describe('metadata', () => {
     for (const record of clusterRecords([1, 2])) other.apply(record)
     bench.look(3)
     bench.barrier()
-    expect(bench.broken).toEqual(['Q6'])
+    expect(bench.broken).toEqual(['metadata-agreement'])
   })
 
-  it('Q14: a new incarnation while the one before is not fenced', () => {
+  it('one-broker-epoch: a new incarnation while the one before is not fenced', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
     bench.write(1, 1, [registered(2, 200, INCARNATION, true)])
     bench.replicate(1, 2)
     bench.commit(1, 6)
-    expect(bench.broken).toContain('Q14')
+    expect(bench.broken).toContain('one-broker-epoch')
   })
 
-  it('Q14: a smaller epoch, and one epoch on two nodes', () => {
+  it('one-broker-epoch: a smaller epoch, and one epoch on two nodes', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, [registered(2, 102, ZERO_UUID, true), registered(2, 101, INCARNATION, true)])
     bench.replicate(1, 2)
     bench.commit(1, 2)
-    expect(bench.broken).toEqual(['Q14'])
+    expect(bench.broken).toEqual(['one-broker-epoch'])
     bench.messages.length = 0
     bench.node(3).brokerEpoch = 101
     bench.barrier()
-    expect(bench.broken).toEqual(['Q14'])
+    expect(bench.broken).toEqual(['one-broker-epoch'])
   })
 
-  it('R16: a fenced broker in an ISR of several', () => {
+  it('valid-isr-changes: a fenced broker in an ISR of several', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, [...clusterRecords(), partitionChanged({ isr: [1, 2] })])
@@ -302,6 +316,6 @@ describe('metadata', () => {
     bench.write(1, 1, [metadataRecord('FenceBrokerRecord', { id: 2, epoch: 102 })])
     bench.replicate(1, 2)
     bench.commit(1, 7)
-    expect(bench.broken).toEqual(['R16'])
+    expect(bench.broken).toEqual(['valid-isr-changes'])
   })
 })

@@ -1,6 +1,7 @@
 // Each replica check detects violations of its invariant and nothing else. The tests drive real
 // partitions and logs step by step, on simulated disks.
 import { describe, expect, it } from 'vitest'
+import { invariantCode } from '../../../../simulator/invariants.ts'
 import {
   clusterRecords,
   fetched,
@@ -39,7 +40,16 @@ describe('a replicated partition without faults', () => {
     bench.end()
     expect(bench.messages).toEqual([])
     expect(leader.log.highWatermark).toBe(2)
-    for (const id of ['R1', 'R2', 'R3', 'R5', 'R10', 'R11', 'R15', 'D7'] as const) {
+    for (const id of [
+      'log-matching',
+      'replicas-agree',
+      'offsets-increase',
+      'one-leader-per-epoch',
+      'high-watermark-bounded',
+      'high-watermark-monotonic',
+      'stale-fetches-ignored',
+      'corruption-contained',
+    ] as const) {
       expect({ id, count: bench.count(id) }).not.toEqual({ id, count: 0 })
     }
   })
@@ -48,12 +58,14 @@ describe('a replicated partition without faults', () => {
     const bench = new StateBench()
     bench.replicas()
     bench.barrier()
-    expect([...bench.counts.keys()].filter((id) => /^[RDP]/.test(id))).toEqual(['R5'])
+    expect([...bench.counts.keys()].filter((id) => /^[RDP]/.test(invariantCode(id)))).toEqual([
+      'one-leader-per-epoch',
+    ])
   })
 })
 
 describe('logs', () => {
-  it('R1: a follower with other bytes at the same place', () => {
+  it('log-matching: a follower with other bytes at the same place', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     produce(leader!, producedBatch(['a']))
@@ -62,12 +74,12 @@ describe('logs', () => {
     forged.writeInt32BE(1, 12)
     follow(second!, forged)
     bench.look(2)
-    expect(bench.broken).toEqual(['R1'])
+    expect(bench.broken).toEqual(['log-matching'])
   })
 
   it.each([
-    ['R1: the same batch behind another one', 0, ['R1']],
-    ['R1 does not reach below the start of a log', 1, []],
+    ['log-matching: the same batch behind another one', 0, ['log-matching']],
+    ['log-matching does not reach below the start of a log', 1, []],
   ])('%s', (_what, logStartOffset, broken) => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
@@ -82,10 +94,10 @@ describe('logs', () => {
     expect(bench.broken).toEqual([])
     appendAsFollower(second!, { leaderEpoch: 1, records, highWatermark: 1, logStartOffset })
     bench.look(2)
-    expect(bench.broken.filter((id) => id === 'R1')).toEqual(broken)
+    expect(bench.broken.filter((id) => id === 'log-matching')).toEqual(broken)
   })
 
-  it('R3: an epoch that falls along the log', () => {
+  it('offsets-increase: an epoch that falls along the log', () => {
     const bench = new StateBench()
     const [, second] = bench.replicas()
     for (const [base, epoch] of [
@@ -98,17 +110,17 @@ describe('logs', () => {
       second!.log.appendAsFollower(batch, 1)
     }
     bench.look(2)
-    expect(bench.broken).toContain('R3')
+    expect(bench.broken).toContain('offsets-increase')
   })
 
-  it('D7: a batch that enters a log with a wrong CRC', () => {
+  it('corruption-contained: a batch that enters a log with a wrong CRC', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     produce(leader!, producedBatch(['abc']))
     const file = 'orders-0/00000000000000000000.log'
     bench.world.node('n1').disk.flipBit(file, leader!.log.sizeBytes - 2, 0)
     bench.look(1)
-    expect(bench.broken).toEqual(['D7'])
+    expect(bench.broken).toEqual(['corruption-contained'])
   })
 
   it('takes no damage for a broken log that a node finds at its start', () => {
@@ -126,7 +138,7 @@ describe('logs', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('R2: a replica whose high watermark covers what was never committed', () => {
+  it('replicas-agree: a replica whose high watermark covers what was never committed', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
     second.log.updateHighWatermark(2)
@@ -136,20 +148,20 @@ describe('logs', () => {
     second.log.updateHighWatermark(2)
     bench.look(2)
     bench.barrier()
-    expect(bench.broken).toContain('R2')
+    expect(bench.broken).toContain('replicas-agree')
   })
 })
 
 describe('leaders', () => {
-  it('R5: two in one epoch', () => {
+  it('one-leader-per-epoch: two in one epoch', () => {
     const bench = new StateBench()
     const [, second] = bench.replicas()
     second!.makeLeader(stateOf({ leader: 2, partitionEpoch: 2 }))
     bench.look(2)
-    expect(bench.broken).toEqual(['R5'])
+    expect(bench.broken).toEqual(['one-leader-per-epoch'])
   })
 
-  it('R6: an older epoch after a restart', () => {
+  it('leader-epoch-monotonic: an older epoch after a restart', () => {
     const bench = new StateBench()
     const [, second] = bench.replicas()
     second!.makeFollower(stateOf({ leader: 3, leaderEpoch: 4, partitionEpoch: 4 }))
@@ -159,10 +171,10 @@ describe('leaders', () => {
       .host()
       .makeFollower(stateOf({ leader: 3, leaderEpoch: 3 }))
     bench.look(2)
-    expect(bench.broken).toEqual(['R6'])
+    expect(bench.broken).toEqual(['leader-epoch-monotonic'])
   })
 
-  it('R7: a leader without the committed records, and with others in their place', () => {
+  it('leader-completeness: a leader without the committed records, and with others in their place', () => {
     const short = new StateBench()
     const [leader, second] = short.replicas()
     const bytes = produce(leader!, producedBatch(['a']))
@@ -173,7 +185,7 @@ describe('leaders', () => {
     short.look(1)
     second!.makeLeader(stateOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
     short.look(2)
-    expect(short.broken).toEqual(['R7'])
+    expect(short.broken).toEqual(['leader-completeness'])
 
     const other = new StateBench()
     const third = committed(other)[2]
@@ -183,10 +195,10 @@ describe('leaders', () => {
     other.messages.length = 0
     third.makeLeader(stateOf({ leader: 3, leaderEpoch: 2, partitionEpoch: 2 }))
     other.look(3)
-    expect(other.broken).toEqual(['R7'])
+    expect(other.broken).toEqual(['leader-completeness'])
   })
 
-  it('R7 is about what was committed before the leader began, not in the rest of the same step', () => {
+  it('leader-completeness is about what was committed before the leader began, not in the rest of the same step', () => {
     const bench = new StateBench()
     const third = committed(bench)[2]
     third.makeLeader(stateOf({ leader: 3, leaderEpoch: 2, partitionEpoch: 2, isr: [3] }))
@@ -194,7 +206,7 @@ describe('leaders', () => {
     third.log.updateHighWatermark(3)
     bench.emit(3, 'partition.high-watermark', { topic: TOPIC, partition: 0 })
     bench.look(3)
-    expect(bench.broken).not.toContain('R7')
+    expect(bench.broken).not.toContain('leader-completeness')
 
     const late = new StateBench()
     const [leader, second] = late.replicas()
@@ -205,10 +217,10 @@ describe('leaders', () => {
     second!.makeLeader(stateOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
     produce(second!, producedBatch(['b']))
     late.look(2)
-    expect(late.broken).toContain('R7')
+    expect(late.broken).toContain('leader-completeness')
   })
 
-  it('R7 is not asked when durability is over the budget', () => {
+  it('leader-completeness is not asked when durability is over the budget', () => {
     const bench = new StateBench()
     bench.budget.holdsDurability = false
     const third = committed(bench)[2]
@@ -216,22 +228,22 @@ describe('leaders', () => {
     bench.look(3)
     third.makeLeader(stateOf({ leader: 3, leaderEpoch: 2, partitionEpoch: 2 }))
     bench.look(3)
-    expect(bench.broken).not.toContain('R7')
+    expect(bench.broken).not.toContain('leader-completeness')
   })
 })
 
 describe('high watermarks', () => {
-  it('R10: beyond the log of a member of the maximal ISR', () => {
+  it('high-watermark-bounded: beyond the log of a member of the maximal ISR', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     produce(leader!, producedBatch(['a']))
     bench.look(1)
     for (const id of [2, 3]) fetched(leader!, id, 1)
     bench.look(1)
-    expect(bench.broken).toEqual(['R10', 'R15'])
+    expect(bench.broken).toEqual(['high-watermark-bounded', 'stale-fetches-ignored'])
   })
 
-  it('R10: moved with fewer in sync than min.insync.replicas', () => {
+  it('high-watermark-bounded: moved with fewer in sync than min.insync.replicas', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     leader!.makeLeader(stateOf({ isr: [1], leaderEpoch: 2, partitionEpoch: 2 }))
@@ -240,27 +252,27 @@ describe('high watermarks', () => {
     leader!.log.updateHighWatermark(1)
     bench.emit(1, 'partition.high-watermark', { topic: 'orders', partition: 0, highWatermark: 1 })
     bench.look(1)
-    expect(bench.broken).toEqual(['R10'])
+    expect(bench.broken).toEqual(['high-watermark-bounded'])
   })
 
-  it('R10: a follower beyond what any leader has had', () => {
+  it('high-watermark-bounded: a follower beyond what any leader has had', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     follow(second!, produce(leader!, producedBatch(['a'])))
     second!.log.updateHighWatermark(1)
     bench.look(1, 2)
-    expect(bench.broken).toEqual(['R10'])
+    expect(bench.broken).toEqual(['high-watermark-bounded'])
   })
 
-  it('R11: back on one leader within one epoch', () => {
+  it('high-watermark-monotonic: back on one leader within one epoch', () => {
     const bench = new StateBench()
     const [leader] = committed(bench)
     leader.log.updateHighWatermark(1)
     bench.look(1)
-    expect(bench.broken).toEqual(['R11'])
+    expect(bench.broken).toEqual(['high-watermark-monotonic'])
   })
 
-  it('R9: the controller may elect somebody whom the leader does not wait for', () => {
+  it('leader-waits-for-isr: the controller may elect somebody whom the leader does not wait for', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords([1, 2, 3]))
@@ -272,10 +284,10 @@ describe('high watermarks', () => {
     bench.look(1, 2)
     fetched(leader!, 2, 1)
     bench.look(1)
-    expect(bench.broken).toContain('R9')
+    expect(bench.broken).toContain('leader-waits-for-isr')
   })
 
-  it('R9: the leader no longer waits for somebody, before anything follows from it', () => {
+  it('leader-waits-for-isr: the leader no longer waits for somebody, before anything follows from it', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords([1, 2, 3]))
@@ -287,7 +299,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toEqual([])
     leader!.makeLeader(stateOf({ isr: [1, 2], partitionEpoch: 2 }))
     bench.look(1)
-    expect(bench.broken).toEqual(['R9'])
+    expect(bench.broken).toEqual(['leader-waits-for-isr'])
   })
 })
 
@@ -308,46 +320,46 @@ describe('answers of the controller', () => {
     const bench = new StateBench()
     expanded(bench, 1)
     expect(bench.messages).toEqual([])
-    expect(bench.count('Q13')).toBeGreaterThan(0)
+    expect(bench.count('deposed-controller-fenced')).toBeGreaterThan(0)
   })
 
-  it('Q13: a leader has an ISR that is not committed', () => {
+  it('deposed-controller-fenced: a leader has an ISR that is not committed', () => {
     const bench = new StateBench()
     expanded(bench, 2)
-    expect(bench.broken).toContain('Q13')
+    expect(bench.broken).toContain('deposed-controller-fenced')
   })
 })
 
 describe('log starts, cuts and members', () => {
-  it('R13: a log start that goes back', () => {
+  it('log-start-bounded: a log start that goes back', () => {
     const bench = new StateBench()
     const [leader] = committed(bench)
     leader.log.incrementLogStartOffset(2)
     bench.look(1)
     leader.log.truncateFullyAndStartAt(1)
     bench.look(1)
-    expect(bench.broken).toContain('R13')
+    expect(bench.broken).toContain('log-start-bounded')
   })
 
-  it('R14: a cut of committed records', () => {
+  it('safe-truncation: a cut of committed records', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
     truncateReplica(second, 0, 'a test')
     bench.look(2)
-    expect(bench.broken).toEqual(['R14'])
+    expect(bench.broken).toEqual(['safe-truncation'])
   })
 
-  it('R14: a cut of records that the leader has', () => {
+  it('safe-truncation: a cut of records that the leader has', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     follow(second!, produce(leader!, producedBatch(['a'])))
     bench.look(1, 2)
     truncateReplica(second!, 0, 'to the high watermark')
     bench.look(2)
-    expect(bench.broken).toEqual(['R14'])
+    expect(bench.broken).toEqual(['safe-truncation'])
   })
 
-  it('R14 lets a follower drop what its leader never had', () => {
+  it('safe-truncation lets a follower drop what its leader never had', () => {
     const bench = new StateBench()
     const [leader, second, third] = bench.replicas()
     produce(leader!, producedBatch(['lost']))
@@ -361,20 +373,20 @@ describe('log starts, cuts and members', () => {
     bench.look(2, 1)
     bench.barrier()
     expect(bench.messages).toEqual([])
-    expect(bench.count('R14')).toBe(1)
+    expect(bench.count('safe-truncation')).toBe(1)
   })
 
-  it('R15: a follower that is counted further than its log goes', () => {
+  it('stale-fetches-ignored: a follower that is counted further than its log goes', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     produce(leader!, producedBatch(['a']))
     fetched(leader!, 2, 1)
     bench.look(1)
     bench.barrier()
-    expect(bench.broken).toEqual(['R15'])
+    expect(bench.broken).toEqual(['stale-fetches-ignored'])
   })
 
-  it('R8: a live member of the ISR without a committed record', () => {
+  it('isr-completeness: a live member of the ISR without a committed record', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -388,13 +400,13 @@ describe('log starts, cuts and members', () => {
     bench.look(3)
     bench.messages.length = 0
     bench.barrier()
-    expect(bench.broken).not.toContain('R8')
+    expect(bench.broken).not.toContain('isr-completeness')
     bench.budget.holdsDurability = true
     bench.barrier()
-    expect(bench.broken).toContain('R8')
+    expect(bench.broken).toContain('isr-completeness')
   })
 
-  it('R8 does not ask a broker that is not yet registered in this life', () => {
+  it('isr-completeness does not ask a broker that is not yet registered in this life', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -409,7 +421,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('R16: a leader from outside of the ISR, unless the plan allows it and says so', () => {
+  it('valid-isr-changes: a leader from outside of the ISR, unless the plan allows it and says so', () => {
     for (const isUnclean of [false, true]) {
       const bench = new StateBench()
       bench.budget.isUnclean = isUnclean
@@ -418,7 +430,7 @@ describe('log starts, cuts and members', () => {
       bench.write(1, 1, [partitionChanged({ leader: 3, isr: [3], leaderRecoveryState: 1 })])
       bench.replicate(1, 2)
       bench.commit(1, 6)
-      expect(bench.broken).toEqual(isUnclean ? [] : ['R16'])
+      expect(bench.broken).toEqual(isUnclean ? [] : ['valid-isr-changes'])
     }
   })
 })

@@ -139,7 +139,7 @@ describe('readPartition', () => {
     expect(result.highWatermark).toBe(3)
   })
 
-  it('does not count a follower that reads again after a wait, or without an epoch (R15)', () => {
+  it('does not count a follower that reads again after a wait, or without an epoch (stale-fetches-ignored)', () => {
     const bench = leaderOfThree()
     const reader = follower(2)
     const epoch = { currentLeaderEpoch: 2 }
