@@ -42,11 +42,11 @@ export function tornPrefix(
     let firstLost: Place | null = null
     for (const place of places.toSorted((a, b) => a.offset - b.offset)) {
       if (place.offset < (starts.get(partition) ?? 0)) continue
-      const isThere = found.get(`${partition}@${place.offset}`)?.value === place.value
-      if (!isThere && !mayLoseTail) return `${place.value} at ${place.offset} is lost`
-      if (!isThere) firstLost ??= place
-      if (isThere && firstLost !== null) {
-        return `${place.value} at ${place.offset} is there, ${firstLost.value} at ${firstLost.offset} before it is not`
+      const isInLog = found.get(`${partition}@${place.offset}`)?.value === place.value
+      if (!isInLog && !mayLoseTail) return `${place.value} at ${place.offset} is lost`
+      if (!isInLog) firstLost ??= place
+      if (isInLog && firstLost !== null) {
+        return `${place.value} at ${place.offset} is in the log, but ${firstLost.value} at ${firstLost.offset} is lost`
       }
     }
   }

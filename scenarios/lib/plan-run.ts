@@ -5,14 +5,14 @@ import type { Invariant } from '../../simulator/invariants.ts'
 import type { FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
-import { startExternalStage } from '../real/external-stage.ts'
-import { outOfReach, type FaultReach } from '../real/process-fault-kinds.ts'
-import type { ProcessStage } from '../real/process-stage.ts'
-import { startRealStage } from '../real/real-stage.ts'
-import { runOnStage } from '../real/run-on-stage.ts'
+import { startExternalBackend } from '../real/external-backend.ts'
+import { unsupportedFaults, type FaultSupport } from '../real/process-fault-kinds.ts'
+import type { ProcessBackend } from '../real/process-backend.ts'
+import { startKafketteBackend } from '../real/kafkette-backend.ts'
+import { runOnProcesses } from '../real/run-on-processes.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
-import { startKafkaStage } from '../real/start-kafka-stage.ts'
+import { startKafkaBackend } from '../real/kafka-backend.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { describeCheck, failureLabel } from './display-names.ts'
@@ -92,7 +92,7 @@ export async function runScenario(
     fired: result.fired,
     probes: probes.counts(),
   }
-  const skipped = choice.mode === 'sim' ? [] : outOfReach(plan, reachOf(choice))
+  const skipped = choice.mode === 'sim' ? [] : unsupportedFaults(plan, faultSupportOf(choice))
   const expectations = scenario.expect.map((expectation) => ({
     name: expectation.name,
     ...(skipped.length > 0
@@ -136,7 +136,7 @@ function outcomeOf({ simPlay }: Scenario, report: PlanReport, { atMs }: RunResul
   }
 }
 
-function reachOf({ mode, bootstrapServers }: RunChoice): FaultReach {
+function faultSupportOf({ mode, bootstrapServers }: RunChoice): FaultSupport {
   if (mode === 'real') return 'disks'
   return bootstrapServers === null ? 'processes' : 'clients-only'
 }
@@ -158,10 +158,10 @@ async function runIn(
       ...kafkajsClients(plan),
     })
   }
-  const stage = await startStage(plan, choice)
+  const backend = await startBackend(plan, choice)
   try {
-    await using _watch = viewer && (await watchStage(plan, stage, viewer))
-    return await runOnStage(plan, stage, {
+    await using _watch = viewer && (await watchBackend(plan, backend, viewer))
+    return await runOnProcesses(plan, backend, {
       ...kafkajsClients(plan),
       probes: PROBES,
       onEvent: (event, atMs) => onHeard({ atMs, event }),
@@ -170,33 +170,33 @@ async function runIn(
       },
     })
   } finally {
-    await stage.close()
+    await backend.close()
   }
 }
 
-async function watchStage(
+async function watchBackend(
   plan: Plan,
-  stage: ProcessStage,
+  backend: ProcessBackend,
   viewer: RunViewer,
 ): Promise<AsyncDisposable> {
-  const { StageSource } = await import('../real/stage-source.ts')
-  const recorder = viewer.begin(`${plan.name} (mode ${stage.mode}, seed ${plan.seed})`)
-  return viewer.watch(new StageSource(stage, recorder))
+  const { BackendSource } = await import('../real/backend-source.ts')
+  const recorder = viewer.begin(`${plan.name} (mode ${backend.mode}, seed ${plan.seed})`)
+  return viewer.watch(new BackendSource(backend, recorder))
 }
 
-function startStage(
+function startBackend(
   plan: Plan,
   { mode, bootstrapServers, onNotice }: RunChoice,
-): Promise<ProcessStage> {
+): Promise<ProcessBackend> {
   const { brokers, controllers } = plan.cluster
   const nodes = `${brokers} nodes (n1 to n${brokers}), ${Math.min(brokers, controllers)} of them also controllers`
   if (mode === 'real') {
     onNotice(`Starting Kafkette on ${nodes}`)
-    return startRealStage(plan)
+    return startKafketteBackend(plan)
   }
-  if (bootstrapServers !== null) return startExternalStage(plan, bootstrapServers)
+  if (bootstrapServers !== null) return startExternalBackend(plan, bootstrapServers)
   onNotice(`Starting Apache Kafka on ${nodes}`)
-  return startKafkaStage(plan, { env: process.env, onNotice })
+  return startKafkaBackend(plan, { env: process.env, onNotice })
 }
 
 type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason'>

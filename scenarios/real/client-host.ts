@@ -38,7 +38,7 @@ export class ClientHost {
   }
 
   /** Starts a new incarnation, crashing the previous one. */
-  begin(): NodePorts {
+  start(): NodePorts {
     this.crash()
     this.#incarnation += 1
     const clock = new GatedClock(new NodeClock(), this.#gate)
@@ -47,7 +47,7 @@ export class ClientHost {
       network: new GatedNetwork(new NodeNetwork(), this.#gate),
       disk: this.#disk,
       store: this.#store,
-      random: this.#random.fork(`life ${this.#incarnation}`),
+      random: this.#random.fork(`incarnation ${this.#incarnation}`),
       events: {
         emit: (kind, fields) => {
           this.#onEvent({ atMs: clock.monoMs(), node: this.name, kind, fields })

@@ -9,7 +9,7 @@ import {
   type DescribeQuorumResponse,
 } from '../../src/wire/messages/55-describe-quorum.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import type { StageNode } from './stage-node.ts'
+import type { ProcessNode } from './process-node.ts'
 
 const METADATA_VERSION = 9
 const QUORUM_VERSION = 1
@@ -52,17 +52,18 @@ const NOTHING: ClusterSnapshot = {
  * controller. It bypasses the proxies, so network faults do not affect it.
  */
 export class ClusterWatch {
-  readonly #nodes: readonly StageNode[]
+  readonly #nodes: readonly ProcessNode[]
   readonly #onEvent: (event: NodeEvent) => void
   readonly #network = new NodeNetwork()
   readonly #clock = new NodeClock()
   readonly #connections = new Map<string, ClientConnection>()
   #snapshot = NOTHING
+  #lastController = -1
   #isClosed = false
   #timer: NodeJS.Timeout | null = null
 
   /** `onEvent` receives a `watch.partition` or `watch.controller` event for each change. */
-  constructor(nodes: readonly StageNode[], onEvent: (event: NodeEvent) => void) {
+  constructor(nodes: readonly ProcessNode[], onEvent: (event: NodeEvent) => void) {
     this.#nodes = nodes
     this.#onEvent = onEvent
   }
@@ -74,11 +75,11 @@ export class ClusterWatch {
 
   /** Polls until `close` is called. */
   start(): void {
-    const poll = async (): Promise<void> => {
-      await this.look()
-      if (!this.#isClosed) this.#timer = setTimeout(() => void poll(), EVERY_MS)
+    const pollAgain = async (): Promise<void> => {
+      await this.poll()
+      if (!this.#isClosed) this.#timer = setTimeout(() => void pollAgain(), EVERY_MS)
     }
-    void poll()
+    void pollAgain()
   }
 
   close(): void {
@@ -89,7 +90,7 @@ export class ClusterWatch {
   }
 
   /** Polls all running nodes once. */
-  async look(): Promise<ClusterSnapshot> {
+  async poll(): Promise<ClusterSnapshot> {
     const polledAtMs = performance.now()
     const running = this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)
     const [quorums, metadata] = await Promise.all([
@@ -100,16 +101,16 @@ export class ClusterWatch {
     const controller = activeController(quorums)
     const responses = running.flatMap(({ id }, index) => {
       const response = metadata[index] ?? null
-      return response === null ? [] : [{ id, answer: response }]
+      return response === null ? [] : [{ id, response }]
     })
     // The active controller's node has the newest metadata, so its response takes precedence.
     responses.sort((a, b) => Number(b.id === controller) - Number(a.id === controller))
     const next: ClusterSnapshot = {
       polledAtMs,
       controller,
-      partitions: newestPartitions(responses.map(({ answer: response }) => response)),
+      partitions: newestPartitions(responses.map(({ response }) => response)),
       responding: responses.map(({ id }) => id).sort((a, b) => a - b),
-      unfenced: (responses[0]?.answer.brokers ?? [])
+      unfenced: (responses[0]?.response.brokers ?? [])
         .map(({ nodeId }) => nodeId)
         .sort((a, b) => a - b),
     }
@@ -118,21 +119,21 @@ export class ClusterWatch {
     return next
   }
 
-  #quorum(node: StageNode): Promise<DescribeQuorumResponse | null> {
+  #quorum(node: ProcessNode): Promise<DescribeQuorumResponse | null> {
     const { controller } = node.addresses
     if (controller === null) return Promise.resolve(null)
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
     return this.#request(node, controller.port, describeQuorumApi, QUORUM_VERSION, { topics })
   }
 
-  #metadata(node: StageNode): Promise<MetadataResponse | null> {
+  #metadata(node: ProcessNode): Promise<MetadataResponse | null> {
     const { client } = node.addresses
     const body = { topics: null, allowAutoTopicCreation: false }
     return this.#request(node, client.port, metadataApi, METADATA_VERSION, body)
   }
 
   #request<Req, Res>(
-    node: StageNode,
+    node: ProcessNode,
     port: number,
     api: Api<Req, Res>,
     version: number,
@@ -146,7 +147,7 @@ export class ClusterWatch {
     })
   }
 
-  #connection(node: StageNode, port: number): ClientConnection {
+  #connection(node: ProcessNode, port: number): ClientConnection {
     const key = `${node.name}:${port}`
     const open = this.#connections.get(key)
     if (open !== undefined) return open
@@ -176,8 +177,6 @@ export class ClusterWatch {
       this.#emit('watch.controller', { controller })
     }
   }
-
-  #lastController = -1
 
   #emit(kind: string, fields: NodeEvent['fields']): void {
     this.#onEvent({ atMs: this.#clock.monoMs(), node: CLIENT_ID, kind, fields })

@@ -5,7 +5,7 @@ import type { LinkTable, ListenerRole } from './link-table.ts'
 const HIGH_WATER_BYTES = 1024 * 1024
 
 /** A queued chunk. Null bytes mark the end of the stream. */
-interface Piece {
+interface Chunk {
   readonly bytes: Buffer | null
   readonly dueMs: number
 }
@@ -28,7 +28,7 @@ export class HalfLink {
   readonly from: string
   readonly to: string
   readonly #options: HalfLinkOptions
-  #pieces: Piece[] = []
+  #chunks: Chunk[] = []
   #waitingBytes = 0
   #isLosing = false
   #isBlocked = false
@@ -53,7 +53,7 @@ export class HalfLink {
     }
     const { table, role, source } = this.#options
     const dueMs = performance.now() + table.delayMs(this.from, this.to, role)
-    this.#pieces.push({ bytes, dueMs })
+    this.#chunks.push({ bytes, dueMs })
     this.#waitingBytes += bytes?.length ?? 0
     if (this.#waitingBytes > HIGH_WATER_BYTES) source.pause()
     this.pump()
@@ -71,24 +71,24 @@ export class HalfLink {
     const { table, role, source, target } = this.#options
     if (this.isHeld || table.isCut(this.from, this.to, role)) return
     while (!this.#isBlocked) {
-      const [piece] = this.#pieces
-      if (piece === undefined) break
-      const waitMs = piece.dueMs - performance.now()
+      const [chunk] = this.#chunks
+      if (chunk === undefined) break
+      const waitMs = chunk.dueMs - performance.now()
       if (waitMs > 0) {
         this.#wakeIn(waitMs)
         break
       }
-      this.#pieces.shift()
-      this.#waitingBytes -= piece.bytes?.length ?? 0
-      if (piece.bytes === null) target.end()
-      else this.#isBlocked = !target.write(piece.bytes)
+      this.#chunks.shift()
+      this.#waitingBytes -= chunk.bytes?.length ?? 0
+      if (chunk.bytes === null) target.end()
+      else this.#isBlocked = !target.write(chunk.bytes)
     }
     if (this.#waitingBytes <= HIGH_WATER_BYTES && source.isPaused()) source.resume()
   }
 
   end(): void {
     this.#isOver = true
-    this.#pieces = []
+    this.#chunks = []
     if (this.#timer !== null) clearTimeout(this.#timer)
   }
 

@@ -1,7 +1,7 @@
 import { KafkaServer, type KafkaServerOptions } from '../../launch/process/kafka-server.ts'
 import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import type { NodeLayout } from './stage-layout.ts'
-import type { NodeAddresses, StageNode } from './stage-node.ts'
+import type { NodeLayout } from './node-layout.ts'
+import type { NodeAddresses, ProcessNode } from './process-node.ts'
 
 /** There is no timeout, because a fault may keep a starting node from reaching the quorum. */
 const STARTUP = { intervalMs: 100, timeoutMs: Infinity }
@@ -17,7 +17,7 @@ export interface KafkaNodeOptions extends Pick<
 }
 
 /** An Apache Kafka broker that faults can kill, pause and restart. */
-export class KafkaNode implements StageNode {
+export class KafkaNode implements ProcessNode {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean

@@ -3,8 +3,8 @@ import { Broker } from '../../fixture/brokers/broker-handle.ts'
 import { ProcessBroker } from '../../fixture/brokers/process-broker.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { NodeDisks } from './node-disks.ts'
-import type { NodeLayout } from './stage-layout.ts'
-import type { NodeAddresses, StageNode } from './stage-node.ts'
+import type { NodeLayout } from './node-layout.ts'
+import type { NodeAddresses, ProcessNode } from './process-node.ts'
 
 export interface KafketteNodeOptions {
   readonly layout: NodeLayout
@@ -15,11 +15,11 @@ export interface KafketteNodeOptions {
   /** Called when the process exits without being stopped. */
   readonly onDied: (reason: string) => void
   /** Called instead of `onDied` when the node shuts down because of an injected disk failure. */
-  readonly onGaveUp: (node: StageNode) => void
+  readonly onDiskFailure: (node: ProcessNode) => void
 }
 
 /** A Kafkette broker process that faults can kill, pause and restart. */
-export class KafketteNode implements StageNode {
+export class KafketteNode implements ProcessNode {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
@@ -28,7 +28,7 @@ export class KafketteNode implements StageNode {
   readonly disks: NodeDisks
   readonly #broker: Broker
   #isPaused = false
-  #hasGivenUp = false
+  #hasDiskFailure = false
 
   constructor({ layout, ...options }: KafketteNodeOptions) {
     this.id = layout.id
@@ -55,12 +55,12 @@ export class KafketteNode implements StageNode {
           spec,
           disks: this.disks,
           onEvent: (event) => {
-            if (event.kind === 'node.failed') this.#hasGivenUp = this.disks.hasFailed
+            if (event.kind === 'node.failed') this.#hasDiskFailure = this.disks.hasFailed
             options.onEvent({ ...event, node: name })
           },
           onDied: (reason) => {
             if (!this.#broker.died()) return
-            if (this.#hasGivenUp) options.onGaveUp(this)
+            if (this.#hasDiskFailure) options.onDiskFailure(this)
             else options.onDied(reason)
           },
         }),
@@ -81,7 +81,7 @@ export class KafketteNode implements StageNode {
 
   start(): Promise<void> {
     this.#isPaused = false
-    this.#hasGivenUp = false
+    this.#hasDiskFailure = false
     this.disks.beginIncarnation()
     return this.#broker.start()
   }

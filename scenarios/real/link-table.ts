@@ -43,7 +43,7 @@ export class LinkTable {
 
   isCut(from: string, to: string, role: ListenerRole): boolean {
     for (const { isCut, match } of this.#rules) {
-      if (isCut && fits(match, from, to, role)) return true
+      if (isCut && matches(match, from, to, role)) return true
     }
     return false
   }
@@ -51,7 +51,7 @@ export class LinkTable {
   delayMs(from: string, to: string, role: ListenerRole): number {
     let sum = 0
     for (const { delayMs, match } of this.#rules) {
-      if (fits(match, from, to, role)) sum += delayMs
+      if (matches(match, from, to, role)) sum += delayMs
     }
     return sum
   }
@@ -69,7 +69,7 @@ export class LinkTable {
   }
 }
 
-function fits(match: LinkMatch, from: string, to: string, role: ListenerRole): boolean {
+function matches(match: LinkMatch, from: string, to: string, role: ListenerRole): boolean {
   if (match.role !== undefined && match.role !== role) return false
   return isHost(match.from, from) && isHost(match.to, to)
 }

@@ -5,7 +5,7 @@ import type { Undo } from './link-table.ts'
 export class NodeDisks extends DiskFaultRegistry {
   readonly #once = new Set<number>()
   /** Faults on the first directory, which holds the metadata log that a node cannot run without. */
-  readonly #deadly = new Set<number>()
+  readonly #fatal = new Set<number>()
   #hasFailed = false
 
   constructor(logDirs: number) {
@@ -32,14 +32,14 @@ export class NodeDisks extends DiskFaultRegistry {
 
   override onHit(id: number): void {
     super.onHit(id)
-    if (this.#deadly.has(id)) this.#hasFailed = true
+    if (this.#fatal.has(id)) this.#hasFailed = true
     if (this.#once.delete(id)) this.all.find((fault) => fault.id === id)?.remove()
   }
 
   #break(options: DiskFaultOptions, isOnce: boolean): Undo {
     const fault = this.add(options)
     const { delayMs, directory = 1 } = options
-    if (delayMs === undefined && directory === 1) this.#deadly.add(fault.id)
+    if (delayMs === undefined && directory === 1) this.#fatal.add(fault.id)
     if (isOnce) this.#once.add(fault.id)
     return () => fault.remove()
   }

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { StageNode } from './stage-node.ts'
+import type { ProcessNode } from './process-node.ts'
 
 const POLL_MS = 20
 
@@ -8,13 +8,13 @@ const POLL_MS = 20
  * start is not reported.
  */
 export class NodeSupervisor {
-  readonly #starts = new Map<StageNode, Promise<void>>()
+  readonly #starts = new Map<ProcessNode, Promise<void>>()
   /** Nodes whose startup was interrupted deliberately. */
-  readonly #takenDown = new Set<StageNode>()
-  readonly #onFailed: (node: StageNode, error: unknown) => void
+  readonly #takenDown = new Set<ProcessNode>()
+  readonly #onFailed: (node: ProcessNode, error: unknown) => void
   #isClosed = false
 
-  constructor(onFailed: (node: StageNode, error: unknown) => void) {
+  constructor(onFailed: (node: ProcessNode, error: unknown) => void) {
     this.#onFailed = onFailed
   }
 
@@ -25,28 +25,28 @@ export class NodeSupervisor {
   }
 
   /** Does nothing if the node is up or already starting. */
-  start(node: StageNode): void {
+  start(node: ProcessNode): void {
     if (this.#isClosed || node.isUp || this.#starts.has(node)) return
     this.#starts.set(node, this.#run(node))
   }
 
   /** Sends SIGKILL, and waits for the exit and for any pending start to settle. */
-  kill(node: StageNode): Promise<void> {
+  kill(node: ProcessNode): Promise<void> {
     return this.#takeDown(node, () => node.kill())
   }
 
   /** Like `kill`, with a controlled shutdown. */
-  shutDown(node: StageNode): Promise<void> {
+  shutDown(node: ProcessNode): Promise<void> {
     return this.#takeDown(node, () => node.shutdown())
   }
 
   /** Kills all nodes, including those that are starting, and prevents further starts. */
-  async close(nodes: readonly StageNode[]): Promise<void> {
+  async close(nodes: readonly ProcessNode[]): Promise<void> {
     this.#isClosed = true
     await Promise.all(nodes.map((node) => this.kill(node)))
   }
 
-  async #run(node: StageNode): Promise<void> {
+  async #run(node: ProcessNode): Promise<void> {
     try {
       await node.start()
     } catch (error) {
@@ -56,7 +56,7 @@ export class NodeSupervisor {
     }
   }
 
-  async #takeDown(node: StageNode, end: () => Promise<void>): Promise<void> {
+  async #takeDown(node: ProcessNode, end: () => Promise<void>): Promise<void> {
     const start = this.#starts.get(node)
     if (start === undefined) return end()
     this.#takenDown.add(node)

@@ -5,10 +5,10 @@ import { FAULT_DEFAULTS } from '../../simulator/plan/fault-table.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Undo } from './link-table.ts'
 import type { NodeSupervisor } from './node-supervisor.ts'
-import { corruptIndexes, flipBit, loseTails, takeAway, wipe } from './process-files.ts'
-import type { StageNode } from './stage-node.ts'
+import { corruptIndexes, flipBit, loseTails, makeUnavailable, wipe } from './process-files.ts'
+import type { ProcessNode } from './process-node.ts'
 
-export interface DiskWorld {
+export interface DiskFaultContext {
   readonly random: Random
   readonly supervisor: NodeSupervisor
   /** Emits an event on behalf of a dead node, in the same form as the simulator. */
@@ -17,20 +17,20 @@ export interface DiskWorld {
 
 /** Injects a disk fault into a running node. Returns null if the fault does not apply. */
 export async function injectOnDisks(
-  node: StageNode,
+  node: ProcessNode,
   { kind, params }: Fault,
-  world: DiskWorld,
+  context: DiskFaultContext,
 ): Promise<Undo | null> {
-  const { supervisor, random } = world
-  const whileDown = async (damage: () => void): Promise<Undo> => {
+  const { supervisor, random } = context
+  const whileDown = async (changeFiles: () => void): Promise<Undo> => {
     await supervisor.kill(node)
-    damage()
+    changeFiles()
     return () => supervisor.start(node)
   }
   const lasting = (options: DiskFaultOptions): Undo | null => node.disks?.break(options) ?? null
   switch (kind) {
     case 'power-cut':
-      return whileDown(() => losePower(node, world))
+      return whileDown(() => losePower(node, context))
     case 'wipe-disk':
       return whileDown(() => wipe(node.directories))
     case 'corrupt-index':
@@ -47,14 +47,14 @@ export async function injectOnDisks(
       const directory = params?.index ?? FAULT_DEFAULTS.index
       const path = node.directories[directory - 1]
       if (path === undefined) return null
-      return lasting({ fails: 'write', directory }) ?? takeAway(path)
+      return lasting({ fails: 'write', directory }) ?? makeUnavailable(path)
     }
     default:
       return null
   }
 }
 
-function losePower({ name, directories }: StageNode, { random, emit }: DiskWorld): void {
+function losePower({ name, directories }: ProcessNode, { random, emit }: DiskFaultContext): void {
   emit({ node: name, kind: 'node.crashed', fields: { losesUnsynced: true } })
   for (const { path, lostBytes } of loseTails(directories, random)) {
     emit({ node: name, kind: 'disk.lost-tail', fields: { path, lostBytes } })

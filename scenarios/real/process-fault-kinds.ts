@@ -33,15 +33,15 @@ const CLIENT_SIDE: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 /** The faults that a cluster supports. Each level includes the ones after it. */
-export type FaultReach = 'disks' | 'processes' | 'clients-only'
+export type FaultSupport = 'disks' | 'processes' | 'clients-only'
 
-export function canInject(kind: FaultKind, reach: FaultReach): boolean {
-  if (reach === 'clients-only') return CLIENT_SIDE.has(kind)
-  return WITHIN_NODE.has(kind) ? reach === 'disks' : !SIMULATION_ONLY.has(kind)
+export function canInject(kind: FaultKind, faultSupport: FaultSupport): boolean {
+  if (faultSupport === 'clients-only') return CLIENT_SIDE.has(kind)
+  return WITHIN_NODE.has(kind) ? faultSupport === 'disks' : !SIMULATION_ONLY.has(kind)
 }
 
 /** Returns the plan's fault kinds that cannot be injected, in the order of `FAULT_KINDS`. */
-export function outOfReach(plan: Plan, reach: FaultReach): readonly FaultKind[] {
+export function unsupportedFaults(plan: Plan, faultSupport: FaultSupport): readonly FaultKind[] {
   const wanted = new Set(plan.faults.map(({ kind }) => kind))
-  return FAULT_KINDS.filter((kind) => wanted.has(kind) && !canInject(kind, reach))
+  return FAULT_KINDS.filter((kind) => wanted.has(kind) && !canInject(kind, faultSupport))
 }

@@ -4,8 +4,8 @@ import type { ClientHost } from './client-host.ts'
 import type { LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
 import type { ProxiedConnection } from './proxied-connection.ts'
-import { injectOnDisks, type DiskWorld } from './process-disk-faults.ts'
-import type { StageNode } from './stage-node.ts'
+import { injectOnDisks, type DiskFaultContext } from './process-disk-faults.ts'
+import type { ProcessNode } from './process-node.ts'
 
 /** The assumed one-way loopback latency, which a latency fault multiplies. */
 const BASE_LATENCY_MS = 0.5
@@ -14,8 +14,8 @@ const SLOW_SLICE_MS = 5
 /** The delay between the nodes of a `clog` fault. */
 const CLOG_STEP_MS = 150
 
-export interface FaultWorld extends DiskWorld {
-  readonly nodes: readonly StageNode[]
+export interface FaultContext extends DiskFaultContext {
+  readonly nodes: readonly ProcessNode[]
   readonly clients: ReadonlyMap<string, ClientHost>
   readonly table: LinkTable
   readonly proxies: readonly LinkProxy[]
@@ -28,44 +28,48 @@ export type Injected = { readonly undo: Undo } | null
 
 const NOTHING_TO_UNDO: Injected = { undo: () => undefined }
 
-export async function injectOn(name: string, fault: Fault, world: FaultWorld): Promise<Injected> {
-  const client = world.clients.get(name)
-  if (client !== undefined) return injectOnClient(client, fault, world)
-  const node = world.nodes.find((candidate) => candidate.name === name)
+export async function injectOn(
+  name: string,
+  fault: Fault,
+  context: FaultContext,
+): Promise<Injected> {
+  const client = context.clients.get(name)
+  if (client !== undefined) return injectOnClient(client, fault, context)
+  const node = context.nodes.find((candidate) => candidate.name === name)
   if (node === undefined) return null
-  return (await injectOnProcess(node, fault, world)) ?? injectOnLinks(name, fault, world)
+  return (await injectOnProcess(node, fault, context)) ?? injectOnLinks(name, fault, context)
 }
 
-function injectOnClient(client: ClientHost, fault: Fault, world: FaultWorld): Injected {
+function injectOnClient(client: ClientHost, fault: Fault, context: FaultContext): Injected {
   switch (fault.kind) {
     case 'client-crash':
       if (!client.isUp) return null
       client.crash()
-      return { undo: () => world.startClient(client) }
+      return { undo: () => context.startClient(client) }
     case 'client-pause':
       if (!client.isUp || client.isPaused) return null
       client.pause()
       return { undo: () => client.resume() }
     default:
-      return injectOnLinks(client.name, fault, world)
+      return injectOnLinks(client.name, fault, context)
   }
 }
 
 /** Returns null if the node is down or the fault is not a process or disk fault. */
 async function injectOnProcess(
-  node: StageNode,
+  node: ProcessNode,
   fault: Fault,
-  world: FaultWorld,
+  context: FaultContext,
 ): Promise<Injected> {
-  const { supervisor: lives } = world
-  const restart: Injected = { undo: () => lives.start(node) }
+  const { supervisor } = context
+  const restart: Injected = { undo: () => supervisor.start(node) }
   if (!node.isUp) return null
   switch (fault.kind) {
     case 'crash':
-      await lives.kill(node)
+      await supervisor.kill(node)
       return restart
     case 'shutdown':
-      await lives.shutDown(node)
+      await supervisor.shutDown(node)
       return restart
     case 'pause':
       if (node.isPaused) return null
@@ -74,20 +78,20 @@ async function injectOnProcess(
     case 'slow-node':
       return { undo: slowDown(node, fault.params?.factor ?? 5) }
     default: {
-      const undo = await injectOnDisks(node, fault, world)
+      const undo = await injectOnDisks(node, fault, context)
       return undo === null ? null : { undo }
     }
   }
 }
 
-function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected {
-  const { table } = world
+function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injected {
+  const { table } = context
   const { params = {} } = fault
-  const peers = peersOf(('peers' in params ? params.peers : undefined) ?? 'all', name, world)
+  const peers = peersOf(('peers' in params ? params.peers : undefined) ?? 'all', name, context)
   switch (fault.kind) {
     case 'cut': {
       const direction = fault.params?.direction ?? 'both'
-      const matches = peers.flatMap((peer) => waysBetween(name, peer, direction))
+      const matches = peers.flatMap((peer) => linksBetween(name, peer, direction))
       return { undo: all(matches.map((match) => table.cut(match))) }
     }
     case 'latency': {
@@ -97,13 +101,13 @@ function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected 
       }
     }
     case 'reset':
-      for (const connection of connectionsOf(name, peers, world)) connection.reset()
+      for (const connection of connectionsOf(name, peers, context)) connection.reset()
       return NOTHING_TO_UNDO
     case 'lose-responses':
-      for (const connection of connectionsOf(name, peers, world)) connection.loseFrom(name)
+      for (const connection of connectionsOf(name, peers, context)) connection.loseFrom(name)
       return NOTHING_TO_UNDO
     case 'hold': {
-      const held = connectionsOf(name, peers, world)
+      const held = connectionsOf(name, peers, context)
       for (const connection of held) connection.hold()
       return { undo: all(held.map((connection) => () => connection.release())) }
     }
@@ -117,11 +121,11 @@ function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected 
  */
 export function clog(
   fault: Fault<'clog'>,
-  world: FaultWorld,
+  context: FaultContext,
 ): { readonly nodes: string[]; readonly undo: Undo } {
-  const { random, table } = world
+  const { random, table } = context
   const names = shuffled(
-    world.nodes.map(({ name }) => name),
+    context.nodes.map(({ name }) => name),
     random,
   ).slice(0, fault.params?.count ?? 1)
   const undos = new Map<string, Undo>()
@@ -140,20 +144,20 @@ export function clog(
 }
 
 /** Slows a process down by pausing it repeatedly. */
-function slowDown(node: StageNode, factor: number): Undo {
+function slowDown(node: ProcessNode, factor: number): Undo {
   let isOver = false
   let timer: NodeJS.Timeout | null = null
-  const standstillMs = SLOW_SLICE_MS * Math.max(0, factor - 1)
+  const pauseMs = SLOW_SLICE_MS * Math.max(0, factor - 1)
   const run = (): void => {
     node.resume()
-    if (!isOver) timer = setTimeout(stand, SLOW_SLICE_MS)
+    if (!isOver) timer = setTimeout(suspend, SLOW_SLICE_MS)
   }
-  const stand = (): void => {
+  const suspend = (): void => {
     if (isOver || !node.isUp) return
     node.pause()
-    timer = setTimeout(run, standstillMs).unref()
+    timer = setTimeout(run, pauseMs).unref()
   }
-  stand()
+  suspend()
   return () => {
     isOver = true
     if (timer !== null) clearTimeout(timer)
@@ -171,8 +175,8 @@ interface Peer {
  * Nodes are combined, so `brokers` and `controllers` are distinguished by listener: a partition
  * from the controllers blocks traffic to and from controller listeners.
  */
-function peersOf(text: string, name: string, world: FaultWorld): readonly Peer[] {
-  const others = world.nodes.map((node) => node.name).filter((other) => other !== name)
+function peersOf(text: string, name: string, context: FaultContext): readonly Peer[] {
+  const others = context.nodes.map((node) => node.name).filter((other) => other !== name)
   switch (text) {
     case 'all':
       return [{ name: null, role: undefined }]
@@ -181,7 +185,7 @@ function peersOf(text: string, name: string, world: FaultWorld): readonly Peer[]
     case 'controllers':
       return others.map((other) => ({ name: other, role: 'controller' }))
     case 'clients':
-      return [...world.clients.keys()].map((client) => ({ name: client, role: undefined }))
+      return [...context.clients.keys()].map((client) => ({ name: client, role: undefined }))
     default:
       return text.split(',').map((each) => ({
         name: each.trim().replace(/^[bc](\d+)$/, 'n$1'),
@@ -190,7 +194,7 @@ function peersOf(text: string, name: string, world: FaultWorld): readonly Peer[]
   }
 }
 
-function waysBetween(name: string, peer: Peer, direction: string): readonly LinkMatch[] {
+function linksBetween(name: string, peer: Peer, direction: string): readonly LinkMatch[] {
   const other = peer.name === null ? {} : { name: peer.name }
   const role = peer.role === undefined ? {} : { role: peer.role }
   const out: LinkMatch = { from: name, ...('name' in other ? { to: other.name } : {}), ...role }
@@ -201,10 +205,10 @@ function waysBetween(name: string, peer: Peer, direction: string): readonly Link
 function connectionsOf(
   name: string,
   peers: readonly Peer[],
-  world: FaultWorld,
+  context: FaultContext,
 ): readonly ProxiedConnection[] {
   const found: ProxiedConnection[] = []
-  for (const { connections } of world.proxies) {
+  for (const { connections } of context.proxies) {
     for (const connection of connections) {
       const { node, client, role } = connection
       if (client === null) continue
@@ -212,7 +216,7 @@ function connectionsOf(
         [node, client],
         [client, node],
       ] as const
-      const isMeant = ends.some(
+      const isSelected = ends.some(
         ([own, other]) =>
           isHost(name, own) &&
           peers.some(
@@ -221,7 +225,7 @@ function connectionsOf(
               (peer.role === undefined || peer.role === role),
           ),
       )
-      if (isMeant) found.push(connection)
+      if (isSelected) found.push(connection)
     }
   }
   return found

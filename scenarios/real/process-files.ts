@@ -34,22 +34,22 @@ export function flipBit(
   { where = 'any', topic, partition }: FaultParams<'bit-flip'>,
   random: Random,
 ): Undo | null {
-  const fitting = segmentsIn(directories).filter(({ path, isTail }) => {
+  const matching = segmentsIn(directories).filter(({ path, isTail }) => {
     const [, name, number] = /^(.+)-(\d+)$/.exec(basename(dirname(path))) ?? []
     const isOfLog = (topic ?? name) === name && String(partition ?? number) === number
     return isOfLog && (where === 'any' || isTail === (where === 'tail'))
   })
-  const batches = fitting.flatMap(({ path }) => batchesOf(path).map((batch) => ({ path, batch })))
+  const batches = matching.flatMap(({ path }) => batchesOf(path).map((batch) => ({ path, batch })))
   const found = batches[random.below(Math.max(1, batches.length))]
   if (found === undefined) return null
   const position = found.batch.position + found.batch.sizeBytes - 2
   // The file stays open so that the undo cannot touch a later file with the same name.
   const file = openSync(found.path, 'r+')
-  const right = byteAt(file, position) ?? 0
-  const wrong = right ^ (1 << random.below(8))
-  writeSync(file, Uint8Array.of(wrong), 0, 1, position)
+  const original = byteAt(file, position) ?? 0
+  const flipped = original ^ (1 << random.below(8))
+  writeSync(file, Uint8Array.of(flipped), 0, 1, position)
   return () => {
-    if (byteAt(file, position) === wrong) writeSync(file, Uint8Array.of(right), 0, 1, position)
+    if (byteAt(file, position) === flipped) writeSync(file, Uint8Array.of(original), 0, 1, position)
     closeSync(file)
   }
 }
@@ -75,13 +75,13 @@ export function loseTails(
 }
 
 /** Replaces a directory with a file, so that not even root can open anything in it. */
-export function takeAway(directory: string): Undo {
-  const away = `${directory}.away`
-  renameSync(directory, away)
+export function makeUnavailable(directory: string): Undo {
+  const moved = `${directory}.offline`
+  renameSync(directory, moved)
   writeFileSync(directory, '')
   return () => {
     wipe([directory])
-    renameSync(away, directory)
+    renameSync(moved, directory)
   }
 }
 

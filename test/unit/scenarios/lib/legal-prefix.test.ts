@@ -23,32 +23,32 @@ function read(values: Readonly<Record<number, string>>): HistoryEntry {
   return { index: 99, of: 99, atMs: 500, process: 'r', kind: 'ok', operation }
 }
 
-describe('the past that a crashed log shows', () => {
+describe('tornPrefix', () => {
   const history = [sent(0, 'a'), sent(1, 'b'), sent(2, 'c'), sent(3, 'after', 200)]
 
-  it('is legal when it is whole', () => {
+  it('accepts a complete log', () => {
     expect(tornPrefix([...history, read({ 0: 'a', 1: 'b', 2: 'c' })], 't', KILL)).toBeNull()
   })
 
-  it('is legal after a power cut when it is a prefix, and others came behind', () => {
+  it('accepts a prefix followed by newer records after a power cut', () => {
     expect(tornPrefix([...history, read({ 0: 'a', 1: 'x', 2: 'y' })], 't', POWER_CUT)).toBeNull()
   })
 
-  it('is not when a process crash has lost a record', () => {
+  it('reports a record that was lost in a process crash', () => {
     expect(tornPrefix([...history, read({ 0: 'a', 1: 'b' })], 't', KILL)).toBe('c at 2 is lost')
   })
 
-  it('is not when something is missing in the middle', () => {
+  it('reports a gap in the middle of the log', () => {
     expect(tornPrefix([...history, read({ 0: 'a', 2: 'c' })], 't', POWER_CUT)).toBe(
-      'c at 2 is there, b at 1 before it is not',
+      'c at 2 is in the log, but b at 1 is lost',
     )
   })
 
-  it('begins where retention has left it', () => {
+  it('ignores records that retention deleted', () => {
     expect(tornPrefix([...history, read({ 1: 'b', 2: 'c' })], 't', KILL)).toBeNull()
   })
 
-  it('is about one topic', () => {
+  it('checks only the given topic', () => {
     expect(tornPrefix([...history, read({})], 'u', KILL)).toBeNull()
   })
 })

@@ -7,10 +7,10 @@ function host(): ClientHost {
   return new ClientHost('client-1', SimRandom.ofSeed(1), () => undefined)
 }
 
-describe('the machine of a client', () => {
-  it('does in a burst, in order, what fell into a pause', async () => {
+describe('ClientHost', () => {
+  it('queues callbacks while paused and runs them in order on resume', async () => {
     const client = host()
-    const { clock } = client.begin()
+    const { clock } = client.start()
     const seen: string[] = []
     client.pause()
     clock.after(0, 'a', () => seen.push('a'))
@@ -25,14 +25,14 @@ describe('the machine of a client', () => {
     expect(seen).toEqual(['a', 'c'])
   })
 
-  it('is silent after a crash, and lives again', async () => {
+  it('drops pending callbacks on a crash and can be restarted', async () => {
     const client = host()
     const seen: string[] = []
-    const first = client.begin()
+    const first = client.start()
     first.clock.after(0, 'old', () => seen.push('old'))
     client.crash()
     expect(client.isUp).toBe(false)
-    const second = client.begin()
+    const second = client.start()
     second.clock.after(1, 'new', () => seen.push('new'))
     await eventually(() => expect(seen).toEqual(['new']))
     expect(client.isUp).toBe(true)

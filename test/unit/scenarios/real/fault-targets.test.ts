@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterSnapshot } from '../../../../scenarios/real/cluster-watch.ts'
 import { resolveOnProcesses } from '../../../../scenarios/real/fault-targets.ts'
-import { outOfReach } from '../../../../scenarios/real/process-fault-kinds.ts'
-import { hostOf, nodeNameOf } from '../../../../scenarios/real/stage-layout.ts'
-import type { StageNode } from '../../../../scenarios/real/stage-node.ts'
+import { unsupportedFaults } from '../../../../scenarios/real/process-fault-kinds.ts'
+import { hostOf, nodeNameOf } from '../../../../scenarios/real/node-layout.ts'
+import type { ProcessNode } from '../../../../scenarios/real/process-node.ts'
 import { failover } from '../../../../scenarios/replication/failover.ts'
 import { at } from '../../../../scenarios/lib/plan-builders.ts'
 
-const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isVoter: id < 3 }) as StageNode)
+const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isVoter: id < 3 }) as ProcessNode)
 const snapshot: ClusterSnapshot = {
   polledAtMs: 1,
   controller: 2,
@@ -26,7 +26,7 @@ const snapshot: ClusterSnapshot = {
   ]),
 }
 
-describe('a target over processes', () => {
+describe('fault targets on real processes', () => {
   it.each([
     ['leader(t-0)', ['n2']],
     ['leader(t-9)', []],
@@ -50,7 +50,7 @@ describe('a target over processes', () => {
     expect(resolveOnProcesses(target, nodes, snapshot, ['producer-1'])).toEqual(names)
   })
 
-  it('knows a node by the client ids of both programs, and a client by its own', () => {
+  it('maps the client IDs of Kafkette and Apache Kafka nodes to their hosts', () => {
     expect(
       ['raft-client-2', 'broker-3-fetcher-0', 'broker-1-to-controller', '2'].map(hostOf),
     ).toEqual(['n2', 'n3', 'n1', 'n2'])
@@ -58,7 +58,7 @@ describe('a target over processes', () => {
     expect(nodeNameOf('reader')).toBeNull()
   })
 
-  it('names the faults that processes cannot be given, and those that a foreign cluster cannot', () => {
+  it('lists the faults that processes and external clusters do not support', () => {
     const plan = failover.plan(1)
     const faults = [
       ...plan.faults,
@@ -66,13 +66,16 @@ describe('a target over processes', () => {
       at('1s', 'lying-fsync', 'n1'),
       at('1s', 'alter-topic', 'controller'),
     ]
-    expect(outOfReach({ ...plan, faults }, 'processes')).toEqual(['lying-fsync', 'disk-full'])
-    expect(outOfReach({ ...plan, faults }, 'disks')).toEqual(['lying-fsync'])
-    expect(outOfReach({ ...plan, faults }, 'clients-only')).toEqual([
+    expect(unsupportedFaults({ ...plan, faults }, 'processes')).toEqual([
+      'lying-fsync',
+      'disk-full',
+    ])
+    expect(unsupportedFaults({ ...plan, faults }, 'disks')).toEqual(['lying-fsync'])
+    expect(unsupportedFaults({ ...plan, faults }, 'clients-only')).toEqual([
       'crash',
       'lying-fsync',
       'disk-full',
     ])
-    expect(outOfReach(plan, 'processes')).toEqual([])
+    expect(unsupportedFaults(plan, 'processes')).toEqual([])
   })
 })

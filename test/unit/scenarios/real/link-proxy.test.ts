@@ -3,7 +3,7 @@ import { createServer, Socket, type Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { LinkProxy } from '../../../../scenarios/real/link-proxy.ts'
 import { LinkTable } from '../../../../scenarios/real/link-table.ts'
-import { hostOf } from '../../../../scenarios/real/stage-layout.ts'
+import { hostOf } from '../../../../scenarios/real/node-layout.ts'
 import { findFreePort } from '../../../../src/real/free-port.ts'
 import { eventually } from '../../../support/eventually.ts'
 
@@ -20,7 +20,7 @@ function request(clientId: string, body = ''): Buffer {
   return bytes
 }
 
-class World {
+class ProxySetup {
   readonly table = new LinkTable()
   readonly received: string[] = []
   server: Server | null = null
@@ -54,16 +54,16 @@ class World {
     await this.proxy.listen()
   }
 
-  dial(): { readonly socket: Socket; readonly answers: string[]; readonly ends: string[] } {
+  connect(): { readonly socket: Socket; readonly responses: string[]; readonly ends: string[] } {
     const socket = new Socket()
-    const answers: string[] = []
+    const responses: string[] = []
     const ends: string[] = []
-    socket.on('data', (bytes) => answers.push(bytes.toString()))
+    socket.on('data', (bytes) => responses.push(bytes.toString()))
     socket.on('error', (error) => ends.push((error as NodeJS.ErrnoException).code ?? ''))
     socket.on('close', () => ends.push('close'))
     socket.connect({ host: HOST, port: this.proxyPort })
     this.clients.push(socket)
-    return { socket, answers, ends }
+    return { socket, responses, ends }
   }
 
   async stop(): Promise<void> {
@@ -74,109 +74,109 @@ class World {
 }
 
 describe('a link proxy', () => {
-  const world: { now: World } = { now: new World() }
-  afterEach(() => world.now.stop())
+  const context: { now: ProxySetup } = { now: new ProxySetup() }
+  afterEach(() => context.now.stop())
 
-  async function started(): Promise<World> {
-    world.now = new World()
-    await world.now.start()
-    return world.now
+  async function started(): Promise<ProxySetup> {
+    context.now = new ProxySetup()
+    await context.now.start()
+    return context.now
   }
 
-  it('passes on what both sides say, also a header that comes in pieces', async () => {
-    const { dial, received } = await bound()
-    const { socket, answers } = dial()
+  it('forwards both directions, even if the header arrives in chunks', async () => {
+    const { connect, received } = await bound()
+    const { socket, responses } = connect()
     const bytes = request('client-1', 'ping')
     socket.write(bytes.subarray(0, 6))
     await eventually(() => expect(socket.bytesWritten).toBe(6))
     socket.write(bytes.subarray(6))
-    await eventually(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(responses).toEqual(['echo ping']))
     expect(received).toEqual(['ping'])
   })
 
-  it('stalls the links of one host only, and delivers when the cut is over', async () => {
-    const { dial, table } = await bound()
+  it('stalls the links of one host only, and delivers the data when the partition heals', async () => {
+    const { connect, table } = await bound()
     const undo = table.cut({ from: 'n2', to: 'n1' })
-    const cut = dial()
-    const free = dial()
+    const cut = connect()
+    const free = connect()
     cut.socket.write(request('broker-2-fetcher-0', 'late'))
     free.socket.write(request('raft-client-3', 'soon'))
-    await eventually(() => expect(free.answers).toEqual(['echo soon']))
-    expect(cut.answers).toEqual([])
+    await eventually(() => expect(free.responses).toEqual(['echo soon']))
+    expect(cut.responses).toEqual([])
     undo()
-    await eventually(() => expect(cut.answers).toEqual(['echo late']))
+    await eventually(() => expect(cut.responses).toEqual(['echo late']))
     expect(cut.ends).toEqual([])
   })
 
-  it('cuts one way: the request arrives, the answer waits', async () => {
-    const { dial, table, received } = await bound()
+  it('delivers the request but holds the response in a one-way partition', async () => {
+    const { connect, table, received } = await bound()
     table.cut({ from: 'n1', to: 'client-1' })
-    const { socket, answers } = dial()
+    const { socket, responses } = connect()
     socket.write(request('client-1/2', 'ping'))
     await eventually(() => expect(received).toEqual(['ping']))
-    expect(answers).toEqual([])
+    expect(responses).toEqual([])
     table.clear()
-    await eventually(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(responses).toEqual(['echo ping']))
   })
 
-  it('cuts by the listener that is dialled', async () => {
-    const { dial, table } = await bound()
+  it('partitions only the selected listener', async () => {
+    const { connect, table } = await bound()
     table.cut({ to: 'n1', role: 'controller' })
-    const { socket, answers } = dial()
+    const { socket, responses } = connect()
     socket.write(request('client-1', 'ping'))
-    await eventually(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(responses).toEqual(['echo ping']))
   })
 
-  it('loses an answer and resets, once the request has arrived', async () => {
-    const { dial, proxy, received } = await bound()
-    const { socket, answers, ends } = dial()
+  it('drops a response and resets the connection after delivering the request', async () => {
+    const { connect, proxy, received } = await bound()
+    const { socket, responses, ends } = connect()
     socket.write(request('client-1', 'one.'))
-    await eventually(() => expect(answers).toHaveLength(1))
+    await eventually(() => expect(responses).toHaveLength(1))
     for (const connection of proxy.connections) connection.loseFrom('n1')
     socket.write('two.')
     await eventually(() => expect(ends).toEqual(['ECONNRESET', 'close']))
     expect(received).toEqual(['one.', 'two.'])
-    expect(answers).toHaveLength(1)
+    expect(responses).toHaveLength(1)
   })
 
   it('holds the bytes of open connections, not those of new ones', async () => {
-    const { dial, proxy } = await bound()
-    const old = dial()
+    const { connect, proxy } = await bound()
+    const old = connect()
     old.socket.write(request('client-1', 'one.'))
-    await eventually(() => expect(old.answers).toHaveLength(1))
+    await eventually(() => expect(old.responses).toHaveLength(1))
     const held = [...proxy.connections]
     for (const connection of held) connection.hold()
     old.socket.write('two.')
-    const fresh = dial()
+    const fresh = connect()
     fresh.socket.write(request('client-1', 'new.'))
-    await eventually(() => expect(fresh.answers).toEqual(['echo new.']))
-    expect(old.answers).toHaveLength(1)
+    await eventually(() => expect(fresh.responses).toEqual(['echo new.']))
+    expect(old.responses).toHaveLength(1)
     for (const connection of held) connection.release()
-    await eventually(() => expect(old.answers).toEqual(['echo one.', 'echo two.']))
+    await eventually(() => expect(old.responses).toEqual(['echo one.', 'echo two.']))
   })
 
   it('resets both ends', async () => {
-    const { dial, proxy } = await bound()
-    const { socket, answers, ends } = dial()
+    const { connect, proxy } = await bound()
+    const { socket, responses, ends } = connect()
     socket.write(request('client-1', 'ping'))
-    await eventually(() => expect(answers).toHaveLength(1))
+    await eventually(() => expect(responses).toHaveLength(1))
     for (const connection of proxy.connections) connection.reset()
     await eventually(() => expect(ends).toEqual(['ECONNRESET', 'close']))
     expect([...proxy.connections]).toEqual([])
   })
 
   async function bound(): Promise<{
-    readonly dial: World['dial']
+    readonly connect: ProxySetup['connect']
     readonly table: LinkTable
     readonly proxy: LinkProxy
     readonly received: readonly string[]
   }> {
-    const made = await started()
+    const setup = await started()
     return {
-      dial: () => made.dial(),
-      table: made.table,
-      proxy: made.proxy!,
-      received: made.received,
+      connect: () => setup.connect(),
+      table: setup.table,
+      proxy: setup.proxy!,
+      received: setup.received,
     }
   }
 })

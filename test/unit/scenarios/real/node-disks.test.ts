@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { NodeDisks } from '../../../../scenarios/real/node-disks.ts'
 
-describe('the disks of a node', () => {
-  it('excuse its end only in a life in which its first directory has failed', () => {
+describe('NodeDisks', () => {
+  it('reports a fatal failure only for the first directory and the current incarnation', () => {
     const disks = new NodeDisks(2)
     disks.break({ delayMs: 10 })
     disks.break({ fails: 'write', directory: 2 })
@@ -16,7 +16,7 @@ describe('the disks of a node', () => {
     expect(disks.hasFailed).toBe(false)
   })
 
-  it('are whole again when a single failure was felt', () => {
+  it('removes a one-time fault after its first hit', () => {
     const disks = new NodeDisks(1)
     disks.breakOnce({ fails: 'sync' })
     expect(disks.names()).toHaveLength(1)

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { flipBit, loseTails, takeAway } from '../../../../scenarios/real/process-files.ts'
+import { flipBit, loseTails, makeUnavailable } from '../../../../scenarios/real/process-files.ts'
 import { removeDirectory, temporaryDirectory } from '../../../../fixture/node/data-directory.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
@@ -24,29 +24,29 @@ function changedIn(directory: string): readonly string[] {
   return FILES.filter((file) => !readFileSync(join(directory, file)).equals(SEGMENT))
 }
 
-describe('the files of a node', () => {
-  it('have a wrong bit where it is asked for, until it is mended', () => {
+describe('file faults', () => {
+  it('flips one bit in the selected segment and restores it on undo', () => {
     const directory = logDirectory()
     const random = SimRandom.ofSeed(1)
     expect(flipBit([directory], { where: 'closed', topic: 'u' }, random)).toBeNull()
-    const mend = flipBit([directory], { where: 'tail', topic: 't', partition: 1 }, random)!
+    const undo = flipBit([directory], { where: 'tail', topic: 't', partition: 1 }, random)!
     expect(changedIn(directory)).toEqual(['t-1/4.log'])
-    mend()
+    undo()
     expect(changedIn(directory)).toEqual([])
   })
 
-  it('end within a batch of the newest segment of each user log after a power cut', () => {
+  it('truncates the active segment of each user topic inside a batch', () => {
     const directory = logDirectory()
     const lost = loseTails([directory], SimRandom.ofSeed(1))
     expect(changedIn(directory)).toEqual(['t-1/4.log', 't-10/0.log', 'u-0/0.log'])
     expect(lost.map(({ lostBytes }) => lostBytes % BATCH_BYTES > 0)).toEqual([true, true, true])
   })
 
-  it('cannot be opened while their directory is away', () => {
+  it('makes a directory unavailable until the undo', () => {
     const directory = logDirectory()
-    const bringBack = takeAway(directory)
+    const undo = makeUnavailable(directory)
     expect(() => changedIn(directory)).toThrow('ENOTDIR')
-    bringBack()
+    undo()
     expect(changedIn(directory)).toEqual([])
   })
 })

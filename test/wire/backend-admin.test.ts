@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { StageAdmin } from '../../scenarios/real/stage-admin.ts'
+import { BackendAdmin } from '../../scenarios/real/backend-admin.ts'
 import { startCluster } from '../../fixture/index.ts'
 
 it('applies an admin fault without params.topic to its target, as the simulator does', async () => {
   const k = await startCluster({ brokers: 1 })
   onTestFinished(() => k.stop())
-  const admin = new StageAdmin([{ host: '127.0.0.1', port: k.broker(1).port }])
+  const admin = new BackendAdmin([{ host: '127.0.0.1', port: k.broker(1).port }])
   onTestFinished(() => admin.close())
   const topics = ['a', 'b'].map((name) => ({
     name,
@@ -15,7 +15,7 @@ it('applies an admin fault without params.topic to its target, as the simulator 
   }))
   await admin.createTopics(topics)
 
-  await admin.carryOut(
+  await admin.send(
     { atMs: 0, kind: 'create-partitions', target: 'b', params: { count: 3 } },
     topics,
   )

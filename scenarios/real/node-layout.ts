@@ -4,10 +4,10 @@ import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../../simulator/plan/consumer-group-settings.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { HOST, serverProperties, type Properties } from '../../launch/process/properties.ts'
-import type { NodeAddresses } from './stage-node.ts'
+import type { NodeAddresses } from './process-node.ts'
 
 /** Overrides of Apache Kafka's defaults that suit a short run. A plan can override them in turn. */
-const STAGE_DEFAULTS: Properties = {
+const SERVER_DEFAULTS: Properties = {
   'auto.create.topics.enable': 'false',
   'broker.heartbeat.interval.ms': '200',
   'broker.session.timeout.ms': '1500',
@@ -69,7 +69,7 @@ export function propertiesOf(plan: Plan, node: NodeLayout, all: readonly NodeLay
     addresses.controller === null ? [] : [{ id, port: addresses.controller.proxyPort }],
   )
   const properties = {
-    ...STAGE_DEFAULTS,
+    ...SERVER_DEFAULTS,
     ...rackOf(node.id, plan.cluster),
     ...plan.cluster.properties,
     'advertised.listeners': `PLAINTEXT://${host}:${client.proxyPort}`,

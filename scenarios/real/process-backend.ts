@@ -9,6 +9,7 @@ import { faultName, FAULTS, type Fault } from '../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import { problemOf, type Problem } from '../../simulator/run/problem.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
+import type { Stage } from '../../simulator/run/stage.ts'
 import { ClientHost } from './client-host.ts'
 import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
 import { resolveOnProcesses } from './fault-targets.ts'
@@ -16,23 +17,22 @@ import { LinkProxy } from './link-proxy.ts'
 import { LinkTable, type Undo } from './link-table.ts'
 import { NodeSupervisor } from './node-supervisor.ts'
 import { onExit } from './on-exit.ts'
-import { canInject, type FaultReach } from './process-fault-kinds.ts'
-import { clog, injectOn, type FaultWorld } from './process-faults.ts'
-import { StageAdmin } from './stage-admin.ts'
-import type { LiveStage } from './live-stage.ts'
-import { hostOf } from './stage-layout.ts'
-import type { StageNode } from './stage-node.ts'
+import { canInject, type FaultSupport } from './process-fault-kinds.ts'
+import { clog, injectOn, type FaultContext } from './process-faults.ts'
+import { BackendAdmin } from './backend-admin.ts'
+import { hostOf } from './node-layout.ts'
+import type { ProcessNode } from './process-node.ts'
 
 /** How long a fault waits for fresh metadata before it uses the last poll. */
 const FRESH_SNAPSHOT_MS = 300
 const PREPARE_LIMIT_MS = 30_000
 
-export interface ProcessStageOptions {
+export interface ProcessBackendOptions {
   readonly mode: 'real' | 'kafka'
   readonly plan: Plan
-  readonly nodes: readonly StageNode[]
+  readonly nodes: readonly ProcessNode[]
   /** With `clients-only` the cluster is external: there are no proxies and no node faults. */
-  readonly reach?: FaultReach
+  readonly faultSupport?: FaultSupport
   /** Deletes the cluster's files. */
   readonly release: () => void
 }
@@ -42,14 +42,14 @@ export interface ProcessStageOptions {
  * process, so links can be partitioned, held and delayed without root. Nodes are killed and paused
  * with signals.
  */
-export class ProcessStage implements LiveStage {
+export class ProcessBackend implements Stage {
   readonly mode: 'real' | 'kafka'
   readonly bootstrap: readonly Address[]
   readonly fired: FiredFault[] = []
-  readonly admin: StageAdmin
-  readonly nodes: readonly StageNode[]
+  readonly admin: BackendAdmin
+  readonly nodes: readonly ProcessNode[]
   readonly #plan: Plan
-  readonly #reach: FaultReach
+  readonly #faultSupport: FaultSupport
   readonly #release: () => void
   readonly #random: Random
   readonly #beganMs = performance.now()
@@ -71,23 +71,23 @@ export class ProcessStage implements LiveStage {
   #startClient: (name: string) => void = () => undefined
   #closed: Promise<void> | null = null
 
-  constructor(options: ProcessStageOptions) {
+  constructor(options: ProcessBackendOptions) {
     this.mode = options.mode
     this.nodes = options.nodes
     this.#plan = options.plan
-    this.#reach = options.reach ?? 'processes'
+    this.#faultSupport = options.faultSupport ?? 'processes'
     this.#release = options.release
-    this.#random = SimRandom.ofSeed(options.plan.seed).fork('stage')
+    this.#random = SimRandom.ofSeed(options.plan.seed).fork('backend')
     this.bootstrap = this.nodes.map(({ addresses: { host, client } }) => ({
       host,
       port: client.proxyPort,
     }))
     this.#proxies =
-      this.#reach === 'clients-only'
+      this.#faultSupport === 'clients-only'
         ? []
         : this.nodes.flatMap((node) => proxiesOf(node, this.#table))
     this.#watch = new ClusterWatch(this.nodes, (event) => this.publish(event))
-    this.admin = new StageAdmin(this.bootstrap)
+    this.admin = new BackendAdmin(this.bootstrap)
     this.#stopListening = onExit(() => {
       for (const node of this.nodes) node.abandon()
       this.#release()
@@ -106,16 +106,17 @@ export class ProcessStage implements LiveStage {
     }
   }
 
+  /** Creates the topics and waits until every partition has a leader and a full ISR. */
   async prepare(topics: readonly TopicPlan[]): Promise<void> {
     await this.admin.createTopics(topics)
     this.#isPrepared = true
     const deadlineMs = performance.now() + PREPARE_LIMIT_MS
-    const isThere = ({ name, partitions }: TopicPlan): boolean =>
+    const isInMetadata = ({ name, partitions }: TopicPlan): boolean =>
       Array.from({ length: partitions }, (_, index) => `${name}-${index}`).every((key) =>
         this.#watch.snapshot.partitions.has(key),
       )
     for (;;) {
-      const missing = topics.find((topic) => !isThere(topic))
+      const missing = topics.find((topic) => !isInMetadata(topic))
       const reason =
         missing === undefined
           ? unhealthyReason(this.#watch.snapshot, this.nodes)
@@ -138,9 +139,10 @@ export class ProcessStage implements LiveStage {
       client = new ClientHost(name, random, (event) => this.publish(event))
       this.#clients.set(name, client)
     }
-    return client.begin()
+    return client.start()
   }
 
+  /** Calls `listener` when a crashed client restarts, so that its actor can be started again. */
   onClientStart(listener: (name: string) => void): void {
     this.#startClient = listener
   }
@@ -149,7 +151,6 @@ export class ProcessStage implements LiveStage {
     this.#listeners.push(listener)
   }
 
-  /** Publishes an event to the listeners. */
   publish(event: NodeEvent): void {
     for (const listener of this.#listeners) listener(event)
   }
@@ -162,7 +163,7 @@ export class ProcessStage implements LiveStage {
   /**
    * Handles a node's expected shutdown after a disk failure. It stays down until the heal phase.
    */
-  nodeGaveUp(node: StageNode): void {
+  onDiskFailure(node: ProcessNode): void {
     if (this.isHealed) this.#supervisor.start(node)
   }
 
@@ -170,6 +171,7 @@ export class ProcessStage implements LiveStage {
     return this.#healedMs !== Infinity
   }
 
+  /** Describes the first node crash, failed restart or failed fault injection, if any. */
   get failure(): string | null {
     return this.#failure
   }
@@ -180,7 +182,7 @@ export class ProcessStage implements LiveStage {
 
   inject(fault: Fault): void {
     this.#injecting += 1
-    this.#carryOut(fault)
+    this.#apply(fault)
       .catch((error: unknown) => {
         this.#failure ??= `could not inject ${faultName(fault.kind)} on ${fault.target}: ${messageOf(error)}`
       })
@@ -232,7 +234,7 @@ export class ProcessStage implements LiveStage {
     for (const timer of this.#timers) clearTimeout(timer)
     this.#watch.close()
     for (const client of this.#clients.values()) client.crash()
-    if (this.#reach === 'clients-only' && this.#isPrepared) {
+    if (this.#faultSupport === 'clients-only' && this.#isPrepared) {
       await this.admin
         .deleteTopics(this.#plan.topics.map(({ name }) => name))
         .catch(() => undefined)
@@ -244,29 +246,29 @@ export class ProcessStage implements LiveStage {
     this.#stopListening()
   }
 
-  async #carryOut(fault: Fault): Promise<void> {
-    const world = this.#world()
-    if (!canInject(fault.kind, this.#reach)) {
-      this.#note(fault, fault.target, true)
+  async #apply(fault: Fault): Promise<void> {
+    const context = this.#context()
+    if (!canInject(fault.kind, this.#faultSupport)) {
+      this.#recordFired(fault, fault.target, true)
       return
     }
     if (isAdministrative(fault)) {
-      this.#note(fault, 'administrator', false)
-      await this.admin.carryOut(fault, this.#plan.topics).catch(() => undefined)
+      this.#recordFired(fault, 'administrator', false)
+      await this.admin.send(fault, this.#plan.topics).catch(() => undefined)
       return
     }
     if (fault.kind === 'clog') {
-      const { nodes, undo } = clog(fault, world)
-      this.#note(fault, nodes.join(' '), false)
+      const { nodes, undo } = clog(fault, context)
+      this.#recordFired(fault, nodes.join(' '), false)
       this.#undoLater(fault, undo)
       return
     }
     const snapshot = await this.#freshSnapshot()
     const names = resolveOnProcesses(fault.target, this.nodes, snapshot, [...this.#clients.keys()])
-    if (names.length === 0) this.#note(fault, fault.target, true)
+    if (names.length === 0) this.#recordFired(fault, fault.target, true)
     for (const name of names) {
-      const row = this.#note(fault, name, false)
-      const injected = await injectOn(name, fault, world)
+      const row = this.#recordFired(fault, name, false)
+      const injected = await injectOn(name, fault, context)
       if (injected === null) this.fired[row] = { ...this.#firedAt(row), isIdle: true }
       else this.#undoLater(fault, injected.undo)
     }
@@ -277,14 +279,14 @@ export class ProcessStage implements LiveStage {
     const late = Promise.withResolvers<ClusterSnapshot>()
     const timer = setTimeout(() => late.resolve(this.#watch.snapshot), FRESH_SNAPSHOT_MS)
     try {
-      return await Promise.race([this.#watch.look(), late.promise])
+      return await Promise.race([this.#watch.poll(), late.promise])
     } finally {
       clearTimeout(timer)
     }
   }
 
   /** Returns the fault's index in `fired`. */
-  #note(row: Fault, node: string, isIdle: boolean): number {
+  #recordFired(row: Fault, node: string, isIdle: boolean): number {
     return this.fired.push({ row, node, atMs: this.nowMs(), isIdle }) - 1
   }
 
@@ -305,7 +307,7 @@ export class ProcessStage implements LiveStage {
         this.#undo(undo)
         this.publish({
           atMs: performance.now(),
-          node: 'stage',
+          node: 'cluster',
           kind: 'fault.undone',
           fields: { fault: fault.kind, target: fault.target },
         })
@@ -319,7 +321,7 @@ export class ProcessStage implements LiveStage {
     if (this.#undos.delete(undo)) undo()
   }
 
-  #world(): FaultWorld {
+  #context(): FaultContext {
     return {
       nodes: this.nodes,
       clients: this.#clients,
@@ -338,7 +340,7 @@ function isAdministrative({ kind }: Fault): boolean {
   return FAULTS[kind].targets === 'topic'
 }
 
-function proxiesOf(node: StageNode, table: LinkTable): readonly LinkProxy[] {
+function proxiesOf(node: ProcessNode, table: LinkTable): readonly LinkProxy[] {
   const { host, client, controller } = node.addresses
   const common = { table, node: node.name, host, hostOf }
   const proxies = [new LinkProxy({ ...common, ...client, role: 'client' })]
@@ -348,11 +350,11 @@ function proxiesOf(node: StageNode, table: LinkTable): readonly LinkProxy[] {
 }
 
 /** Returns why the cluster is not yet healthy and fully replicated, or null if it is. */
-function unhealthyReason(snapshot: ClusterSnapshot, nodes: readonly StageNode[]): string | null {
+function unhealthyReason(snapshot: ClusterSnapshot, nodes: readonly ProcessNode[]): string | null {
   const knowsControllers = nodes.some(({ addresses }) => addresses.controller !== null)
   if (knowsControllers && snapshot.controller === -1) return 'there is no active controller'
-  const silent = nodes.find(({ id }) => !snapshot.responding.includes(id))
-  if (silent !== undefined) return `${silent.name} is not responding`
+  const unresponsive = nodes.find(({ id }) => !snapshot.responding.includes(id))
+  if (unresponsive !== undefined) return `${unresponsive.name} is not responding`
   const fenced = nodes.find(({ id }) => !snapshot.unfenced.includes(id))
   if (fenced !== undefined) return `${fenced.name} is fenced`
   for (const [key, { leader, isr, replicas }] of snapshot.partitions) {

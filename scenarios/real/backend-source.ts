@@ -8,8 +8,8 @@ import type { RunFeed } from '../../observer/run-feed.ts'
 import type { TimedSource } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { PlanObserver } from '../../simulator/replay/plan-observer.ts'
 import type { ClusterSnapshot, WatchedPartition } from './cluster-watch.ts'
-import type { ProcessStage } from './process-stage.ts'
-import type { StageNode } from './stage-node.ts'
+import type { ProcessBackend } from './process-backend.ts'
+import type { ProcessNode } from './process-node.ts'
 
 /** A frame shows the last known state of a node that takes longer to report. */
 const STATUS_TIMEOUT_MS = 300
@@ -17,44 +17,44 @@ const METADATA_ONLY =
   'These brokers are observed through Metadata requests, so their logs, groups and transactions are unknown.'
 const NO_QUORUM = 'The controller quorum of an external cluster is unknown too.'
 
-/** Observes the processes of a stage. For Apache Kafka, it shows what the stage's polls return. */
-export class StageSource implements TimedSource {
+/** Observes the processes of a backend. For Apache Kafka, it shows the polled metadata. */
+export class BackendSource implements TimedSource {
   readonly feed: RunFeed
-  readonly #stage: ProcessStage
+  readonly #backend: ProcessBackend
   readonly #observer: PlanObserver
   /** A node that is starting has no state to report yet. */
   readonly #statuses = new NodeReader(
     STATUS_TIMEOUT_MS,
-    async (node: StageNode) => (await node.status?.().catch(() => null)) ?? null,
+    async (node: ProcessNode) => (await node.status?.().catch(() => null)) ?? null,
   )
   /** The latest snapshot to which any node responded. */
   #snapshot: ClusterSnapshot
 
-  constructor(stage: ProcessStage, { feed, notes }: Recorder) {
+  constructor(backend: ProcessBackend, { feed, notes }: Recorder) {
     this.feed = feed
-    this.#stage = stage
-    this.#snapshot = stage.snapshot
-    const nodeIds = new Map(stage.nodes.map(({ name, id }) => [name, id]))
-    this.#observer = new PlanObserver(stage, feed, nodeIds)
-    stage.onEvent((event) => this.#observer.onEvent(event))
-    if (stage.mode !== 'kafka') return
-    notes.push(METADATA_ONLY, ...(stage.nodes.some(({ isVoter }) => isVoter) ? [] : [NO_QUORUM]))
+    this.#backend = backend
+    this.#snapshot = backend.snapshot
+    const nodeIds = new Map(backend.nodes.map(({ name, id }) => [name, id]))
+    this.#observer = new PlanObserver(backend, feed, nodeIds)
+    backend.onEvent((event) => this.#observer.onEvent(event))
+    if (backend.mode !== 'kafka') return
+    notes.push(METADATA_ONLY, ...(backend.nodes.some(({ isVoter }) => isVoter) ? [] : [NO_QUORUM]))
     for (const text of notes) feed.noteAction(this.nowMs(), text)
   }
 
   nowMs(): number {
-    return this.#stage.nowMs()
+    return this.#backend.nowMs()
   }
 
   async frame(): Promise<Frame> {
-    if (this.#stage.mode === 'kafka') return this.#frameFromMetadata()
-    const { nodes } = this.#stage
+    if (this.#backend.mode === 'kafka') return this.#frameFromMetadata()
+    const { nodes } = this.#backend
     const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))
     return this.#observer.buildFrame(nodes.map((node, i) => sampleOf(node, statuses[i] ?? null)))
   }
 
   #frameFromMetadata(): Frame {
-    const { nodes, snapshot } = this.#stage
+    const { nodes, snapshot } = this.#backend
     if (snapshot.responding.length > 0) {
       for (const [key, partition] of snapshot.partitions) {
         const before = this.#snapshot.partitions.get(key)
@@ -91,7 +91,7 @@ export class StageSource implements TimedSource {
 }
 
 function sampleOf(
-  { id, isUp, isPaused, addresses }: StageNode,
+  { id, isUp, isPaused, addresses }: ProcessNode,
   status: NodeStatus | null,
 ): NodeSample {
   const address = `${addresses.host}:${addresses.client.proxyPort}`

@@ -1,7 +1,7 @@
-import type { NodeAddresses, StageNode } from '../../../scenarios/real/stage-node.ts'
+import type { NodeAddresses, ProcessNode } from '../../../scenarios/real/process-node.ts'
 
-/** A `StageNode` without a process. The test decides when and how its startup completes. */
-export class StageNodeStub implements StageNode {
+/** A `ProcessNode` without a process. The test decides when and how its startup completes. */
+export class ProcessNodeStub implements ProcessNode {
   readonly id = 1
   readonly isVoter = true
   readonly directories = ['data']

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 5000
 const PREFERRED = 0
 
 /** Creates a plan's topics and sends its administrative faults. */
-export class StageAdmin {
+export class BackendAdmin {
   readonly #client: Client
   readonly #admin: Admin
 
@@ -51,7 +51,7 @@ export class StageAdmin {
   }
 
   /** Sends the fault's admin request. Rejects if the cluster does. */
-  async carryOut(fault: Fault, topics: readonly TopicPlan[]): Promise<void> {
+  async send(fault: Fault, topics: readonly TopicPlan[]): Promise<void> {
     const name = faultTopic(fault)
     switch (fault.kind) {
       case 'elect-preferred':

@@ -18,7 +18,7 @@ import type { Actor } from '../../simulator/run/stage.ts'
 import { createActors, type CreateActorsContext } from '../../simulator/workload/create-actors.ts'
 import { FinalReader, finalReadersOf } from '../../simulator/workload/consumer/final-reader.ts'
 import { VerificationProduce } from '../../simulator/workload/producer/verification-produce.ts'
-import type { LiveStage } from './live-stage.ts'
+import type { ProcessBackend } from './process-backend.ts'
 
 const POLL_MS = 20
 const WARM_UP_LIMIT_MS = 20_000
@@ -28,7 +28,7 @@ const FINAL_READ_LIMIT_MS = 30_000
 /** Clients keep running for this long after the cluster has healed. */
 const AFTERWARDS_MS = 1000
 
-export interface RunOnStageOptions {
+export interface ProcessRunOptions {
   readonly probes: readonly EventProbe[]
   /** `atMs` is the run's time, as in the history. */
   readonly onEvent?: (event: NodeEvent, atMs: number) => void
@@ -40,20 +40,20 @@ export interface RunOnStageOptions {
 
 /**
  * Runs a plan in real time with the simulation's actors and checks. Node state is not visible here,
- * so only the client history is checked. The caller starts and closes `stage`.
+ * so only the client history is checked. The caller starts and closes `backend`.
  */
-export function runOnStage(
+export function runOnProcesses(
   plan: Plan,
-  stage: LiveStage,
-  options: RunOnStageOptions,
+  backend: ProcessBackend,
+  options: ProcessRunOptions,
 ): Promise<RunResult> {
-  return new StageRun(plan, stage, options).run()
+  return new ProcessRun(plan, backend, options).run()
 }
 
-class StageRun {
+class ProcessRun {
   readonly #plan: Plan
-  readonly #stage: LiveStage
-  readonly #options: RunOnStageOptions
+  readonly #backend: ProcessBackend
+  readonly #options: ProcessRunOptions
   readonly #budget: FaultBudget
   readonly #history: History
   readonly #schedule: FaultSchedule
@@ -65,27 +65,27 @@ class StageRun {
   #events = 0
   #chaosAtMs = 0
 
-  constructor(plan: Plan, stage: LiveStage, options: RunOnStageOptions) {
+  constructor(plan: Plan, backend: ProcessBackend, options: ProcessRunOptions) {
     this.#plan = plan
-    this.#stage = stage
+    this.#backend = backend
     this.#options = options
     this.#budget = budgetOf(plan)
-    this.#beganMs = stage.nowMs()
-    this.#history = new History(() => stage.nowMs())
+    this.#beganMs = backend.nowMs()
+    this.#history = new History(() => backend.nowMs())
     this.#schedule = new FaultSchedule({
       after: (delayMs, fn) => {
         this.#timers.add(setTimeout(fn, delayMs))
       },
-      fire: (fault) => stage.inject(fault),
+      fire: (fault) => backend.inject(fault),
     })
     this.#probes = new ProbeCounter(options.probes, (name) => this.#schedule.onProbe(name))
     this.#context = {
       history: this.#history,
-      bootstrap: stage.bootstrap,
+      bootstrap: backend.bootstrap,
       random: SimRandom.ofSeed(plan.seed).fork('workload'),
       ...(options.createKafkajs !== undefined && { createKafkajs: options.createKafkajs }),
     }
-    stage.onEvent((event) => this.#onEvent(event))
+    backend.onEvent((event) => this.#onEvent(event))
   }
 
   async run(): Promise<RunResult> {
@@ -94,7 +94,7 @@ class StageRun {
       await this.#chaos()
       const stuck = await this.#heal()
       return stuck === null
-        ? await this.#judge()
+        ? await this.#readAndCheck()
         : this.#result('stuck', stuck.invariant, stuck.reason, [])
     } catch (error) {
       return this.#result('harness-error', null, messageOf(error), [])
@@ -105,26 +105,26 @@ class StageRun {
 
   async #warmUp(): Promise<void> {
     this.#options.onPhase?.('warm-up')
-    await this.#stage.prepare(this.#plan.topics)
+    await this.#backend.prepare(this.#plan.topics)
     for (const workload of this.#plan.workload) {
       for (const actor of createActors(workload, this.#context)) {
         this.#actors.push({ plan: workload, actor })
       }
     }
-    this.#stage.onClientStart((name) => {
+    this.#backend.onClientStart((name) => {
       const found = this.#actors.find(({ actor }) => actor.name === name)
-      found?.actor.start(this.#stage.clientPorts(name))
+      found?.actor.start(this.#backend.clientPorts(name))
     })
-    for (const { actor } of this.#actors) actor.start(this.#stage.clientPorts(actor.name))
+    for (const { actor } of this.#actors) actor.start(this.#backend.clientPorts(actor.name))
     await this.#until(WARM_UP_LIMIT_MS, () => this.#idleClient())
   }
 
   async #chaos(): Promise<void> {
     this.#options.onPhase?.('chaos')
-    this.#chaosAtMs = this.#stage.nowMs()
+    this.#chaosAtMs = this.#backend.nowMs()
     const endMs = this.#chaosAtMs + this.#plan.chaosMs
     this.#schedule.begin(this.#plan.faults)
-    while (this.#stage.nowMs() < endMs && this.#stage.failure === null) await pause(POLL_MS)
+    while (this.#backend.nowMs() < endMs && this.#backend.failure === null) await pause(POLL_MS)
     this.#endFaults()
   }
 
@@ -137,10 +137,10 @@ class StageRun {
   /** Returns what was still pending at the timeout, or null if the cluster recovered. */
   async #heal(): Promise<Problem | null> {
     this.#options.onPhase?.('heal')
-    this.#stage.heal()
+    this.#backend.heal()
     for (const { actor } of this.#actors) actor.calm?.()
     const unhealthy: Problem | null = await this.#until(this.#plan.healLimitMs, () =>
-      this.#stage.pending(),
+      this.#backend.pending(),
     )
     if (unhealthy !== null) return unhealthy
     await pause(AFTERWARDS_MS)
@@ -149,9 +149,9 @@ class StageRun {
   }
 
   /** Stops the selected clients. Returns what was still in flight at the timeout. */
-  #stopAll(isMeant: (plan: WorkloadPlan) => boolean): Promise<string | null> {
-    this.#stop(isMeant)
-    return this.#until(STOP_LIMIT_MS, () => this.#pending(isMeant))
+  #stopAll(isSelected: (plan: WorkloadPlan) => boolean): Promise<string | null> {
+    this.#stop(isSelected)
+    return this.#until(STOP_LIMIT_MS, () => this.#pending(isSelected))
   }
 
   /** Checks that every partition accepts a new acks=all write. */
@@ -160,7 +160,7 @@ class StageRun {
       { name: 'verify', topics: this.#topicNames() },
       this.#context,
     )
-    verification.start(this.#stage.clientPorts(verification.name))
+    verification.start(this.#backend.clientPorts(verification.name))
     const missing = await this.#until(this.#plan.healLimitMs, () => verification.pending())
     verification.stop()
     return missing
@@ -170,13 +170,13 @@ class StageRun {
     return this.#plan.topics.map(({ name }) => name)
   }
 
-  async #judge(): Promise<RunResult> {
-    if (this.#stage.failure !== null) {
-      return this.#result('fail', 'CRASH', this.#stage.failure, [])
+  async #readAndCheck(): Promise<RunResult> {
+    if (this.#backend.failure !== null) {
+      return this.#result('fail', 'CRASH', this.#backend.failure, [])
     }
     this.#options.onPhase?.('final-reads')
     const readers = finalReadersOf(this.#plan).map((plan) => new FinalReader(plan, this.#context))
-    for (const reader of readers) reader.start(this.#stage.clientPorts(reader.name))
+    for (const reader of readers) reader.start(this.#backend.clientPorts(reader.name))
     await this.#until(
       FINAL_READ_LIMIT_MS,
       () => readers.map((reader) => reader.pending()).find((each) => each !== null) ?? null,
@@ -234,13 +234,13 @@ class StageRun {
     )
   }
 
-  #stop(isMeant: (plan: WorkloadPlan) => boolean): void {
-    for (const { plan, actor } of this.#actors) if (isMeant(plan)) actor.stop()
+  #stop(isSelected: (plan: WorkloadPlan) => boolean): void {
+    for (const { plan, actor } of this.#actors) if (isSelected(plan)) actor.stop()
   }
 
-  #pending(isMeant: (plan: WorkloadPlan) => boolean): string | null {
+  #pending(isSelected: (plan: WorkloadPlan) => boolean): string | null {
     for (const { plan, actor } of this.#actors) {
-      const reason = isMeant(plan) ? actor.pending() : null
+      const reason = isSelected(plan) ? actor.pending() : null
       if (reason !== null) return `${actor.name}: ${reason}`
     }
     return null
@@ -249,7 +249,7 @@ class StageRun {
   #onEvent(event: NodeEvent): void {
     this.#events += 1
     this.#probes.onEvent(event)
-    this.#options.onEvent?.(event, this.#stage.nowMs())
+    this.#options.onEvent?.(event, this.#backend.nowMs())
   }
 
   /** Polls until nothing is pending or a node has failed. On timeout, returns the pending item. */
@@ -257,7 +257,7 @@ class StageRun {
     const deadlineMs = performance.now() + limitMs
     for (;;) {
       const reason = pending()
-      if (reason === null || this.#stage.failure !== null) return null
+      if (reason === null || this.#backend.failure !== null) return null
       if (performance.now() > deadlineMs) return reason
       await pause(POLL_MS)
     }
@@ -270,8 +270,8 @@ class StageRun {
     outcomes: readonly CheckOutcome[],
     atMs?: number,
   ): RunResult {
-    const nowMs = this.#stage.nowMs()
-    const looks = outcomes.map(({ invariant, evaluated }) => [invariant, evaluated] as const)
+    const nowMs = this.#backend.nowMs()
+    const counts = outcomes.map(({ invariant, evaluated }) => [invariant, evaluated] as const)
     return {
       plan: this.#plan,
       verdict,
@@ -283,9 +283,9 @@ class StageRun {
       eventsRun: this.#events,
       traceHash: null,
       outcomes,
-      evaluated: Object.fromEntries(looks),
+      evaluated: Object.fromEntries(counts),
       probes: this.#probes.counts(),
-      fired: this.#stage.fired,
+      fired: this.#backend.fired,
       history: this.#history.entries,
     }
   }

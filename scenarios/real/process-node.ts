@@ -2,7 +2,7 @@ import type { NodeStatus } from '../../broker/index.ts'
 import type { NodeDisks } from './node-disks.ts'
 
 /** One node process of Kafkette or Apache Kafka. */
-export interface StageNode {
+export interface ProcessNode {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean

@@ -1,8 +1,8 @@
 import { createClient } from '../../src/client/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import { ProcessStage } from './process-stage.ts'
-import type { NodeAddresses, StageNode } from './stage-node.ts'
+import { ProcessBackend } from './process-backend.ts'
+import type { NodeAddresses, ProcessNode } from './process-node.ts'
 import { realPorts } from '../../launch/real-ports.ts'
 
 const TIMEOUT_MS = 10_000
@@ -12,10 +12,10 @@ const TIMEOUT_MS = 10_000
  * its nodes. The plan's topics are created, and deleted afterwards. Throws `ConfigError` if one of
  * them already exists, and `TimeoutError` if the cluster does not respond.
  */
-export async function startExternalStage(
+export async function startExternalBackend(
   plan: Plan,
   bootstrapServers: string,
-): Promise<ProcessStage> {
+): Promise<ProcessBackend> {
   const client = createClient({
     bootstrapServers,
     clientId: 'administrator',
@@ -33,23 +33,23 @@ export async function startExternalStage(
           'The run needs to create it, so delete it or use another cluster.',
       )
     }
-    const nodes = brokers.map(({ id, host, port }) => new ForeignNode(id, host, port))
-    const stage = new ProcessStage({
+    const nodes = brokers.map(({ id, host, port }) => new ExternalNode(id, host, port))
+    const backend = new ProcessBackend({
       mode: 'kafka',
       plan,
       nodes,
-      reach: 'clients-only',
+      faultSupport: 'clients-only',
       release: () => undefined,
     })
-    await stage.start()
-    return stage
+    await backend.start()
+    return backend
   } finally {
     await client.close()
   }
 }
 
 /** A broker of an external cluster. It is assumed to be up, and cannot be controlled. */
-class ForeignNode implements StageNode {
+class ExternalNode implements ProcessNode {
   readonly id: number
   readonly name: string
   readonly isVoter = false

@@ -1,13 +1,13 @@
 import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
-import { ProcessStage } from './process-stage.ts'
-import { layOut, propertiesOf, type NodeLayout } from './stage-layout.ts'
+import { ProcessBackend } from './process-backend.ts'
+import { layOut, propertiesOf, type NodeLayout } from './node-layout.ts'
 import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
 import { KafkaNode } from './kafka-node.ts'
 import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
 
-export interface KafkaStageOptions {
+export interface KafkaBackendOptions {
   readonly env: NodeJS.ProcessEnv
   /** Receives progress messages about slow steps. */
   readonly onNotice: (text: string) => void
@@ -17,10 +17,10 @@ export interface KafkaStageOptions {
  * Starts the plan's cluster on Apache Kafka, with the same layout, proxies and faults as Kafkette.
  * Throws `MissingRequirementError` if Java or Maven is not installed.
  */
-export async function startKafkaStage(
+export async function startKafkaBackend(
   plan: Plan,
-  { env, onNotice }: KafkaStageOptions,
-): Promise<ProcessStage> {
+  { env, onNotice }: KafkaBackendOptions,
+): Promise<ProcessBackend> {
   const distribution = await ApacheKafka.find(env, onNotice).catch((error: unknown) => {
     if (!(error instanceof MissingRequirementError)) throw error
     const alternative = 'To use a running cluster instead, pass --bootstrap-server HOST:PORT.'
@@ -36,17 +36,17 @@ export async function startKafkaStage(
         layout,
         clusterId,
         properties: { ...propertiesOf(plan, layout, layouts), ...ownProperties(layout) },
-        onDied: (reason) => stage.nodeDied(layout.name, reason),
+        onDied: (reason) => backend.nodeDied(layout.name, reason),
       }),
   )
-  const stage: ProcessStage = new ProcessStage({
+  const backend: ProcessBackend = new ProcessBackend({
     mode: 'kafka',
     plan,
     nodes,
     release: () => removeDirectory(directory),
   })
-  await stage.start()
-  return stage
+  await backend.start()
+  return backend
 }
 
 /** Apache Kafka advertises its controller listener too, so that must also point to the proxy. */

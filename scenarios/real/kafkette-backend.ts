@@ -2,14 +2,14 @@ import { newClusterId } from '../../fixture/node/cluster-file.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { KafketteNode } from './kafkette-node.ts'
-import { ProcessStage } from './process-stage.ts'
-import { layOut, propertiesOf } from './stage-layout.ts'
+import { ProcessBackend } from './process-backend.ts'
+import { layOut, propertiesOf } from './node-layout.ts'
 
 /** Long enough for a node that restarts while a fault has taken down the quorum. */
 const START_TIMEOUT_MS = 120_000
 
 /** Starts the plan's cluster as Kafkette processes, with real sockets and disks. */
-export async function startRealStage(plan: Plan): Promise<ProcessStage> {
+export async function startKafketteBackend(plan: Plan): Promise<ProcessBackend> {
   const directory = temporaryDirectory()
   const layouts = await layOut(plan, directory)
   const clusterId = newClusterId()
@@ -20,18 +20,18 @@ export async function startRealStage(plan: Plan): Promise<ProcessStage> {
         clusterId,
         properties: propertiesOf(plan, layout, layouts),
         startTimeoutMs: START_TIMEOUT_MS,
-        onEvent: (event) => stage.publish(event),
-        onDied: (reason) => stage.nodeDied(layout.name, reason),
-        onGaveUp: (node) => stage.nodeGaveUp(node),
+        onEvent: (event) => backend.publish(event),
+        onDied: (reason) => backend.nodeDied(layout.name, reason),
+        onDiskFailure: (node) => backend.onDiskFailure(node),
       }),
   )
-  const stage: ProcessStage = new ProcessStage({
+  const backend: ProcessBackend = new ProcessBackend({
     mode: 'real',
     plan,
     nodes,
-    reach: 'disks',
+    faultSupport: 'disks',
     release: () => removeDirectory(directory),
   })
-  await stage.start()
-  return stage
+  await backend.start()
+  return backend
 }
