@@ -1,6 +1,6 @@
 // Each task has one owner per generation, and is reassigned when its worker is killed or pauses for
 // longer than the session timeout.
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { SimNode } from '../../src/sim/sim-node.ts'
 import {
   ConnectWorkers,
@@ -181,6 +181,49 @@ describe('workers of a group in a simulated world', () => {
     const { events } = [...group.workers.values()].find(({ name }) => name === stuck)!
     const said = events.map(({ message }) => message).filter((text) => text.includes('is leaving'))
     expect(said).toEqual([expect.stringContaining('rebalance.timeout.ms=3000. The ')])
+  })
+
+  it('rejoin when they stop their tasks during a rebalance and are behind in the config topic', async () => {
+    const world = new World(7)
+    const leader = await world.whenShared()
+    const { group, nodes, cluster } = world
+    const [victim, slow] = [...group.workers.values()].filter((each) => each !== leader)
+    const isJoining = ({ herder }: TestWorker): boolean => {
+      const stage = herder.stage()
+      return stage?.completedMs === null && stage.description.includes('membership')
+    }
+
+    // The paused worker keeps the rebalance open. A connector without tasks needs no second one.
+    nodes.get(slow!.name)!.pause()
+    void leader.herder.put('c', countingSource('c', 0), PUT)
+    await world.until('the rebalance starts', () => isJoining(leader) && isJoining(victim!))
+    // The victim sends JoinGroup again, still with its tasks, and stops them while it waits.
+    cluster.world.network.reset(victim!.name, 'b1')
+    await world.until('the victim stops its tasks', () => group.loads[victim!.name] === undefined)
+    void leader.stores.configs.putTarget('c', 'PAUSED')
+    await world.until(
+      'the config changes',
+      () => leader.stores.configs.state().connectors.get('c')?.target === 'PAUSED',
+    )
+    nodes.get(slow!.name)!.resume()
+
+    await world.until('all tasks run again', () => world.isWhole(9, NAMES))
+  })
+
+  it('rejoin after they stopped their tasks because the config topic was unreadable', async () => {
+    const world = new World(8)
+    const leader = await world.whenShared()
+    const refresh = vi
+      .spyOn(leader.stores.configs, 'refresh')
+      .mockRejectedValue(new Error('timeout'))
+    leader.herder.alterOffsets('a', null).catch(() => undefined)
+    await world.until(
+      'the leader stops its tasks',
+      () => world.group.loads[leader.name] === undefined,
+    )
+
+    refresh.mockRestore()
+    await world.until('all tasks run again', () => world.isWhole(9, NAMES))
   })
 
   it('do the same again for the same seed', async () => {

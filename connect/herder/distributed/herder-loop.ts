@@ -260,7 +260,8 @@ export class HerderLoop {
     if (this.#isWorkStarted) return true
     const isBehind = this.#config.offset < joined.configOffset
     if (joined.error !== AssignmentError.NONE || isBehind) {
-      this.#isRejoinDue = joined.error !== AssignmentError.NONE
+      // A rejoin that was requested during the rebalance must stay due.
+      if (joined.error !== AssignmentError.NONE) this.#isRejoinDue = true
       if (!(await this.refresh())) {
         this.#isRejoinDue = true
         await membership.leave('taking too long to read the log')
@@ -311,6 +312,7 @@ export class HerderLoop {
     }
     await this.#stopWork(work.running)
     membership.clearAssignment()
+    this.#isRejoinDue = true
     this.#syncRetriesLeft = SYNC_RETRIES
   }
 
