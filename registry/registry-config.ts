@@ -1,6 +1,5 @@
 import { hostname } from 'node:os'
-import { ConfigDef, type Config, type ConfigKey } from '../src/base/config-def.ts'
-import type { ConfigType, ConfigValue } from '../src/base/config-value.ts'
+import { ConfigDef, setting, type Config } from '../src/base/config-def.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { reachableHost } from '../src/base/http-url.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
@@ -53,41 +52,32 @@ const FIXED_CLIENT_SETTINGS = new Set([
   'transactional.id',
 ])
 
-function key(
-  name: string,
-  type: ConfigType,
-  defaultValue?: ConfigValue,
-  valid?: string,
-): ConfigKey {
-  return { name, type, defaultValue, valid: valid ?? null, importance: 'medium', isInternal: false }
-}
-
 const SETTINGS = new ConfigDef(
   [
-    key('listeners', 'list', ['http://0.0.0.0:8081'], 'non-empty list'),
-    key('host.name', 'string', null),
-    key('inter.instance.protocol', 'string', null),
-    key('kafkastore.bootstrap.servers', 'list', undefined, 'non-empty list'),
-    key('kafkastore.topic', 'string', '_schemas', 'non-empty string'),
-    key('kafkastore.topic.replication.factor', 'int', 3, POSITIVE),
-    key('kafkastore.topic.skip.validation', 'boolean', false),
-    key('kafkastore.timeout.ms', 'int', 10_000, POSITIVE),
-    key('kafkastore.init.timeout.ms', 'int', 60_000, POSITIVE),
-    key('kafkastore.write.max.retries', 'int', 5, POSITIVE),
-    key('schema.registry.group.id', 'string', 'schema-registry', 'non-empty string'),
-    key('kafkagroup.session.timeout.ms', 'int', 10_000, POSITIVE),
-    key('kafkagroup.heartbeat.interval.ms', 'int', 3000, POSITIVE),
-    key('kafkagroup.rebalance.timeout.ms', 'int', 300_000, POSITIVE),
-    key('leader.eligibility', 'boolean', true),
-    key('leader.election.sticky', 'boolean', false),
-    key('leader.read.timeout.ms', 'int', 60_000, POSITIVE),
-    key('schema.compatibility.level', 'string', 'backward'),
-    key('mode.mutability', 'boolean', true),
-    key('access.control.allow.origin', 'list', []),
-    key('access.control.allow.methods', 'list', ['GET', 'POST', 'HEAD']),
-    key('authentication.method', 'string', 'NONE'),
-    key('authentication.realm', 'string', ''),
-    key('authentication.roles', 'list', ['*']),
+    setting('listeners', 'list', ['http://0.0.0.0:8081'], { valid: 'non-empty list' }),
+    setting('host.name', 'string', null),
+    setting('inter.instance.protocol', 'string', null),
+    setting('kafkastore.bootstrap.servers', 'list', undefined, { valid: 'non-empty list' }),
+    setting('kafkastore.topic', 'string', '_schemas', { valid: 'non-empty string' }),
+    setting('kafkastore.topic.replication.factor', 'int', 3, { valid: POSITIVE }),
+    setting('kafkastore.topic.skip.validation', 'boolean', false),
+    setting('kafkastore.timeout.ms', 'int', 10_000, { valid: POSITIVE }),
+    setting('kafkastore.init.timeout.ms', 'int', 60_000, { valid: POSITIVE }),
+    setting('kafkastore.write.max.retries', 'int', 5, { valid: POSITIVE }),
+    setting('schema.registry.group.id', 'string', 'schema-registry', { valid: 'non-empty string' }),
+    setting('kafkagroup.session.timeout.ms', 'int', 10_000, { valid: POSITIVE }),
+    setting('kafkagroup.heartbeat.interval.ms', 'int', 3000, { valid: POSITIVE }),
+    setting('kafkagroup.rebalance.timeout.ms', 'int', 300_000, { valid: POSITIVE }),
+    setting('leader.eligibility', 'boolean', true),
+    setting('leader.election.sticky', 'boolean', false),
+    setting('leader.read.timeout.ms', 'int', 60_000, { valid: POSITIVE }),
+    setting('schema.compatibility.level', 'string', 'backward'),
+    setting('mode.mutability', 'boolean', true),
+    setting('access.control.allow.origin', 'list', []),
+    setting('access.control.allow.methods', 'list', ['GET', 'POST', 'HEAD']),
+    setting('authentication.method', 'string', 'NONE'),
+    setting('authentication.realm', 'string', ''),
+    setting('authentication.roles', 'list', ['*']),
   ],
   'schema registry',
 )

@@ -75,7 +75,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/config/config-keys.ts',
     'broker/config/setting-checks.ts',
   ],
-  'broker/config/config-keys.ts': [],
+  'broker/config/config-keys.ts': ['src/base/config-def.ts'],
   'broker/log': CORE,
   'broker/metadata': ['src/base', 'src/wire'],
   'broker/replica': [

@@ -1,40 +1,40 @@
-import { ConfigDef, type Config, type ConfigKey } from '../../src/base/config-def.ts'
-import { parseConfigValue, type ConfigType, type ConfigValue } from '../../src/base/config-value.ts'
-import { assert } from '../../src/base/assert.ts'
+import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { CONFIG_ROWS, type ConfigRow } from './config-keys.ts'
+import { BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, TOPIC_KEYS } from './config-keys.ts'
 import { SettingChecks } from './setting-checks.ts'
 
 /** Lists the security settings whose values came from a config provider. They are never described. */
 export const PROVIDED_SETTINGS = 'kafkette.provided.settings'
 
+const INTERNAL = { importance: 'low', isInternal: true } as const
+
 /** Kafkette's own configs. They are internal, so DescribeConfigs does not list them. */
-const OWN_ROWS: readonly ConfigRow[] = [
+const OWN_KEYS: readonly ConfigKey[] = [
   // The Kafka release to advertise to clients, such as "2.8". Null advertises everything.
-  ['broker', 'kafkette.protocol.version', 'string', null, null, 'low', true],
+  setting('kafkette.protocol.version', 'string', null, INTERNAL),
   // The initial broker logger levels, such as "root=WARN,kafka.log=DEBUG".
-  ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
+  setting('kafkette.log.levels', 'list', null, INTERNAL),
   // The disk work per turn of the event loop while logs are opened, recovered, removed or closed.
-  ['broker', 'kafkette.log.slice.bytes', 'int', 8_388_608, '[1,...]', 'low', true],
+  setting('kafkette.log.slice.bytes', 'int', 8_388_608, { ...INTERNAL, valid: '[1,...]' }),
   // The listeners whose requests and connections are exempt from quotas.
-  ['broker', 'kafkette.quota.exempt.listeners', 'list', '', null, 'low', true],
+  setting('kafkette.quota.exempt.listeners', 'list', [], INTERNAL),
   // The client IDs that are exempt from quotas. Any client can claim one, so this is for tests.
-  ['broker', 'kafkette.quota.exempt.client.ids', 'list', '', null, 'low', true],
-  ['broker', PROVIDED_SETTINGS, 'list', null, null, 'low', true],
+  setting('kafkette.quota.exempt.client.ids', 'list', [], INTERNAL),
+  setting(PROVIDED_SETTINGS, 'list', null, INTERNAL),
 ]
 
 /** Every broker config of Kafka 4.4, with its type, default and allowed values. */
-export const brokerConfigDef = configDefOf('broker')
+export const brokerConfigDef = new ConfigDef([...BROKER_KEYS, ...OWN_KEYS], 'broker')
 
 export const brokerSettings = new SettingChecks(brokerConfigDef)
 
-export const topicConfigDef = configDefOf('topic')
+export const topicConfigDef = new ConfigDef(TOPIC_KEYS, 'topic')
 
 /** Every group config of Kafka 4.4 (KIP-848 and later). */
-export const groupConfigDef = configDefOf('group')
+export const groupConfigDef = new ConfigDef(GROUP_KEYS, 'group')
 
 /** Every config of a client metrics subscription (KIP-714). */
-export const clientMetricsConfigDef = configDefOf('client-metrics')
+export const clientMetricsConfigDef = new ConfigDef(CLIENT_METRICS_KEYS, 'client-metrics')
 
 /** The sources of a broker's config values, highest precedence first. */
 export interface BrokerConfigSources {
@@ -57,30 +57,4 @@ export function parseBrokerConfig(properties: Readonly<Record<string, string>>):
     return [name, brokerSettings.normalize(name, text)] as const
   })
   return brokerConfigDef.parse(Object.fromEntries(entries))
-}
-
-function configDefOf(scope: string): ConfigDef {
-  const rows = [...CONFIG_ROWS, ...OWN_ROWS].filter((row) => row[0] === scope)
-  return new ConfigDef(rows.map(configKeyOf), scope)
-}
-
-function configKeyOf(row: ConfigRow): ConfigKey {
-  const [, name, type, raw, valid, importance, isInternal] = row
-  return {
-    name,
-    type: type as ConfigType,
-    defaultValue: defaultOf(type as ConfigType, raw),
-    valid,
-    importance: importance as ConfigKey['importance'],
-    isInternal,
-  }
-}
-
-function defaultOf(type: ConfigType, raw: ConfigRow[3]): ConfigValue | undefined {
-  if (raw === '(required)') return undefined
-  if (raw === '(max)') return Infinity
-  if (type !== 'list' || raw === null) return raw
-  const parsed = parseConfigValue(type, String(raw))
-  assert('value' in parsed, 'Parsing a list cannot fail')
-  return parsed.value
 }

@@ -1,21 +1,12 @@
-import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type ConfigKeyOptions } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 import type { Properties } from './plugin-types.ts'
 
 /** The definition of one plugin setting. */
-export interface SettingOptions extends ConfigKeyMetadata {
+export interface SettingOptions extends ConfigKeyOptions {
   readonly type: ConfigType
   /** A setting without a default is required. Use null for an optional one that has no value. */
   readonly default?: ConfigValue
-  /** Default: `medium`. */
-  readonly importance?: ConfigKey['importance']
-  /**
-   * The valid values, as written in Kafka's documentation: `[1,...]`, `[1,...,100]`, `[small,
-   * large]`, `non-empty string` or `non-empty list`.
-   */
-  readonly valid?: string
-  /** A custom validator. Returns an error message, or null if the parsed value is valid. */
-  readonly check?: (value: ConfigValue) => string | null
 }
 
 type NumberType = 'int' | 'short' | 'long' | 'double'
@@ -54,16 +45,8 @@ export class DefinedConfig<
 export function defineConfig<const Settings extends Readonly<Record<string, SettingOptions>>>(
   settings: Settings,
 ): DefinedConfig<Settings> {
-  const keys = Object.entries(settings).map(([name, options]): ConfigKey => {
-    const {
-      type,
-      importance = 'medium',
-      valid = null,
-      check,
-      default: defaultValue,
-      ...about
-    } = options
-    return { name, type, defaultValue, valid, importance, isInternal: false, check, about }
-  })
+  const keys = Object.entries(settings).map(([name, { type, default: value, ...options }]) =>
+    setting(name, type, value, options),
+  )
   return new DefinedConfig(keys)
 }

@@ -1,4 +1,4 @@
-import { CONNECT_VERSION } from './plugin-definition.ts'
+import { CONNECT_VERSION } from './connect-version.ts'
 import type {
   ConnectorContext,
   Properties,

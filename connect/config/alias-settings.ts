@@ -1,8 +1,7 @@
-import type { ConfigKey } from '../../src/base/config-def.ts'
+import { setting, type ConfigKey } from '../../src/base/config-def.ts'
 import { validateNullableValue, type RawConfigValues } from '../../src/base/config-validation.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
 import type { AnyPlugin } from '../api/plugin-types.ts'
-import { setting } from '../api/plugin-definition.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
 
@@ -31,10 +30,10 @@ const IMPORTANCE = ['high', 'medium', 'low']
 
 /** Every transform has these settings. They shadow its own of the same name (KIP-585). */
 const PREDICATE_SETTINGS: readonly ConfigKey[] = [
-  setting('predicate', 'string', null, 'medium', null, {
+  setting('predicate', 'string', null, {
     documentation: 'The alias of the predicate that selects the records to transform.',
   }),
-  setting('negate', 'boolean', false, 'medium', null, {
+  setting('negate', 'boolean', false, {
     documentation: 'Whether to apply the transform when the predicate is false instead.',
   }),
 ]
@@ -61,15 +60,14 @@ function settingsOf(
   const versionError =
     plugin === null ? null : versionProblem(plugin, raw[`${prefix}plugin.version`] ?? null)
   const classes = classesOf(plugins, [kind]).map(({ className }) => className)
-  const type: ConfigKey = {
-    ...setting(`${prefix}type`, 'class', undefined, 'high', null, {
-      documentation: `The class of the ${interfaceName.toLowerCase()} "${alias}".`,
-      group,
-      order: 0,
-      width: 'long',
-      displayName: `${interfaceName} type for ${alias}`,
-      recommender: { validValues: () => classes },
-    }),
+  const type = setting(`${prefix}type`, 'class', undefined, {
+    importance: 'high',
+    documentation: `The class of the ${interfaceName.toLowerCase()} "${alias}".`,
+    group,
+    order: 0,
+    width: 'long',
+    displayName: `${interfaceName} type for ${alias}`,
+    recommender: { validValues: () => classes },
     check: (value) => {
       if (kind === 'transform' && lacksPredicate(prefix, raw)) {
         return `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`
@@ -77,22 +75,16 @@ function settingsOf(
       if (plugin !== null) return versionError
       return value === null ? null : wrongKindMessage(String(value), interfaceName)
     },
-  }
-  const version = setting(
-    `${prefix}plugin.version`,
-    'string',
-    plugin?.version ?? null,
-    'high',
-    null,
-    {
-      documentation: `The version of the ${interfaceName.toLowerCase()} "${alias}" to use.`,
-      group,
-      order: 1,
-      width: 'long',
-      displayName: `${interfaceName} version for ${alias}`,
-      recommender: { validValues: () => (plugin === null ? [] : [plugin.version]) },
-    },
-  )
+  })
+  const version = setting(`${prefix}plugin.version`, 'string', plugin?.version ?? null, {
+    importance: 'high',
+    documentation: `The version of the ${interfaceName.toLowerCase()} "${alias}" to use.`,
+    group,
+    order: 1,
+    width: 'long',
+    displayName: `${interfaceName} version for ${alias}`,
+    recommender: { validValues: () => (plugin === null ? [] : [plugin.version]) },
+  })
   if (plugin === null) return [type, version]
   if (versionError !== null) return [type, { ...version, check: () => versionError }]
   return [type, version, ...embedded(plugin, prefix, group, 2)]

@@ -1,6 +1,10 @@
-import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
+import {
+  ConfigDef,
+  setting,
+  type ConfigKey,
+  type ConfigKeyMetadata,
+} from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { regexProblem } from '../api/regex-problem.ts'
 
 const COMMON = 'Common'
@@ -20,56 +24,42 @@ function metadata(
 
 /** Settings of every connector (Kafka's ConnectorConfig). */
 const COMMON_SETTINGS: readonly ConfigKey[] = [
-  {
-    ...setting('name', 'string', undefined, 'high', null, {
-      ...metadata(COMMON, 1, 'medium', 'Connector name', 'The unique name of the connector.'),
-    }),
+  setting('name', 'string', undefined, {
+    importance: 'high',
+    ...metadata(COMMON, 1, 'medium', 'Connector name', 'The unique name of the connector.'),
     check: nameProblem,
-  },
-  setting(
-    'connector.class',
-    'string',
-    undefined,
-    'high',
-    null,
-    metadata(
+  }),
+  setting('connector.class', 'string', undefined, {
+    importance: 'high',
+    ...metadata(
       COMMON,
       2,
       'long',
       'Connector class',
       'The full or simple name of the connector class. The suffix "Connector" is optional.',
     ),
-  ),
+  }),
   setting(
     'connector.plugin.version',
     'string',
     null,
-    'medium',
-    null,
     metadata(COMMON, 3, 'medium', 'Connector version', 'The connector version to run.'),
   ),
-  setting(
-    'tasks.max',
-    'int',
-    1,
-    'high',
-    '[1,...]',
-    metadata(COMMON, 4, 'short', 'Tasks max', 'The maximum number of tasks.'),
-  ),
-  setting(
-    'tasks.max.enforce',
-    'boolean',
-    true,
-    'low',
-    null,
-    metadata(
+  setting('tasks.max', 'int', 1, {
+    importance: 'high',
+    valid: '[1,...]',
+    ...metadata(COMMON, 4, 'short', 'Tasks max', 'The maximum number of tasks.'),
+  }),
+  setting('tasks.max.enforce', 'boolean', true, {
+    importance: 'low',
+    ...metadata(
       COMMON,
       5,
       'short',
       'Enforce tasks max',
       'Deprecated. Whether a connector that exceeds tasks.max fails, instead of causing a warning.',
     ),
-  ),
+  }),
   ...converterSettings(
     'key',
     6,
@@ -88,60 +78,43 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
     'Header converter',
     "The converter for header values. Default: the worker's header.converter.",
   ),
-  {
-    ...setting(
-      'transforms',
-      'list',
-      [],
-      'low',
-      null,
-      metadata(
-        'Transforms',
-        12,
-        'long',
-        'Transforms',
-        'Aliases of the transforms to apply, in order.',
-      ),
+  setting('transforms', 'list', [], {
+    importance: 'low',
+    ...metadata(
+      'Transforms',
+      12,
+      'long',
+      'Transforms',
+      'Aliases of the transforms to apply, in order.',
     ),
     check: (value) => duplicateProblem('transforms', value),
-  },
-  {
-    ...setting(
-      'predicates',
-      'list',
-      [],
-      'low',
-      null,
-      metadata(
-        'Predicates',
-        13,
-        'long',
-        'Predicates',
-        'Aliases of the predicates that transforms can use.',
-      ),
+  }),
+  setting('predicates', 'list', [], {
+    importance: 'low',
+    ...metadata(
+      'Predicates',
+      13,
+      'long',
+      'Predicates',
+      'Aliases of the predicates that transforms can use.',
     ),
     check: (value) => duplicateProblem('predicates', value),
-  },
-  setting(
-    'config.action.reload',
-    'string',
-    'restart',
-    'low',
-    '[none, restart]',
-    metadata(
+  }),
+  setting('config.action.reload', 'string', 'restart', {
+    importance: 'low',
+    valid: '[none, restart]',
+    ...metadata(
       COMMON,
       14,
       'medium',
       'Reload Action',
       'Whether to restart the connector when a value from a config provider expires.',
     ),
-  ),
+  }),
   setting(
     'errors.retry.timeout',
     'long',
     0,
-    'medium',
-    null,
     metadata(
       ERRORS,
       1,
@@ -154,8 +127,6 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
     'errors.retry.delay.max.ms',
     'long',
     60_000,
-    'medium',
-    null,
     metadata(
       ERRORS,
       2,
@@ -164,34 +135,26 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
       'The maximum delay between retries, in milliseconds.',
     ),
   ),
-  setting(
-    'errors.tolerance',
-    'string',
-    'none',
-    'medium',
-    '[none, all]',
-    metadata(
+  setting('errors.tolerance', 'string', 'none', {
+    valid: '[none, all]',
+    ...metadata(
       ERRORS,
       3,
       'short',
       'Error Tolerance',
       'How to handle a record that cannot be converted or transformed: "none" fails the task, and "all" skips the record.',
     ),
-  ),
+  }),
   setting(
     'errors.log.enable',
     'boolean',
     false,
-    'medium',
-    null,
     metadata(ERRORS, 4, 'short', 'Log Errors', 'Whether to log each failed operation.'),
   ),
   setting(
     'errors.log.include.messages',
     'boolean',
     false,
-    'medium',
-    null,
     metadata(
       ERRORS,
       5,
@@ -204,40 +167,26 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
 
 /** Additional settings of sinks (Kafka's SinkConnectorConfig). */
 const SINK_SETTINGS: readonly ConfigKey[] = [
-  {
-    ...setting(
-      'topics',
-      'list',
-      [],
-      'high',
-      null,
-      metadata(COMMON, 4, 'long', 'Topics', 'A comma-separated list of topics to consume.'),
-    ),
+  setting('topics', 'list', [], {
+    importance: 'high',
+    ...metadata(COMMON, 4, 'long', 'Topics', 'A comma-separated list of topics to consume.'),
     check: (value) => emptyEntryProblem('topics', value),
-  },
-  {
-    ...setting(
-      'topics.regex',
-      'string',
-      '',
-      'high',
-      null,
-      metadata(
-        COMMON,
-        4,
-        'long',
-        'Topics regex',
-        'A Java regular expression for the topics to consume. It cannot be combined with topics.',
-      ),
+  }),
+  setting('topics.regex', 'string', '', {
+    importance: 'high',
+    ...metadata(
+      COMMON,
+      4,
+      'long',
+      'Topics regex',
+      'A Java regular expression for the topics to consume. It cannot be combined with topics.',
     ),
     check: (value) => regexProblem('topics.regex', value),
-  },
+  }),
   setting(
     'errors.deadletterqueue.topic.name',
     'string',
     '',
-    'medium',
-    null,
     metadata(
       ERRORS,
       6,
@@ -250,8 +199,6 @@ const SINK_SETTINGS: readonly ConfigKey[] = [
     'errors.deadletterqueue.topic.replication.factor',
     'short',
     3,
-    'medium',
-    null,
     metadata(
       ERRORS,
       7,
@@ -264,8 +211,6 @@ const SINK_SETTINGS: readonly ConfigKey[] = [
     'errors.deadletterqueue.context.headers.enable',
     'boolean',
     false,
-    'medium',
-    null,
     metadata(
       ERRORS,
       8,
@@ -278,79 +223,59 @@ const SINK_SETTINGS: readonly ConfigKey[] = [
 
 /** Additional settings of sources (Kafka's SourceConnectorConfig). */
 const SOURCE_SETTINGS: readonly ConfigKey[] = [
-  {
-    ...setting(
-      'topic.creation.groups',
-      'list',
-      [],
-      'low',
-      null,
-      metadata(
-        TOPICS,
-        1,
-        'long',
-        'Topic Creation Groups',
-        'Aliases of the topic creation groups, each of which has its own topic settings.',
-      ),
+  setting('topic.creation.groups', 'list', [], {
+    importance: 'low',
+    ...metadata(
+      TOPICS,
+      1,
+      'long',
+      'Topic Creation Groups',
+      'Aliases of the topic creation groups, each of which has its own topic settings.',
     ),
     check: (value) => duplicateProblem('topic.creation.groups', value),
-  },
-  setting(
-    'exactly.once.support',
-    'string',
-    'requested',
-    'medium',
-    '(case insensitive) [REQUIRED, REQUESTED]',
-    metadata(
+  }),
+  setting('exactly.once.support', 'string', 'requested', {
+    valid: '(case insensitive) [REQUIRED, REQUESTED]',
+    ...metadata(
       EXACTLY_ONCE,
       2,
       'short',
       'Exactly once support',
       'With "required", the connector is rejected unless both it and the worker support exactly-once delivery.',
     ),
-  ),
-  setting(
-    'transaction.boundary',
-    'string',
-    'poll',
-    'medium',
-    '(case insensitive) [INTERVAL, POLL, CONNECTOR]',
-    metadata(
+  }),
+  setting('transaction.boundary', 'string', 'poll', {
+    valid: '(case insensitive) [INTERVAL, POLL, CONNECTOR]',
+    ...metadata(
       EXACTLY_ONCE,
       3,
       'short',
       'Transaction Boundary',
       'When an exactly-once source commits a transaction: after each batch ("poll"), periodically ("interval") or when the task requests it ("connector").',
     ),
-  ),
-  setting(
-    'transaction.boundary.interval.ms',
-    'long',
-    null,
-    'low',
-    '[0,...]',
-    metadata(
+  }),
+  setting('transaction.boundary.interval.ms', 'long', null, {
+    importance: 'low',
+    valid: '[0,...]',
+    ...metadata(
       EXACTLY_ONCE,
       4,
       'short',
       'Transaction boundary interval',
       'The commit interval for transaction.boundary=interval, in milliseconds. Default: offset.flush.interval.ms.',
     ),
-  ),
-  setting(
-    'offsets.storage.topic',
-    'string',
-    null,
-    'low',
-    'non-empty string',
-    metadata(
+  }),
+  setting('offsets.storage.topic', 'string', null, {
+    importance: 'low',
+    valid: 'non-empty string',
+    ...metadata(
       'offsets.topic',
       1,
       'long',
       'Offsets topic',
       'A dedicated offsets topic for this connector. It is ignored in standalone mode.',
     ),
-  ),
+  }),
 ]
 
 /** The connector settings that the framework defines. Each plugin adds its own. */
@@ -368,28 +293,20 @@ function converterSettings(
 ): readonly ConfigKey[] {
   const version = `${use}.converter.plugin.version`
   return [
-    setting(
-      `${use}.converter`,
-      'class',
-      null,
-      'low',
-      null,
-      metadata(COMMON, order, 'short', `${displayName} class`, documentation),
-    ),
-    setting(
-      version,
-      'string',
-      null,
-      'low',
-      null,
-      metadata(
+    setting(`${use}.converter`, 'class', null, {
+      importance: 'low',
+      ...metadata(COMMON, order, 'short', `${displayName} class`, documentation),
+    }),
+    setting(version, 'string', null, {
+      importance: 'low',
+      ...metadata(
         COMMON,
         order + 1,
         'short',
         `${displayName} version`,
         `The ${use} converter version to use.`,
       ),
-    ),
+    }),
   ]
 }
 

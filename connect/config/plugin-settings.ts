@@ -1,8 +1,7 @@
-import type { ConfigKey } from '../../src/base/config-def.ts'
+import { setting, type ConfigKey } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 import type { AnyPlugin, AsyncConverterPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { PluginInfo, SettingDefinition } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
@@ -33,7 +32,8 @@ export const ALL_KINDS: readonly AnyPlugin['kind'][] = [
 ]
 
 /** Kafka defines this setting for every converter. */
-const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', null, {
+const CONVERTER_TYPE = setting('converter.type', 'string', undefined, {
+  importance: 'low',
   documentation: 'Whether keys, values or headers are converted. The worker sets this.',
 })
 

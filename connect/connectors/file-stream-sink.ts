@@ -1,12 +1,12 @@
 import type { FileHandle } from 'node:fs/promises'
 import { EOL } from 'node:os'
-import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties, SinkConnectorPlugin, SinkRecord, SinkTask } from '../api/plugin-types.ts'
 import { formattingSchema } from '../api/data/float-hints.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { ConnectError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { openOwned } from './owned-file.ts'
 
 /** The approximate size of one write. */
@@ -22,7 +22,8 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
   version: CONNECT_VERSION,
   config: new ConfigDef([
-    setting('file', 'string', null, 'high', null, {
+    setting('file', 'string', null, {
+      importance: 'high',
       documentation: 'The file to write to. Default: standard output.',
     }),
   ]),

@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises'
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type {
   Properties,
@@ -10,7 +10,7 @@ import type {
 } from '../api/plugin-types.ts'
 import { STRING_SCHEMA } from '../api/data/schema.ts'
 import { ConnectError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { checkFileOffsets } from './file-stream-offsets.ts'
 import { LineSplitter } from './line-splitter.ts'
 import { openOwned } from './owned-file.ts'
@@ -31,13 +31,17 @@ export const fileStreamSourcePlugin: SourceConnectorPlugin = {
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSourceTask',
   version: CONNECT_VERSION,
   config: new ConfigDef([
-    setting('file', 'string', null, 'high', null, {
+    setting('file', 'string', null, {
+      importance: 'high',
       documentation: 'The file to read. Default: standard input.',
     }),
-    setting('topic', 'string', undefined, 'high', 'non-empty string', {
+    setting('topic', 'string', undefined, {
+      importance: 'high',
+      valid: 'non-empty string',
       documentation: 'The topic to write to.',
     }),
-    setting('batch.size', 'int', 2000, 'low', null, {
+    setting('batch.size', 'int', 2000, {
+      importance: 'low',
       documentation: 'The maximum number of lines per poll.',
     }),
   ]),

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type {
   ConnectorContext,
@@ -7,16 +7,18 @@ import type {
   SinkConnectorPlugin,
   SourceConnectorPlugin,
 } from '../api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const IDLE_MS = 100
 const MAX_WAIT_MS = 250
 const CONFIG = new ConfigDef([
-  setting('mock_mode', 'string', null, 'high', null, {
+  setting('mock_mode', 'string', null, {
+    importance: 'high',
     documentation: 'The failure to simulate: connector-failure or task-failure. Default: none.',
   }),
-  setting('delay_ms', 'long', 15_000, 'medium', '[0,...]', {
+  setting('delay_ms', 'long', 15_000, {
+    valid: '[0,...]',
     documentation: 'The time from startup to the failure, in milliseconds.',
   }),
 ])

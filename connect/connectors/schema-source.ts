@@ -1,4 +1,4 @@
-import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import type {
   Properties,
   SourceConnectorPlugin,
@@ -17,7 +17,7 @@ import {
   structSchema,
 } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasksConnector } from './numbered-tasks.ts'
 import { Throttler } from './throttler.ts'
@@ -46,22 +46,30 @@ export const schemaSourcePlugin: SourceConnectorPlugin = {
   taskClassName: `${PACKAGE}.SchemaSourceTask`,
   version: CONNECT_VERSION,
   config: new ConfigDef([
-    setting('topic', 'string', undefined, 'high', 'non-empty string', {
+    setting('topic', 'string', undefined, {
+      importance: 'high',
+      valid: 'non-empty string',
       documentation: 'The topic to write to. Task N writes to partition N.',
     }),
-    setting('num.messages', 'long', undefined, 'high', '[0,...]', {
+    setting('num.messages', 'long', undefined, {
+      importance: 'high',
+      valid: '[0,...]',
       documentation: 'The number of records that each task writes after it starts.',
     }),
-    setting('throughput', 'long', -1, 'medium', null, {
+    setting('throughput', 'long', -1, {
       documentation: 'Records per second per task. A negative value means no limit.',
     }),
-    setting('multiple.schema', 'boolean', false, 'medium', null, {
+    setting('multiple.schema', 'boolean', false, {
       documentation: 'Whether to alternate between two versions of the schema.',
     }),
-    setting('partition.count', 'int', 1, 'low', '[1,...]', {
+    setting('partition.count', 'int', 1, {
+      importance: 'low',
+      valid: '[1,...]',
       documentation: 'The `partitioning` field is the sequence number modulo this value.',
     }),
-    setting('id', 'int', 0, 'low', '[0,...]', {
+    setting('id', 'int', 0, {
+      importance: 'low',
+      valid: '[0,...]',
       documentation: 'The task number, which is set by the connector.',
     }),
   ]),

@@ -1,4 +1,4 @@
-import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import type {
   Properties,
   SinkConnectorPlugin,
@@ -16,7 +16,7 @@ import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { INT32_SCHEMA, INT64_SCHEMA, STRING_SCHEMA, structSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasksConnector } from './numbered-tasks.ts'
 import { Throttler } from './throttler.ts'
@@ -29,17 +29,22 @@ const COMPLETE = structSchema({
   time_ms: INT64_SCHEMA,
   seqno: INT64_SCHEMA,
 })
-const ID = setting('id', 'int', 0, 'low', '[0,...]', {
+const ID = setting('id', 'int', 0, {
+  importance: 'low',
+  valid: '[0,...]',
   documentation: 'The task number, which is set by the connector.',
 })
 const SOURCE = new ConfigDef([
-  setting('topic', 'string', undefined, 'high', 'non-empty string', {
+  setting('topic', 'string', undefined, {
+    importance: 'high',
+    valid: 'non-empty string',
     documentation: 'The topic to write to.',
   }),
-  setting('throughput', 'long', -1, 'medium', null, {
+  setting('throughput', 'long', -1, {
     documentation: 'Records per second per task. A negative value means no limit.',
   }),
-  setting('complete.record.data', 'boolean', false, 'low', null, {
+  setting('complete.record.data', 'boolean', false, {
+    importance: 'low',
     documentation: 'Whether values contain all printed fields, or only the sequence number.',
   }),
   ID,

@@ -5,7 +5,7 @@ import { javaClassOf } from '../api/data/java-class.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { CONNECT_VERSION } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 type Type = 'BYTES' | 'BOOLEAN' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT32' | 'FLOAT64'
 

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type {
   Converter,
   ConverterPlugin,
@@ -9,7 +9,7 @@ import { DECIMAL_NAME } from '../api/data/logical.ts'
 import type { Schema } from '../api/data/schema.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { schemaFromJson } from './json-schema-reader.ts'
 import { isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
 import {
@@ -31,34 +31,40 @@ export const jsonConverterPlugin: ConverterPlugin = {
   className: 'org.apache.kafka.connect.json.JsonConverter',
   version: CONNECT_VERSION,
   config: new ConfigDef([
-    setting('schemas.enable', 'boolean', true, 'high', null, {
+    setting('schemas.enable', 'boolean', true, {
+      importance: 'high',
       ...SCHEMAS,
       order: 0,
       displayName: 'Enable Schemas',
       documentation:
         'Whether each key or value is wrapped in an envelope that includes its schema.',
     }),
-    setting('schemas.cache.size', 'int', 1000, 'high', null, {
+    setting('schemas.cache.size', 'int', 1000, {
+      importance: 'high',
       ...SCHEMAS,
       order: 1,
       displayName: 'Schema Cache Size',
       documentation: 'The maximum number of parsed schemas to cache.',
     }),
-    setting('schema.content', 'string', null, 'high', null, {
+    setting('schema.content', 'string', null, {
+      importance: 'high',
       ...SCHEMAS,
       order: 2,
       displayName: 'Schema Content',
       documentation:
         'The schema of all messages read, which then contain only the payload. Requires schemas.enable and applies only to sinks.',
     }),
-    setting('decimal.format', 'string', 'BASE64', 'low', '(case insensitive) [NUMERIC, BASE64]', {
+    setting('decimal.format', 'string', 'BASE64', {
+      importance: 'low',
+      valid: '(case insensitive) [NUMERIC, BASE64]',
       ...SERIALIZATION,
       order: 0,
       displayName: 'Decimal Format',
       documentation:
         'The format for writing decimals: BASE64 or NUMERIC. Both are accepted when reading.',
     }),
-    setting('replace.null.with.default', 'boolean', true, 'low', null, {
+    setting('replace.null.with.default', 'boolean', true, {
+      importance: 'low',
       ...SERIALIZATION,
       order: 1,
       displayName: 'Replace null with default',

@@ -8,7 +8,7 @@ import { Struct } from '../api/data/struct.ts'
 import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { parseHeaderText } from '../api/data/values.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
-import { CONNECT_VERSION } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 /** Kafka's default header converter. It writes strings and infers their types when reading. */
 export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {

@@ -1,4 +1,4 @@
-import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type {
   Converter,
@@ -9,7 +9,7 @@ import type {
 import { javaText } from '../api/data/java-text.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 const SCHEMA = optionalSchema('STRING')
 /** The Java charsets that Node supports. */
@@ -28,7 +28,8 @@ export const stringConverterPlugin: ConverterPlugin = {
   className: 'org.apache.kafka.connect.storage.StringConverter',
   version: CONNECT_VERSION,
   config: new ConfigDef([
-    setting('converter.encoding', 'string', 'UTF-8', 'high', null, {
+    setting('converter.encoding', 'string', 'UTF-8', {
+      importance: 'high',
       width: 'medium',
       displayName: 'Encoding',
       documentation: 'The Java name of the character set, such as UTF-8.',

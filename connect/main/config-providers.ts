@@ -1,11 +1,11 @@
-import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { BUILTIN_PROVIDERS } from '../../src/real/config-providers.ts'
 import type { ConfigProviderPlugin } from '../api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 const PARAMETERS = {
-  'allowed.paths': setting('allowed.paths', 'list', null, 'high'),
-  'allowlist.pattern': setting('allowlist.pattern', 'string', '.*', 'low'),
+  'allowed.paths': setting('allowed.paths', 'list', null, { importance: 'high' }),
+  'allowlist.pattern': setting('allowlist.pattern', 'string', '.*', { importance: 'low' }),
 }
 
 /** The file, directory and environment providers, as plugins. */

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
@@ -15,7 +15,7 @@ import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { withValidator, REPLACE_NULL, required } from './transform-settings.ts'
+import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'cast types'
 const OUTPUTS = [
@@ -42,15 +42,12 @@ type Target = (typeof OUTPUTS)[number]
 export const castPlugins = keyValuePlugins(
   'Cast',
   new ConfigDef([
-    withValidator(
-      required(
-        'spec',
-        'list',
-        'high',
+    setting('spec', 'list', undefined, {
+      importance: 'high',
+      documentation:
         'A list of `field:type` pairs, or a single type for the entire key or value. The types are int8, int16, int32, int64, float32, float64, boolean and string. Bytes can only be cast to string.',
-      ),
-      validateSpec,
-    ),
+      check: validateSpec,
+    }),
     REPLACE_NULL,
   ]),
   (config, side) => new Cast(config, side),

@@ -1,12 +1,19 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { transformPlugin } from './side.ts'
-import { nonEmpty, required } from './transform-settings.ts'
+import { nonEmpty } from './transform-settings.ts'
 
 /** `DropHeaders`: removes all headers of the given names. */
 export const dropHeadersPlugin = transformPlugin(
   'DropHeaders',
-  new ConfigDef([nonEmpty(required('headers', 'list', 'high', 'Names of the headers to remove.'))]),
+  new ConfigDef([
+    nonEmpty(
+      setting('headers', 'list', undefined, {
+        importance: 'high',
+        documentation: 'Names of the headers to remove.',
+      }),
+    ),
+  ]),
   (config) => new DropHeaders(config),
 )
 

@@ -1,12 +1,11 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { FieldPath } from './field-path.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { REPLACE_NULL, required } from './transform-settings.ts'
+import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field extraction'
 
@@ -14,9 +13,11 @@ const PURPOSE = 'field extraction'
 export const extractFieldPlugins = keyValuePlugins(
   'ExtractField',
   new ConfigDef([
-    required('field', 'string', 'medium', 'The name of the field to extract.'),
+    setting('field', 'string', undefined, { documentation: 'The name of the field to extract.' }),
     REPLACE_NULL,
-    setting('field.syntax.version', 'string', 'V1', 'high', '(case insensitive) [V1, V2]', {
+    setting('field.syntax.version', 'string', 'V1', {
+      importance: 'high',
+      valid: '(case insensitive) [V1, V2]',
       documentation:
         'V1 accesses only top-level fields. V2 also accepts dotted paths to nested fields, in which backticks quote names that contain dots.',
     }),

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { javaClassText, inferSchemaType } from '../api/data/java-class.ts'
@@ -7,7 +7,6 @@ import type { Field, Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
@@ -18,7 +17,7 @@ const PURPOSE = 'flattening'
 export const flattenPlugins = keyValuePlugins(
   'Flatten',
   new ConfigDef([
-    setting('delimiter', 'string', '.', 'medium', null, {
+    setting('delimiter', 'string', '.', {
       documentation: 'The delimiter between the outer and inner names in a flattened field name.',
     }),
   ]),

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config, type ConfigKey } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, Header, Transform } from '../api/plugin-types.ts'
@@ -8,7 +8,7 @@ import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { withValidator, REPLACE_NULL, required } from './transform-settings.ts'
+import { REPLACE_NULL } from './transform-settings.ts'
 
 /** `HeaderFrom`: copies or moves fields to headers. */
 export const headerFromPlugins = keyValuePlugins(
@@ -16,24 +16,26 @@ export const headerFromPlugins = keyValuePlugins(
   new ConfigDef([
     names('fields', 'The fields whose values become headers.'),
     names('headers', 'Names of the headers, in the order of the fields.'),
-    required(
-      'operation',
-      'string',
-      'high',
-      '`move` removes the fields from the key or value, and `copy` keeps them.',
-      '[move, copy]',
-    ),
+    setting('operation', 'string', undefined, {
+      importance: 'high',
+      valid: '[move, copy]',
+      documentation: '`move` removes the fields from the key or value, and `copy` keeps them.',
+    }),
     REPLACE_NULL,
   ]),
   (config, side) => new HeaderFrom(config, side),
 )
 
 function names(name: string, documentation: string): ConfigKey {
-  return withValidator(required(name, 'list', 'high', documentation), (value) => {
-    if (value === null) return invalidValue(name, 'null', 'Empty list')
-    return Array.isArray(value) && value.length === 0
-      ? invalidValue(name, '[]', 'Empty list')
-      : null
+  return setting(name, 'list', undefined, {
+    importance: 'high',
+    documentation,
+    check: (value) => {
+      if (value === null) return invalidValue(name, 'null', 'Empty list')
+      return Array.isArray(value) && value.length === 0
+        ? invalidValue(name, '[]', 'Empty list')
+        : null
+    },
   })
 }
 

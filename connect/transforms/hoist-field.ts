@@ -1,16 +1,17 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
 import { cacheBySchema, structOf } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { required } from './transform-settings.ts'
 
 /** `HoistField`: wraps the key or value in a struct or map with a single field. */
 export const hoistFieldPlugins = keyValuePlugins(
   'HoistField',
   new ConfigDef([
-    required('field', 'string', 'medium', 'The name of the field that wraps the key or value.'),
+    setting('field', 'string', undefined, {
+      documentation: 'The name of the field that wraps the key or value.',
+    }),
   ]),
   (config, side) => new HoistField(config, side),
 )

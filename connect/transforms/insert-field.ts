@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, SinkRecord, Transform } from '../api/plugin-types.ts'
 import { exactInteger } from '../api/data/java-number.ts'
@@ -7,7 +7,6 @@ import { Schema, optionalSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
@@ -30,11 +29,11 @@ export const insertFieldPlugins = keyValuePlugins(
   'InsertField',
   new ConfigDef([
     ...KINDS.map((kind) =>
-      setting(`${kind}.field`, 'string', null, 'medium', null, {
+      setting(`${kind}.field`, 'string', null, {
         documentation: `The field to insert for ${DESCRIPTIONS[kind]}. It is optional unless the name ends in \`!\`.`,
       }),
     ),
-    setting('static.value', 'string', null, 'medium', null, {
+    setting('static.value', 'string', null, {
       documentation: 'The value of the field named by static.field.',
     }),
     REPLACE_NULL,

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { getFloatHint, setFloatHint } from '../api/data/float-hints.ts'
 import { isIntegral, javaClassOf, javaClassText } from '../api/data/java-class.ts'
@@ -8,10 +8,9 @@ import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isList, isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { nonEmpty, REPLACE_NULL, required } from './transform-settings.ts'
+import { nonEmpty, REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'mask fields'
 const INTEGER_BITS: Readonly<Record<string, 8 | 16 | 32 | 64>> = {
@@ -25,8 +24,15 @@ const INTEGER_BITS: Readonly<Record<string, 8 | 16 | 32 | 64>> = {
 export const maskFieldPlugins = keyValuePlugins(
   'MaskField',
   new ConfigDef([
-    nonEmpty(required('fields', 'list', 'high', 'The fields to mask.')),
-    setting('replacement', 'string', null, 'low', 'non-empty string', {
+    nonEmpty(
+      setting('fields', 'list', undefined, {
+        importance: 'high',
+        documentation: 'The fields to mask.',
+      }),
+    ),
+    setting('replacement', 'string', null, {
+      importance: 'low',
+      valid: 'non-empty string',
       documentation:
         'The replacement for masked numbers and strings, instead of 0 or an empty string.',
     }),

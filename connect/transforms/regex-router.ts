@@ -1,17 +1,23 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { cacheByName, JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { transformPlugin } from './side.ts'
-import { regex, required } from './transform-settings.ts'
+import { regex } from './transform-settings.ts'
 
 /** `RegexRouter`: renames a topic if the pattern matches its entire name. */
 export const regexRouterPlugin = transformPlugin(
   'RegexRouter',
   new ConfigDef([
     regex(
-      required('regex', 'string', 'high', 'A regular expression that must match the entire topic.'),
+      setting('regex', 'string', undefined, {
+        importance: 'high',
+        documentation: 'A regular expression that must match the entire topic.',
+      }),
     ),
-    required('replacement', 'string', 'high', 'The new topic name; `$1` is the first group.'),
+    setting('replacement', 'string', undefined, {
+      importance: 'high',
+      documentation: 'The new topic name; `$1` is the first group.',
+    }),
   ]),
   (config) => new RegexRouter(config),
 )

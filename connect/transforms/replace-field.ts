@@ -1,15 +1,14 @@
-import { ConfigDef, type Config, type ConfigKey } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { withValidator, REPLACE_NULL } from './transform-settings.ts'
+import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field replacement'
 
@@ -19,14 +18,14 @@ export const replaceFieldPlugins = keyValuePlugins(
   new ConfigDef([
     fields('exclude', 'The fields to drop. This takes precedence over include.'),
     fields('include', 'The fields to keep. If empty, all fields are kept.'),
-    withValidator(fields('renames', 'Field renames, as `old:new` pairs.'), validateRenames),
+    { ...fields('renames', 'Field renames, as `old:new` pairs.'), check: validateRenames },
     REPLACE_NULL,
   ]),
   (config, side) => new ReplaceField(config, side),
 )
 
 function fields(name: string, documentation: string): ConfigKey {
-  return setting(name, 'list', [], 'medium', null, { documentation })
+  return setting(name, 'list', [], { documentation })
 }
 
 function validateRenames(value: ConfigValue): string | null {

@@ -1,9 +1,8 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { fieldReader } from './requirements.ts'
 import { cacheBySchema } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
@@ -13,8 +12,11 @@ import { REPLACE_NULL } from './transform-settings.ts'
 export const setSchemaMetadataPlugins = keyValuePlugins(
   'SetSchemaMetadata',
   new ConfigDef([
-    setting('schema.name', 'string', null, 'high', null, { documentation: 'The new name.' }),
-    setting('schema.version', 'int', null, 'high', null, { documentation: 'The new version.' }),
+    setting('schema.name', 'string', null, { importance: 'high', documentation: 'The new name.' }),
+    setting('schema.version', 'int', null, {
+      importance: 'high',
+      documentation: 'The new version.',
+    }),
     REPLACE_NULL,
   ]),
   (config, side) => new SetSchemaMetadata(config, side),

@@ -2,7 +2,7 @@ import type { Config, ConfigDef } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform, TransformPlugin } from '../api/plugin-types.ts'
 import type { Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
-import { CONNECT_VERSION } from '../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../api/connect-version.ts'
 
 const TRANSFORMS = 'org.apache.kafka.connect.transforms.'
 

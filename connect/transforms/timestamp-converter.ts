@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
 import { plainInteger } from '../../src/base/numbers.ts'
@@ -21,11 +21,10 @@ import { optionalSchema, Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { ConnectError, DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
 import { keyValuePlugins, type Side } from './side.ts'
-import { REPLACE_NULL, required } from './transform-settings.ts'
+import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'converting timestamp formats'
 const NANOS_PER_UNIT: Readonly<Record<string, bigint>> = {
@@ -42,30 +41,24 @@ type TimestampType = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp'
 export const timestampConverterPlugins = keyValuePlugins(
   'TimestampConverter',
   new ConfigDef([
-    setting('field', 'string', '', 'high', null, {
+    setting('field', 'string', '', {
+      importance: 'high',
       documentation: 'The timestamp field. If empty, the entire key or value is converted.',
     }),
-    required(
-      'target.type',
-      'string',
-      'high',
-      'The target representation: string, unix, Date, Time or Timestamp.',
-      '[string, unix, Date, Time, Timestamp]',
-    ),
-    setting('format', 'string', '', 'medium', null, {
+    setting('target.type', 'string', undefined, {
+      importance: 'high',
+      valid: '[string, unix, Date, Time, Timestamp]',
+      documentation: 'The target representation: string, unix, Date, Time or Timestamp.',
+    }),
+    setting('format', 'string', '', {
       documentation: 'The SimpleDateFormat pattern for parsing and formatting string timestamps.',
     }),
-    setting(
-      'unix.precision',
-      'string',
-      'milliseconds',
-      'low',
-      '[nanoseconds, microseconds, milliseconds, seconds]',
-      {
-        documentation:
-          'The unit for reading and writing Unix timestamps. Sub-millisecond precision is lost.',
-      },
-    ),
+    setting('unix.precision', 'string', 'milliseconds', {
+      importance: 'low',
+      valid: '[nanoseconds, microseconds, milliseconds, seconds]',
+      documentation:
+        'The unit for reading and writing Unix timestamps. Sub-millisecond precision is lost.',
+    }),
     REPLACE_NULL,
   ]),
   (config, side) => new TimestampConverter(config, side),

@@ -1,19 +1,20 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { DatePattern } from '../../src/base/dates/date-pattern.ts'
 import { exactInteger } from '../api/data/java-number.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-definition.ts'
 import { transformPlugin } from './side.ts'
 
 /** `TimestampRouter`: adds a record's timestamp to its topic name. */
 export const timestampRouterPlugin = transformPlugin(
   'TimestampRouter',
   new ConfigDef([
-    setting('topic.format', 'string', '${topic}-${timestamp}', 'high', null, {
+    setting('topic.format', 'string', '${topic}-${timestamp}', {
+      importance: 'high',
       documentation: 'The new topic name, with the placeholders ${topic} and ${timestamp}.',
     }),
-    setting('timestamp.format', 'string', 'yyyyMMdd', 'high', null, {
+    setting('timestamp.format', 'string', 'yyyyMMdd', {
+      importance: 'high',
       documentation: 'The SimpleDateFormat pattern for ${timestamp}.',
     }),
   ]),

@@ -1,34 +1,14 @@
-import type { ConfigKey } from '../../src/base/config-def.ts'
+import { setting, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { regexProblem } from '../api/regex-problem.ts'
-import { setting } from '../api/plugin-definition.ts'
 
 /** Shared by the transforms that read fields. */
-export const REPLACE_NULL: ConfigKey = setting(
-  'replace.null.with.default',
-  'boolean',
-  true,
-  'medium',
-  null,
-  { documentation: 'Whether to replace a null field with its default value, if it has one.' },
-)
-
-/** A setting with no default. */
-export function required(
-  name: string,
-  type: 'string' | 'list',
-  importance: ConfigKey['importance'],
-  documentation: string,
-  valid: string | null = null,
-): ConfigKey {
-  return setting(name, type, undefined, importance, valid, { documentation })
-}
+export const REPLACE_NULL: ConfigKey = setting('replace.null.with.default', 'boolean', true, {
+  documentation: 'Whether to replace a null field with its default value, if it has one.',
+})
 
 /** Adds a validator, which returns Kafka's error message or null. */
-export function withValidator(
-  key: ConfigKey,
-  check: (value: ConfigValue) => string | null,
-): ConfigKey {
+function withValidator(key: ConfigKey, check: (value: ConfigValue) => string | null): ConfigKey {
   return { ...key, check }
 }
 

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
@@ -6,7 +6,7 @@ import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structOf } from './schema-changes.ts'
 import { transformPlugin } from './side.ts'
-import { nonEmpty, REPLACE_NULL, required } from './transform-settings.ts'
+import { nonEmpty, REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'copying fields from value to key'
 
@@ -14,7 +14,12 @@ const PURPOSE = 'copying fields from value to key'
 export const valueToKeyPlugin = transformPlugin(
   'ValueToKey',
   new ConfigDef([
-    nonEmpty(required('fields', 'list', 'high', 'The fields of the value that make up the key.')),
+    nonEmpty(
+      setting('fields', 'list', undefined, {
+        importance: 'high',
+        documentation: 'The fields of the value that make up the key.',
+      }),
+    ),
     REPLACE_NULL,
   ]),
   (config) => new ValueToKey(config),

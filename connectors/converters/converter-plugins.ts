@@ -3,7 +3,7 @@ import {
   type SettingOptions,
   type ValuesOf,
 } from '../../connect/api/defined-config.ts'
-import { CONNECT_VERSION } from '../../connect/api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
 import type { AsyncConverterPlugin, Properties } from '../../connect/api/plugin-types.ts'
 import { registryClientOptions } from '../../registry/client/client-settings.ts'
 import type { SchemaType } from '../../registry/formats/schema-format.ts'

@@ -1,4 +1,4 @@
-import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { optionalSchema } from '../../connect/api/data/schema.ts'
@@ -11,7 +11,7 @@ import type {
   SourceTask,
   SourceTaskContext,
 } from '../../connect/api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../../connect/api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../../connect/api/connect-version.ts'
 import { sourceRecord } from '../../connect/api/source-record.ts'
 import {
   QUICKSTARTS,
@@ -27,34 +27,45 @@ const SOURCES = ['quickstart', 'schema.string', 'schema.filename'] as const
 const ONE_SOURCE = `Set exactly one of ${SOURCES.join(', ')}`
 const QUICKSTART_NAMES = Object.keys(QUICKSTARTS).join(', ')
 const CONFIG = new ConfigDef([
-  setting('kafka.topic', 'string', undefined, 'high', 'non-empty string', {
+  setting('kafka.topic', 'string', undefined, {
+    importance: 'high',
+    valid: 'non-empty string',
     documentation: 'The topic to write to.',
   }),
-  {
-    ...setting('quickstart', 'string', '', 'high', null, {
-      documentation: `The kind of records to generate, in any letter case: ${QUICKSTART_NAMES}.`,
-    }),
+  setting('quickstart', 'string', '', {
+    importance: 'high',
+    documentation: `The kind of records to generate, in any letter case: ${QUICKSTART_NAMES}.`,
     check: checkQuickstart,
-  },
-  setting('schema.string', 'string', '', 'high', null, {
+  }),
+  setting('schema.string', 'string', '', {
+    importance: 'high',
     documentation: 'An Avro schema for the records, with optional arg.properties.',
   }),
-  setting('schema.filename', 'string', '', 'high', null, {
+  setting('schema.filename', 'string', '', {
+    importance: 'high',
     documentation: 'The path of a file on the worker that contains such a schema.',
   }),
-  setting('max.interval', 'long', 500, 'high', '[0,...]', {
+  setting('max.interval', 'long', 500, {
+    importance: 'high',
+    valid: '[0,...]',
     documentation: 'The maximum delay between records from one task, in milliseconds.',
   }),
-  setting('iterations', 'long', -1, 'high', null, {
+  setting('iterations', 'long', -1, {
+    importance: 'high',
     documentation: 'The number of records per task. A value below 1 means no limit.',
   }),
-  setting('random.seed', 'long', 0, 'low', '[0,...]', {
+  setting('random.seed', 'long', 0, {
+    importance: 'low',
+    valid: '[0,...]',
     documentation: 'The random seed. The same seed produces the same records.',
   }),
-  setting('schema.keyfield', 'string', null, 'low', null, {
+  setting('schema.keyfield', 'string', null, {
+    importance: 'low',
     documentation: 'The value field to use as the record key.',
   }),
-  setting('id', 'int', 0, 'low', '[0,...]', {
+  setting('id', 'int', 0, {
+    importance: 'low',
+    valid: '[0,...]',
     documentation: 'The task number, which is set by the connector.',
   }),
 ])

@@ -50,6 +50,30 @@ export interface Recommender {
   isVisible?(values: ReadonlyMap<string, ConfigValue>): boolean
 }
 
+/** The optional parts of a property's definition. */
+export interface ConfigKeyOptions extends ConfigKeyMetadata {
+  /** Default: `medium`. */
+  readonly importance?: ConfigKey['importance']
+  /**
+   * The valid values, as written in Kafka's documentation: `[1,...]`, `[1,...,100]`, `[small,
+   * large]`, `non-empty string` or `non-empty list`.
+   */
+  readonly valid?: string
+  /** A custom validator. Returns an error message, or null if the parsed value is valid. */
+  readonly check?: (value: ConfigValue) => string | null
+}
+
+/** Defines a property (Kafka's `ConfigDef.define`). An undefined `defaultValue` makes it required. */
+export function setting(
+  name: string,
+  type: ConfigType,
+  defaultValue: ConfigValue | undefined,
+  options: ConfigKeyOptions & { readonly isInternal?: boolean } = {},
+): ConfigKey {
+  const { importance = 'medium', valid = null, isInternal = false, check, ...about } = options
+  return { name, type, defaultValue, valid, importance, isInternal, check, about }
+}
+
 /** An unknown property name and the most similar known name. */
 export interface UnknownName {
   readonly name: string

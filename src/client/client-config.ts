@@ -1,155 +1,155 @@
-import { ConfigDef, type Config, type ConfigKey, type UnknownName } from '../base/config-def.ts'
-import type { ConfigType, ConfigValue } from '../base/config-value.ts'
+import {
+  ConfigDef,
+  setting,
+  type Config,
+  type ConfigKey,
+  type UnknownName,
+} from '../base/config-def.ts'
 import { ConfigError } from '../base/errors.ts'
 
-type Row = readonly [
-  name: string,
-  type: ConfigType,
-  defaultValue: ConfigValue | undefined,
-  valid?: string,
-]
-
 /** These are read by `securedNetwork` and the network's TLS, which also serve the brokers. */
-const SECURITY: readonly Row[] = [
-  ['security.providers', 'string', null],
-  ['ssl.protocol', 'string', 'TLSv1.3'],
-  ['ssl.provider', 'string', null],
-  ['ssl.enabled.protocols', 'list', ['TLSv1.2', 'TLSv1.3']],
-  ['ssl.cipher.suites', 'list', []],
-  ['ssl.endpoint.identification.algorithm', 'string', 'https'],
-  ['ssl.engine.factory.class', 'string', null],
-  ['ssl.key.password', 'password', null],
-  ['ssl.keymanager.algorithm', 'string', 'SunX509'],
-  ['ssl.keystore.type', 'string', 'JKS'],
-  ['ssl.keystore.location', 'string', null],
-  ['ssl.keystore.password', 'password', null],
-  ['ssl.keystore.key', 'password', null],
-  ['ssl.keystore.certificate.chain', 'password', null],
-  ['ssl.trustmanager.algorithm', 'string', 'PKIX'],
-  ['ssl.truststore.type', 'string', 'JKS'],
-  ['ssl.truststore.location', 'string', null],
-  ['ssl.truststore.password', 'password', null],
-  ['ssl.truststore.certificates', 'password', null],
-  ['sasl.mechanism', 'string', 'GSSAPI'],
-  ['sasl.jaas.config', 'password', null],
-  ['sasl.client.callback.handler.class', 'string', null],
-  ['sasl.login.callback.handler.class', 'string', null],
-  ['sasl.login.class', 'string', null],
-  ['sasl.login.connect.timeout.ms', 'int', null],
-  ['sasl.login.read.timeout.ms', 'int', null],
-  ['sasl.login.refresh.window.factor', 'double', 0.8, '[0.5,...,1.0]'],
-  ['sasl.login.refresh.min.period.seconds', 'short', 60, '[0,...,900]'],
-  ['sasl.login.refresh.buffer.seconds', 'short', 300, '[0,...,3600]'],
-  ['sasl.oauthbearer.token.endpoint.url', 'string', null],
-  ['sasl.oauthbearer.client.credentials.client.id', 'string', null],
-  ['sasl.oauthbearer.client.credentials.client.secret', 'password', null],
-  ['sasl.oauthbearer.assertion.file', 'string', null],
-  ['sasl.oauthbearer.assertion.private.key.file', 'string', null],
-  ['sasl.oauthbearer.scope', 'string', null],
-  ['sasl.oauthbearer.header.urlencode', 'boolean', false],
-  ['sasl.oauthbearer.jwt.retriever.class', 'string', null],
+const SECURITY: readonly ConfigKey[] = [
+  setting('security.providers', 'string', null),
+  setting('ssl.protocol', 'string', 'TLSv1.3'),
+  setting('ssl.provider', 'string', null),
+  setting('ssl.enabled.protocols', 'list', ['TLSv1.2', 'TLSv1.3']),
+  setting('ssl.cipher.suites', 'list', []),
+  setting('ssl.endpoint.identification.algorithm', 'string', 'https'),
+  setting('ssl.engine.factory.class', 'string', null),
+  setting('ssl.key.password', 'password', null),
+  setting('ssl.keymanager.algorithm', 'string', 'SunX509'),
+  setting('ssl.keystore.type', 'string', 'JKS'),
+  setting('ssl.keystore.location', 'string', null),
+  setting('ssl.keystore.password', 'password', null),
+  setting('ssl.keystore.key', 'password', null),
+  setting('ssl.keystore.certificate.chain', 'password', null),
+  setting('ssl.trustmanager.algorithm', 'string', 'PKIX'),
+  setting('ssl.truststore.type', 'string', 'JKS'),
+  setting('ssl.truststore.location', 'string', null),
+  setting('ssl.truststore.password', 'password', null),
+  setting('ssl.truststore.certificates', 'password', null),
+  setting('sasl.mechanism', 'string', 'GSSAPI'),
+  setting('sasl.jaas.config', 'password', null),
+  setting('sasl.client.callback.handler.class', 'string', null),
+  setting('sasl.login.callback.handler.class', 'string', null),
+  setting('sasl.login.class', 'string', null),
+  setting('sasl.login.connect.timeout.ms', 'int', null),
+  setting('sasl.login.read.timeout.ms', 'int', null),
+  setting('sasl.login.refresh.window.factor', 'double', 0.8, { valid: '[0.5,...,1.0]' }),
+  setting('sasl.login.refresh.min.period.seconds', 'short', 60, { valid: '[0,...,900]' }),
+  setting('sasl.login.refresh.buffer.seconds', 'short', 300, { valid: '[0,...,3600]' }),
+  setting('sasl.oauthbearer.token.endpoint.url', 'string', null),
+  setting('sasl.oauthbearer.client.credentials.client.id', 'string', null),
+  setting('sasl.oauthbearer.client.credentials.client.secret', 'password', null),
+  setting('sasl.oauthbearer.assertion.file', 'string', null),
+  setting('sasl.oauthbearer.assertion.private.key.file', 'string', null),
+  setting('sasl.oauthbearer.scope', 'string', null),
+  setting('sasl.oauthbearer.header.urlencode', 'boolean', false),
+  setting('sasl.oauthbearer.jwt.retriever.class', 'string', null),
 ]
 
-const COMMON: readonly Row[] = [
-  ['bootstrap.servers', 'list', undefined, 'non-empty list'],
-  ['client.id', 'string', ''],
-  ['client.rack', 'string', ''],
-  ['client.dns.lookup', 'string', 'use_all_dns_ips'],
-  [
-    'security.protocol',
-    'string',
-    'PLAINTEXT',
-    '(case insensitive) [PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]',
-  ],
-  ['metadata.max.age.ms', 'long', 300_000, '[0,...]'],
-  ['metadata.recovery.strategy', 'string', 'rebootstrap', '(case insensitive) [none, rebootstrap]'],
-  ['metadata.recovery.rebootstrap.trigger.ms', 'long', 300_000, '[0,...]'],
-  ['reconnect.backoff.ms', 'long', 50, '[0,...]'],
-  ['reconnect.backoff.max.ms', 'long', 1000, '[0,...]'],
-  ['retry.backoff.ms', 'long', 100, '[0,...]'],
-  ['retry.backoff.max.ms', 'long', 1000, '[0,...]'],
-  ['request.timeout.ms', 'int', 30_000, '[0,...]'],
-  ['default.api.timeout.ms', 'int', 60_000, '[0,...]'],
-  ['socket.connection.setup.timeout.ms', 'long', 10_000, '[0,...]'],
-  ['socket.connection.setup.timeout.max.ms', 'long', 30_000, '[0,...]'],
-  ['connections.max.idle.ms', 'long', 540_000],
-  ['send.buffer.bytes', 'int', 131_072, '[-1,...]'],
-  ['receive.buffer.bytes', 'int', 32_768, '[-1,...]'],
+const COMMON: readonly ConfigKey[] = [
+  setting('bootstrap.servers', 'list', undefined, { valid: 'non-empty list' }),
+  setting('client.id', 'string', ''),
+  setting('client.rack', 'string', ''),
+  setting('client.dns.lookup', 'string', 'use_all_dns_ips'),
+  setting('security.protocol', 'string', 'PLAINTEXT', {
+    valid: '(case insensitive) [PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]',
+  }),
+  setting('metadata.max.age.ms', 'long', 300_000, { valid: '[0,...]' }),
+  setting('metadata.recovery.strategy', 'string', 'rebootstrap', {
+    valid: '(case insensitive) [none, rebootstrap]',
+  }),
+  setting('metadata.recovery.rebootstrap.trigger.ms', 'long', 300_000, { valid: '[0,...]' }),
+  setting('reconnect.backoff.ms', 'long', 50, { valid: '[0,...]' }),
+  setting('reconnect.backoff.max.ms', 'long', 1000, { valid: '[0,...]' }),
+  setting('retry.backoff.ms', 'long', 100, { valid: '[0,...]' }),
+  setting('retry.backoff.max.ms', 'long', 1000, { valid: '[0,...]' }),
+  setting('request.timeout.ms', 'int', 30_000, { valid: '[0,...]' }),
+  setting('default.api.timeout.ms', 'int', 60_000, { valid: '[0,...]' }),
+  setting('socket.connection.setup.timeout.ms', 'long', 10_000, { valid: '[0,...]' }),
+  setting('socket.connection.setup.timeout.max.ms', 'long', 30_000, { valid: '[0,...]' }),
+  setting('connections.max.idle.ms', 'long', 540_000),
+  setting('send.buffer.bytes', 'int', 131_072, { valid: '[-1,...]' }),
+  setting('receive.buffer.bytes', 'int', 32_768, { valid: '[-1,...]' }),
   ...SECURITY,
 ]
 
-const PRODUCER: readonly Row[] = [
-  ['acks', 'string', 'all'],
-  ['batch.size', 'int', 16_384, '[0,...]'],
-  ['linger.ms', 'long', 5, '[0,...]'],
-  ['buffer.memory', 'long', 33_554_432, '[0,...]'],
-  ['max.block.ms', 'long', 60_000, '[0,...]'],
-  ['max.request.size', 'int', 1_048_576, '[0,...]'],
-  ['delivery.timeout.ms', 'int', 120_000, '[0,...]'],
-  ['retries', 'int', 2_147_483_647, '[0,...,2147483647]'],
-  ['max.in.flight.requests.per.connection', 'int', 5, '[1,...]'],
-  ['enable.idempotence', 'boolean', true],
-  ['compression.type', 'string', 'none', '[none, gzip, snappy, lz4, zstd]'],
-  ['partitioner.ignore.keys', 'boolean', false],
-  ['transactional.id', 'string', null, 'non-empty string'],
-  ['transaction.timeout.ms', 'int', 60_000],
+const PRODUCER: readonly ConfigKey[] = [
+  setting('acks', 'string', 'all'),
+  setting('batch.size', 'int', 16_384, { valid: '[0,...]' }),
+  setting('linger.ms', 'long', 5, { valid: '[0,...]' }),
+  setting('buffer.memory', 'long', 33_554_432, { valid: '[0,...]' }),
+  setting('max.block.ms', 'long', 60_000, { valid: '[0,...]' }),
+  setting('max.request.size', 'int', 1_048_576, { valid: '[0,...]' }),
+  setting('delivery.timeout.ms', 'int', 120_000, { valid: '[0,...]' }),
+  setting('retries', 'int', 2_147_483_647, { valid: '[0,...,2147483647]' }),
+  setting('max.in.flight.requests.per.connection', 'int', 5, { valid: '[1,...]' }),
+  setting('enable.idempotence', 'boolean', true),
+  setting('compression.type', 'string', 'none', { valid: '[none, gzip, snappy, lz4, zstd]' }),
+  setting('partitioner.ignore.keys', 'boolean', false),
+  setting('transactional.id', 'string', null, { valid: 'non-empty string' }),
+  setting('transaction.timeout.ms', 'int', 60_000),
 ]
 
-const CONSUMER: readonly Row[] = [
-  ['group.id', 'string', null],
-  ['group.instance.id', 'string', null, 'non-empty string'],
-  ['group.protocol', 'string', 'classic', '(case insensitive) [classic, consumer]'],
-  ['group.remote.assignor', 'string', null],
-  ['session.timeout.ms', 'int', 45_000],
-  ['heartbeat.interval.ms', 'int', 3000],
-  ['max.poll.interval.ms', 'int', 300_000, '[1,...]'],
-  ['max.poll.records', 'int', 500, '[1,...]'],
-  ['enable.auto.commit', 'boolean', true],
-  ['auto.commit.interval.ms', 'int', 5000, '[0,...]'],
-  ['auto.offset.reset', 'string', 'latest', '[latest, earliest, none]'],
-  ['isolation.level', 'string', 'read_uncommitted', '[read_committed, read_uncommitted]'],
-  ['fetch.min.bytes', 'int', 1, '[0,...]'],
-  ['fetch.max.bytes', 'int', 52_428_800, '[0,...]'],
-  ['fetch.max.wait.ms', 'int', 500, '[0,...]'],
-  ['max.partition.fetch.bytes', 'int', 1_048_576, '[0,...]'],
-  ['check.crcs', 'boolean', true],
-  ['allow.auto.create.topics', 'boolean', true],
-  ['exclude.internal.topics', 'boolean', true],
-  [
+const CONSUMER: readonly ConfigKey[] = [
+  setting('group.id', 'string', null),
+  setting('group.instance.id', 'string', null, { valid: 'non-empty string' }),
+  setting('group.protocol', 'string', 'classic', {
+    valid: '(case insensitive) [classic, consumer]',
+  }),
+  setting('group.remote.assignor', 'string', null),
+  setting('session.timeout.ms', 'int', 45_000),
+  setting('heartbeat.interval.ms', 'int', 3000),
+  setting('max.poll.interval.ms', 'int', 300_000, { valid: '[1,...]' }),
+  setting('max.poll.records', 'int', 500, { valid: '[1,...]' }),
+  setting('enable.auto.commit', 'boolean', true),
+  setting('auto.commit.interval.ms', 'int', 5000, { valid: '[0,...]' }),
+  setting('auto.offset.reset', 'string', 'latest', { valid: '[latest, earliest, none]' }),
+  setting('isolation.level', 'string', 'read_uncommitted', {
+    valid: '[read_committed, read_uncommitted]',
+  }),
+  setting('fetch.min.bytes', 'int', 1, { valid: '[0,...]' }),
+  setting('fetch.max.bytes', 'int', 52_428_800, { valid: '[0,...]' }),
+  setting('fetch.max.wait.ms', 'int', 500, { valid: '[0,...]' }),
+  setting('max.partition.fetch.bytes', 'int', 1_048_576, { valid: '[0,...]' }),
+  setting('check.crcs', 'boolean', true),
+  setting('allow.auto.create.topics', 'boolean', true),
+  setting('exclude.internal.topics', 'boolean', true),
+  setting(
     'partition.assignment.strategy',
     'list',
     [
       'org.apache.kafka.clients.consumer.RangeAssignor',
       'org.apache.kafka.clients.consumer.CooperativeStickyAssignor',
     ],
-    'non-empty list',
-  ],
+    { valid: 'non-empty list' },
+  ),
 ]
 
-const SHARE_CONSUMER: readonly Row[] = [
-  ['group.id', 'string', undefined, 'non-empty string'],
-  ['max.poll.records', 'int', 500, '[1,...]'],
-  ['fetch.min.bytes', 'int', 1, '[0,...]'],
-  ['fetch.max.bytes', 'int', 52_428_800, '[0,...]'],
-  ['fetch.max.wait.ms', 'int', 500, '[0,...]'],
-  ['check.crcs', 'boolean', true],
-  ['share.acknowledgement.mode', 'string', 'implicit', '(case insensitive) [implicit, explicit]'],
-  [
-    'share.acquire.mode',
-    'string',
-    'batch_optimized',
-    '(case insensitive) [batch_optimized, record_limit]',
-  ],
+const SHARE_CONSUMER: readonly ConfigKey[] = [
+  setting('group.id', 'string', undefined, { valid: 'non-empty string' }),
+  setting('max.poll.records', 'int', 500, { valid: '[1,...]' }),
+  setting('fetch.min.bytes', 'int', 1, { valid: '[0,...]' }),
+  setting('fetch.max.bytes', 'int', 52_428_800, { valid: '[0,...]' }),
+  setting('fetch.max.wait.ms', 'int', 500, { valid: '[0,...]' }),
+  setting('check.crcs', 'boolean', true),
+  setting('share.acknowledgement.mode', 'string', 'implicit', {
+    valid: '(case insensitive) [implicit, explicit]',
+  }),
+  setting('share.acquire.mode', 'string', 'batch_optimized', {
+    valid: '(case insensitive) [batch_optimized, record_limit]',
+  }),
 ]
 
 export type ClientKind = 'producer' | 'consumer' | 'shareConsumer' | 'admin'
 
 /** The configs of each client type, with the names, defaults and validators of the Java clients. */
 export const clientConfigDefs: Readonly<Record<ClientKind, ConfigDef>> = {
-  producer: defOf([...COMMON, ...PRODUCER]),
-  consumer: defOf([...COMMON, ...CONSUMER]),
-  shareConsumer: defOf([...COMMON, ...SHARE_CONSUMER]),
-  admin: defOf(COMMON),
+  producer: new ConfigDef([...COMMON, ...PRODUCER]),
+  consumer: new ConfigDef([...COMMON, ...CONSUMER]),
+  shareConsumer: new ConfigDef([...COMMON, ...SHARE_CONSUMER]),
+  admin: new ConfigDef(COMMON),
 }
 
 export type Properties = Readonly<Record<string, string>>
@@ -240,12 +240,4 @@ function checkConsumer(config: Config): void {
   if (config.int('heartbeat.interval.ms') >= config.int('session.timeout.ms')) {
     throw new ConfigError('heartbeat.interval.ms must be lower than session.timeout.ms')
   }
-}
-
-function defOf(rows: readonly Row[]): ConfigDef {
-  return new ConfigDef(rows.map(keyOf))
-}
-
-function keyOf([name, type, defaultValue, valid]: Row): ConfigKey {
-  return { name, type, defaultValue, valid: valid ?? null, importance: 'medium', isInternal: false }
 }

@@ -1,4 +1,4 @@
-import { CONNECT_VERSION } from '../../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../../api/connect-version.ts'
 import { ok, type RestRoute } from '../rest-route.ts'
 
 /** The commit ID of the Kafka release that this API reproduces. */

@@ -1,6 +1,6 @@
 import type { Config, ConfigDef } from '../../../src/base/config-def.ts'
 import type { Predicate, PredicatePlugin } from '../../api/plugin-types.ts'
-import { CONNECT_VERSION } from '../../api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../../api/connect-version.ts'
 
 export function predicatePlugin(
   name: string,

@@ -1,6 +1,6 @@
-import { ConfigDef } from '../../../src/base/config-def.ts'
+import { ConfigDef, setting } from '../../../src/base/config-def.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
-import { regex, required } from '../transform-settings.ts'
+import { regex } from '../transform-settings.ts'
 import { predicatePlugin } from './predicate-plugin.ts'
 
 /** `TopicNameMatches`: true if the pattern matches the record's entire topic name. */
@@ -8,13 +8,10 @@ export const topicNameMatchesPlugin = predicatePlugin(
   'TopicNameMatches',
   new ConfigDef([
     regex(
-      required(
-        'pattern',
-        'string',
-        'medium',
-        'A Java regular expression that must match the entire topic name.',
-        'non-empty string',
-      ),
+      setting('pattern', 'string', undefined, {
+        valid: 'non-empty string',
+        documentation: 'A Java regular expression that must match the entire topic name.',
+      }),
     ),
   ]),
   (config) => {

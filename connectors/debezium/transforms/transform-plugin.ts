@@ -1,5 +1,5 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
-import { CONNECT_VERSION } from '../../../connect/api/plugin-definition.ts'
+import { CONNECT_VERSION } from '../../../connect/api/connect-version.ts'
 import type {
   Properties,
   Transform,
