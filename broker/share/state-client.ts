@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import { SwitchableConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
@@ -75,7 +76,7 @@ interface Task {
   readonly fields: object
   readonly done: (result: StateResult) => void
   readonly deadlineMs: number
-  retryMs: number
+  retries: number
 }
 
 /**
@@ -123,7 +124,7 @@ export class StateClient implements StatePersister {
   ): void {
     const key = sharePartitionKey(id.groupId, id.topicId, id.partition)
     const deadlineMs = this.#options.clock.monoMs() + RETRY_TIMEOUT_MS
-    const task: Task = { id, key, name, fields, done, deadlineMs, retryMs: FIRST_RETRY_MS }
+    const task: Task = { id, key, name, fields, done, deadlineMs, retries: 0 }
     if (this.#isClosed) return this.#later(() => done(unavailable(task)))
     const queue = this.#queues.get(key)
     if (queue === undefined) this.#queues.set(key, [task])
@@ -190,13 +191,13 @@ export class StateClient implements StatePersister {
 
   #retry(task: Task): void {
     const { clock } = this.#options
-    if (clock.monoMs() + task.retryMs >= task.deadlineMs) {
+    const delayMs = exponentialBackoffMs(task.retries++, FIRST_RETRY_MS, MAX_RETRY_MS)
+    if (clock.monoMs() + delayMs >= task.deadlineMs) {
       return this.#finish(task, unavailable(task))
     }
-    clock.after(task.retryMs, 'share-state.retry', () => {
+    clock.after(delayMs, 'share-state.retry', () => {
       if (!this.#isClosed) this.#send(task)
     })
-    task.retryMs = Math.min(MAX_RETRY_MS, task.retryMs * 2)
   }
 
   #finish(task: Task, result: StateResult): void {

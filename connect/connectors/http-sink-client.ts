@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { TaskContext } from '../api/plugin-types.ts'
@@ -14,7 +15,6 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1
 const MAX_REDIRECTS = 20
 const MAX_RESPONSE_BYTES = 65_536
 const SHOWN_CHARS = 200
-/** Hiding shorter values, such as the 2 of `?v=2`, would garble every message. */
 const RETRIABLE_STATUSES = new Set([408, 425, 429, 500, 502, 503, 504])
 
 export interface HttpRequest {
@@ -53,7 +53,7 @@ export class HttpSinkClient {
   async send(request: HttpRequest): Promise<void> {
     const context = this.#context
     const retries = this.#config.int('max.retries')
-    let backoffMs = this.#config.long('retry.backoff.ms')
+    const backoffMs = this.#config.long('retry.backoff.ms')
     for (let attempt = 0; !context.signal.aborted; attempt += 1) {
       const failure = await this.#attempt(request)
       if (failure === null) return
@@ -62,8 +62,8 @@ export class HttpSinkClient {
         throw new ConnectError(`${describe(request)} failed ${attempt + 1} times: ${problem}`)
       }
       context.warn(`${describe(request)}: ${problem}; retrying`)
-      await context.sleep(retryAfterMs ?? backoffMs)
-      backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)
+      const maxMs = attempt === 0 ? backoffMs : MAX_BACKOFF_MS
+      await context.sleep(retryAfterMs ?? exponentialBackoffMs(attempt, backoffMs, maxMs))
     }
     throw new ConnectError('The task was stopped before its records were sent')
   }

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../connect/api/errors.ts'
 import { isTransientError } from '../../registry/client/registry-client.ts'
 import { RegistryError } from '../../registry/client/registry-types.ts'
@@ -7,7 +8,6 @@ import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type { CommonSettings } from './converter-settings.ts'
 
 const DATA_STATUSES = new Set([404, 409, 422])
-const MAX_DOUBLINGS = 31
 
 /** Retries transient failures, and then throws a Connect error that says "Failed to ACTION". */
 export async function callRegistry<Result>(
@@ -24,8 +24,8 @@ export async function callRegistry<Result>(
         throw connectErrorOf(action, error)
       }
     }
-    const delayMs = settings['retries.wait.ms'] * 2 ** Math.min(retries, MAX_DOUBLINGS)
-    await backOff(Math.min(delayMs, settings['retries.max.wait.ms']), signal)
+    const { 'retries.wait.ms': baseMs, 'retries.max.wait.ms': maxMs } = settings
+    await backOff(exponentialBackoffMs(retries, baseMs, maxMs), signal)
   }
 }
 

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import type * as Sdk from '@aws-sdk/client-s3'
 import { ConnectError, RetriableConnectError } from '../../connect/api/errors.ts'
 import type { TaskContext } from '../../connect/api/plugin-types.ts'
@@ -179,7 +180,7 @@ class S3Bucket implements Bucket {
         const isStopping = signal.aborted || this.#context.signal.aborted
         if (attempt >= retries || isStopping || !isRetriable(error)) throw error
       }
-      await this.#context.sleep(Math.min(backoffMs * 2 ** Math.min(attempt, 20), MAX_BACKOFF_MS))
+      await this.#context.sleep(exponentialBackoffMs(attempt, backoffMs, MAX_BACKOFF_MS))
     }
   }
 

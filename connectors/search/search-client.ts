@@ -2,6 +2,7 @@ import type { Agent } from 'node:http'
 import type { AgentOptions } from 'node:https'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { ConnectError } from '../../connect/api/errors.ts'
 import type { Properties, TaskContext } from '../../connect/api/plugin-types.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
@@ -86,7 +87,7 @@ export class SearchClient {
     this.#throwIfStopping()
     if (retry > maxRetries) throw new ConnectError(`${problem} (max.retries=${maxRetries} reached)`)
     this.#context.warn(`${problem} (retry ${retry} of ${maxRetries})`)
-    const limitMs = Math.min(backoffMs * 2 ** Math.min(retry, 32), MAX_BACKOFF_MS)
+    const limitMs = exponentialBackoffMs(retry, backoffMs, MAX_BACKOFF_MS)
     await this.#context.sleep(Math.ceil(Math.random() * limitMs))
     this.#throwIfStopping()
   }

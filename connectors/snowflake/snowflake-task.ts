@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../connect/api/errors.ts'
 import type {
   Properties,
@@ -57,7 +58,7 @@ class SnowflakeSink {
   #rowCount = 0
   #bytes = 0
   #flushAtMs = Infinity
-  #backoffMs = FIRST_BACKOFF_MS
+  #retries = 0
   #stopped: Promise<void> | null = null
 
   constructor(options: SinkOptions, properties: Properties, context: SinkTaskContext) {
@@ -184,7 +185,7 @@ class SnowflakeSink {
     // If this attempt fails, the next call of `put` must try again.
     this.#flushAtMs = 0
     for (const [table, rows] of this.#buffer) await this.#write(table, rows)
-    this.#backoffMs = FIRST_BACKOFF_MS
+    this.#retries = 0
     this.#context.requestCommit()
   }
 
@@ -229,8 +230,7 @@ class SnowflakeSink {
         `${message} Set snowflake.warehouse.name to a warehouse that the role may use.`,
       )
     }
-    this.#context.timeout(this.#backoffMs)
-    this.#backoffMs = Math.min(this.#backoffMs * 2, MAX_BACKOFF_MS)
+    this.#context.timeout(exponentialBackoffMs(this.#retries++, FIRST_BACKOFF_MS, MAX_BACKOFF_MS))
     return new RetriableConnectError(message)
   }
 }

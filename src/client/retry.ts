@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../base/backoff.ts'
 import { present } from '../base/assert.ts'
 import { ConnectionError, TimeoutError } from '../base/errors.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
@@ -14,9 +15,8 @@ export interface BackoffOptions {
 
 /** Exponential backoff up to `maxMs`, with 20% jitter (KIP-580). `failures` is at least 1. */
 export function backoffMs(failures: number, options: BackoffOptions, random: Random): number {
-  const term = options.baseMs * 2 ** Math.min(failures - 1, 30)
   const jitter = 1 - JITTER + (2 * JITTER * random.below(JITTER_STEPS)) / JITTER_STEPS
-  return Math.min(term, options.maxMs) * jitter
+  return exponentialBackoffMs(failures - 1, options.baseMs, options.maxMs) * jitter
 }
 
 /** The connections that an operation needs. */

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import {
   isTransientError,
   RegistryClient,
@@ -121,7 +122,6 @@ export class SchemaCache {
 
   async #call<Result>(action: string, call: () => Promise<Result>): Promise<Result> {
     const { maxRetries, retryBackoffMs } = this.#settings
-    let delayMs = retryBackoffMs
     for (let retries = 0; ; retries += 1) {
       try {
         return await call()
@@ -131,8 +131,8 @@ export class SchemaCache {
           throw new StreamsError('SCHEMA_REGISTRY', message, { cause })
         }
       }
-      await new Promise<void>((resolve) => setTimeout(resolve, Math.min(delayMs, MAX_BACKOFF_MS)))
-      delayMs *= 2
+      const delayMs = exponentialBackoffMs(retries, retryBackoffMs, MAX_BACKOFF_MS)
+      await new Promise<void>((resolve) => setTimeout(resolve, delayMs))
     }
   }
 }

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import {
@@ -184,7 +185,7 @@ export class EpochAnnouncer {
     if (position === 0) return 0
     const maxMs = config.electionBackoffMaxMs
     const baseMs = Math.max(1, maxMs / 2 ** Math.min(30, successors.length))
-    return Math.min(maxMs, baseMs * 2 ** Math.min(30, position))
+    return exponentialBackoffMs(position, baseMs, maxMs)
   }
 }
 

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { BrokerId } from '../../../src/base/ids.ts'
 
 const FIRST_BACKOFF_MS = 1
@@ -41,9 +42,9 @@ export class PeerRequests {
   onFailed(peer: BrokerId, nowMs: number): void {
     const state = this.#state(peer)
     state.isInFlight = false
-    const backoffMs = FIRST_BACKOFF_MS * 2 ** Math.min(state.failures, 20)
+    const backoffMs = exponentialBackoffMs(state.failures, FIRST_BACKOFF_MS, this.#retryBackoffMs)
     state.failures += 1
-    state.readyAtMs = nowMs + Math.min(this.#retryBackoffMs, backoffMs)
+    state.readyAtMs = nowMs + backoffMs
   }
 
   #state(peer: BrokerId): PeerState {

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { BrokerId } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
@@ -40,7 +41,11 @@ export interface RaftContext {
 /** Exponential backoff with jitter, based on the lost elections and `electionBackoffMaxMs`. */
 export function electionBackoffMs(context: RaftContext): number {
   const { retryBackoffMs, electionBackoffMaxMs } = context.config
-  const ceilingMs = retryBackoffMs * 2 ** Math.min(context.lostElections, 20)
-  const spreadMs = Math.max(1, Math.floor(Math.min(ceilingMs, electionBackoffMaxMs)))
+  const ceilingMs = exponentialBackoffMs(
+    context.lostElections,
+    retryBackoffMs,
+    electionBackoffMaxMs,
+  )
+  const spreadMs = Math.max(1, Math.floor(ceilingMs))
   return Math.min(retryBackoffMs, spreadMs) + context.random.below(spreadMs)
 }

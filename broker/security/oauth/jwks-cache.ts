@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { JwksEndpoint, KeySet, SignatureCheck } from '../../../src/ports/jwks.ts'
 
@@ -25,8 +26,8 @@ export class JwksCache {
   #waiting: (() => void)[] | null = null
   #nextLoadMs = -Infinity
   #nextUnknownKeyLoadMs = -Infinity
-  /** The current retry backoff, or null if the last load succeeded. */
-  #backoffMs: number | null = null
+  /** The number of consecutive failed loads. */
+  #failures = 0
 
   constructor(options: JwksCacheOptions) {
     this.#options = options
@@ -37,12 +38,12 @@ export class JwksCache {
     const { clock } = this.#options
     if (clock.monoMs() >= this.#nextLoadMs) {
       // A failing endpoint must not delay the logins that the previous keys can serve.
-      const isFailing = this.#keys !== null && this.#backoffMs !== null
+      const isFailing = this.#keys !== null && this.#failures > 0
       if (!isFailing) return this.#load(() => this.#check(token, done))
       this.#load(() => undefined)
     }
     this.#check(token, (result) => {
-      const mayBeNew = 'problem' in result && result.isKeyUnknown && this.#backoffMs === null
+      const mayBeNew = 'problem' in result && result.isKeyUnknown && this.#failures === 0
       if (!mayBeNew) return done(result)
       if (this.#waiting === null) {
         if (clock.monoMs() < this.#nextUnknownKeyLoadMs) return done(result)
@@ -76,13 +77,13 @@ export class JwksCache {
   #store(result: KeySet | Error): void {
     const { clock, refreshMs, backoffMs, maxBackoffMs, onFailure } = this.#options
     if (result instanceof Error) {
-      const nextMs = this.#backoffMs === null ? backoffMs : this.#backoffMs * 2
-      this.#backoffMs = Math.min(nextMs, maxBackoffMs)
+      this.#nextLoadMs =
+        clock.monoMs() + exponentialBackoffMs(this.#failures++, backoffMs, maxBackoffMs)
       onFailure(result.message)
     } else {
-      this.#backoffMs = null
+      this.#nextLoadMs = clock.monoMs() + refreshMs
+      this.#failures = 0
       this.#keys = result
     }
-    this.#nextLoadMs = clock.monoMs() + (this.#backoffMs ?? refreshMs)
   }
 }

@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../../../src/base/backoff.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { ConsumerRecord } from '../../../src/client/index.ts'
 import type { Random } from '../../../src/ports/random.ts'
@@ -9,7 +10,6 @@ import { sleep, unlessAborted } from '../waiting.ts'
 import type { ErrorSettings } from '../../config/connector-config.ts'
 
 const FIRST_DELAY_MS = 300
-const MAX_DOUBLINGS = 20
 
 export interface ErrorOperatorOptions {
   readonly settings: ErrorSettings
@@ -139,7 +139,7 @@ export class ErrorOperator {
 
   #delayMs(attempt: number): number {
     const { settings, random } = this.#options
-    const delayMs = FIRST_DELAY_MS * 2 ** Math.min(attempt - 1, MAX_DOUBLINGS)
+    const delayMs = exponentialBackoffMs(attempt - 1, FIRST_DELAY_MS)
     if (delayMs <= settings.retryDelayMaxMs) return delayMs
     return settings.retryDelayMaxMs === 0 ? 0 : random.below(Math.ceil(settings.retryDelayMaxMs))
   }
