@@ -2,25 +2,22 @@ import { WireError } from '../../base/errors.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Assignor, AssignorMember } from './assignors.ts'
 import type { Cluster } from '../network/cluster.ts'
-import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
+import { BaseConsumerGroup } from './base-consumer-group.ts'
+import type { ConsumerGroup, ConsumerGroupOptions } from './consumer-group.ts'
 import {
   decodeAssignment,
   decodeSubscription,
   encodeAssignment,
   encodeSubscription,
 } from './consumer-protocol.ts'
-import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import { GroupCommits } from './group-commits.ts'
 import {
   GroupMember,
   type AssignmentInput,
   type GroupProtocol,
   type JoinResult,
 } from './group-member.ts'
-import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
 import { KafkaError } from '../kafka-error.ts'
-import { RebalanceSteps, without } from './rebalance-steps.ts'
-import { subscribedTopics } from './subscribed-topics.ts'
+import { without } from './rebalance-steps.ts'
 
 export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
   readonly sessionTimeoutMs: number
@@ -31,11 +28,11 @@ export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
 type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void
 
 /** Membership with the classic protocol. It is eager: all partitions are revoked to rejoin. */
-export class ClassicConsumerGroup implements ConsumerGroup {
-  readonly #member: GroupMember
-  readonly #commits: GroupCommits
-  readonly #steps: RebalanceSteps
-  readonly #options: ClassicConsumerGroupOptions
+export class ClassicConsumerGroup
+  extends BaseConsumerGroup<ClassicConsumerGroupOptions>
+  implements ConsumerGroup
+{
+  protected readonly member: GroupMember
   #topics: readonly string[] = []
   #needsRejoin = true
   #isJoining = false
@@ -48,13 +45,10 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   #assignedPartitionCounts: ReadonlyMap<string, number> = new Map()
 
   constructor(options: ClassicConsumerGroupOptions) {
-    this.#options = options
-    const { cluster, subscription, groupId } = options
-    const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
-    this.#steps = new RebalanceSteps(options)
-    this.#member = new GroupMember({
+    super(options, { readsAsMember: false })
+    this.member = new GroupMember({
       ...options,
-      coordinator,
+      coordinator: this.coordinator,
       protocolType: 'consumer',
       rebalanceTimeoutMs: options.maxPollIntervalMs,
       handler: {
@@ -71,55 +65,31 @@ export class ClassicConsumerGroup implements ConsumerGroup {
         },
       },
     })
-    this.#commits = new GroupCommits({
-      cluster,
-      coordinator,
-      identity: () => this.#member.identity,
-      readsAsMember: false,
-      needsMembership: () => subscription.isGroup,
-      onCommitError: (error) => this.#member.onCommitError(error),
-    })
-  }
-
-  get offsets(): GroupOffsets {
-    return this.#commits.offsets
-  }
-
-  get memberId(): string {
-    return this.#member.memberId
   }
 
   get generation(): number {
-    return this.#member.generation
+    return this.member.generation
   }
 
   get isStable(): boolean {
-    return this.#member.state === 'stable'
-  }
-
-  get isInHook(): boolean {
-    return this.#steps.isRunning
-  }
-
-  useHooks(hooks: RebalanceHooks): void {
-    this.#steps.hooks = hooks
+    return this.member.state === 'stable'
   }
 
   resubscribe(): void {
-    const { subscription, updater } = this.#options
+    const { subscription, updater } = this.options
     updater.trackAll(subscription.mode.kind === 'pattern')
-    this.#topics = this.#subscribedTopics()
+    this.#topics = this.subscribedTopics()
     updater.track(this.#topics)
     this.#fencedBy = null
     this.#rejoin()
   }
 
   step(): boolean {
-    if (this.#steps.isRunning) return false
+    if (this.steps.isRunning) return false
     if (this.#lostBy !== null) return this.#dropLostPartitions(this.#lostBy)
     if (this.#isJoining) return false
     if (this.#fencedBy !== null) {
-      this.#options.onError(this.#fencedBy)
+      this.options.onError(this.#fencedBy)
       return false
     }
     if (this.#needsRejoin) return this.#prepareJoin()
@@ -128,52 +98,36 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   }
 
   onPollTimeout(error: Error): void {
-    if (this.#member.memberId === '') return
+    if (this.member.memberId === '') return
     this.#resetJoinState()
     this.#lostBy = error
-    this.#member.leave('poll timeout has expired', () => undefined)
+    this.member.leave('poll timeout has expired', () => undefined)
   }
 
   onMetadata(): void {
-    const topics = this.#subscribedTopics()
+    const topics = this.subscribedTopics()
     const hasChanged = topics.join() !== this.#topics.join()
     if (hasChanged) {
       this.#topics = topics
-      this.#options.updater.track(topics)
+      this.options.updater.track(topics)
     }
     const hasGrown = this.#isLeader && this.isStable && this.#havePartitionCountsChanged()
     if (hasChanged || hasGrown) this.#rejoin()
   }
 
-  commit(
-    offsets: readonly OffsetAndMetadata[],
-    timeoutMs: number,
-    done: (error: Error | null) => void,
-  ): void {
-    this.#commits.commit(offsets, timeoutMs, done)
-  }
-
-  commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void {
-    this.#commits.commitOnce(offsets, done)
-  }
-
   leave(done: () => void): void {
-    const { subscription, onError } = this.#options
+    const { subscription, onError } = this.options
     this.#resetJoinState()
-    this.#steps.revoke(without(subscription.assigned, []), (error) => {
+    this.steps.revoke(without(subscription.assigned, []), (error) => {
       if (error !== null) onError(error)
-      this.#member.leave('the consumer is being closed', () => done())
+      this.member.leave('the consumer is being closed', () => done())
     })
-  }
-
-  close(): void {
-    this.#member.close()
   }
 
   /** Requests a rejoin in the next `step`. */
   #rejoin(): void {
     this.#needsRejoin = true
-    this.#options.onProgress()
+    this.options.onProgress()
   }
 
   #resetJoinState(): void {
@@ -186,31 +140,31 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   #dropLostPartitions(cause: Error): boolean {
     this.#lostBy = null
     this.#needsRejoin = true
-    const partitions = without(this.#options.subscription.assigned, [])
+    const partitions = without(this.options.subscription.assigned, [])
     if (partitions.length === 0) return this.step()
-    this.#steps.run((done) => this.#steps.lose(partitions, cause, done))
+    this.steps.run((done) => this.steps.lose(partitions, cause, done))
     return false
   }
 
   #prepareJoin(): boolean {
-    const { subscription } = this.#options
+    const { subscription } = this.options
     this.#joined = null
     if (this.#topics.length === 0 && subscription.mode.kind === 'pattern') return false
     if (subscription.assigned.length > 0) {
       const partitions = without(subscription.assigned, [])
-      this.#steps.run((done) => this.#steps.revoke(partitions, done))
+      this.steps.run((done) => this.steps.revoke(partitions, done))
       return false
     }
     this.#needsRejoin = false
     this.#isJoining = true
-    this.#member.join((error, round) => {
+    this.member.join((error, round) => {
       if (!this.#isJoining) return
       this.#isJoining = false
       this.#joined = round
       if (error !== null) {
         this.#needsRejoin = true
-        this.#options.onError(error)
-      } else this.#options.onProgress()
+        this.options.onError(error)
+      } else this.options.onProgress()
     })
     return false
   }
@@ -219,7 +173,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     this.#joined = null
     this.#isLeader = round.isLeader
     const partitions = decodeAssignment(round.assignment)
-    this.#steps.run((done) => this.#steps.assign(partitions, partitions, done))
+    this.steps.run((done) => this.steps.assign(partitions, partitions, done))
     return false
   }
 
@@ -229,11 +183,11 @@ export class ClassicConsumerGroup implements ConsumerGroup {
       ownedPartitions: [],
       generation: -1,
     })
-    return this.#options.assignors.map(({ name }) => ({ name, metadata }))
+    return this.options.assignors.map(({ name }) => ({ name, metadata }))
   }
 
   #assign(round: AssignmentInput, done: AssignDone): void {
-    const { updater, assignors, cluster } = this.#options
+    const { updater, assignors, cluster } = this.options
     const assignor = assignors.find(({ name }) => name === round.protocol)
     const members = membersOf(round)
     if (members instanceof Error) return done(members, null)
@@ -253,13 +207,8 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     })
   }
 
-  #subscribedTopics(): readonly string[] {
-    const { subscription, cluster, excludesInternalTopics } = this.#options
-    return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
-  }
-
   #havePartitionCountsChanged(): boolean {
-    const counts = countsOf(this.#options.cluster, this.#assignedPartitionCounts.keys())
+    const counts = countsOf(this.options.cluster, this.#assignedPartitionCounts.keys())
     return [...this.#assignedPartitionCounts].some(([topic, count]) => counts.get(topic) !== count)
   }
 }

@@ -1,10 +1,7 @@
-import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
-import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import { GroupCommits } from './group-commits.ts'
-import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
-import { RebalanceSteps, without } from './rebalance-steps.ts'
+import { BaseConsumerGroup } from './base-consumer-group.ts'
+import type { ConsumerGroup, ConsumerGroupOptions } from './consumer-group.ts'
+import { without } from './rebalance-steps.ts'
 import { ReconcilingMember } from './reconciling-member.ts'
-import { subscribedTopics } from './subscribed-topics.ts'
 
 export interface ReconcilingConsumerGroupOptions extends ConsumerGroupOptions {
   readonly rackId: string | null
@@ -16,22 +13,20 @@ export interface ReconcilingConsumerGroupOptions extends ConsumerGroupOptions {
  * Group membership with the consumer protocol (KIP-848). Rebalances are incremental: the consumer
  * commits and revokes partitions before it acknowledges the new assignment.
  */
-export class ReconcilingConsumerGroup implements ConsumerGroup {
-  readonly #options: ReconcilingConsumerGroupOptions
-  readonly #member: ReconcilingMember
-  readonly #commits: GroupCommits
-  readonly #steps: RebalanceSteps
+export class ReconcilingConsumerGroup
+  extends BaseConsumerGroup<ReconcilingConsumerGroupOptions>
+  implements ConsumerGroup
+{
+  protected readonly member: ReconcilingMember
   #topics: readonly string[] = []
   #lostBy: Error | null = null
 
   constructor(options: ReconcilingConsumerGroupOptions) {
-    this.#options = options
-    const { cluster, subscription, groupId, onProgress } = options
-    const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
-    this.#steps = new RebalanceSteps(options)
-    this.#member = new ReconcilingMember({
+    super(options, { readsAsMember: true })
+    const { onProgress } = options
+    this.member = new ReconcilingMember({
       ...options,
-      coordinator,
+      coordinator: this.coordinator,
       rebalanceTimeoutMs: options.maxPollIntervalMs,
       handler: {
         subscription: () => ({ topics: this.#topics, regex: this.#regex }),
@@ -46,134 +41,89 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
         },
       },
     })
-    this.#commits = new GroupCommits({
-      cluster,
-      coordinator,
-      identity: () => this.#member.identity,
-      readsAsMember: true,
-      needsMembership: () => subscription.isGroup,
-      onCommitError: (error) => this.#member.onCommitError(error),
-    })
-  }
-
-  get offsets(): GroupOffsets {
-    return this.#commits.offsets
-  }
-
-  get memberId(): string {
-    return this.#member.memberId
   }
 
   get generation(): number {
-    return this.#member.epoch
+    return this.member.epoch
   }
 
   get isStable(): boolean {
-    return this.#member.state === 'member'
-  }
-
-  get isInHook(): boolean {
-    return this.#steps.isRunning
-  }
-
-  useHooks(hooks: RebalanceHooks): void {
-    this.#steps.hooks = hooks
+    return this.member.state === 'member'
   }
 
   resubscribe(): void {
-    const { updater } = this.#options
-    const { kind } = this.#options.subscription.mode
+    const { updater } = this.options
+    const { kind } = this.options.subscription.mode
     // Assignments carry topic IDs, so resolving those of a broker-side pattern needs all topics.
     updater.trackAll(kind === 'pattern' || kind === 'regex')
-    this.#topics = this.#subscribedTopics()
+    this.#topics = this.subscribedTopics()
     updater.track(this.#topics)
-    this.#member.resubscribe()
-    this.#options.onProgress()
+    this.member.resubscribe()
+    this.options.onProgress()
   }
 
   step(): boolean {
-    if (this.#steps.isRunning) return false
-    const { subscription } = this.#options
+    if (this.steps.isRunning) return false
+    const { subscription } = this.options
     if (this.#lostBy !== null) {
       const cause = this.#lostBy
       this.#lostBy = null
       const partitions = without(subscription.assigned, [])
       if (partitions.length > 0) {
-        this.#steps.run((done) => this.#steps.lose(partitions, cause, done))
+        this.steps.run((done) => this.steps.lose(partitions, cause, done))
         return false
       }
     }
-    if (this.#member.state === 'unjoined') {
+    if (this.member.state === 'unjoined') {
       const isEmptyPattern = subscription.mode.kind === 'pattern' && this.#topics.length === 0
-      if (!isEmptyPattern) this.#member.join()
+      if (!isEmptyPattern) this.member.join()
       return false
     }
-    if (this.#member.target === null) return this.#member.state === 'member'
-    this.#steps.run((done) => this.#reconcile(done))
+    if (this.member.target === null) return this.member.state === 'member'
+    this.steps.run((done) => this.#reconcile(done))
     return false
   }
 
   onPollTimeout(error: Error): void {
-    if (this.#member.state === 'unjoined') return
+    if (this.member.state === 'unjoined') return
     this.#lostBy = error
-    this.#member.leave(() => undefined)
+    this.member.leave(() => undefined)
   }
 
   onMetadata(): void {
-    const topics = this.#subscribedTopics()
+    const topics = this.subscribedTopics()
     if (topics.join() === this.#topics.join()) return
     this.#topics = topics
-    this.#options.updater.track(topics)
-    this.#member.resubscribe()
-    this.#options.onProgress()
-  }
-
-  commit(
-    offsets: readonly OffsetAndMetadata[],
-    timeoutMs: number,
-    done: (error: Error | null) => void,
-  ): void {
-    this.#commits.commit(offsets, timeoutMs, done)
-  }
-
-  commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void {
-    this.#commits.commitOnce(offsets, done)
+    this.options.updater.track(topics)
+    this.member.resubscribe()
+    this.options.onProgress()
   }
 
   leave(done: () => void): void {
-    const { subscription, onError } = this.#options
-    this.#steps.revoke(without(subscription.assigned, []), (error) => {
+    const { subscription, onError } = this.options
+    this.steps.revoke(without(subscription.assigned, []), (error) => {
       if (error !== null) onError(error)
       this.#lostBy = null
-      this.#member.leave(() => done())
+      this.member.leave(() => done())
     })
   }
 
-  close(): void {
-    this.#member.close()
-  }
-
   get #regex(): string | null {
-    const { mode } = this.#options.subscription
+    const { mode } = this.options.subscription
     return mode.kind === 'regex' ? mode.regex : null
-  }
-
-  #subscribedTopics(): readonly string[] {
-    const { subscription, cluster, excludesInternalTopics } = this.#options
-    return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
   }
 
   /** Revokes, assigns and acknowledges. A newer target waits for the next `step`. */
   #reconcile(done: (error: Error | null) => void): void {
-    const { subscription } = this.#options
-    const target = this.#member.target ?? []
-    const { membership } = this.#member
+    const { subscription } = this.options
+    const target = this.member.target ?? []
+    const { membership } = this.member
     const revoked = without(subscription.assigned, target)
-    this.#steps.revoke(revoked, (revokeError) => {
-      if (membership !== this.#member.membership) return done(revokeError)
+    this.steps.revoke(revoked, (revokeError) => {
+      if (membership !== this.member.membership) return done(revokeError)
       const added = without(target, subscription.assigned)
-      this.#steps.assign(target, added, (error) => {
-        if (membership === this.#member.membership) this.#member.acknowledge(target)
+      this.steps.assign(target, added, (error) => {
+        if (membership === this.member.membership) this.member.acknowledge(target)
         done(revokeError ?? error)
       })
     })
