@@ -1,3 +1,5 @@
+// avsc's decoder is not used: it throws on a long above 2^53 by default, accepts an int beyond 32
+// bits, and does not bound an array, so that five bytes can expand to millions of nulls.
 import { MAX_VALUE_DEPTH } from '../schema-format.ts'
 import { ValueError } from './value-error.ts'
 

@@ -1,3 +1,7 @@
+// Applies the DDL statements of the binlog to the table definitions. node-sql-parser 5.4 and
+// sql-ddl-to-json-schema 6.0 are not used: both ignore the contents of versioned comments such as
+// `/*!50100 UNSIGNED */`, which the server executes, and each rejects valid statements, such as
+// ALTER COLUMN ... DROP DEFAULT and RENAME COLUMN respectively.
 import { quoteMysqlName } from '../../../databases/mysql.ts'
 import { emptyTable, type Catalog, type Table, type TableName } from '../catalog.ts'
 import { readCharset } from './column-definition.ts'
