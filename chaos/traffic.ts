@@ -1,5 +1,11 @@
-import type { ArrivedRequest, Cluster, RecordedEvent } from '../fixture/index.ts'
-import type { FetchRequest, FetchResponse } from '../src/wire/messages/01-fetch.ts'
+import type {
+  ArrivedRequest,
+  Cluster,
+  ObservedRequest,
+  ObservedResponse,
+  ObserverResult,
+  RecordedEvent,
+} from '../fixture/index.ts'
 import { outputMatchOf } from './delivery.ts'
 import type { Evidence, RequestEntry } from './evidence.ts'
 import { idOf } from './record-id.ts'
@@ -31,8 +37,7 @@ interface ArmedTrigger {
   readonly fire: (triggered: Triggered) => void
 }
 
-/** The result of a request hook that closes the connection. */
-type Decision = 'close' | undefined
+type Decision = 'drop' | undefined
 
 /** Watches the application's requests and the cluster's events, for evidence and for triggers. */
 export class Traffic {
@@ -50,24 +55,18 @@ export class Traffic {
 
   /** Starts to watch these requests of the clients that match `clientId`. */
   watch(cluster: Cluster, apis: Iterable<RequestName>, clientId: RegExp | undefined): void {
-    for (const api of apis) {
-      cluster.fallbackFault({
-        api,
-        clientId,
-        times: Infinity,
-        optional: true,
-        // The public type of a hook does not include `close`.
-        onRequest: (request, info) => this.#onRequest(info, request) as Promise<undefined>,
-        onResponse: (response, request, info) =>
-          this.#onResponse(info, request, response) as Promise<undefined>,
-      })
-    }
+    cluster.observe({
+      api: [...apis],
+      clientId,
+      onRequest: (request) => this.#abortOnError(() => this.#onRequest(request)),
+      onResponse: (response) => this.#abortOnError(() => this.#onResponse(response)),
+    })
   }
 
   onEvent(event: RecordedEvent): void {
     const entry = eventEntry(event, this.#clock.nowMs())
     if (entry !== null) this.evidence.push(entry)
-    const { topic } = event.fields as { readonly topic?: unknown }
+    const topic = 'topic' in event.fields ? event.fields.topic : undefined
     for (const trigger of this.#armed) {
       const { timing } = trigger
       if (timing.event !== event.kind || (timing.topic ?? topic) !== topic) continue
@@ -116,28 +115,33 @@ export class Traffic {
     }
   }
 
-  #onRequest(info: ArrivedRequest, request: unknown): Promise<Decision> | undefined {
-    if (info.api === 'Fetch') this.#lastFetchMs = this.#clock.nowMs()
-    const entries = requestEntries(info, request, this.#clock.nowMs())
-    this.#entries.set(info, entries)
-    this.evidence.push(...entries)
-    return this.#hold('before', info)
+  /** A run must not reach a verdict with incomplete evidence. */
+  #abortOnError(observe: () => ObserverResult): ObserverResult {
+    try {
+      return observe()
+    } catch (error) {
+      return this.#clock.abort(error)
+    }
   }
 
-  #onResponse(
-    info: ArrivedRequest,
-    request: unknown,
-    response: unknown,
-  ): Promise<Decision> | undefined {
-    const entries = this.#entries.get(info) ?? []
-    noteResults(entries, info, response)
+  #onRequest(request: ObservedRequest): ObserverResult {
+    if (request.api === 'Fetch') this.#lastFetchMs = this.#clock.nowMs()
+    const entries = requestEntries(request, request.body, this.#clock.nowMs())
+    this.#entries.set(request, entries)
+    this.evidence.push(...entries)
+    return this.#hold('before', request)
+  }
+
+  #onResponse(response: ObservedResponse): ObserverResult {
+    const entries = this.#entries.get(response.request) ?? []
+    noteResults(entries, response.request, response.body)
     const deliver = (): undefined => {
       for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true
-      if (info.api !== 'Fetch') return
-      const bodies = [request as FetchRequest, response as FetchResponse] as const
-      this.evidence.push(...fetchEntries(info, ...bodies, this.#clock.nowMs()))
+      if (response.api !== 'Fetch') return
+      const { request, body } = response
+      this.evidence.push(...fetchEntries(request, request.body, body, this.#clock.nowMs()))
     }
-    const held = hasError(response) ? undefined : this.#hold('after', info)
+    const held = hasError(response.body) ? undefined : this.#hold('after', response.request)
     return held?.then((decision) => decision ?? deliver()) ?? deliver()
   }
 
@@ -159,7 +163,7 @@ export class Traffic {
         broker,
         ended: promise,
         release: () => end(undefined),
-        drop: () => end('close'),
+        drop: () => end('drop'),
       }
       this.#held.add(held)
       trigger.fire({ held })
@@ -178,6 +182,5 @@ export class Traffic {
 /** Whether a decoded response has an error code at any level. */
 function hasError(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
-  const { errorCode = 0 } = value as { readonly errorCode?: number }
-  return errorCode !== 0 || Object.values(value).some(hasError)
+  return ('errorCode' in value && value.errorCode !== 0) || Object.values(value).some(hasError)
 }
