@@ -1,6 +1,7 @@
 // Checks the import rules of docs/architecture.md, and the size and naming of every source file.
 import { existsSync, readFileSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
+import { isBuiltin } from 'node:module'
 import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
@@ -336,6 +337,13 @@ describe('tidy', () => {
         file.includes('/') &&
         !EDGES.some((edge) => isIn(file, edge)) &&
         NODE_IN_CORE[file]?.includes(target) !== true,
+    )
+    expect(wrong).toEqual([])
+  })
+
+  it('imports no Node module at all in the folders that also run in a browser', () => {
+    const wrong = imports.filter(
+      ([file, target]) => (isIn(file, 'simulator') || isIn(file, 'observer')) && isBuiltin(target),
     )
     expect(wrong).toEqual([])
   })
