@@ -23,6 +23,8 @@ import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 const OVER_BUDGET_PERMILLE = 150
 const RESTARTS_ONLY_PERMILLE = 120
 const TASK_FAILURE_ONLY_PERMILLE = 60
+/** Chance alone gives that plan to too few seeds for every campaign to evaluate task-isolation. */
+const TASK_ISOLATION_EVERY = 100
 const LATE_ENDS_ONLY_PERMILLE = 50
 const HEAL_LIMIT_MS = 60_000
 
@@ -33,7 +35,9 @@ const HEAL_LIMIT_MS = 60_000
 export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const rule = SIZE_RULES[swarm.size]
   const draw = Draw.ofSeed(seed).part('swarm')
-  const profile = profileOf(swarm.profile, draw)
+  const isIsolationSeed =
+    seed % TASK_ISOLATION_EVERY === 0 && ['all', 'connect'].includes(swarm.profile)
+  const profile = isIsolationSeed ? 'connect' : profileOf(swarm.profile, draw)
   const isOverBudget = draw.chance('over budget', OVER_BUDGET_PERMILLE)
   const drawn = clusterOfSeed(draw.part('cluster'), profile, rule)
   const enabled = enabledKinds(draw.part('kinds'), rule, drawn)
@@ -79,11 +83,13 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
   if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
   const allowed = isOverBudget ? plan : withinBudget(plan)
+  if (isIsolationSeed) return withTaskFailureOnly(draw.part('task failure'), allowed)
   if (swarm.size === 'small') return allowed
   if (profile === 'transactions' && draw.chance('late ends only', LATE_ENDS_ONLY_PERMILLE)) {
     return withLateEndsOnly(draw.part('late ends'), allowed)
   }
-  const isOfOneTask = draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  const isOfOneTask =
+    profile === 'connect' && draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
   return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
 }
 

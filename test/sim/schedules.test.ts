@@ -5,36 +5,28 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
+import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import { parseSchedule } from '../../simulator/plan/plan-file.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const REGRESSIONS = fileURLToPath(new URL('../regressions', import.meta.url))
-const PLANTED = 'test/sim/schedules/truncate-to-high-watermark.json'
+const SCHEDULE = 'test/sim/schedules/truncate-to-high-watermark.json'
 
-function replay(...more: string[]): { readonly status: number | null; readonly out: string } {
-  const { status, stdout } = spawnSync(
-    process.execPath,
-    [
-      '--disable-warning=ExperimentalWarning',
-      'campaigns/cli/main.ts',
-      '--replay',
-      PLANTED,
-      ...more,
-    ],
-    { cwd: ROOT, encoding: 'utf8' },
-  )
+function sim(...flags: string[]): { readonly status: number | null; readonly out: string } {
+  const args = ['--disable-warning=ExperimentalWarning', 'campaigns/cli/main.ts', ...flags]
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: ROOT, encoding: 'utf8' })
   return { status, out: stdout }
 }
 
 describe('a schedule file', () => {
   it('fails as it says with the bug that it was shrunk from', () => {
-    const { status, out } = replay('--mutant', 'truncate-to-high-watermark')
+    const { status, out } = sim('--replay', SCHEDULE, '--mutant', 'truncate-to-high-watermark')
     expect(out).toMatch(/verdict: fail \(R14\), as the schedule says\n$/)
     expect(status).toBe(1)
   })
 
   it('passes without it, and says that this is not what the schedule says', () => {
-    const { status, out } = replay()
+    const { status, out } = sim('--replay', SCHEDULE)
     expect(out).toMatch(/verdict: pass, the schedule says fail \(R14\)\n$/)
     expect(status).toBe(0)
   })
@@ -46,6 +38,22 @@ it("takes a transaction that hangs for no bug when the plan has destroyed its co
   expect(await runAnyPlan(plan)).toMatchObject({
     verdict: 'unavailable',
     invariant: 'transactions-end',
+  })
+})
+
+describe('every hundredth seed', () => {
+  it('evaluates task-isolation, even if the sink starts late', async () => {
+    const { verdict, evaluated } = await runAnyPlan(
+      planOfSeed(400, { profile: 'all', size: 'full' }),
+    )
+    expect(verdict).toBe('pass')
+    expect(evaluated['task-isolation']).toBeGreaterThan(0)
+  })
+
+  it('fails if a failed task stalls the other tasks of its worker', () => {
+    const { status, out } = sim('--seed', '100', '--mutant', 'failure-holds-up-the-others')
+    expect(out).toMatch(/verdict: fail \(C10\)\n$/)
+    expect(status).toBe(1)
   })
 })
 

@@ -134,7 +134,9 @@ describe('planOfSeed', () => {
     const small = SEEDS.map((seed) => planOfSeed(seed, { profile: 'all', size: 'small' }))
     const kinds = new Set(small.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
     expect(FAULT_KINDS.filter((kind) => !kinds.has(kind))).toEqual([])
-    expect(Math.max(...small.map(({ chaosMs }) => chaosMs))).toBeLessThan(6000)
+    // Every hundredth seed has the long plan for task-isolation.
+    const long = small.filter(({ chaosMs }) => chaosMs >= 6000).map(({ seed }) => seed)
+    expect(long).toEqual(SEEDS.filter((seed) => seed % 100 === 0))
     const threes = small.filter(({ cluster }) => cluster.brokers === 3)
     expect(threes.length).toBeGreaterThan(small.length * 0.8)
     expect(small.filter(({ faults }) => faults.length === 0).length).toBeLessThan(
