@@ -45,7 +45,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       action: 'Kill a busy consumer',
       view: ['groups', GROUP],
       explanation:
-        'Until the session times out, nobody reads the partition of the crashed member. The coordinator then removes that member and starts a rebalance, so an idle member serves as a standby.',
+        'Until the session times out, no member reads the partition of the crashed member. The coordinator then removes that member and starts a rebalance, so an idle member serves as a standby.',
       act: async () => {
         const victim =
           busy(await stableMembers(stage, running)).find(({ clientId }) => running.has(clientId))

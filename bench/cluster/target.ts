@@ -121,7 +121,7 @@ export class Target {
     }
     if (isLast && this.#cluster !== null) return result
     await this.#delete(name)
-    // The client would keep asking for the deleted topic's metadata during later runs.
+    // The client would keep requesting the deleted topic's metadata during later runs.
     await this.#admin.close()
     this.#admin = createAdmin(this, PATIENT_MS)
     return result

@@ -60,7 +60,7 @@ export async function s3Target(format: keyof typeof S3_FORMATS): Promise<SinkTar
     region: 'us-east-1',
     credentials: { accessKeyId: USER, secretAccessKey: PASSWORD },
     forcePathStyle: true,
-    // The automatic mode would ask the instance metadata service for its region.
+    // The automatic mode would query the instance metadata service for its region.
     defaultsMode: 'standard',
   })
   await client.send(new s3.CreateBucketCommand({ Bucket: BUCKET }))

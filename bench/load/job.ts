@@ -47,7 +47,7 @@ export interface FetchJob extends TopicJob {
   readonly durationMs: number
 }
 
-/** Writes numbered records to partition 0, with retries, until it is told to stop. */
+/** Writes numbered records to partition 0, with retries, until it is stopped. */
 export interface FailoverJob extends TopicJob {
   readonly kind: 'failover'
   readonly acks: Acks

@@ -24,8 +24,8 @@ export function nativeMember(properties: Readonly<Record<string, string>>): Make
       { 'bootstrap.servers': bootstrapServers, 'group.id': groupId, ...properties },
       ports,
     )
-    const tell = (): void => onOwned(consumer.assignment().map(({ partition }) => partition))
-    consumer.subscribe([topic], { onAssigned: tell, onRevoked: () => onOwned([]) })
+    const report = (): void => onOwned(consumer.assignment().map(({ partition }) => partition))
+    consumer.subscribe([topic], { onAssigned: report, onRevoked: () => onOwned([]) })
     const closing = new AbortController()
     const polls = (async () => {
       while (!closing.signal.aborted) await consumer.poll(POLL_MS)

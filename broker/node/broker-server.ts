@@ -136,7 +136,7 @@ export class BrokerServer {
     this.replicas.onConfigsChanged()
   }
 
-  /** Asks the controller to move all leaderships. Calls `done` if and when shutdown is allowed. */
+  /** Requests a controlled shutdown. Calls `done` if and when shutdown is allowed. */
   beginControlledShutdown(done: () => void): void {
     this.#onShutdownAllowed = done
     this.lifecycle.beginControlledShutdown()

@@ -63,7 +63,7 @@ export class AcceptedConnection implements LimitedConnection {
     this.#admitIfExempt()
   }
 
-  /** Exempt clients may share an address and a listener with others, so only a request tells. */
+  /** Exempt clients may share an address and a listener with others; only a request identifies them. */
   #admitIfExempt(): void {
     if (this.#rejection === null) return
     const { onExempt } = this.#rejection

@@ -92,13 +92,13 @@ export class BrokerLifecycle {
     onRegistered(resumedEpoch)
   }
 
-  /** Marks the broker as serving, so that heartbeats now ask for it to be unfenced. */
+  /** Marks the broker as serving, so that heartbeats now request unfencing. */
   ready(): void {
     this.#isReady = true
     this.#heartbeatNow()
   }
 
-  /** Asks the controller to move all leaderships away, then calls `onShutdownAllowed`. */
+  /** Requests a controlled shutdown, which moves all leaderships, then calls `onShutdownAllowed`. */
   beginControlledShutdown(): void {
     this.#wantsShutdown = true
     this.#heartbeatNow()

@@ -61,7 +61,7 @@ export class ClientTelemetry {
     this.#options = options
   }
 
-  /** Assigns an instance id if needed. Null if the client asks again within its interval. */
+  /** Assigns an instance id if needed. Null if the client repeats the request within its interval. */
   subscribe(clientInstanceId: Uuid, client: TelemetryClient): TelemetrySubscription | null {
     const { random, clock } = this.#options
     const id =

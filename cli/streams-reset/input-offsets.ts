@@ -10,7 +10,7 @@ import type { NewOffset } from '../offsets/new-offsets.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/** The offsets that the options ask for, limited to the offsets that each partition has. */
+/** The offsets that the options select, limited to the offsets that each partition has. */
 export async function planInputOffsets(
   admin: Admin,
   partitions: readonly TopicPartition[],

@@ -48,7 +48,7 @@ export function checkLimits(text: string): void {
   if (violation !== null) throw new DataError(`${CONVERSION_FAILED}${violation}`)
 }
 
-/** Whether the slower exact parse is needed to tell the text's floats from integers. */
+/** Whether the slower exact parse is needed to distinguish the text's floats from integers. */
 export function mayContainIntegralFloat(text: string): boolean {
   return INTEGRAL_FLOAT.test(text)
 }

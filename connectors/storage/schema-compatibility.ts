@@ -30,7 +30,7 @@ export class SchemaCompatibility {
 
   /**
    * Returns null if a record with the `source` schema cannot go into a file with the `target`
-   * schema. Throws `DataError` if the answer depends on a missing schema version.
+   * schema. Throws `DataError` if the result depends on a missing schema version.
    */
   findProjection(source: Schema | null, target: Schema | null): Projection | null {
     if (source === target) return keepValue

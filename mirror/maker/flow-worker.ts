@@ -76,7 +76,7 @@ export class FlowWorker implements MirrorFlow {
     return this.#worker?.herder ?? null
   }
 
-  /** The tag tells apart the flows' workers and connectors, which have the same names. */
+  /** The tag distinguishes the flows' workers and connectors, which have the same names. */
   metrics(): readonly Metric[] {
     const flow = flowName(this)
     return (this.herder?.metrics() ?? []).map((metric) =>

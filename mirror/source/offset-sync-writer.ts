@@ -3,7 +3,7 @@ import type { OffsetSync } from '../records.ts'
 
 /** Limits the load on the cluster when every record needs a sync, as in a compacted topic. */
 const MAX_IN_FLIGHT = 10
-/** `offset.lag.max=0` asks for a sync of every record, and gets them even during a burst. */
+/** `offset.lag.max=0` syncs every record, even during a burst. */
 const MAX_IN_FLIGHT_WITHOUT_LAG = 10_000
 
 export type SendSync = (sync: OffsetSync, done: () => void) => void

@@ -5,7 +5,7 @@ import { contentJson, type SchemaVersion } from '../store/records.ts'
 import { contextOf, splitSubject } from '../store/subject-name.ts'
 import type { RestRequest } from './route.ts'
 
-/** The schema's text in the format that the request asks for. */
+/** The schema's text in the requested format. */
 export async function textOf(
   version: SchemaVersion,
   request: RestRequest,

@@ -40,7 +40,7 @@ export function settingRowOf(scope: SettingScope, name: string): SettingRow | nu
   return row ?? null
 }
 
-/** Returns null unless the setting is unsupported and its value asks for non-default behaviour. */
+/** Returns null unless the setting is unsupported and its value selects non-default behaviour. */
 export function findUnsupported(
   scope: SettingScope,
   { name, base, text }: GivenSetting,

@@ -29,7 +29,7 @@ export function storeFormat(bytes: Buffer): 'JKS' | 'PEM' | 'PKCS12' {
   return bytes.includes('-----BEGIN ') ? 'PEM' : 'PKCS12'
 }
 
-/** Throws the parser's error for a wrong password or a damaged store. */
+/** Throws the parser's error for a wrong password or a corrupt store. */
 export function parseStore(bytes: Buffer, passwords: StorePasswords): StoreContents {
   const format = storeFormat(bytes)
   if (format === 'PEM') return parsePem(bytes.toString('utf8'))

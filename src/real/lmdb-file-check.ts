@@ -9,7 +9,7 @@ const FORMAT_VERSION = 2
 const META_PAGES = 2
 const MAX_TREE_DEPTH = 32
 const MAX_PAGE_BYTES = 64 * 1024
-/** Far above any real store. LMDB crashes if it cannot map the size that the header asks for. */
+/** Far above any real store. LMDB crashes if it cannot map the size that the header specifies. */
 const MAX_MAP_BYTES = 2 ** 36
 const INTEGER_KEYS = 0x08
 /** The flags that change how the file is read: tree options, a fixed address and encryption. */

@@ -149,7 +149,7 @@ function trustOptions(settings: Properties): SecureContextOptions {
 }
 
 function trusted(source: string, parse: () => StoreContents): SecureContextOptions {
-  // Node would skip a damaged certificate without an error.
+  // Node would skip a corrupt certificate without an error.
   const ca = decode(source, 'ssl.truststore.password', () =>
     parse().certificates.map((pem) => new X509Certificate(pem).toString()),
   )

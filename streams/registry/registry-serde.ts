@@ -20,7 +20,7 @@ export function registrySerde<T = unknown>(options: RegistrySerdeOptions<T>): Se
     async prepare({ topic, isKey, isWriter }) {
       const subject = settings.subjectOf(topic, isKey)
       const other = subjects.get(topic) ?? subject
-      // `serialize` is not told whether it writes a key, so both must have the same schema.
+      // `serialize` does not know whether it writes a key, so both must have the same schema.
       if (isWriter && other !== subject && settings.definition === null) {
         throw new ConfigError(
           `One registrySerde() cannot write both subjects "${other}" and "${subject}"; create one for keys and one for values`,

@@ -16,7 +16,7 @@ import type { StreamsGroup, TaskClaims } from './streams-group.ts'
 import type { TaskSpec } from './task-specs.ts'
 import type { ApplicationTopics } from './topic-admin.ts'
 
-/** Opening a large store verifies its file, and heartbeats must go on in between. */
+/** Opening a large store verifies its file, and heartbeats must continue meanwhile. */
 const MAX_OPENING_MS = 250
 
 /** Opens, restores, runs, commits and closes the tasks of an instance. */

@@ -190,7 +190,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   #handleFailure(action: string, cause: unknown, record: Pick<AnyRecord, 'key' | 'value'>): void {
-    // A downstream node has already asked the handler.
+    // A downstream node has already called the handler.
     if (cause instanceof RecordError) throw cause
     const error = new RecordError('PROCESSING', action, this.current.origin, cause)
     if (cause instanceof StreamsError) throw error

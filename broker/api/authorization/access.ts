@@ -1,4 +1,4 @@
-// The questions that handlers and their rules ask. Without an authorizer, everything is allowed.
+// The authorization checks of handlers and their rules. Without an authorizer, everything is allowed.
 import {
   AclOperation,
   CLUSTER_RESOURCE,

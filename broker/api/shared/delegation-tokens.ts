@@ -2,7 +2,7 @@ import { ANONYMOUS } from '../../../src/base/principal.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { RequestContext } from '../request-context.ts'
 
-/** The timestamp in a response that the broker rejects without asking the controller. */
+/** The timestamp in a response that the broker rejects without forwarding to the controller. */
 export const NO_TIME = -1
 
 /** The error of a Kafka cluster without delegation.token.secret.key (KIP-48). */

@@ -44,7 +44,7 @@ export class SnapshotFetcher {
     return this.#download?.role === role && !this.#isPaused
   }
 
-  /** Starts or resumes the download that a Fetch response asked for. Throws `DiskError`. */
+  /** Starts or resumes the download of the snapshot that a Fetch response named. Throws `DiskError`. */
   begin(role: Follower, id: SnapshotId): void {
     const known = this.#download
     this.#isPaused = false

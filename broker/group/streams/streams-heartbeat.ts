@@ -44,7 +44,7 @@ export interface StreamsHeartbeatResult {
 export interface AcceptedHeartbeat {
   readonly result: StreamsHeartbeatResult
   readonly member: StreamsMember
-  /** True if the member has just been told to revoke tasks. */
+  /** True if this heartbeat starts a revocation of tasks. */
   readonly startsRevocation: boolean
 }
 

@@ -1,4 +1,4 @@
-// Java tells a schemaless Double 1.0 from a Long 1, and sinks print them differently. Plugins
+// Java distinguishes a schemaless Double 1.0 from a Long 1, and sinks print them differently. Plugins
 // receive plain numbers, so the type is recorded beside the map, array or record that holds one.
 import type { ConnectRecord } from '../plugin-types.ts'
 import type { Schema } from './schema.ts'

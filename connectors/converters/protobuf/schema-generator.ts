@@ -235,7 +235,7 @@ class SchemaGenerator {
         this.#messageBody(fields, scope.depth + 1),
       )
     }
-    // A oneof can tell null from a value without a wrapper.
+    // A oneof can distinguish null from a value without a wrapper.
     const isNullable = schema.isOptional && (!isInOneof || schema.parameters?.[WRAPPER] === 'true')
     if (!isNullable || !this.#settings['wrapper.for.nullables']) return scalarOf(schema)
     this.#imports.add('google/protobuf/wrappers.proto')

@@ -193,7 +193,7 @@ class StreamedResult implements Cursor {
       this.#hasEnded = true
       this.#wake()
     }
-    // A streamed query is not told that its connection was lost.
+    // A streamed query is not notified that its connection was lost.
     connection.on('error', end)
     const query = connection.query({ sql, rowsAsArray: true, typeCast: false })
     query.on('fields', (fields: FieldPacket[] | undefined) => {

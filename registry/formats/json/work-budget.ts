@@ -1,7 +1,7 @@
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 
-/** Each match has a step limit, but a schema can ask for any number of matches. */
+/** Each match has a step limit, but a schema can require any number of matches. */
 const PATTERN_STEPS_PER_STEP = 10
 /** A pattern that counted repetitions expand further is cached only as long as the budget lives. */
 const MAX_CACHED_EXPANSION = 50

@@ -54,7 +54,7 @@ export interface Field {
   fullName: string
   jsonName: string
   type: ScalarType | Message | Enum
-  /** Whether an unset field can be told from one that has its default value. */
+  /** Whether an unset field can be distinguished from one that has its default value. */
   hasPresence: boolean
   isPacked: boolean
 }

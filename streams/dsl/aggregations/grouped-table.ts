@@ -13,7 +13,7 @@ import { OldValues, storeLookup, TableStore } from '../graph/table-output.ts'
 import { TABLE_OPTIONS } from '../operators/table-operators.ts'
 import type { TableAggregation } from './aggregation.ts'
 
-/** The last byte of a serialized `Change` tells which values it holds. */
+/** The last byte of a serialized `Change` indicates which values it holds. */
 const ONLY_OLD = 0
 const ONLY_NEW = 1
 const NEW_AND_OLD = 2

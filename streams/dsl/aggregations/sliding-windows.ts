@@ -1,6 +1,6 @@
 // Sliding windows (KIP-450). A record at time t has a left window that ends at t, and a right window
 // that starts at t + 1. A right window is created only once it contains a record. The timestamp of a
-// stored row is that of its latest record, which tells the neighbours of a new record apart.
+// stored row is that of its latest record, which distinguishes the neighbours of a new record.
 // Windows are updated in Java's order, which is the order of the output.
 import { isNull } from '../api/arguments.ts'
 import type { AnyRecord, Operator } from '../graph/dsl-graph.ts'

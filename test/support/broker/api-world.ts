@@ -105,7 +105,7 @@ export class ApiWorld {
   }
 
   /** Calls a handler, passing the request and response through the codec at this version. */
-  ask<Req, Res>(
+  sendRequest<Req, Res>(
     handler: ApiHandler<Req, Res>,
     version: number,
     body: Input<Req>,
@@ -117,7 +117,7 @@ export class ApiWorld {
       version,
       encodeToBuffer(api.request, version, body as never),
     )
-    let answer: Res | null = null
+    let result: Res | null = null
     const context = {
       apiName: api.name,
       apiVersion: version,
@@ -130,11 +130,12 @@ export class ApiWorld {
       whenDisconnected: () => undefined,
     }
     handler.handle(context, request, (response) => {
-      if (response === null || response === 'close') throw new Error(`answered ${String(response)}`)
+      if (response === null || response === 'close')
+        throw new Error(`responded ${String(response)}`)
       const bytes = encodeToBuffer(api.response, version, response as never)
-      answer = decodeFromBuffer(api.response, version, bytes)
+      result = decodeFromBuffer(api.response, version, bytes)
     })
-    if (answer === null) throw new Error(`${api.name} did not answer at once`)
-    return answer
+    if (result === null) throw new Error(`${api.name} did not respond immediately`)
+    return result
   }
 }

@@ -40,7 +40,7 @@ export class ClassicConsumer {
 
   /** Sends the client's next request. */
   step(): void {
-    if (this.#joining?.isAnswered === true) return this.#joined(this.#joining.response)
+    if (this.#joining?.hasResponse === true) return this.#joined(this.#joining.response)
     if (this.#joining !== null) return
     if (this.generation < 0) return this.join()
     const { errorCode } = this.#world.heartbeat({
@@ -78,7 +78,7 @@ export class ClassicConsumer {
       groupInstanceId: this.#instanceId,
       assignments,
     })
-    if (!sync.isAnswered) return
+    if (!sync.hasResponse) return
     const { errorCode, assignment } = sync.response
     if (errorCode === ErrorCode.NONE) this.owned = decodeAssignment(assignment)
     this.#note(errorCode)

@@ -181,7 +181,7 @@ export class ControlWorld {
     given: Input<BrokerRegistrationRequest> = {},
   ): Input<BrokerRegistrationResponse> {
     const request = fullRequest(brokerRegistrationApi, 4, registrationOf(brokerId, given))
-    return answerOf<BrokerRegistrationResponse>((respond) => {
+    return responseOf<BrokerRegistrationResponse>((respond) => {
       this.controller.registerBroker(request, respond)
     })
   }
@@ -196,7 +196,7 @@ export class ControlWorld {
       currentMetadataOffset: this.lastOffset,
       ...given,
     })
-    return answerOf<BrokerHeartbeatResponse>((respond) => {
+    return responseOf<BrokerHeartbeatResponse>((respond) => {
       this.controller.heartbeat(request, respond)
     })
   }
@@ -226,10 +226,10 @@ export class ControlWorld {
     version = 7,
   ): NonNullable<Input<CreateTopicsResponse>['topics']> {
     const request = fullRequest(createTopicsApi, version, given)
-    const answer = answerOf<CreateTopicsResponse>((respond) => {
+    const reply = responseOf<CreateTopicsResponse>((respond) => {
       this.controller.createTopics(version, request, respond)
     })
-    return present(answer.topics, 'the topics of the answer')
+    return present(reply.topics, 'the topics of the response')
   }
 
   /** Creates one topic with the given replicas of each partition. */
@@ -247,22 +247,22 @@ export class ControlWorld {
     version = 6,
   ): NonNullable<Input<DeleteTopicsResponse>['responses']> {
     const request = fullRequest(deleteTopicsApi, version, given)
-    const answer = answerOf<DeleteTopicsResponse>((respond) => {
+    const reply = responseOf<DeleteTopicsResponse>((respond) => {
       this.controller.deleteTopics(version, request, respond)
     })
-    return present(answer.responses, 'the responses')
+    return present(reply.responses, 'the responses')
   }
 
   alterPartition(given: Input<AlterPartitionRequest>, version = 3): Input<AlterPartitionResponse> {
     const request = fullRequest(alterPartitionApi, version, given)
-    return answerOf<AlterPartitionResponse>((respond) => {
+    return responseOf<AlterPartitionResponse>((respond) => {
       this.controller.alterPartition(version, request, respond)
     })
   }
 
   allocateProducerIds(brokerId: number): Input<AllocateProducerIdsResponse> {
     const brokerEpoch = this.image.brokers.get(brokerId)?.epoch ?? -1
-    return answerOf<AllocateProducerIdsResponse>((respond) => {
+    return responseOf<AllocateProducerIdsResponse>((respond) => {
       this.controller.allocateProducerIds({ brokerId, brokerEpoch }, respond)
     })
   }
@@ -309,13 +309,13 @@ export function fullRequest<Req, Res>(api: Api<Req, Res>, version: number, given
 }
 
 /** Returns the response of an operation that responds synchronously. */
-export function answerOf<Response>(
-  ask: (respond: (response: Input<Response>) => void) => void,
+export function responseOf<Response>(
+  sendRequest: (respond: (response: Input<Response>) => void) => void,
 ): Input<Response> {
-  const answers: Input<Response>[] = []
-  ask((answer) => answers.push(answer))
-  assert(answers.length === 1, `${answers.length} answers, expected 1`)
-  return present(answers[0], 'answer')
+  const responses: Input<Response>[] = []
+  sendRequest((reply) => responses.push(reply))
+  assert(responses.length === 1, `${responses.length} responses, expected 1`)
+  return present(responses[0], 'response')
 }
 
 function registrationOf(

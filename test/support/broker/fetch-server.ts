@@ -44,7 +44,7 @@ function serve(connection: Connection, options: FetchServerOptions): ConnectionH
     const frame = isBusy ? undefined : waiting.shift()
     if (frame === undefined) return
     isBusy = true
-    answer(frame, options, (chunks) => {
+    respond(frame, options, (chunks) => {
       connection.write(chunks)
       isBusy = false
       next()
@@ -57,7 +57,7 @@ function serve(connection: Connection, options: FetchServerOptions): ConnectionH
   return { onData: (bytes) => cutter.push(bytes), onClose: () => waiting.splice(0) }
 }
 
-function answer(
+function respond(
   frame: Buffer,
   options: FetchServerOptions,
   done: (chunks: readonly Buffer[]) => void,

@@ -14,7 +14,7 @@ import type { GroupWorld, Held } from './group-world.ts'
 const PARTITION_COUNT = 6
 const GROUP = 'g'
 /** Errors that guarantee that an offset commit will never take effect. */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_INSTANCE_ID,
@@ -101,7 +101,7 @@ export class GroupModel {
     this.#read(client)
     if (client.owned !== null) {
       const { memberId, generation, instanceId } = client
-      if (client.beat?.isAnswered !== false) {
+      if (client.beat?.hasResponse !== false) {
         client.beat = this.world.heartbeat({
           memberId,
           generationId: generation,
@@ -173,11 +173,11 @@ export class GroupModel {
         written.add(Number(record.value.offset))
     }
     for (const { value, held } of this.#commits) {
-      const error = held.isAnswered ? errorOf(held.response) : null
-      const isRefused = error !== null && REFUSALS.has(error)
+      const error = held.hasResponse ? errorOf(held.response) : null
+      const isRejected = error !== null && REJECTIONS.has(error)
       assert(
-        !isRefused || !written.has(value),
-        `stale-commits-rejected: refused commit ${value} is in the log`,
+        !isRejected || !written.has(value),
+        `stale-commits-rejected: rejected commit ${value} is in the log`,
       )
       assert(
         error !== ErrorCode.NONE || written.has(value),
@@ -219,9 +219,9 @@ export class GroupModel {
   }
 
   #read(client: ModelClient): void {
-    if (client.join?.isAnswered === true && client.sync === null) this.#onJoined(client)
-    if (client.sync?.isAnswered === true && client.owned === null) this.#onSynced(client)
-    if (client.beat?.isAnswered === true) {
+    if (client.join?.hasResponse === true && client.sync === null) this.#onJoined(client)
+    if (client.sync?.hasResponse === true && client.owned === null) this.#onSynced(client)
+    if (client.beat?.hasResponse === true) {
       const { errorCode } = client.beat.response
       client.beat = null
       const isCoordinators =
@@ -233,22 +233,22 @@ export class GroupModel {
   }
 
   #onJoined(client: ModelClient): void {
-    const answer = present(client.join, 'a join').response
-    if (answer.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
-      client.memberId = answer.memberId
-      client.join = this.world.join({ memberId: answer.memberId })
+    const result = present(client.join, 'a join').response
+    if (result.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
+      client.memberId = result.memberId
+      client.join = this.world.join({ memberId: result.memberId })
       return
     }
-    if (answer.errorCode !== ErrorCode.NONE) {
-      client.restart(answer.errorCode)
+    if (result.errorCode !== ErrorCode.NONE) {
+      client.restart(result.errorCode)
       return
     }
-    client.memberId = answer.memberId
-    client.generation = answer.generationId
-    this.#identities.set(answer.memberId, client.instanceId ?? answer.memberId)
-    this.#noteGeneration(answer)
-    const isAssigning = answer.leader === answer.memberId && !answer.skipAssignment
-    const assignments = isAssigning ? assign(answer.members.map((each) => each.memberId)) : []
+    client.memberId = result.memberId
+    client.generation = result.generationId
+    this.#identities.set(result.memberId, client.instanceId ?? result.memberId)
+    this.#noteGeneration(result)
+    const isAssigning = result.leader === result.memberId && !result.skipAssignment
+    const assignments = isAssigning ? assign(result.members.map((each) => each.memberId)) : []
     client.sync = this.world.sync({
       memberId: client.memberId,
       groupInstanceId: client.instanceId,
@@ -301,19 +301,19 @@ export class GroupModel {
 
   #checkCommits(): void {
     for (const { value, held, isStale } of this.#commits) {
-      if (!held.isAnswered || errorOf(held.response) !== ErrorCode.NONE) continue
+      if (!held.hasResponse || errorOf(held.response) !== ErrorCode.NONE) continue
       assert(!isStale, `stale-commits-rejected: commit ${value} of another generation was taken`)
       this.#ackedValue = Math.max(this.#ackedValue, value)
     }
     for (const held of this.#staleSyncs) {
-      const isTaken = held.isAnswered && held.response.errorCode === ErrorCode.NONE
-      assert(!isTaken, 'single-owner: a SyncGroup of another generation was answered')
+      const isTaken = held.hasResponse && held.response.errorCode === ErrorCode.NONE
+      assert(!isTaken, 'single-owner: a SyncGroup of another generation succeeded')
     }
   }
 
   #checkFetches(): void {
     for (const { atLeast, held } of this.#fetches.splice(0)) {
-      if (!held.isAnswered) {
+      if (!held.hasResponse) {
         this.#fetches.push({ atLeast, held })
         continue
       }

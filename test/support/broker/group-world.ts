@@ -54,15 +54,15 @@ const PROPERTIES = brokerConfig()
 
 /** Holds the response to a request once it arrives. */
 export class Held<Response> {
-  answers: Response[] = []
+  responses: Response[] = []
 
-  get isAnswered(): boolean {
-    return this.answers.length > 0
+  get hasResponse(): boolean {
+    return this.responses.length > 0
   }
 
   get response(): Response {
-    assert(this.answers.length === 1, `${this.answers.length} answers to one request`)
-    return present(this.answers[0], 'an answer')
+    assert(this.responses.length === 1, `${this.responses.length} responses to one request`)
+    return present(this.responses[0], 'a response')
   }
 }
 
@@ -114,7 +114,7 @@ export class GroupWorld {
     done(ErrorCode.NONE, null)
   /** A stub for the share coordinator and leaders. Requests succeed, and it has no offsets. */
   shareStates: GroupCoordinatorOptions['shareStates'] = {
-    request: (_name, { partition }, _asked, done) =>
+    request: (_name, { partition }, _request, done) =>
       done({ partition, errorCode: ErrorCode.NONE, errorMessage: null }),
     endOffset: (_topic, _partition, done) => done(ErrorCode.NONE, 0),
   }
@@ -174,7 +174,7 @@ export class GroupWorld {
     this.log.elect(0, this.leaderEpoch, options.losesTail)
     this.coordinator = this.newCoordinator()
     old.onResigned(0)
-    assert(old.openCount === 0, 'a coordinator that resigned owes nobody an answer')
+    assert(old.openCount === 0, 'a coordinator that resigned has no pending requests')
     this.coordinator.onElected(0, this.leaderEpoch)
     if (options.isLoading !== true) this.run(1)
   }
@@ -222,7 +222,7 @@ export class GroupWorld {
     )
     handle(this.coordinator, decoded, (response) => {
       const bytes = encodeToBuffer<Res>(api.response, version, response)
-      held.answers.push(decodeFromBuffer(api.response, version, bytes))
+      held.responses.push(decodeFromBuffer(api.response, version, bytes))
     })
     return held
   }

@@ -14,7 +14,7 @@ interface VotePartition {
   readonly preVote: boolean
 }
 
-interface AnswerPartition {
+interface ResponsePartition {
   readonly leaderEpoch?: number
   readonly voteGranted?: boolean
 }
@@ -82,8 +82,8 @@ export class RaftChecker implements RaftProbe {
     if (!vote.preVote) this.#onVote(from, vote.replicaEpoch, from)
   }
 
-  onAnswer(from: number, api: Api<unknown, unknown>, request: unknown, answer: unknown): void {
-    const partition = onlyPartition<AnswerPartition>(answer)
+  onResponse(from: number, api: Api<unknown, unknown>, request: unknown, response: unknown): void {
+    const partition = onlyPartition<ResponsePartition>(response)
     if (partition?.leaderEpoch !== undefined) this.#onEpoch(from, partition.leaderEpoch)
     const vote = api.key === VOTE ? onlyPartition<VotePartition>(request) : null
     if (vote === null || vote.preVote || partition?.voteGranted !== true) return

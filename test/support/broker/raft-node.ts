@@ -30,7 +30,7 @@ export const CLUSTER_ID = 'raft-cluster-of-test-1'
 /** Lets a checker observe the requests and responses between nodes. */
 export interface RaftProbe {
   onRequest(from: number, api: Api<unknown, unknown>, body: unknown): void
-  onAnswer(from: number, api: Api<unknown, unknown>, request: unknown, answer: unknown): void
+  onResponse(from: number, api: Api<unknown, unknown>, request: unknown, response: unknown): void
   onCommit(node: number, batches: readonly CommittedBatch[]): void
   onSnapshot(node: number, snapshot: CommittedSnapshot): void
 }
@@ -198,13 +198,13 @@ export class RaftNode {
     api: Api<Req, Res>,
     frame: Buffer,
     write: (chunks: Buffer[]) => void,
-    handle: (version: number, request: Req, respond: (answer: Input<Res>) => void) => void,
+    handle: (version: number, request: Req, respond: (response: Input<Res>) => void) => void,
   ): void {
     const { apiVersion, correlationId, reader } = decodeRequestHeader(frame)
     const request = decodeMessage(api.request, apiVersion, reader)
-    handle(apiVersion, request, (answer) => {
-      this.#probe.onAnswer(this.id, api, request, answer)
-      write(encodeResponse(api, apiVersion, correlationId, answer as Input<NoInfer<Res>>))
+    handle(apiVersion, request, (response) => {
+      this.#probe.onResponse(this.id, api, request, response)
+      write(encodeResponse(api, apiVersion, correlationId, response as Input<NoInfer<Res>>))
     })
   }
 }

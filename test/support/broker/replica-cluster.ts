@@ -140,7 +140,7 @@ export class ReplicaCluster {
       origin: 'client',
       entries: [{ topic, topicId: ZERO_UUID, partition: index, records: batchOf(value) }],
       respond: (results) => {
-        assert(send.result === null, 'a Produce is answered once')
+        assert(send.result === null, 'a Produce gets one response')
         send.result = present(results[0], 'the result')
         send.onResult()
       },
@@ -157,7 +157,7 @@ export class ReplicaCluster {
     const holder: { result: FetchPartitionResult | null } = { result: null }
     const input = fetchInputOf([fetchEntryOf(entry)], options)
     this.broker(id).manager.fetch(input, (results) => {
-      assert(holder.result === null, 'a Fetch is answered once')
+      assert(holder.result === null, 'a Fetch gets one response')
       holder.result = present(results[0], 'the result')
     })
     return holder

@@ -178,9 +178,9 @@ export class ScriptedController {
   ): AlterPartitionResponse['topics'][number]['partitions'][number] {
     const index = given.partitionIndex ?? -1
     const state = this.image.topicsById.get(topicId)?.partitions.get(index)
-    if (state === undefined) return refusal(index, ErrorCode.UNKNOWN_TOPIC_ID)
-    const error = this.#refusalOf(sender, state, given)
-    if (error !== ErrorCode.NONE) return refusal(index, error)
+    if (state === undefined) return rejection(index, ErrorCode.UNKNOWN_TOPIC_ID)
+    const error = this.#rejectionOf(sender, state, given)
+    if (error !== ErrorCode.NONE) return rejection(index, error)
     const isr = (given.newIsrWithEpochs ?? []).map(({ brokerId }) => brokerId ?? -1)
     this.#change(state, { isr })
     const now = this.state(state.topic, index)
@@ -195,7 +195,7 @@ export class ScriptedController {
     }
   }
 
-  #refusalOf(sender: BrokerId, state: PartitionState, given: AlteredPartition): ErrorCode {
+  #rejectionOf(sender: BrokerId, state: PartitionState, given: AlteredPartition): ErrorCode {
     const leaderEpoch = given.leaderEpoch ?? -1
     const partitionEpoch = given.partitionEpoch ?? -1
     if (leaderEpoch > state.leaderEpoch || partitionEpoch > state.partitionEpoch) {
@@ -260,7 +260,7 @@ export class ScriptedController {
   }
 }
 
-function refusal(
+function rejection(
   partitionIndex: number,
   errorCode: ErrorCode,
 ): AlterPartitionResponse['topics'][number]['partitions'][number] {

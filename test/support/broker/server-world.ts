@@ -40,7 +40,7 @@ export interface ServerWorldOptions {
   /** Whether clients wait for `acceptor.serve()`. */
   readonly isHeld?: boolean
   /** Whether to respond immediately instead of holding requests. */
-  readonly answersAtOnce?: boolean
+  readonly respondsImmediately?: boolean
 }
 
 /** A real acceptor on a simulated network, with one API whose responses the test controls. */
@@ -69,7 +69,7 @@ export class ServerWorld {
       requestStats: new RequestStats(),
       quotas,
     } as unknown as NodeServices
-    const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
+    const handlers = options.handlers ?? [this.#handler(options.respondsImmediately ?? false)]
     this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
     this.acceptor = new Acceptor({
       network,
@@ -106,14 +106,14 @@ export class ServerWorld {
     return this.events.filter((event) => event.kind === kind)
   }
 
-  #handler(answersAtOnce: boolean): RequestHandler<HeartbeatRequest, HeartbeatResponse> {
+  #handler(respondsImmediately: boolean): RequestHandler<HeartbeatRequest, HeartbeatResponse> {
     return {
       api: heartbeatApi,
       minVersion: 0,
       maxVersion: 4,
       listeners: ['broker'],
       handle: (_, { groupId }, respond) => {
-        if (answersAtOnce) respond({})
+        if (respondsImmediately) respond({})
         else this.held.push({ groupId, respond })
       },
     }
@@ -138,7 +138,7 @@ export class RawSimClient {
     return this.closes.length > 0
   }
 
-  get answered(): readonly number[] {
+  get responded(): readonly number[] {
     return this.frames.map(correlationIdOf)
   }
 

@@ -64,19 +64,19 @@ export class ShareCoordinatorWorld {
   }
 
   initialize(stateEpoch = 1, startOffset = -1, partition = 0): string[] {
-    const told: string[] = []
+    const reported: string[] = []
     this.coordinator.initializeState(
       {
         groupId: GROUP,
         topics: [{ topicId: TOPIC_ID, partitions: [{ partition, stateEpoch, startOffset }] }],
       },
-      (answer) => told.push(errorOf(answer)),
+      (response) => reported.push(errorOf(response)),
     )
-    return told
+    return reported
   }
 
   write(batches: string, changes: Partial<WrittenState> = {}): string[] {
-    const told: string[] = []
+    const reported: string[] = []
     const partition = {
       partition: 0,
       stateEpoch: 1,
@@ -88,48 +88,48 @@ export class ShareCoordinatorWorld {
     }
     this.coordinator.writeState(
       { groupId: GROUP, topics: [{ topicId: TOPIC_ID, partitions: [partition] }] },
-      (answer) => told.push(errorOf(answer)),
+      (response) => reported.push(errorOf(response)),
     )
-    return told
+    return reported
   }
 
   /** `ERROR`, or `STATE-EPOCH from START: BATCHES`. */
   read(leaderEpoch = -1, partition = 0): string[] {
-    const told: string[] = []
+    const reported: string[] = []
     this.coordinator.readState(
       {
         groupId: GROUP,
         topics: [{ topicId: TOPIC_ID, partitions: [{ partition, leaderEpoch }] }],
       },
-      (answer) => {
-        const error = errorOf(answer)
-        const result = (answer as ReadShareGroupStateResponse).results[0]?.partitions[0]
+      (response) => {
+        const error = errorOf(response)
+        const result = (response as ReadShareGroupStateResponse).results[0]?.partitions[0]
         const { stateEpoch, startOffset, stateBatches } = present(result, 'a result')
         const text = `${stateEpoch} from ${startOffset}: ${textOf(stateBatches)}`.trimEnd()
-        told.push(error === 'NONE' ? text : error)
+        reported.push(error === 'NONE' ? text : error)
       },
     )
-    return told
+    return reported
   }
 
   summary(partition = 0): ReadShareGroupStateSummaryResponse['results'][0]['partitions'][0] {
-    const answers: Input<ReadShareGroupStateSummaryResponse>[] = []
-    const asked = { partition, leaderEpoch: -1 }
+    const responses: Input<ReadShareGroupStateSummaryResponse>[] = []
+    const requested = { partition, leaderEpoch: -1 }
     this.coordinator.readStateSummary(
-      { groupId: GROUP, topics: [{ topicId: TOPIC_ID, partitions: [asked] }] },
-      (answer) => answers.push(answer),
+      { groupId: GROUP, topics: [{ topicId: TOPIC_ID, partitions: [requested] }] },
+      (response) => responses.push(response),
     )
-    const [answer] = answers as ReadShareGroupStateSummaryResponse[]
-    return present(answer?.results[0]?.partitions[0], 'a result')
+    const [response] = responses as ReadShareGroupStateSummaryResponse[]
+    return present(response?.results[0]?.partitions[0], 'a result')
   }
 
   delete(partition = 0): string[] {
-    const told: string[] = []
+    const reported: string[] = []
     this.coordinator.deleteState(
       { groupId: GROUP, topics: [{ topicId: TOPIC_ID, partitions: [{ partition }] }] },
-      (answer) => told.push(errorOf(answer)),
+      (response) => reported.push(errorOf(response)),
     )
-    return told
+    return reported
   }
 
   /** Moves the coordinator to another broker and notifies the old one. */
@@ -138,7 +138,7 @@ export class ShareCoordinatorWorld {
     this.leaderEpoch += 1
     this.log.elect(HOSTED, this.leaderEpoch, losesTail)
     old.onResigned(HOSTED)
-    assert(old.openCount === 0, 'a coordinator that resigned owes nobody an answer')
+    assert(old.openCount === 0, 'a coordinator that resigned has no pending requests')
     old.close()
     this.coordinator = this.#elect()
   }
@@ -175,7 +175,7 @@ export class ShareCoordinatorWorld {
 }
 
 /** The error code and message of the only partition in the response. */
-function errorOf(answer: {
+function errorOf(response: {
   readonly results?: readonly {
     readonly partitions?: readonly {
       readonly errorCode?: number
@@ -183,7 +183,7 @@ function errorOf(answer: {
     }[]
   }[]
 }): string {
-  const result = present(answer.results?.[0]?.partitions?.[0], 'a result')
+  const result = present(response.results?.[0]?.partitions?.[0], 'a result')
   const name = errorName(result.errorCode ?? 0)
   assert((name === 'NONE') === (result.errorMessage === null), 'errors have a text')
   return name

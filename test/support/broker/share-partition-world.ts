@@ -92,21 +92,21 @@ export class SharePartitionWorld {
     lastOffset: number,
     acknowledgeTypes: number[],
   ): string[] {
-    const told: string[] = []
+    const responses: string[] = []
     this.share.acknowledge(memberId, [{ firstOffset, lastOffset, acknowledgeTypes }], (problem) =>
-      told.push(nameOf(problem)),
+      responses.push(nameOf(problem)),
     )
-    return told
+    return responses
   }
 
   release(memberId: string): string[] {
-    const told: string[] = []
-    this.share.release(memberId, (problem) => told.push(nameOf(problem)))
-    return told
+    const responses: string[] = []
+    this.share.release(memberId, (problem) => responses.push(nameOf(problem)))
+    return responses
   }
 
   /** Releases the persister's delayed responses. */
-  answer(): void {
+  respond(): void {
     const held = this.#held
     this.#held = []
     for (const done of held) done()
@@ -135,9 +135,9 @@ export class SharePartitionWorld {
     const batches = textOf([...stateBatches])
     this.written.push(`from ${startOffset} complete ${deliveryCompleteCount}: ${batches}`)
     const error = this.writeError
-    const answer = (): void => done(error === ErrorCode.NONE ? null : { error, text: '' })
-    if (this.isHeld) this.#held.push(answer)
-    else answer()
+    const respond = (): void => done(error === ErrorCode.NONE ? null : { error, text: '' })
+    if (this.isHeld) this.#held.push(respond)
+    else respond()
   }
 }
 

@@ -40,7 +40,7 @@ export interface TransactionWorldOptions {
 }
 
 /** A response, summarized as its error name or its producer ID and epoch. */
-export type Told = string
+export type Outcome = string
 
 /**
  * A transaction coordinator with a log that survives failovers, and two stub leaders: b1 leads
@@ -112,8 +112,11 @@ export class TransactionWorld {
     this.coordinator.onMetadataChanged()
   }
 
-  init(expected: string | null = null, { transactionalId = 't', timeoutMs = 60_000 } = {}): Told[] {
-    return this.#told((respond) =>
+  init(
+    expected: string | null = null,
+    { transactionalId = 't', timeoutMs = 60_000 } = {},
+  ): Outcome[] {
+    return this.#collect((respond) =>
       this.coordinator.initProducerId(
         { transactionalId, timeoutMs, expected: expected === null ? null : identity(expected) },
         respond,
@@ -121,7 +124,7 @@ export class TransactionWorld {
     )
   }
 
-  add(producer: string, partitions: readonly number[], clientVersion: 0 | 2 = 2): Told[] {
+  add(producer: string, partitions: readonly number[], clientVersion: 0 | 2 = 2): Outcome[] {
     return this.addTo('t', producer, partitions, clientVersion)
   }
 
@@ -130,17 +133,17 @@ export class TransactionWorld {
     producer: string,
     partitions: readonly number[],
     clientVersion: 0 | 2 = 2,
-  ): Told[] {
-    const told: Told[] = []
+  ): Outcome[] {
+    const responses: Outcome[] = []
     this.coordinator.addPartitions(
       { transactionalId, ...identity(producer), partitions: partitions.map(foo) },
       clientVersion,
-      (error) => told.push(errorName(error)),
+      (error) => responses.push(errorName(error)),
     )
-    return told
+    return responses
   }
 
-  end(producer: string, isCommit: boolean, clientVersion: 0 | 2 = 2): Told[] {
+  end(producer: string, isCommit: boolean, clientVersion: 0 | 2 = 2): Outcome[] {
     return this.endOf('t', producer, isCommit, clientVersion)
   }
 
@@ -149,8 +152,8 @@ export class TransactionWorld {
     producer: string,
     isCommit: boolean,
     clientVersion: 0 | 2 = 2,
-  ): Told[] {
-    return this.#told((respond) =>
+  ): Outcome[] {
+    return this.#collect((respond) =>
       this.coordinator.endTransaction(
         { transactionalId, ...identity(producer), isCommit },
         clientVersion,
@@ -179,7 +182,7 @@ export class TransactionWorld {
     this.leaderEpoch += 1
     this.log.elect(0, this.leaderEpoch, options.losesTail)
     old.onResigned(0)
-    assert(old.openCount === 0, 'a coordinator that resigned owes nobody an answer')
+    assert(old.openCount === 0, 'a coordinator that resigned has no pending requests')
     old.close()
     this.coordinator = this.#newCoordinator()
     this.coordinator.onElected(0, this.leaderEpoch)
@@ -196,12 +199,14 @@ export class TransactionWorld {
     return dumpOfTransactionReplay(read, this.log.logStartOffset(0), endOffset)
   }
 
-  #told(ask: (respond: (answer: ProducerResult) => void) => void): Told[] {
-    const told: Told[] = []
-    ask(({ error, producerId, producerEpoch }) =>
-      told.push(error === ErrorCode.NONE ? `${producerId}/${producerEpoch}` : errorName(error)),
+  #collect(sendRequest: (respond: (response: ProducerResult) => void) => void): Outcome[] {
+    const responses: Outcome[] = []
+    sendRequest(({ error, producerId, producerEpoch }) =>
+      responses.push(
+        error === ErrorCode.NONE ? `${producerId}/${producerEpoch}` : errorName(error),
+      ),
     )
-    return told
+    return responses
   }
 
   #partition(partitionId: number, leader: number): void {

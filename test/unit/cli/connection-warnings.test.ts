@@ -9,13 +9,13 @@ it('warns once for each unreachable node', () => {
     emitUntyped(events, 'client.disconnected', { address, why })
   lose('a:1', 'connection with a:1: connect ECONNREFUSED')
   lose('a:1', 'connection with a:1: connect ECONNREFUSED')
-  lose('b:1', 'no answer in time')
+  lose('b:1', 'no response in time')
   lose('c:1', null)
   emitUntyped(events, 'client.connected', { address: 'c:1' })
   lose('d:1', 'connect ECONNREFUSED')
   expect(lines).toEqual([
     'warning: a:1 cannot be reached (ECONNREFUSED), trying again',
-    'warning: b:1 cannot be reached (no answer in time), trying again',
+    'warning: b:1 cannot be reached (no response in time), trying again',
   ])
 })
 

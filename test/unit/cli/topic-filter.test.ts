@@ -13,7 +13,7 @@ describe('topicFilter', () => {
     ])
   })
 
-  it('leaves out internal topics when asked to', () => {
+  it('excludes internal topics on request', () => {
     const isWanted = topicFilter('.*')
     expect(isWanted('__consumer_offsets', false)).toBe(true)
     expect(isWanted('__consumer_offsets', true)).toBe(false)
@@ -34,7 +34,7 @@ describe('checkTopicName', () => {
     expect(() => checkTopicName(name)).toThrow(message)
   })
 
-  it('takes the others', () => {
+  it('accepts valid names', () => {
     checkTopicName('a.b_c-D9')
   })
 })

@@ -12,20 +12,22 @@ const SOFTWARE = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersio
 
 describe('ApiVersions', () => {
   it.each([0, 1, 2, 3, 4, 5])('v%i advertises Produce from version 0 (KAFKA-18659)', (version) => {
-    const answer = new ApiWorld()
+    const response = new ApiWorld()
       .broker(1)
-      .ask(apiVersionsHandler, version, version < 3 ? {} : SOFTWARE)
-    expect(answer.errorCode).toBe(ErrorCode.NONE)
-    expect(answer.apiKeys).toEqual([{ apiKey: 0, minVersion: 0, maxVersion: 13 }])
+      .sendRequest(apiVersionsHandler, version, version < 3 ? {} : SOFTWARE)
+    expect(response.errorCode).toBe(ErrorCode.NONE)
+    expect(response.apiKeys).toEqual([{ apiKey: 0, minVersion: 0, maxVersion: 13 }])
   })
 
   it('reports features with minimum level 0 only from version 4', () => {
     const world = new ApiWorld().broker(1)
     const names = (version: number): string[] =>
-      world.ask(apiVersionsHandler, version, SOFTWARE).supportedFeatures.map(({ name }) => name)
+      world
+        .sendRequest(apiVersionsHandler, version, SOFTWARE)
+        .supportedFeatures.map(({ name }) => name)
     expect(names(3)).toEqual(['metadata.version'])
     expect(names(4)).toEqual(['metadata.version', 'kraft.version'])
-    expect(world.ask(apiVersionsHandler, 4, SOFTWARE).supportedFeatures[0]).toEqual({
+    expect(world.sendRequest(apiVersionsHandler, 4, SOFTWARE).supportedFeatures[0]).toEqual({
       name: 'metadata.version',
       minVersion: 7,
       maxVersion: 30,
@@ -34,8 +36,8 @@ describe('ApiVersions', () => {
 
   it.each(['', '-x', 'x-', 'a b', 'ä'])('rejects the client software name "%s"', (name) => {
     const body = { ...SOFTWARE, clientSoftwareName: name }
-    const answer = new ApiWorld().ask(apiVersionsHandler, 3, body)
-    expect([answer.errorCode, answer.apiKeys]).toEqual([ErrorCode.INVALID_REQUEST, []])
+    const response = new ApiWorld().sendRequest(apiVersionsHandler, 3, body)
+    expect([response.errorCode, response.apiKeys]).toEqual([ErrorCode.INVALID_REQUEST, []])
   })
 
   it.each([
@@ -44,9 +46,9 @@ describe('ApiVersions', () => {
     [{ clusterId: CLUSTER, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED],
     [{ clusterId: 'another', nodeId: -1 }, ErrorCode.REBOOTSTRAP_REQUIRED],
   ])('v5 with %j returns %i (KIP-1242)', (meant, code) => {
-    expect(new ApiWorld().ask(apiVersionsHandler, 5, { ...SOFTWARE, ...meant }).errorCode).toBe(
-      code,
-    )
+    expect(
+      new ApiWorld().sendRequest(apiVersionsHandler, 5, { ...SOFTWARE, ...meant }).errorCode,
+    ).toBe(code)
   })
 })
 
@@ -55,14 +57,16 @@ describe('FindCoordinator', () => {
     new ApiWorld().broker(1).broker(2).topic('__consumer_offsets', 2, [2])
 
   it.each([0, 1, 2, 3])('v%i finds the coordinator of one group', (version) => {
-    const answer = world().ask(findCoordinatorHandler, version, { key: 'g' })
-    expect(answer).toMatchObject({ errorCode: 0, nodeId: 2, host: 'b2', port: 9002 })
-    expect(answer.errorMessage).toBe(version >= 1 ? 'NONE' : '')
+    const response = world().sendRequest(findCoordinatorHandler, version, { key: 'g' })
+    expect(response).toMatchObject({ errorCode: 0, nodeId: 2, host: 'b2', port: 9002 })
+    expect(response.errorMessage).toBe(version >= 1 ? 'NONE' : '')
   })
 
   it.each([4, 5, 6])('v%i finds the coordinators of several groups', (version) => {
-    const answer = world().ask(findCoordinatorHandler, version, { coordinatorKeys: ['g', 'h'] })
-    expect(answer.coordinators).toEqual(
+    const response = world().sendRequest(findCoordinatorHandler, version, {
+      coordinatorKeys: ['g', 'h'],
+    })
+    expect(response.coordinators).toEqual(
       ['g', 'h'].map((key) => ({
         key,
         errorCode: 0,
@@ -76,7 +80,7 @@ describe('FindCoordinator', () => {
 
   it('creates the offsets topic and makes the client retry', () => {
     const empty = new ApiWorld().broker(1)
-    expect(empty.ask(findCoordinatorHandler, 3, { key: 'g' })).toMatchObject({
+    expect(empty.sendRequest(findCoordinatorHandler, 3, { key: 'g' })).toMatchObject({
       errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
       errorMessage: errorMessage(ErrorCode.COORDINATOR_NOT_AVAILABLE),
       nodeId: -1,
@@ -88,12 +92,12 @@ describe('FindCoordinator', () => {
 
   it('does not name a coordinator that is fenced or has another listener', () => {
     for (const options of [{ fenced: true }, { listener: 'OTHER' }]) {
-      const answer = new ApiWorld()
+      const response = new ApiWorld()
         .broker(1)
         .broker(2, options)
         .topic('__consumer_offsets', 2, [2])
-        .ask(findCoordinatorHandler, 2, { key: 'g' })
-      expect(answer.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+        .sendRequest(findCoordinatorHandler, 2, { key: 'g' })
+      expect(response.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     }
   })
 
@@ -103,7 +107,7 @@ describe('FindCoordinator', () => {
     [9, ErrorCode.INVALID_REQUEST, errorMessage(ErrorCode.INVALID_REQUEST)],
   ])('rejects the unknown key type %i', (keyType, code, message) => {
     const body = { keyType, coordinatorKeys: ['g:t:0'] }
-    const [found] = world().ask(findCoordinatorHandler, 6, body).coordinators
+    const [found] = world().sendRequest(findCoordinatorHandler, 6, body).coordinators
     expect(found).toMatchObject({ errorCode: code, errorMessage: message, nodeId: -1, port: -1 })
   })
 })
@@ -112,29 +116,34 @@ describe('DescribeCluster', () => {
   const world = (): ApiWorld => new ApiWorld().broker(2, { fenced: true }).broker(1)
 
   it.each([0, 1, 2])('v%i lists the brokers that are alive', (version) => {
-    const answer = world().ask(describeClusterHandler, version, {})
-    expect(answer).toMatchObject({ errorCode: 0, clusterId: CLUSTER, controllerId: 1 })
-    expect(answer.brokers.map(({ brokerId }) => brokerId)).toEqual([1])
-    expect(answer.clusterAuthorizedOperations).toBe(-2_147_483_648)
+    const response = world().sendRequest(describeClusterHandler, version, {})
+    expect(response).toMatchObject({ errorCode: 0, clusterId: CLUSTER, controllerId: 1 })
+    expect(response.brokers.map(({ brokerId }) => brokerId)).toEqual([1])
+    expect(response.clusterAuthorizedOperations).toBe(-2_147_483_648)
   })
 
   it('lists fenced brokers on request, and authorizes every operation', () => {
-    const answer = world().ask(describeClusterHandler, 2, {
+    const response = world().sendRequest(describeClusterHandler, 2, {
       includeFencedBrokers: true,
       includeClusterAuthorizedOperations: true,
     })
-    expect(answer.brokers.map(({ brokerId, isFenced }) => [brokerId, isFenced])).toEqual([
+    expect(response.brokers.map(({ brokerId, isFenced }) => [brokerId, isFenced])).toEqual([
       [1, false],
       [2, true],
     ])
-    expect(answer.controllerId).toBe(1)
-    expect(answer.clusterAuthorizedOperations).toBe(8096)
+    expect(response.controllerId).toBe(1)
+    expect(response.clusterAuthorizedOperations).toBe(8096)
   })
 
   it('describes the voters on the controller listener', () => {
-    const answer = world().ask(describeClusterHandler, 1, { endpointType: 2 }, 'controller')
-    expect(answer).toMatchObject({ errorCode: 0, endpointType: 2, controllerId: 1 })
-    expect(answer.brokers).toMatchObject([{ brokerId: 1, host: 'c1', port: 9093 }])
+    const response = world().sendRequest(
+      describeClusterHandler,
+      1,
+      { endpointType: 2 },
+      'controller',
+    )
+    expect(response).toMatchObject({ errorCode: 0, endpointType: 2, controllerId: 1 })
+    expect(response.brokers).toMatchObject([{ brokerId: 1, host: 'c1', port: 9093 }])
   })
 
   it.each([
@@ -145,8 +154,8 @@ describe('DescribeCluster', () => {
     ],
     [3, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, 'Unsupported endpoint type 3'],
   ])('rejects endpoint type %i on a broker listener', (endpointType, code, message) => {
-    const answer = world().ask(describeClusterHandler, 1, { endpointType })
-    expect(answer).toMatchObject({ errorCode: code, errorMessage: message, brokers: [] })
+    const response = world().sendRequest(describeClusterHandler, 1, { endpointType })
+    expect(response).toMatchObject({ errorCode: code, errorMessage: message, brokers: [] })
   })
 })
 
@@ -157,8 +166,10 @@ describe('InitProducerId', () => {
   it.each([0, 1, 2, 3, 4, 5])(
     'v%i gives an idempotent producer a new id with epoch 0',
     (version) => {
-      const answer = world().ask(initProducerIdHandler, version, { transactionalId: null })
-      expect(answer).toMatchObject({ errorCode: 0, producerId: 77, producerEpoch: 0 })
+      const response = world().sendRequest(initProducerIdHandler, version, {
+        transactionalId: null,
+      })
+      expect(response).toMatchObject({ errorCode: 0, producerId: 77, producerEpoch: 0 })
     },
   )
 
@@ -169,7 +180,7 @@ describe('InitProducerId', () => {
     'rejects ID %i with epoch %i, because both or neither must be set',
     (producerId, producerEpoch) => {
       const body = { transactionalId: null, producerId, producerEpoch }
-      expect(world().ask(initProducerIdHandler, 3, body)).toMatchObject({
+      expect(world().sendRequest(initProducerIdHandler, 3, body)).toMatchObject({
         errorCode: ErrorCode.INVALID_REQUEST,
         producerId: -1,
         producerEpoch: -1,
@@ -179,13 +190,13 @@ describe('InitProducerId', () => {
 
   it('gives a new id to a producer that had one (KIP-360)', () => {
     const body = { transactionalId: null, producerId: 5, producerEpoch: 3 }
-    expect(world().ask(initProducerIdHandler, 3, body).producerId).toBe(77)
+    expect(world().sendRequest(initProducerIdHandler, 3, body).producerId).toBe(77)
   })
 
   it('returns the error if no ID can be allocated', () => {
     const code = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     const busy = new ApiWorld({ services: { producerIds: { next: (done) => done(code, -1) } } })
-    expect(busy.ask(initProducerIdHandler, 4, { transactionalId: null })).toMatchObject({
+    expect(busy.sendRequest(initProducerIdHandler, 4, { transactionalId: null })).toMatchObject({
       errorCode: code,
       producerId: -1,
       producerEpoch: -1,

@@ -15,7 +15,7 @@ function world(): ApiWorld {
 describe('DescribeConfigs', () => {
   it.each([1, 2, 3, 4])('v%i describes every setting of a topic', (version) => {
     const resources = [{ resourceType: TOPIC, resourceName: 't', configurationKeys: null }]
-    const [result] = world().ask(describeConfigsHandler, version, { resources }).results
+    const [result] = world().sendRequest(describeConfigsHandler, version, { resources }).results
     expect(result).toMatchObject({ errorCode: 0, resourceType: TOPIC, resourceName: 't' })
     expect(result!.configs.length).toBeGreaterThan(30)
     const own = result!.configs.find(({ name }) => name === 'retention.ms')
@@ -26,7 +26,7 @@ describe('DescribeConfigs', () => {
 
   it.each([[null], [[]]])('treats %j as all configs', (configurationKeys) => {
     const resources = [{ resourceType: TOPIC, resourceName: 't', configurationKeys }]
-    const [result] = world().ask(describeConfigsHandler, 4, { resources }).results
+    const [result] = world().sendRequest(describeConfigsHandler, 4, { resources }).results
     expect(result!.configs.length).toBeGreaterThan(30)
   })
 
@@ -34,7 +34,7 @@ describe('DescribeConfigs', () => {
     const configurationKeys = ['retention.ms', 'segment.bytes', 'bogus']
     const resources = [{ resourceType: TOPIC, resourceName: 't', configurationKeys }]
     const body = { resources, includeSynonyms: true }
-    const [result] = world().ask(describeConfigsHandler, 4, body).results
+    const [result] = world().sendRequest(describeConfigsHandler, 4, body).results
     expect(result!.configs.map(({ name, synonyms }) => [name, synonyms])).toEqual(
       expect.arrayContaining([
         ['retention.ms', [{ name: 'retention.ms', value: '5', source: 1 }]],
@@ -46,7 +46,7 @@ describe('DescribeConfigs', () => {
 
   it('describes this broker, and no dynamic defaults of the cluster', () => {
     const resources = ['1', ''].map((resourceName) => ({ resourceType: BROKER, resourceName }))
-    const { results } = world().ask(describeConfigsHandler, 4, { resources })
+    const { results } = world().sendRequest(describeConfigsHandler, 4, { resources })
     expect(results[0]!.configs.find(({ name }) => name === 'node.id')).toMatchObject({
       value: '1',
       configSource: 4,
@@ -85,7 +85,7 @@ describe('DescribeConfigs', () => {
       { resourceType, resourceName },
       { resourceType: TOPIC, resourceName: 't' },
     ]
-    const { results } = world().ask(describeConfigsHandler, 4, { resources })
+    const { results } = world().sendRequest(describeConfigsHandler, 4, { resources })
     expect(results[0]).toMatchObject({ errorCode: code, errorMessage: message, configs: [] })
     expect(results[1]!.errorCode).toBe(ErrorCode.NONE)
   })
@@ -95,7 +95,7 @@ describe('DescribeConfigs', () => {
       { resourceType: 99, resourceName: 'x' },
       { resourceType: TOPIC, resourceName: 't' },
     ]
-    const { results } = world().ask(describeConfigsHandler, 4, { resources })
+    const { results } = world().sendRequest(describeConfigsHandler, 4, { resources })
     for (const result of results) {
       expect(result).toMatchObject({
         errorCode: ErrorCode.INVALID_REQUEST,

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import { ApiWorld } from '../../../support/broker/api-world.ts'
 
-interface Asked {
+interface RequestFields {
   readonly topics?: readonly string[]
   readonly limit?: number
   readonly cursor?: readonly [string, number]
@@ -28,29 +28,29 @@ function twoTopics(properties: Readonly<Record<string, string>> = {}): ApiWorld 
   return world
 }
 
-function ask(world: ApiWorld, { topics = [], limit = 2000, cursor }: Asked) {
-  const answer = world.ask(describeTopicPartitionsHandler, 0, {
+function sendRequest(world: ApiWorld, { topics = [], limit = 2000, cursor }: RequestFields) {
+  const response = world.sendRequest(describeTopicPartitionsHandler, 0, {
     topics: topics.map((name) => ({ name })),
     responsePartitionLimit: limit,
     cursor: cursor === undefined ? null : { topicName: cursor[0], partitionIndex: cursor[1] },
   })
-  const seen = answer.topics.map(({ name, partitions }) => [
+  const seen = response.topics.map(({ name, partitions }) => [
     name,
     ...partitions.map(({ partitionIndex }) => partitionIndex),
   ])
-  const next = answer.nextCursor
-  return { answer, seen, next: next === null ? null : [next.topicName, next.partitionIndex] }
+  const next = response.nextCursor
+  return { response, seen, next: next === null ? null : [next.topicName, next.partitionIndex] }
 }
 
 describe('DescribeTopicPartitions', () => {
   it('returns each topic once, in name order, with its authorized operations', () => {
-    const { answer, seen, next } = ask(twoTopics(), { topics: ['b', 'a', 'b'] })
+    const { response, seen, next } = sendRequest(twoTopics(), { topics: ['b', 'a', 'b'] })
     expect(seen).toEqual([
       ['a', 0, 1, 2],
       ['b', 0],
     ])
     expect(next).toBeNull()
-    expect(answer.topics[1]).toMatchObject({
+    expect(response.topics[1]).toMatchObject({
       errorCode: ErrorCode.NONE,
       isInternal: false,
       topicAuthorizedOperations: 3576,
@@ -82,13 +82,13 @@ describe('DescribeTopicPartitions', () => {
     ],
     [{ limit: 9, cursor: ['aa', 1] as const }, [['b', 0]], null],
     [{ limit: 9, cursor: ['a', 9] as const }, [['a'], ['b', 0]], null],
-  ])('pages through all topics: %j', (asked, seen, next) => {
-    expect(ask(twoTopics(), asked)).toMatchObject({ seen, next })
+  ])('pages through all topics: %j', (requested, seen, next) => {
+    expect(sendRequest(twoTopics(), requested)).toMatchObject({ seen, next })
   })
 
   it("applies the broker's partition limit", () => {
     const world = twoTopics({ 'max.request.partition.size.limit': '1' })
-    expect(ask(world, { limit: 100 })).toMatchObject({ seen: [['a', 0]], next: ['a', 1] })
+    expect(sendRequest(world, { limit: 100 })).toMatchObject({ seen: [['a', 0]], next: ['a', 1] })
   })
 
   it('rejects a cursor outside the requested topics', () => {
@@ -96,17 +96,19 @@ describe('DescribeTopicPartitions', () => {
       ['a', 0],
       ['b', -1],
     ] as const) {
-      const { answer } = ask(twoTopics(), { topics: ['b'], cursor })
-      expect(answer.topics).toMatchObject([
+      const { response } = sendRequest(twoTopics(), { topics: ['b'], cursor })
+      expect(response.topics).toMatchObject([
         { errorCode: ErrorCode.INVALID_REQUEST, name: 'b', topicAuthorizedOperations: -2147483648 },
       ])
     }
   })
 
   it('distinguishes unknown from invalid topic names', () => {
-    const { answer } = ask(twoTopics(), { topics: ['none', 'in valid', '__consumer_offsets'] })
+    const { response } = sendRequest(twoTopics(), {
+      topics: ['none', 'in valid', '__consumer_offsets'],
+    })
     expect(
-      answer.topics.map(({ name, errorCode, isInternal }) => [name, errorCode, isInternal]),
+      response.topics.map(({ name, errorCode, isInternal }) => [name, errorCode, isInternal]),
     ).toEqual([
       ['__consumer_offsets', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, true],
       ['in valid', ErrorCode.INVALID_TOPIC_EXCEPTION, false],
@@ -116,11 +118,11 @@ describe('DescribeTopicPartitions', () => {
 
   it('reports a missing leader, and a leader without this listener', () => {
     const fenced = twoTopics().broker(1, { fenced: true })
-    expect(ask(fenced, { topics: ['b'] }).answer.topics[0]!.partitions).toMatchObject([
+    expect(sendRequest(fenced, { topics: ['b'] }).response.topics[0]!.partitions).toMatchObject([
       { errorCode: ErrorCode.LEADER_NOT_AVAILABLE, leaderId: -1, offlineReplicas: [1] },
     ])
     const elsewhere = twoTopics().broker(1, { listener: 'OTHER' })
-    expect(ask(elsewhere, { topics: ['b'] }).answer.topics[0]!.partitions).toMatchObject([
+    expect(sendRequest(elsewhere, { topics: ['b'] }).response.topics[0]!.partitions).toMatchObject([
       { errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: 1, offlineReplicas: [1] },
     ])
   })
@@ -143,7 +145,7 @@ describe('ListConfigResources', () => {
 
   function listed(version: number, resourceTypes?: readonly number[]) {
     const body = resourceTypes === undefined ? {} : { resourceTypes: [...resourceTypes] }
-    const { errorCode, configResources } = configured().ask(
+    const { errorCode, configResources } = configured().sendRequest(
       listConfigResourcesHandler,
       version,
       body,
@@ -165,7 +167,12 @@ describe('ListConfigResources', () => {
   })
 
   it('rejects an unknown type', () => {
-    const answer = configured().ask(listConfigResourcesHandler, 1, { resourceTypes: [2, 3] })
-    expect(answer).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] })
+    const response = configured().sendRequest(listConfigResourcesHandler, 1, {
+      resourceTypes: [2, 3],
+    })
+    expect(response).toMatchObject({
+      errorCode: ErrorCode.UNSUPPORTED_VERSION,
+      configResources: [],
+    })
   })
 })

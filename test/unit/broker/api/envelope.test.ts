@@ -11,13 +11,13 @@ const withoutSize = (chunks: readonly Buffer[]): Buffer => Buffer.concat(chunks)
 const REQUEST = withoutSize(encodeRequest(createTopicsApi, 7, 3, 'c', { topics: [{ name: 't' }] }))
 
 /** The envelope's response when the inner request gets this response. */
-function envelopeOf(answer: Buffer | null | WireError, isActive = true): EnvelopeResponse {
+function envelopeOf(response: Buffer | null | WireError, isActive = true): EnvelopeResponse {
   const world = new ApiWorld({
     services: {
       controller: { isActive } as never,
       handleForwarded: (_frame, _context, done) => {
-        if (answer instanceof WireError) throw answer
-        done(answer)
+        if (response instanceof WireError) throw response
+        done(response)
       },
     },
   })
@@ -26,7 +26,7 @@ function envelopeOf(answer: Buffer | null | WireError, isActive = true): Envelop
     requestPrincipal: null,
     clientHostAddress: Buffer.from('127.0.0.1'),
   }
-  return world.ask(envelopeHandler, 0, body, 'controller')
+  return world.sendRequest(envelopeHandler, 0, body, 'controller')
 }
 
 const created = (errorCode: number): Buffer =>
@@ -43,12 +43,12 @@ describe('Envelope', () => {
 
   it.each([
     ['this node is not the controller', null, false],
-    ['there is no answer', null, true],
+    ['there is no response', null, true],
     ['the controller resigned meanwhile', created(ErrorCode.NOT_CONTROLLER), true],
   ])(
     'returns NOT_CONTROLLER itself, so that the broker tries another controller: %s',
-    (_, answer, active) => {
-      expect(envelopeOf(answer, active)).toMatchObject({
+    (_, response, active) => {
+      expect(envelopeOf(response, active)).toMatchObject({
         errorCode: ErrorCode.NOT_CONTROLLER,
         responseData: null,
       })

@@ -13,17 +13,21 @@ class Committed {
   readonly world = new ApiWorld({
     services: {
       groups: {
-        offsetCommit: (version: number, { topics }: Commit, respond: (answer: unknown) => void) => {
+        offsetCommit: (
+          version: number,
+          { topics }: Commit,
+          respond: (response: unknown) => void,
+        ) => {
           for (const { name, topicId, partitions } of topics) {
             const topic = version >= 10 ? topicId : name
             for (const { partitionIndex } of partitions) this.seen.push([topic, partitionIndex])
           }
-          const answers = topics.map(({ name, topicId, partitions }) => ({
+          const responses = topics.map(({ name, topicId, partitions }) => ({
             name,
             topicId,
             partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: 0 })),
           }))
-          respond({ topics: answers })
+          respond({ topics: responses })
         },
       } as never,
     },
@@ -40,7 +44,7 @@ describe('OffsetCommit', () => {
     const { world, seen } = new Committed()
     const topic = version >= 10 ? { topicId: TOPIC_ID } : { name: 't' }
     const body = { groupId: 'g', topics: [{ ...topic, partitions: offsets(0, 9) }] }
-    const { topics } = world.ask(offsetCommitHandler, version, body)
+    const { topics } = world.sendRequest(offsetCommitHandler, version, body)
     expect(topics).toHaveLength(1)
     expect(topics[0]!.partitions).toEqual([
       { partitionIndex: 9, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
@@ -52,7 +56,7 @@ describe('OffsetCommit', () => {
   it('skips the coordinator if no partition exists', () => {
     const { world, seen } = new Committed()
     const body = { groupId: 'g', topics: [{ name: 't', partitions: offsets(4) }] }
-    const { topics } = world.ask(offsetCommitHandler, 9, body)
+    const { topics } = world.sendRequest(offsetCommitHandler, 9, body)
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     expect(seen).toEqual([])
   })
@@ -63,7 +67,7 @@ describe('OffsetCommit', () => {
       { name: 'nope', partitions: offsets(3) },
       { name: 't', partitions: offsets(0) },
     ]
-    world.ask(offsetCommitHandler, 9, { groupId: 'g', topics })
+    world.sendRequest(offsetCommitHandler, 9, { groupId: 'g', topics })
     expect(seen).toEqual([
       ['nope', 3],
       ['t', 0],
@@ -77,14 +81,14 @@ describe('DescribeGroups', () => {
     { groupId: 'b', errorCode: ErrorCode.NOT_COORDINATOR },
   ]
   const coordinator = {
-    describeGroups: (_version: number, _request: unknown, respond: (answer: unknown) => void) =>
+    describeGroups: (_version: number, _request: unknown, respond: (response: unknown) => void) =>
       respond({ groups }),
   }
   const operations = (includeAuthorizedOperations: boolean): number[] => {
     const world = new ApiWorld({ services: { groups: coordinator as never } })
     const body = { groups: ['a', 'b'], includeAuthorizedOperations }
-    const answer = world.ask(describeGroupsHandler, 5, body)
-    return answer.groups.map(({ authorizedOperations }) => authorizedOperations)
+    const response = world.sendRequest(describeGroupsHandler, 5, body)
+    return response.groups.map(({ authorizedOperations }) => authorizedOperations)
   }
 
   it('reports every operation as authorized on request', () => {

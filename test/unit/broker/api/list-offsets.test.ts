@@ -18,7 +18,9 @@ it('returns one error for a duplicate partition, after the other results', () =>
   }
   const world = new ApiWorld({ services: { replicas: replicas as never } })
   const partitions = [0, 0, 1].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }))
-  const { topics } = world.ask(listOffsetsHandler, 8, { topics: [{ name: 't', partitions }] })
+  const { topics } = world.sendRequest(listOffsetsHandler, 8, {
+    topics: [{ name: 't', partitions }],
+  })
   expect(
     topics[0]!.partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
   ).toEqual([

@@ -12,30 +12,30 @@ const cluster = (): ApiWorld =>
 
 describe('Metadata', () => {
   it.each(ALL_VERSIONS)('v%i describes brokers that are alive and a topic by name', (version) => {
-    const answer = cluster().ask(metadataHandler, version, { topics: [{ name: 't' }] })
-    expect(answer.brokers.map(({ nodeId, host, port }) => [nodeId, host, port])).toEqual([
+    const response = cluster().sendRequest(metadataHandler, version, { topics: [{ name: 't' }] })
+    expect(response.brokers.map(({ nodeId, host, port }) => [nodeId, host, port])).toEqual([
       [1, 'b1', 9001],
       [2, 'b2', 9002],
     ])
-    const [topic] = answer.topics
+    const [topic] = response.topics
     expect(topic).toMatchObject({ errorCode: 0, name: 't' })
     expect(topic!.partitions[0]).toMatchObject({ errorCode: 0, leaderId: 1, isrNodes: [1, 2, 3] })
     expect(topic!.partitions[0]!.offlineReplicas).toEqual(version >= 5 ? [3] : [])
     expect(topic!.partitions[0]!.leaderEpoch).toBe(version >= 7 ? 4 : -1)
     expect(topic!.topicId).toBe(version >= 10 ? TOPIC_ID : ZERO_UUID)
-    expect(answer.clusterId).toBe(version >= 2 ? CLUSTER : null)
-    expect(version >= 1 ? [1, 2] : [-1]).toContain(answer.controllerId)
+    expect(response.clusterId).toBe(version >= 2 ? CLUSTER : null)
+    expect(version >= 1 ? [1, 2] : [-1]).toContain(response.controllerId)
   })
 
   it('treats null as all topics, and an empty list as all only in version 0', () => {
-    expect(cluster().ask(metadataHandler, 0, { topics: [] }).topics).toHaveLength(1)
-    expect(cluster().ask(metadataHandler, 1, { topics: [] }).topics).toEqual([])
-    expect(cluster().ask(metadataHandler, 12, { topics: null }).topics).toHaveLength(1)
+    expect(cluster().sendRequest(metadataHandler, 0, { topics: [] }).topics).toHaveLength(1)
+    expect(cluster().sendRequest(metadataHandler, 1, { topics: [] }).topics).toEqual([])
+    expect(cluster().sendRequest(metadataHandler, 12, { topics: null }).topics).toHaveLength(1)
   })
 
   it.each(['', '.', '..', 'a/b', 'x'.repeat(250), 'ä'])('rejects the illegal name "%s"', (name) => {
     const world = cluster()
-    const { topics } = world.ask(metadataHandler, 12, { topics: [{ name }] })
+    const { topics } = world.sendRequest(metadataHandler, 12, { topics: [{ name }] })
     expect(topics[0]).toMatchObject({
       errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION,
       name,
@@ -56,7 +56,7 @@ describe('Metadata', () => {
     (version, allowAutoTopicCreation, enabled, creates) => {
       const world = new ApiWorld({ properties: { 'auto.create.topics.enable': enabled } }).broker(1)
       const body = { topics: [{ name: 'new' }], allowAutoTopicCreation }
-      const { topics } = world.ask(metadataHandler, version, body)
+      const { topics } = world.sendRequest(metadataHandler, version, body)
       expect(topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
       expect(world.requestedTopics).toEqual(creates ? ['new'] : [])
     },
@@ -68,8 +68,8 @@ describe('Metadata', () => {
       { name: null, topicId: TOPIC_ID },
       { name: null, topicId: other },
     ]
-    const answer = cluster().ask(metadataHandler, 12, { topics })
-    expect(answer.topics).toMatchObject([
+    const response = cluster().sendRequest(metadataHandler, 12, { topics })
+    expect(response.topics).toMatchObject([
       { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId: other },
       { errorCode: 0, name: 't', topicId: TOPIC_ID },
     ])
@@ -78,35 +78,38 @@ describe('Metadata', () => {
   it('rejects IDs in versions 10 and 11, which have the field but do not support it', () => {
     const topics = [{ name: 't', topicId: TOPIC_ID }]
     for (const version of [10, 11]) {
-      const answer = cluster().ask(metadataHandler, version, { topics })
-      expect(answer.brokers).toEqual([])
-      expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, name: 't' })
+      const response = cluster().sendRequest(metadataHandler, version, { topics })
+      expect(response.brokers).toEqual([])
+      expect(response.topics[0]).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, name: 't' })
     }
   })
 
   it('rejects a topic with neither a name nor an ID', () => {
-    const answer = cluster().ask(metadataHandler, 13, { topics: [{ name: null }] })
-    expect(answer.errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
-    expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, name: '' })
+    const response = cluster().sendRequest(metadataHandler, 13, { topics: [{ name: null }] })
+    expect(response.errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
+    expect(response.topics[0]).toMatchObject({
+      errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
+      name: '',
+    })
   })
 
   it('reports every operation as authorized on request', () => {
     const topics = [{ name: 't' }]
-    const plain = cluster().ask(metadataHandler, 10, { topics })
+    const plain = cluster().sendRequest(metadataHandler, 10, { topics })
     expect(plain.clusterAuthorizedOperations).toBe(NOT_ASKED)
     expect(plain.topics[0]!.topicAuthorizedOperations).toBe(NOT_ASKED)
-    const asked = cluster().ask(metadataHandler, 10, {
+    const requested = cluster().sendRequest(metadataHandler, 10, {
       topics,
       includeTopicAuthorizedOperations: true,
       includeClusterAuthorizedOperations: true,
     })
-    expect(asked.clusterAuthorizedOperations).toBe(8096)
-    expect(asked.topics[0]!.topicAuthorizedOperations).toBe(3576)
+    expect(requested.clusterAuthorizedOperations).toBe(8096)
+    expect(requested.topics[0]!.topicAuthorizedOperations).toBe(3576)
   })
 
   it('reports a partition whose leader is not alive as leaderless', () => {
     const world = new ApiWorld().broker(1).broker(3, { fenced: true }).topic('t', 3, [3, 1])
-    const { topics } = world.ask(metadataHandler, 12, { topics: null })
+    const { topics } = world.sendRequest(metadataHandler, 12, { topics: null })
     expect(topics[0]!.partitions[0]).toMatchObject({
       errorCode: ErrorCode.LEADER_NOT_AVAILABLE,
       leaderId: -1,
@@ -116,8 +119,8 @@ describe('Metadata', () => {
   it('names a listener that the leader lacks: LISTENER_NOT_FOUND, LEADER_NOT_AVAILABLE before v6', () => {
     const world = new ApiWorld().broker(1).broker(2, { listener: 'OTHER' }).topic('t', 2, [2])
     const errorOf = (version: number): number =>
-      world.ask(metadataHandler, version, { topics: [{ name: 't' }] }).topics[0]!.partitions[0]!
-        .errorCode
+      world.sendRequest(metadataHandler, version, { topics: [{ name: 't' }] }).topics[0]!
+        .partitions[0]!.errorCode
     expect(errorOf(6)).toBe(ErrorCode.LISTENER_NOT_FOUND)
     expect(errorOf(5)).toBe(ErrorCode.LEADER_NOT_AVAILABLE)
   })

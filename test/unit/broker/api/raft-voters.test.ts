@@ -21,7 +21,12 @@ describe('AddRaftVoter and RemoveRaftVoter', () => {
   it('are rejected whether or not the request is valid', () => {
     const world = leader()
     const add = (change: object): object =>
-      world.ask(addRaftVoterHandler, 0, { ...VOTER, listeners: LISTENERS, ...change }, 'controller')
+      world.sendRequest(
+        addRaftVoterHandler,
+        0,
+        { ...VOTER, listeners: LISTENERS, ...change },
+        'controller',
+      )
     expect(add({})).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
     expect(add({ voterDirectoryId: ZERO_UUID })).toMatchObject({
       errorCode: ErrorCode.INVALID_REQUEST,
@@ -34,7 +39,7 @@ describe('AddRaftVoter and RemoveRaftVoter', () => {
         'for the default listener ListenerName(CONTROLLER)',
     })
     const remove = (change: object): object =>
-      world.ask(removeRaftVoterHandler, 0, { ...VOTER, ...change }, 'controller')
+      world.sendRequest(removeRaftVoterHandler, 0, { ...VOTER, ...change }, 'controller')
     expect(remove({})).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
     expect(remove({ voterId: -1 })).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
   })
@@ -50,7 +55,7 @@ describe('UpdateRaftVoter', () => {
     [{ voterDirectoryId: ZERO_UUID }, ErrorCode.INVALID_REQUEST],
   ])('with %j returns %i and the leader', (change, errorCode) => {
     const body = { ...VOTER, currentLeaderEpoch: 3, listeners: LISTENERS, ...FEATURE, ...change }
-    expect(leader().ask(updateRaftVoterHandler, 0, body, 'controller')).toMatchObject({
+    expect(leader().sendRequest(updateRaftVoterHandler, 0, body, 'controller')).toMatchObject({
       errorCode,
       currentLeader: { leaderId: 1, leaderEpoch: 3, host: 'c1', port: 9093 },
     })

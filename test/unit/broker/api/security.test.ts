@@ -30,9 +30,9 @@ describe('SASL on a plain listener', () => {
   it('gets ILLEGAL_SASL_STATE', () => {
     const world = new ApiWorld()
     const { ILLEGAL_SASL_STATE: illegal } = ErrorCode
-    const handshake = world.ask(saslHandshakeHandler, 1, { mechanism: 'PLAIN' })
+    const handshake = world.sendRequest(saslHandshakeHandler, 1, { mechanism: 'PLAIN' })
     expect(handshake).toMatchObject({ errorCode: illegal, mechanisms: [] })
-    const authenticate = world.ask(saslAuthenticateHandler, 2, { authBytes: HMAC })
+    const authenticate = world.sendRequest(saslAuthenticateHandler, 2, { authBytes: HMAC })
     expect(authenticate).toMatchObject({ errorCode: illegal, sessionLifetimeMs: 0 })
   })
 })
@@ -42,15 +42,16 @@ describe('ACLs without an authorizer', () => {
 
   it.each([1, 2, 3])('v%i are disabled', (version) => {
     const world = new ApiWorld()
-    expect(world.ask(describeAclsHandler, version, FILTER)).toMatchObject({
+    expect(world.sendRequest(describeAclsHandler, version, FILTER)).toMatchObject({
       errorCode,
       errorMessage: 'No Authorizer is configured on the broker',
     })
     expect(
-      world.ask(createAclsHandler, version, { creations: [ACL, ACL] }, 'controller').results,
+      world.sendRequest(createAclsHandler, version, { creations: [ACL, ACL] }, 'controller')
+        .results,
     ).toEqual([1, 2].map(() => ({ errorCode, errorMessage: 'No Authorizer is configured.' })))
     expect(
-      world.ask(deleteAclsHandler, version, { filters: [FILTER] }, 'controller'),
+      world.sendRequest(deleteAclsHandler, version, { filters: [FILTER] }, 'controller'),
     ).toMatchObject({
       filterResults: [{ errorCode, matchingAcls: [] }],
     })
@@ -60,9 +61,11 @@ describe('ACLs without an authorizer', () => {
     const world = new ApiWorld()
     const creations = [{ ...ACL, resourceType: 0 }]
     const filters = [{ ...FILTER, permissionType: 0 }]
-    expect(() => world.ask(describeAclsHandler, 3, { ...FILTER, operation: 0 })).toThrow(/close/)
-    expect(() => world.ask(createAclsHandler, 3, { creations })).toThrow(/close/)
-    expect(() => world.ask(deleteAclsHandler, 3, { filters })).toThrow(/close/)
+    expect(() => world.sendRequest(describeAclsHandler, 3, { ...FILTER, operation: 0 })).toThrow(
+      /close/,
+    )
+    expect(() => world.sendRequest(createAclsHandler, 3, { creations })).toThrow(/close/)
+    expect(() => world.sendRequest(deleteAclsHandler, 3, { filters })).toThrow(/close/)
   })
 })
 
@@ -71,24 +74,26 @@ describe('delegation tokens on a listener without authentication', () => {
 
   it('cannot be created, renewed, expired or described', () => {
     const world = new ApiWorld()
-    const asked = { renewers: [], maxLifetimeMs: 1000 }
-    expect(world.ask(createDelegationTokenHandler, 1, asked)).toMatchObject({
+    const requested = { renewers: [], maxLifetimeMs: 1000 }
+    expect(world.sendRequest(createDelegationTokenHandler, 1, requested)).toMatchObject({
       errorCode,
       principalName: 'ANONYMOUS',
       expiryTimestampMs: -1,
     })
     const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'carol' }
-    expect(world.ask(createDelegationTokenHandler, 3, { ...asked, ...owner })).toMatchObject({
+    expect(
+      world.sendRequest(createDelegationTokenHandler, 3, { ...requested, ...owner }),
+    ).toMatchObject({
       errorCode,
       principalName: 'carol',
       tokenRequesterPrincipalName: 'ANONYMOUS',
     })
     const none = { errorCode, expiryTimestampMs: -1 }
     const renewal = { hmac: HMAC, renewPeriodMs: 1 }
-    expect(world.ask(renewDelegationTokenHandler, 2, renewal)).toMatchObject(none)
+    expect(world.sendRequest(renewDelegationTokenHandler, 2, renewal)).toMatchObject(none)
     const expiry = { hmac: HMAC, expiryTimePeriodMs: 1 }
-    expect(world.ask(expireDelegationTokenHandler, 2, expiry)).toMatchObject(none)
-    expect(world.ask(describeDelegationTokenHandler, 3, { owners: null })).toMatchObject({
+    expect(world.sendRequest(expireDelegationTokenHandler, 2, expiry)).toMatchObject(none)
+    expect(world.sendRequest(describeDelegationTokenHandler, 3, { owners: null })).toMatchObject({
       errorCode,
       tokens: [],
     })

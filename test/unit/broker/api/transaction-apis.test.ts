@@ -22,14 +22,17 @@ function started(): TransactionWorld {
 }
 
 describe('FindCoordinator of a transactional id', () => {
-  it('creates the topic on first need, then names the leader', () => {
+  it('creates the topic on first use, then returns the leader', () => {
     const partitionFor = (): number => 0
     const world = new ApiWorld({ services: { transactions: { partitionFor } as never } }).broker(1)
-    const ask = () => world.ask(findCoordinatorHandler, 4, { keyType: 1, coordinatorKeys: ['t'] })
-    expect(ask().coordinators).toMatchObject([{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }])
+    const sendRequest = () =>
+      world.sendRequest(findCoordinatorHandler, 4, { keyType: 1, coordinatorKeys: ['t'] })
+    expect(sendRequest().coordinators).toMatchObject([
+      { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE },
+    ])
     expect(world.requestedTopics).toEqual(['__transaction_state'])
     world.topic('__transaction_state', 1, [1])
-    expect(ask().coordinators).toMatchObject([{ errorCode: NONE, nodeId: 1, key: 't' }])
+    expect(sendRequest().coordinators).toMatchObject([{ errorCode: NONE, nodeId: 1, key: 't' }])
   })
 })
 
@@ -37,7 +40,7 @@ describe('InitProducerId', () => {
   it.each([0, 1, 2, 3, 4, 5])('v%i gives a transactional id its producer', (version) => {
     const world = new TransactionWorld()
     const body = { transactionalId: 't', transactionTimeoutMs: 1000 }
-    expect(world.api.ask(initProducerIdHandler, version, body)).toMatchObject({
+    expect(world.api.sendRequest(initProducerIdHandler, version, body)).toMatchObject({
       errorCode: NONE,
       producerId: 100,
       producerEpoch: 0,
@@ -50,7 +53,7 @@ describe('InitProducerId', () => {
     [5, PRODUCER_FENCED],
   ])('v%i returns %i to a fenced producer', (version, errorCode) => {
     const body = { transactionalId: 't', transactionTimeoutMs: 1000, ...identity('7/0') }
-    expect(started().api.ask(initProducerIdHandler, version, body)).toMatchObject({
+    expect(started().api.sendRequest(initProducerIdHandler, version, body)).toMatchObject({
       errorCode,
       ...identity('-1/-1'),
     })
@@ -65,7 +68,7 @@ describe('AddPartitionsToTxn from clients', () => {
     ...partitions: number[]
   ) =>
     world.api
-      .ask(addPartitionsToTxnHandler, version, {
+      .sendRequest(addPartitionsToTxnHandler, version, {
         v3AndBelowTransactionalId: 't',
         v3AndBelowProducerId: identity(producer).producerId,
         v3AndBelowProducerEpoch: identity(producer).producerEpoch,
@@ -104,7 +107,7 @@ describe('AddPartitionsToTxn from clients', () => {
   it('may not name internal topics', () => {
     const world = started()
     world.api.topic('__consumer_offsets', 1, [1])
-    const { resultsByTopicV3AndBelow } = world.api.ask(addPartitionsToTxnHandler, 3, {
+    const { resultsByTopicV3AndBelow } = world.api.sendRequest(addPartitionsToTxnHandler, 3, {
       v3AndBelowTransactionalId: 't',
       v3AndBelowTopics: [{ name: '__consumer_offsets', partitions: [0] }],
     })
@@ -124,32 +127,32 @@ describe('AddPartitionsToTxn from brokers', () => {
 
   it.each([4, 5])('v%i verifies or adds each transaction independently', (version) => {
     const world = started()
-    const ask = (...transactions: ReturnType<typeof transaction>[]) =>
+    const sendRequest = (...transactions: ReturnType<typeof transaction>[]) =>
       world.api
-        .ask(addPartitionsToTxnHandler, version, { transactions })
+        .sendRequest(addPartitionsToTxnHandler, version, { transactions })
         .resultsByTransaction.map(({ transactionalId, topicResults }) => [
           transactionalId,
           ...topicResults.flatMap(({ resultsByPartition }) =>
             resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode),
           ),
         ])
-    expect(ask(transaction('t', true, [0]), transaction('u', false, [0]))).toEqual([
+    expect(sendRequest(transaction('t', true, [0]), transaction('u', false, [0]))).toEqual([
       ['t', ErrorCode.TRANSACTION_ABORTABLE],
       ['u', ErrorCode.INVALID_PRODUCER_ID_MAPPING],
     ])
-    expect(ask(transaction('t', false, [0]))).toEqual([['t', NONE]])
+    expect(sendRequest(transaction('t', false, [0]))).toEqual([['t', NONE]])
     expect(world.transaction()).toMatchObject({ state: 'Ongoing', clientVersion: 2 })
-    expect(ask(transaction('t', true, [0, 1]))).toEqual([
+    expect(sendRequest(transaction('t', true, [0, 1]))).toEqual([
       ['t', NONE, ErrorCode.TRANSACTION_ABORTABLE],
     ])
-    expect(ask()).toEqual([])
+    expect(sendRequest()).toEqual([])
   })
 
   it('is rejected entirely under transaction.version 0, which cannot store version 2 clients', () => {
     const world = started()
     world.level = 0
     const transactions = [transaction('t', false, [0])]
-    expect(world.api.ask(addPartitionsToTxnHandler, 5, { transactions })).toMatchObject({
+    expect(world.api.sendRequest(addPartitionsToTxnHandler, 5, { transactions })).toMatchObject({
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
       resultsByTransaction: [],
     })
@@ -167,7 +170,7 @@ describe('AddOffsetsToTxn', () => {
   ])('v%i from producer %s returns %i', (version, producer, errorCode) => {
     const world = started()
     const body = { transactionalId: 't', ...identity(producer), groupId: 'g' }
-    expect(world.api.ask(addOffsetsToTxnHandler, version, body).errorCode).toBe(errorCode)
+    expect(world.api.sendRequest(addOffsetsToTxnHandler, version, body).errorCode).toBe(errorCode)
     const topics = world.transaction().partitions.byTopic()
     expect(topics).toEqual(
       errorCode === NONE ? [{ topic: '__consumer_offsets', partitions: [0] }] : [],
@@ -186,18 +189,20 @@ describe('EndTxn', () => {
     const world = started()
     world.add('100/1', [0])
     const body = { transactionalId: 't', ...identity(producer), committed: true }
-    expect(world.api.ask(endTxnHandler, version, body).errorCode).toBe(errorCode)
+    expect(world.api.sendRequest(endTxnHandler, version, body).errorCode).toBe(errorCode)
   })
 
   it('returns the new producer ID and epoch from v5', () => {
     const world = started()
     world.add('100/1', [0])
     const body = { transactionalId: 't', ...identity('100/1'), committed: true }
-    expect(world.api.ask(endTxnHandler, 5, body)).toMatchObject(identity('100/2'))
-    expect(world.api.ask(endTxnHandler, 5, { ...body, transactionalId: '' })).toMatchObject({
-      errorCode: ErrorCode.INVALID_REQUEST,
-      ...identity('-1/-1'),
-    })
+    expect(world.api.sendRequest(endTxnHandler, 5, body)).toMatchObject(identity('100/2'))
+    expect(world.api.sendRequest(endTxnHandler, 5, { ...body, transactionalId: '' })).toMatchObject(
+      {
+        errorCode: ErrorCode.INVALID_REQUEST,
+        ...identity('-1/-1'),
+      },
+    )
   })
 })
 
@@ -206,7 +211,7 @@ describe('DescribeTransactions', () => {
     const world = started()
     world.add('100/1', [0, 1, 2])
     const describe = () =>
-      world.api.ask(describeTransactionsHandler, 0, { transactionalIds: ['t', 'x', ''] })
+      world.api.sendRequest(describeTransactionsHandler, 0, { transactionalIds: ['t', 'x', ''] })
     expect(describe().transactionStates).toMatchObject([
       {
         errorCode: NONE,
@@ -230,14 +235,16 @@ describe('DescribeTransactions', () => {
   })
 
   it('returns an empty response to an empty request', () => {
-    const answer = started().api.ask(describeTransactionsHandler, 0, { transactionalIds: [] })
-    expect(answer.transactionStates).toEqual([])
+    const response = started().api.sendRequest(describeTransactionsHandler, 0, {
+      transactionalIds: [],
+    })
+    expect(response.transactionStates).toEqual([])
   })
 })
 
 describe('ListTransactions', () => {
   const list = (world: TransactionWorld, version: number, filter: object) =>
-    world.api.ask(listTransactionsHandler, version, {
+    world.api.sendRequest(listTransactionsHandler, version, {
       stateFilters: [],
       producerIdFilters: [],
       ...filter,

@@ -87,7 +87,7 @@ class World {
       topics,
       ...(version >= 2 && { transactionVersion: marker.transactionVersion ?? 0 }),
     }
-    const { markers } = this.#api.ask(writeTxnMarkersHandler, version, { markers: [own] })
+    const { markers } = this.#api.sendRequest(writeTxnMarkersHandler, version, { markers: [own] })
     expect(markers.map((each) => each.producerId)).toEqual([producerId])
     return markers[0]!.topics.map(({ name, partitions }) => [
       name,
@@ -96,7 +96,7 @@ class World {
   }
 
   producers(topic: string, partitionIndexes: number[]) {
-    const { topics } = this.#api.ask(describeProducersHandler, 0, {
+    const { topics } = this.#api.sendRequest(describeProducersHandler, 0, {
       topics: [{ name: topic, partitionIndexes }],
     })
     return topics[0]!.partitions
@@ -106,9 +106,9 @@ class World {
 describe('WriteTxnMarkers', () => {
   it('writes no marker for an invalid producer', () => {
     const world = new World()
-    const refused = [['orders', [0, ErrorCode.UNKNOWN_SERVER_ERROR]]]
-    expect(world.end({ producerId: -1 })).toEqual(refused)
-    expect(world.end({ epoch: -1 })).toEqual(refused)
+    const rejected = [['orders', [0, ErrorCode.UNKNOWN_SERVER_ERROR]]]
+    expect(world.end({ producerId: -1 })).toEqual(rejected)
+    expect(world.end({ epoch: -1 })).toEqual(rejected)
     expect(world.log().logEndOffset).toBe(0)
   })
 
@@ -171,7 +171,7 @@ describe('WriteTxnMarkers', () => {
     const { cluster } = new World()
     const replicas = cluster.broker(1).manager
     const api = new ApiWorld({ services: { replicas } })
-    expect(api.ask(writeTxnMarkersHandler, 1, { markers: [] }).markers).toEqual([])
+    expect(api.sendRequest(writeTxnMarkersHandler, 1, { markers: [] }).markers).toEqual([])
   })
 })
 

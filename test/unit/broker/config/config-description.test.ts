@@ -67,7 +67,7 @@ describe('describeTopic', () => {
   )
 
   it.each(['follower.replication.throttled.replicas', 'remote.storage.enable'])(
-    'has no synonym for %s, which no broker setting gives',
+    'has no synonym for %s, which has no broker config',
     (name) => {
       expect(ofTopic(name)).toMatchObject({ configSource: DEFAULT, synonyms: [] })
     },

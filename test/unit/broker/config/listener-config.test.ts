@@ -120,7 +120,7 @@ const CONTROLLER = {
 }
 
 /** Returns the message of the `ConfigError` for these properties. Rethrows other errors. */
-function refusal(properties: Readonly<Record<string, string>>): string {
+function rejection(properties: Readonly<Record<string, string>>): string {
   try {
     plan(properties)
   } catch (error) {
@@ -180,7 +180,7 @@ describe('listenerPlan by roles', () => {
       "appearing in the 'listeners' configuration when running the KRaft controller role",
     ],
   ])('rejects %o in one line', (properties, message) => {
-    const text = refusal(properties)
+    const text = rejection(properties)
     expect(text).toContain(message)
     expect(text).not.toContain('\n')
   })

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import { ControlWorld, directoryOf, uuidOf } from '../../../support/broker/control-world.ts'
 
-interface Asked {
+interface RequestFields {
   readonly sender?: number
   readonly brokerEpoch?: number
   readonly topicId?: Uuid
@@ -28,41 +28,41 @@ class Fixture {
     this.topicId = this.world.createTopic('t', [1, 2, 3])
   }
 
-  ask(asked: Asked = {}) {
+  sendRequest(requested: RequestFields = {}) {
     const { world } = this
-    const { sender = 1, version = 3, isr = [1, 2] } = asked
+    const { sender = 1, version = 3, isr = [1, 2] } = requested
     const current = world.partition('t')
     const members = isr.map((brokerId) => ({
       brokerId,
-      brokerEpoch: asked.epochs?.[brokerId] ?? world.image.brokers.get(brokerId)?.epoch ?? -1,
+      brokerEpoch: requested.epochs?.[brokerId] ?? world.image.brokers.get(brokerId)?.epoch ?? -1,
     }))
     const partition = {
-      partitionIndex: asked.partition ?? 0,
-      leaderEpoch: asked.leaderEpoch ?? current.leaderEpoch,
-      partitionEpoch: asked.partitionEpoch ?? current.partitionEpoch,
-      leaderRecoveryState: asked.leaderRecoveryState ?? 0,
+      partitionIndex: requested.partition ?? 0,
+      leaderEpoch: requested.leaderEpoch ?? current.leaderEpoch,
+      partitionEpoch: requested.partitionEpoch ?? current.partitionEpoch,
+      leaderRecoveryState: requested.leaderRecoveryState ?? 0,
       ...(version >= 3 ? { newIsrWithEpochs: members } : { newIsr: isr }),
     }
-    const answer = world.alterPartition(
+    const response = world.alterPartition(
       {
         brokerId: sender,
-        brokerEpoch: asked.brokerEpoch ?? world.image.brokers.get(sender)?.epoch,
-        topics: [{ topicId: asked.topicId ?? this.topicId, partitions: [partition] }],
+        brokerEpoch: requested.brokerEpoch ?? world.image.brokers.get(sender)?.epoch,
+        topics: [{ topicId: requested.topicId ?? this.topicId, partitions: [partition] }],
       },
       version,
     )
-    return { top: answer.errorCode, result: answer.topics?.[0]?.partitions?.[0] }
+    return { top: response.errorCode, result: response.topics?.[0]?.partitions?.[0] }
   }
 
-  errorOf(asked: Asked): number | undefined {
-    return this.ask(asked).result?.errorCode
+  errorOf(requested: RequestFields): number | undefined {
+    return this.sendRequest(requested).result?.errorCode
   }
 }
 
 describe('AlterPartition', () => {
   it.each([2, 3])('shrinks and grows the ISR in version %i', (version) => {
     const fixture = new Fixture()
-    expect(fixture.ask({ version, isr: [1, 2] })).toEqual({
+    expect(fixture.sendRequest({ version, isr: [1, 2] })).toEqual({
       top: ErrorCode.NONE,
       result: {
         partitionIndex: 0,
@@ -79,7 +79,7 @@ describe('AlterPartition', () => {
       leaderEpoch: 0,
       partitionEpoch: 1,
     })
-    expect(fixture.ask({ version, isr: [1, 2, 3] }).result).toMatchObject({
+    expect(fixture.sendRequest({ version, isr: [1, 2, 3] }).result).toMatchObject({
       isr: [1, 2, 3],
       partitionEpoch: 2,
     })
@@ -87,16 +87,19 @@ describe('AlterPartition', () => {
   })
 
   it('returns the current state when nothing changes', () => {
-    const { world, ask } = bound()
+    const { world, sendRequest } = bound()
     const { length } = world.log
-    expect(ask({ isr: [1, 2, 3] }).result).toMatchObject({ errorCode: 0, partitionEpoch: 0 })
+    expect(sendRequest({ isr: [1, 2, 3] }).result).toMatchObject({
+      errorCode: 0,
+      partitionEpoch: 0,
+    })
     expect(world.log).toHaveLength(length)
   })
 
   it('rejects senders that are not registered in this epoch', () => {
-    const { ask } = bound()
-    expect(ask({ brokerEpoch: 999 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
-    expect(ask({ sender: 9, brokerEpoch: 1 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
+    const { sendRequest } = bound()
+    expect(sendRequest({ brokerEpoch: 999 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
+    expect(sendRequest({ sender: 9, brokerEpoch: 1 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
   })
 
   it('rejects unknown topics and partitions', () => {
@@ -107,8 +110,8 @@ describe('AlterPartition', () => {
 
   it('checks the epochs in the order of Kafka', () => {
     const fixture = new Fixture()
-    fixture.ask({ isr: [1, 2] })
-    fixture.ask({ isr: [1, 2, 3] })
+    fixture.sendRequest({ isr: [1, 2] })
+    fixture.sendRequest({ isr: [1, 2, 3] })
     expect(fixture.errorOf({ leaderEpoch: 1 })).toBe(ErrorCode.NOT_CONTROLLER)
     expect(fixture.errorOf({ partitionEpoch: 3 })).toBe(ErrorCode.NOT_CONTROLLER)
     expect(fixture.errorOf({ partitionEpoch: 1 })).toBe(ErrorCode.INVALID_UPDATE_VERSION)
@@ -165,11 +168,11 @@ describe('AlterPartition', () => {
     expect(world.partition('t').leaderRecoveryState).toBe(1)
     expect(fixture.errorOf({ isr: [1, 2], leaderRecoveryState: 1 })).toBe(ErrorCode.INVALID_REQUEST)
     expect(fixture.errorOf({ isr: [1], leaderRecoveryState: 2 })).toBe(ErrorCode.INVALID_REQUEST)
-    expect(fixture.ask({ isr: [1], leaderRecoveryState: 1 }).result).toMatchObject({
+    expect(fixture.sendRequest({ isr: [1], leaderRecoveryState: 1 }).result).toMatchObject({
       errorCode: 0,
       leaderRecoveryState: 1,
     })
-    expect(fixture.ask({ isr: [1, 2], leaderRecoveryState: 0 }).result).toMatchObject({
+    expect(fixture.sendRequest({ isr: [1, 2], leaderRecoveryState: 0 }).result).toMatchObject({
       isr: [1, 2],
       leaderRecoveryState: 0,
     })
@@ -184,12 +187,12 @@ describe('AlterPartition', () => {
       partitionEpoch: 0,
       newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 })),
     })
-    const answer = world.alterPartition({
+    const response = world.alterPartition({
       brokerId: 1,
       brokerEpoch: epoch,
       topics: [{ topicId, partitions: [partition([1, 2]), partition([1])] }],
     })
-    expect(answer.topics?.[0]?.partitions?.map(({ errorCode }) => errorCode)).toEqual([
+    expect(response.topics?.[0]?.partitions?.map(({ errorCode }) => errorCode)).toEqual([
       ErrorCode.NONE,
       ErrorCode.INVALID_UPDATE_VERSION,
     ])
@@ -199,7 +202,7 @@ describe('AlterPartition', () => {
   it('returns NEW_LEADER_ELECTED when a completed reassignment moves the leader', () => {
     const fixture = new Fixture()
     const { world } = fixture
-    fixture.ask({ isr: [1, 2] })
+    fixture.sendRequest({ isr: [1, 2] })
     const change = metadataRecord('PartitionChangeRecord', {
       topicId: fixture.topicId,
       partitionId: 0,
@@ -222,7 +225,7 @@ describe('AlterPartition', () => {
   })
 })
 
-function bound(): { world: ControlWorld; ask: Fixture['ask'] } {
+function bound(): { world: ControlWorld; sendRequest: Fixture['sendRequest'] } {
   const fixture = new Fixture()
-  return { world: fixture.world, ask: (asked) => fixture.ask(asked) }
+  return { world: fixture.world, sendRequest: (requested) => fixture.sendRequest(requested) }
 }

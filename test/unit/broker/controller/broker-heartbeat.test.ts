@@ -97,7 +97,7 @@ describe('BrokerHeartbeat', () => {
     expect(kinds.filter((kind) => kind === 'controller.leader-elected')).toHaveLength(2)
   })
 
-  it('fences brokers that fall silent together one after the other', () => {
+  it('fences brokers that time out together, one at a time', () => {
     const world = new ControlWorld()
     world.start(1, 2, 3)
     world.createTopic('t', [1, 2, 3])

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { UnregisterBrokerResponse } from '../../../../src/wire/messages/64-unregister-broker.ts'
 import {
-  answerOf,
+  responseOf,
   ControlWorld,
   directoryOf,
   uuidOf,
@@ -44,7 +44,7 @@ describe('BrokerRegistration', () => {
     expect(world.kinds()).toContain('controller.registration-refused')
   })
 
-  it('rejects a second incarnation while the first is alive, and takes it when it is fenced', () => {
+  it('rejects a second incarnation while the first is alive, and accepts it once the first is fenced', () => {
     const world = new ControlWorld()
     world.start(1)
     const first = world.image.brokers.get(1)!.epoch
@@ -70,13 +70,16 @@ describe('BrokerRegistration', () => {
     expect(world.register(1, { ...again, previousBrokerEpoch: first - 1 }).errorCode).toBe(
       ErrorCode.DUPLICATE_BROKER_REGISTRATION,
     )
-    const answer = world.register(1, { ...again, previousBrokerEpoch: first })
-    expect(answer.errorCode).toBe(ErrorCode.NONE)
-    expect(world.image.brokers.get(1)).toMatchObject({ isFenced: true, epoch: answer.brokerEpoch })
+    const response = world.register(1, { ...again, previousBrokerEpoch: first })
+    expect(response.errorCode).toBe(ErrorCode.NONE)
+    expect(world.image.brokers.get(1)).toMatchObject({
+      isFenced: true,
+      epoch: response.brokerEpoch,
+    })
     expect(world.heartbeat(1, { brokerEpoch: first }).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
   })
 
-  it('takes a second incarnation of a fenced broker only when the first is silent', () => {
+  it('accepts a second incarnation of a fenced broker only after the first stops sending heartbeats', () => {
     const world = new ControlWorld()
     world.register(1)
     world.heartbeat(1, { wantFence: true })
@@ -167,12 +170,12 @@ describe('BrokerRegistration', () => {
 
 describe('UnregisterBroker', () => {
   function unregister(world: ControlWorld, brokerId: number) {
-    return answerOf<UnregisterBrokerResponse>((respond) => {
+    return responseOf<UnregisterBrokerResponse>((respond) => {
       world.controller.unregisterBroker({ brokerId }, respond)
     })
   }
 
-  it('takes the broker out of its partitions and the cluster', () => {
+  it('removes the broker from its partitions and the cluster', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1, 2])
@@ -184,8 +187,8 @@ describe('UnregisterBroker', () => {
   })
 
   it('rejects a broker that is not registered', () => {
-    const answer = unregister(new ControlWorld(), 9)
-    expect(answer.errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED)
-    expect(answer.errorMessage).toContain('9')
+    const response = unregister(new ControlWorld(), 9)
+    expect(response.errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED)
+    expect(response.errorMessage).toContain('9')
   })
 })

@@ -36,7 +36,7 @@ describe('BrokerSessions', () => {
     expect(sessions.lowestMetadataOffset([1])).toBe(-1)
   })
 
-  it('knows the earliest of all deadlines', () => {
+  it('returns the earliest deadline', () => {
     const { sessions, world } = fixture()
     expect(sessions.nextExpiryMs()).toBeNull()
     sessions.track(1, 1)

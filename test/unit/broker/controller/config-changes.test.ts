@@ -8,7 +8,7 @@ import {
   alterConfigsApi,
   type AlterConfigsResponse,
 } from '../../../../src/wire/messages/33-alter-configs.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 type Operation = readonly [name: string, operation: number, value: string | null]
 
@@ -35,7 +35,7 @@ function alterOr(
   resources: ReturnType<typeof resource>[],
 ) {
   const request = fullRequest(incrementalAlterConfigsApi, 1, { resources, validateOnly })
-  const { responses } = answerOf<IncrementalAlterConfigsResponse>((respond) => {
+  const { responses } = responseOf<IncrementalAlterConfigsResponse>((respond) => {
     world.controller.incrementalAlterConfigs(1, request, respond)
   })
   return responses!
@@ -144,7 +144,7 @@ describe('AlterConfigs', () => {
     const listed = Object.entries(configs).map(([name, value]) => ({ name, value }))
     const resources = [{ resourceType, resourceName, configs: listed }]
     const request = fullRequest(alterConfigsApi, 2, { resources })
-    const { responses } = answerOf<AlterConfigsResponse>((respond) => {
+    const { responses } = responseOf<AlterConfigsResponse>((respond) => {
       world.controller.alterConfigs(2, request, respond)
     })
     const { errorCode, errorMessage } = responses![0]!
@@ -154,8 +154,8 @@ describe('AlterConfigs', () => {
   it('replaces all previous configs', () => {
     const world = running()
     alter(world, resource(TOPIC, 't', ['retention.ms', SET, '5'], ['segment.ms', SET, '6']))
-    const answer = replace(world, TOPIC, 't', { 'segment.ms': '7', 'retention.bytes': '8' })
-    expect(answer).toEqual({ errorCode: ErrorCode.NONE, errorMessage: null })
+    const result = replace(world, TOPIC, 't', { 'segment.ms': '7', 'retention.bytes': '8' })
+    expect(result).toEqual({ errorCode: ErrorCode.NONE, errorMessage: null })
     expect([...world.replayed().topicConfig('t')]).toEqual([
       ['segment.ms', '7'],
       ['retention.bytes', '8'],

@@ -101,8 +101,8 @@ class Model {
   readonly #newestEpochs = new Map<number, number>()
   readonly #partitions = new Map<string, PartitionState>()
   #producerIds = 0
-  answered = 0
-  asked = 0
+  responded = 0
+  requested = 0
 
   constructor(seed: number) {
     this.world = new ControlWorld({
@@ -121,7 +121,7 @@ class Model {
       case 'create':
         return this.#create(step)
       case 'delete':
-        return this.#ask((respond) => {
+        return this.#sendRequest((respond) => {
           const topics = [{ name: `topic-${step.topic}`, topicId: uuidOf(0, 0) }]
           world.controller.deleteTopics(6, { topics, topicNames: [], timeoutMs: 1 }, respond)
         })
@@ -131,7 +131,7 @@ class Model {
         world.world.runFor(step.ms)
         return
       case 'unregister':
-        return this.#ask((respond) => {
+        return this.#sendRequest((respond) => {
           world.controller.unregisterBroker({ brokerId: step.broker }, respond)
         })
       case 'ids':
@@ -148,7 +148,10 @@ class Model {
   /** Every operation must get a response by the time its controller resigns. */
   finish(): void {
     this.world.controller.resign()
-    assert(this.answered === this.asked, `${this.asked} asked, ${this.answered} answered`)
+    assert(
+      this.responded === this.requested,
+      `${this.requested} requests, ${this.responded} responses`,
+    )
   }
 
   check(): void {
@@ -174,7 +177,7 @@ class Model {
       isr.every((id) => replicas.includes(id)),
       'the ISR is within the replicas',
     )
-    assert(new Set(isr).size === isr.length, 'the ISR repeats nobody')
+    assert(new Set(isr).size === isr.length, 'the ISR has no duplicates')
     if (leader === -1) {
       assert(!isr.some(active), 'a partition with a living member of the ISR has a leader')
     } else {
@@ -199,14 +202,14 @@ class Model {
     assert(hasNewEpoch || after.leader === before.leader, 'a new leader has a new epoch')
   }
 
-  #ask<Answer>(
-    send: (respond: (answer: Answer) => void) => void,
-    onAnswer?: (answer: Answer) => void,
+  #sendRequest<Response>(
+    send: (respond: (response: Response) => void) => void,
+    onResponse?: (response: Response) => void,
   ): void {
-    this.asked += 1
-    send((answer) => {
-      this.answered += 1
-      onAnswer?.(answer)
+    this.requested += 1
+    send((response) => {
+      this.responded += 1
+      onResponse?.(response)
     })
   }
 
@@ -214,7 +217,7 @@ class Model {
     const incarnation = (this.#incarnations.get(id) ?? 0) + (isRestart ? 1 : 0)
     const before = this.world.image.brokers.get(id)
     const wasAlive = before !== undefined && !before.isFenced
-    this.asked += 1
+    this.requested += 1
     const { controller } = this.world
     const request = {
       brokerId: id,
@@ -228,7 +231,7 @@ class Model {
       previousBrokerEpoch: -1,
     }
     controller.registerBroker(request, ({ errorCode }) => {
-      this.answered += 1
+      this.responded += 1
       if (errorCode !== ErrorCode.NONE) return
       this.#incarnations.set(id, incarnation)
     })
@@ -243,7 +246,7 @@ class Model {
   #heartbeat(step: Extract<Operation, { kind: 'heartbeat' }>): void {
     const { world } = this
     const known = world.image.brokers.get(step.broker)
-    this.#ask((respond) => {
+    this.#sendRequest((respond) => {
       world.controller.heartbeat(
         {
           brokerId: step.broker,
@@ -260,7 +263,7 @@ class Model {
   }
 
   #create(step: Extract<Operation, { kind: 'create' }>): void {
-    this.#ask((respond) => {
+    this.#sendRequest((respond) => {
       this.world.controller.createTopics(
         7,
         {
@@ -300,18 +303,18 @@ class Model {
       brokerEpoch,
       topics: [{ topicId: state.topicId, partitions: [partition] }],
     }
-    this.#ask((respond) => {
+    this.#sendRequest((respond) => {
       controller.alterPartition(3, request, respond)
     })
     const isChanged = image.partition(state.topic, 0) !== state
     assert(!(isChanged && step.staleness !== 0), 'ISR changes are compare-and-set')
     const isr = [...image.partition(state.topic, 0)!.isr].sort((left, right) => left - right)
-    assert(!isChanged || isDeepStrictEqual(isr, step.isr), 'the ISR is the one asked for')
+    assert(!isChanged || isDeepStrictEqual(isr, step.isr), 'the ISR is the requested one')
   }
 
   #allocateIds(id: number): void {
     const brokerEpoch = this.world.image.brokers.get(id)?.epoch ?? -1
-    this.#ask<{ producerIdStart?: number; errorCode?: number }>(
+    this.#sendRequest<{ producerIdStart?: number; errorCode?: number }>(
       (respond) => {
         this.world.controller.allocateProducerIds({ brokerId: id, brokerEpoch }, respond)
       },

@@ -15,12 +15,12 @@ const topicRequest = fullRequest(createTopicsApi, 7, {
 })
 
 /** Requests creation of topic `t`. The returned array collects the response's error codes. */
-function askForTopic(world: ControlWorld): number[] {
-  const answers: number[] = []
+function requestTopic(world: ControlWorld): number[] {
+  const replies: number[] = []
   world.controller.createTopics(7, topicRequest, ({ topics }) => {
-    answers.push(topics?.[0]?.errorCode ?? -99)
+    replies.push(topics?.[0]?.errorCode ?? -99)
   })
-  return answers
+  return replies
 }
 
 describe('activation', () => {
@@ -93,7 +93,7 @@ describe('activation', () => {
     world.isDeposed = true
     world.controller.activate(1, new MetadataImage())
     expect(world.controller.isActive).toBe(false)
-    expect(askForTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
+    expect(requestTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
   })
 
   it('cannot happen twice without a resignation', () => {
@@ -104,19 +104,19 @@ describe('activation', () => {
   })
 })
 
-describe('answers', () => {
+describe('responses', () => {
   it('wait until their records are committed', () => {
     const world = new ControlWorld()
     world.start(1)
     world.isCommitting = false
-    const answers = askForTopic(world)
-    expect(answers).toEqual([])
+    const replies = requestTopic(world)
+    expect(replies).toEqual([])
     expect(world.image.topicsByName.has('t')).toBe(true)
     world.controller.onCommitted(world.lastOffset - 1)
-    expect(answers).toEqual([])
+    expect(replies).toEqual([])
     expect(world.kinds()).not.toContain('controller.topic-created')
     world.commit()
-    expect(answers).toEqual([ErrorCode.NONE])
+    expect(replies).toEqual([ErrorCode.NONE])
     expect(world.kinds()).toContain('controller.topic-created')
   })
 
@@ -124,23 +124,23 @@ describe('answers', () => {
     const world = new ControlWorld()
     world.start(1)
     world.isCommitting = false
-    askForTopic(world)
-    const second = askForTopic(world)
+    requestTopic(world)
+    const second = requestTopic(world)
     expect(second).toEqual([])
     world.commit()
     expect(second).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS])
-    expect(askForTopic(world)).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS])
+    expect(requestTopic(world)).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS])
   })
 
   it('are NOT_CONTROLLER for everything pending at a resignation, and without an event', () => {
     const world = new ControlWorld()
     world.start(1)
     world.isCommitting = false
-    const answers = askForTopic(world)
+    const replies = requestTopic(world)
     world.controller.resign()
-    expect(answers).toEqual([ErrorCode.NOT_CONTROLLER])
+    expect(replies).toEqual([ErrorCode.NOT_CONTROLLER])
     world.commit()
-    expect(answers).toHaveLength(1)
+    expect(replies).toHaveLength(1)
     expect(world.kinds()).not.toContain('controller.topic-created')
     expect(world.controller.image).toBeNull()
     world.controller.resign()
@@ -152,11 +152,11 @@ describe('answers', () => {
     world.start(1)
     const before = contentOf(world.image)
     world.isDeposed = true
-    expect(askForTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
+    expect(requestTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
     expect(contentOf(world.image)).toEqual(before)
   })
 
-  it('are POLICY_VIOLATION when the batch takes more bytes than the log allows', () => {
+  it('are POLICY_VIOLATION when the batch exceeds the size limit of the log', () => {
     const world = new ControlWorld({ isActive: false })
     let isFull = false
     let offset = 0
@@ -169,11 +169,11 @@ describe('answers', () => {
     })
     controller.activate(1, world.replayed())
     isFull = true
-    const answers: unknown[] = []
+    const replies: unknown[] = []
     const request = { ...topicRequest, topics: [] }
-    controller.createTopics(7, request, (answer) => answers.push(answer))
+    controller.createTopics(7, request, (response) => replies.push(response))
     controller.onCommitted(offset)
-    expect(answers).toEqual([{ topics: [] }])
+    expect(replies).toEqual([{ topics: [] }])
     controller.registerBroker(
       {
         brokerId: 1,
@@ -186,9 +186,9 @@ describe('answers', () => {
         logDirs: ['AAAAAAAAAAAAAAAAAAAB0w'],
         previousBrokerEpoch: -1,
       },
-      (answer) => answers.push(answer.errorCode),
+      (response) => replies.push(response.errorCode),
     )
-    expect(answers.at(-1)).toBe(ErrorCode.POLICY_VIOLATION)
+    expect(replies.at(-1)).toBe(ErrorCode.POLICY_VIOLATION)
   })
 
   it('are NOT_CONTROLLER when the disk fails; nothing is replayed', () => {
@@ -196,7 +196,7 @@ describe('answers', () => {
     world.start(1)
     const before = contentOf(world.image)
     world.appendError = new DiskError('EIO', 'no more of it')
-    expect(askForTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
+    expect(requestTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
     expect(contentOf(world.image)).toEqual(before)
   })
 
@@ -231,25 +231,25 @@ describe('answers', () => {
     }).toThrow('a bug')
   })
 
-  it('are REQUEST_TIMED_OUT when too many wait already', () => {
+  it('are REQUEST_TIMED_OUT when too many are pending', () => {
     const world = new ControlWorld()
     world.start(1)
     world.isCommitting = false
-    const first = askForTopic(world)
-    for (let asked = 1; asked < 10_000; asked += 1) askForTopic(world)
-    expect(askForTopic(world)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
+    const first = requestTopic(world)
+    for (let requested = 1; requested < 10_000; requested += 1) requestTopic(world)
+    expect(requestTopic(world)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
     world.commit()
     expect(first).toEqual([ErrorCode.NONE])
-    expect(askForTopic(world)).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS])
+    expect(requestTopic(world)).toEqual([ErrorCode.TOPIC_ALREADY_EXISTS])
   })
 })
 
 describe('an inactive controller', () => {
   it('responds to every API with NOT_CONTROLLER in its own response format', () => {
     const { controller } = new ControlWorld({ isActive: false })
-    const answers: unknown[] = []
-    const respond = (answer: unknown): void => {
-      answers.push(answer)
+    const replies: unknown[] = []
+    const respond = (response: unknown): void => {
+      replies.push(response)
     }
     const errorCode = ErrorCode.NOT_CONTROLLER
     const errorMessage = expect.any(String)
@@ -267,7 +267,7 @@ describe('an inactive controller', () => {
     controller.allocateProducerIds({ brokerId: 1, brokerEpoch: 1 }, respond)
     controller.alterPartition(3, { brokerId: 1, brokerEpoch: 1, topics: [] }, respond)
     controller.unregisterBroker({ brokerId: 1 }, respond)
-    expect(answers).toMatchObject([
+    expect(replies).toMatchObject([
       { topics: [{ name: 't', errorCode, errorMessage }] },
       { responses: [{ name: 't', errorCode, errorMessage }] },
       { results: [{ name: 't', errorCode, errorMessage }] },

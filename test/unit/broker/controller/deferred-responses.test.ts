@@ -4,16 +4,16 @@ import { AssertionError } from '../../../../src/base/assert.ts'
 
 class Fixture {
   readonly pending = new DeferredResponses(3, 10)
-  readonly told: string[] = []
+  readonly reported: string[] = []
 
   add(name: string, offset: number, onCommit: () => void = () => {}): void {
     this.pending.add(
       offset,
       () => {
-        this.told.push(name)
+        this.reported.push(name)
         onCommit()
       },
-      () => this.told.push(`${name} failed`),
+      () => this.reported.push(`${name} failed`),
     )
   }
 }
@@ -22,7 +22,7 @@ describe('DeferredResponses', () => {
   it('responds immediately if the offset is already committed', () => {
     const fixture = new Fixture()
     fixture.add('a', 10)
-    expect(fixture.told).toEqual(['a'])
+    expect(fixture.reported).toEqual(['a'])
   })
 
   it('responds in order, up to the committed offset', () => {
@@ -30,22 +30,22 @@ describe('DeferredResponses', () => {
     fixture.add('a', 11)
     fixture.add('b', 12)
     fixture.add('c', 13)
-    expect([fixture.told, fixture.pending.isFull]).toEqual([[], true])
+    expect([fixture.reported, fixture.pending.isFull]).toEqual([[], true])
     fixture.pending.onCommitted(12)
-    expect([fixture.told, fixture.pending.isFull]).toEqual([['a', 'b'], false])
+    expect([fixture.reported, fixture.pending.isFull]).toEqual([['a', 'b'], false])
     fixture.pending.onCommitted(11)
     fixture.pending.onCommitted(99)
-    expect(fixture.told).toEqual(['a', 'b', 'c'])
+    expect(fixture.reported).toEqual(['a', 'b', 'c'])
   })
 
-  it('fails everything that still waits', () => {
+  it('fails all pending responses', () => {
     const fixture = new Fixture()
     fixture.add('a', 11)
     fixture.add('b', 12)
     fixture.pending.onCommitted(11)
     fixture.pending.failAll()
     fixture.pending.onCommitted(99)
-    expect(fixture.told).toEqual(['a', 'b failed'])
+    expect(fixture.reported).toEqual(['a', 'b failed'])
   })
 
   it('queues a request that a response triggers behind the waiting ones', () => {
@@ -55,7 +55,7 @@ describe('DeferredResponses', () => {
     })
     fixture.add('b', 12)
     fixture.pending.onCommitted(12)
-    expect(fixture.told).toEqual(['a', 'b', 'c'])
+    expect(fixture.reported).toEqual(['a', 'b', 'c'])
   })
 
   it('rejects a response with a lower offset than the previous one', () => {

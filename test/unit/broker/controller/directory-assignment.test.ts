@@ -8,7 +8,7 @@ import {
 } from '../../../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
 import {
-  answerOf,
+  responseOf,
   ControlWorld,
   fullRequest,
   uuidOf,
@@ -27,19 +27,19 @@ function setUp(): ControlWorld {
   return world
 }
 
-function ask(world: ControlWorld, given: Input<AssignReplicasToDirsRequest>) {
+function sendRequest(world: ControlWorld, given: Input<AssignReplicasToDirsRequest>) {
   const brokerEpoch = world.image.brokers.get(1)?.epoch
   const body = { brokerId: 1, brokerEpoch, ...given }
   const request = fullRequest(assignReplicasToDirsApi, 0, body)
-  return answerOf<AssignReplicasToDirsResponse>((respond) => {
+  return responseOf<AssignReplicasToDirsResponse>((respond) => {
     world.controller.assignReplicasToDirs(request, respond)
   })
 }
 
 function assign(world: ControlWorld, topicId: string, index: number, id: string): unknown {
   const topics = [{ topicId, partitions: [{ partitionIndex: index }] }]
-  const answer = ask(world, { directories: [{ id, topics }] })
-  return answer.directories?.[0]?.topics?.[0]?.partitions?.[0]?.errorCode
+  const response = sendRequest(world, { directories: [{ id, topics }] })
+  return response.directories?.[0]?.topics?.[0]?.partitions?.[0]?.errorCode
 }
 
 describe('AssignReplicasToDirs', () => {
@@ -56,7 +56,7 @@ describe('AssignReplicasToDirs', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('takes leadership and ISR membership from a replica in a directory that is lost or not registered', () => {
+  it('removes a replica in a lost or unregistered directory from leadership and ISR', () => {
     const world = setUp()
     const id = world.createTopic('t', [1, 2], [2, 1])
     expect(assign(world, id, 0, DirectoryId.LOST)).toBe(ErrorCode.NONE)
@@ -80,7 +80,9 @@ describe('AssignReplicasToDirs', () => {
     expect(assign(world, UNKNOWN, 0, A)).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
     expect(assign(world, id, 7, A)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     expect(assign(world, id, 0, A)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    expect(ask(world, { brokerEpoch: 999 })).toEqual({ errorCode: ErrorCode.STALE_BROKER_EPOCH })
+    expect(sendRequest(world, { brokerEpoch: 999 })).toEqual({
+      errorCode: ErrorCode.STALE_BROKER_EPOCH,
+    })
   })
 })
 

@@ -6,7 +6,7 @@ import {
   type UpdateFeaturesResponse,
 } from '../../../../src/wire/messages/57-update-features.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const UPGRADE = 1
 const SAFE = 2
@@ -15,7 +15,7 @@ const PREFIX = 'The update failed for all features since the following feature h
 
 function update(world: ControlWorld, given: Input<UpdateFeaturesRequest>, version = 2) {
   const request = fullRequest(updateFeaturesApi, version, given)
-  return answerOf<UpdateFeaturesResponse>((respond) => {
+  return responseOf<UpdateFeaturesResponse>((respond) => {
     world.controller.updateFeatures(version, request, respond)
   })
 }
@@ -39,15 +39,15 @@ describe('UpdateFeatures', () => {
     ],
   ])('rejects %s at %i by type %i', (feature, wanted, type, reason) => {
     const world = new ControlWorld()
-    const answer = update(world, level(feature, wanted, type))
-    expect(answer).toEqual({
+    const response = update(world, level(feature, wanted, type))
+    expect(response).toEqual({
       errorCode: ErrorCode.INVALID_UPDATE_VERSION,
       errorMessage: `${PREFIX}Invalid update version ${wanted} for feature ${feature}. ${reason}`,
     })
     expect(world.image.features.get('metadata.version')).toBe(30)
   })
 
-  it('rejects to lower metadata.version, safely or not', () => {
+  it('rejects a safe or unsafe downgrade of metadata.version', () => {
     const world = new ControlWorld()
     const start = `${PREFIX}Unsupported metadata.version downgrade from 30 to 22. `
     expect(update(world, level('metadata.version', 22, SAFE)).errorMessage).toBe(
@@ -63,8 +63,8 @@ describe('UpdateFeatures', () => {
     world.register(2, {
       features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 25 }],
     })
-    const answer = update(world, level('metadata.version', 26))
-    expect(answer.errorMessage).toBe(
+    const response = update(world, level('metadata.version', 26))
+    expect(response.errorMessage).toBe(
       `${PREFIX}Invalid update version 26 for feature metadata.version. Broker 2 only supports versions 7-25`,
     )
   })
@@ -74,8 +74,8 @@ describe('UpdateFeatures', () => {
     const before = world.log.length
     const same = update(world, level('metadata.version', 20, SAFE))
     const onlyChecked = update(world, { ...level('metadata.version', 30), validateOnly: true })
-    for (const answer of [same, onlyChecked]) {
-      expect(answer).toEqual({ errorCode: ErrorCode.NONE, errorMessage: null })
+    for (const response of [same, onlyChecked]) {
+      expect(response).toEqual({ errorCode: ErrorCode.NONE, errorMessage: null })
     }
     expect(world.log.length).toBe(before)
     update(world, level('metadata.version', 30))

@@ -7,14 +7,14 @@ import {
 } from '../../../../src/wire/messages/43-elect-leaders.ts'
 import { incrementalAlterConfigsApi } from '../../../../src/wire/messages/44-incremental-alter-configs.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1
 
 function elect(world: ControlWorld, given: Input<ElectLeadersRequest>, version = 2) {
   const request = fullRequest(electLeadersApi, version, given)
-  return answerOf<ElectLeadersResponse>((respond) => {
+  return responseOf<ElectLeadersResponse>((respond) => {
     world.controller.electLeaders(version, request, respond)
   })
 }
@@ -154,7 +154,7 @@ describe('periodic elections', () => {
     expect(world.partition('t', 0).leader).toBe(2)
   })
 
-  it('give leaderless partitions an unclean leader where that is allowed by then', () => {
+  it('elect an unclean leader for leaderless partitions once that is allowed', () => {
     const world = unbalanced({ 'unclean.leader.election.interval.ms': '60000' })
     world.expire(1)
     world.expire(2)

@@ -6,11 +6,11 @@ import {
   type CreatePartitionsResponse,
 } from '../../../../src/wire/messages/37-create-partitions.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 function createPartitions(world: ControlWorld, given: Input<CreatePartitionsRequest>) {
   const request = fullRequest(createPartitionsApi, 3, given)
-  const { results } = answerOf<CreatePartitionsResponse>((respond) => {
+  const { results } = responseOf<CreatePartitionsResponse>((respond) => {
     world.controller.createPartitions(3, request, respond)
   })
   return results!
@@ -37,7 +37,7 @@ describe('CreatePartitions', () => {
     expect(world.partition('t', 3).leader).toBe(world.partition('t', 3).replicas[0])
   })
 
-  it('takes assignments of the new partitions', () => {
+  it('accepts assignments for the new partitions', () => {
     const world = running()
     const topics = [{ name: 't', count: 4, assignments: assigned([3, 1], [1, 3]) }]
     expect(createPartitions(world, { topics })[0]?.errorCode).toBe(ErrorCode.NONE)

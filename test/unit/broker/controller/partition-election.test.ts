@@ -70,7 +70,7 @@ function afterwards(given: Case): PartitionState | null {
 }
 
 describe('an ordinary election', () => {
-  it('changes nothing while the leader may lead and the ISR stays', () => {
+  it('changes nothing while the leader is eligible and the ISR is unchanged', () => {
     expect(change({})).toBeNull()
     expect(change({ targetIsr: [1, 2, 3] })).toBeNull()
   })
@@ -84,7 +84,7 @@ describe('an ordinary election', () => {
     })
   })
 
-  it('takes the first live member of the ISR in the order of assignment', () => {
+  it('elects the first live ISR member in assignment order', () => {
     const given = { alive: [2, 3], targetIsr: [3, 2] }
     expect(afterwards(given)).toMatchObject({ leader: 2, leaderEpoch: 5, isr: [3, 2] })
     expect(afterwards({ alive: [3], targetIsr: [2, 3] })).toMatchObject({ leader: 3 })
@@ -124,7 +124,7 @@ describe('an unclean election', () => {
     })
   })
 
-  it('takes the first live replica alone, which then must recover', () => {
+  it('elects the first live replica as the only ISR member, in the recovering state', () => {
     const partition = { isr: [1] }
     expect(afterwards({ partition, election, alive: [3, 2], targetIsr: [] })).toMatchObject({
       leader: 2,

@@ -6,7 +6,7 @@ import {
   type AlterClientQuotasResponse,
 } from '../../../../src/wire/messages/49-alter-client-quotas.ts'
 import { ApiWorld } from '../../../support/broker/api-world.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 type Entity = Readonly<Record<string, string | null>>
 type Values = readonly (readonly [string, number | null])[]
@@ -23,10 +23,10 @@ function alter(world: ControlWorld, entries: readonly [Entity, Values][], valida
       ops: values.map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
     })),
   })
-  const answer = answerOf<AlterClientQuotasResponse>((respond) => {
+  const response = responseOf<AlterClientQuotasResponse>((respond) => {
     world.controller.alterClientQuotas(1, request, respond)
   })
-  return answer.entries!.map(({ errorMessage }) => errorMessage)
+  return response.entries!.map(({ errorMessage }) => errorMessage)
 }
 
 function stored(world: ControlWorld): unknown[] {
@@ -43,7 +43,7 @@ function describeQuotas(
 ) {
   const api = new ApiWorld()
   api.apply(...world.log.map(({ record }) => record))
-  return api.ask(describeClientQuotasHandler, 1, {
+  return api.sendRequest(describeClientQuotasHandler, 1, {
     components: components.map(([entityType, matchType, match]) => ({
       entityType,
       matchType,
@@ -196,7 +196,7 @@ describe('DescribeClientQuotas', () => {
       'Request specified MATCH_TYPE_DEFAULT, but also specified a match string.',
     ],
   ])('rejects %j', (components, errorCode, errorMessage) => {
-    const answer = describeQuotas(filled(), components)
-    expect(answer).toMatchObject({ errorCode, errorMessage, entries: null })
+    const response = describeQuotas(filled(), components)
+    expect(response).toMatchObject({ errorCode, errorMessage, entries: null })
   })
 })

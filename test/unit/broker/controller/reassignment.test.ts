@@ -9,7 +9,7 @@ import {
   type ListPartitionReassignmentsResponse,
 } from '../../../../src/wire/messages/46-list-partition-reassignments.ts'
 import {
-  answerOf,
+  responseOf,
   ControlWorld,
   directoryOf,
   fullRequest,
@@ -26,10 +26,10 @@ function move(
     allowReplicationFactorChange: mayChangeFactor,
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
   })
-  const answer = answerOf<AlterPartitionReassignmentsResponse>((respond) => {
+  const response = responseOf<AlterPartitionReassignmentsResponse>((respond) => {
     world.controller.alterPartitionReassignments(1, request, respond)
   })
-  const { errorCode, errorMessage } = answer.responses![0]!.partitions![0]!
+  const { errorCode, errorMessage } = response.responses![0]!.partitions![0]!
   return { errorCode, errorMessage }
 }
 
@@ -38,11 +38,11 @@ function listed(
   topics: { name: string; partitionIndexes: number[] }[] | null,
 ) {
   const request = fullRequest(listPartitionReassignmentsApi, 0, { topics })
-  const answer = answerOf<ListPartitionReassignmentsResponse>((respond) => {
+  const response = responseOf<ListPartitionReassignmentsResponse>((respond) => {
     world.controller.listPartitionReassignments(0, request, respond)
   })
-  expect(answer.errorCode).toBe(ErrorCode.NONE)
-  return answer.topics
+  expect(response.errorCode).toBe(ErrorCode.NONE)
+  return response.topics
 }
 
 /** The leader of t-0 proposes this ISR. */
@@ -51,12 +51,12 @@ function proposeIsr(world: ControlWorld, ...isr: number[]) {
   const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
   const partitions = [{ partitionIndex: 0, leaderEpoch, partitionEpoch, newIsrWithEpochs }]
   const brokerEpoch = world.image.brokers.get(leader)!.epoch
-  const answer = world.alterPartition({
+  const response = world.alterPartition({
     brokerId: leader,
     brokerEpoch,
     topics: [{ topicId, partitions }],
   })
-  return answer.topics![0]!.partitions![0]!.errorCode
+  return response.topics![0]!.partitions![0]!.errorCode
 }
 
 function fourBrokers(...replicas: number[]): ControlWorld {
@@ -111,7 +111,7 @@ describe('a reassignment', () => {
     expect(world.partition('t')).toMatchObject({ replicas: [3, 1], leader: 1, leaderEpoch: 1 })
   })
 
-  it('is over immediately when only the order changes or in-sync replicas go', () => {
+  it('completes immediately when it only reorders replicas or removes in-sync replicas', () => {
     const world = fourBrokers(1, 2)
     expect(move(world, [2, 1])).toEqual(OK)
     expect(world.partition('t')).toMatchObject({ replicas: [2, 1], leader: 1, leaderEpoch: 0 })
@@ -122,7 +122,7 @@ describe('a reassignment', () => {
     expect(world.log.length).toBe(records)
   })
 
-  it('waits for all that stay, not only for those that are new', () => {
+  it('waits for all target replicas, including the existing ones', () => {
     const world = fourBrokers(1, 2, 3)
     expect(proposeIsr(world, 1, 2)).toBe(ErrorCode.NONE)
     move(world, [1, 3])
@@ -147,8 +147,8 @@ describe('a reassignment', () => {
   })
 })
 
-describe('a reassignment back to where it came from', () => {
-  it('is over immediately', () => {
+describe('a reassignment to the original replicas', () => {
+  it('completes immediately', () => {
     const world = fourBrokers(1, 2)
     move(world, [1, 3])
     expect(move(world, [1, 2])).toEqual(OK)
@@ -253,8 +253,8 @@ describe('a reassignment that is rejected', () => {
   it('excludes removing replicas from the replication factor', () => {
     const world = fourBrokers(1, 2)
     move(world, [3])
-    const refused = move(world, [3, 2], { mayChangeFactor: false })
-    expect(refused.errorMessage).toBe('The replication factor is changed from 1 to 2')
+    const rejected = move(world, [3, 2], { mayChangeFactor: false })
+    expect(rejected.errorMessage).toBe('The replication factor is changed from 1 to 2')
     expect(move(world, [4], { mayChangeFactor: false })).toEqual(OK)
   })
 })
@@ -264,12 +264,12 @@ describe('the list of reassignments', () => {
     const world = fourBrokers(1, 2)
     world.createTopic('u', [1, 2], [1, 2])
     move(world, [1, 3], { topic: 'u', partition: 1 })
-    const asked = [
+    const requested = [
       { name: 'u', partitionIndexes: [0, 1, 9] },
       { name: 't', partitionIndexes: [0] },
       { name: 'none', partitionIndexes: [0] },
     ]
-    const names = listed(world, asked)!.map(({ name, partitions }) => [
+    const names = listed(world, requested)!.map(({ name, partitions }) => [
       name,
       partitions!.map(({ partitionIndex }) => partitionIndex),
     ])

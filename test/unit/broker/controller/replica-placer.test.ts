@@ -51,7 +51,7 @@ describe('placeReplicas', () => {
     expect(place(brokers, 50, 3, 7)).toEqual(place(brokers, 50, 3, 7))
   })
 
-  it('takes the next brokers in a circle', () => {
+  it('assigns brokers round-robin', () => {
     const circles = ['1,2,3', '2,3,1', '3,1,2']
     for (const replicas of place([broker(3), broker(1), broker(2)], 3, 3)) {
       expect(circles).toContain(replicas.join())
@@ -65,7 +65,7 @@ describe('placeReplicas', () => {
     }
   })
 
-  it('takes fenced brokers last and never as leader', () => {
+  it('uses fenced brokers last, and never as leaders', () => {
     const brokers = [broker(1), broker(2, null, true), broker(3)]
     for (const replicas of place(brokers, 20, 3)) {
       expect(replicas[2]).toBe(2)
@@ -73,7 +73,7 @@ describe('placeReplicas', () => {
     for (const replicas of place(brokers, 20, 2)) expect(replicas).not.toContain(2)
   })
 
-  it('says why replicas cannot be placed', () => {
+  it('reports why replicas cannot be placed', () => {
     expect(tryPlace([broker(1), broker(2)], 1, 3)).toMatchObject({
       problem: expect.stringContaining('only 2 broker(s) are registered'),
     })

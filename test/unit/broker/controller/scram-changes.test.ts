@@ -7,7 +7,7 @@ import {
   type AlterUserScramCredentialsResponse,
 } from '../../../../src/wire/messages/51-alter-user-scram-credentials.ts'
 import { ApiWorld } from '../../../support/broker/api-world.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
+import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const SHA_256 = 1
 const SHA_512 = 2
@@ -28,7 +28,7 @@ function alter(world: ControlWorld, { set = [], remove = [] }: Changes) {
       saltedPassword: Buffer.alloc(32, 1),
     })),
   })
-  const { results } = answerOf<AlterUserScramCredentialsResponse>((respond) => {
+  const { results } = responseOf<AlterUserScramCredentialsResponse>((respond) => {
     world.controller.alterUserScramCredentials(request, respond)
   })
   return results!.map(({ user, errorCode }) => [user, errorName(errorCode ?? 0)])
@@ -50,7 +50,7 @@ describe('AlterUserScramCredentials', () => {
       deletions: [],
       upsertions: [upsertion],
     })
-    answerOf<AlterUserScramCredentialsResponse>((respond) => {
+    responseOf<AlterUserScramCredentialsResponse>((respond) => {
       world.controller.alterUserScramCredentials(request, respond)
     })
     const kept = world.replayed().scram.of('user').get(SHA_256)
@@ -104,19 +104,19 @@ describe('DescribeUserScramCredentials', () => {
     alter(world, { set: [{ name: 'a' }, { name: 'b', mechanism: SHA_512, iterations: 8192 }] })
     const api = new ApiWorld()
     api.apply(...world.log.map(({ record }) => record))
-    const ask = (users: readonly { name: string }[] | null) =>
+    const sendRequest = (users: readonly { name: string }[] | null) =>
       api
-        .ask(describeUserScramCredentialsHandler, 0, { users })
+        .sendRequest(describeUserScramCredentialsHandler, 0, { users })
         .results.map(({ user, errorCode, credentialInfos }) => [
           user,
           errorName(errorCode ?? 0),
           credentialInfos?.map(({ iterations }) => iterations) ?? [],
         ])
-    expect(ask(null)).toEqual([
+    expect(sendRequest(null)).toEqual([
       ['a', 'NONE', [4096]],
       ['b', 'NONE', [8192]],
     ])
-    expect(ask([{ name: 'b' }, { name: 'c' }, { name: 'a' }, { name: 'a' }])).toEqual([
+    expect(sendRequest([{ name: 'b' }, { name: 'c' }, { name: 'a' }, { name: 'a' }])).toEqual([
       ['b', 'NONE', [8192]],
       ['c', 'RESOURCE_NOT_FOUND', []],
       ['a', 'DUPLICATE_RESOURCE', []],

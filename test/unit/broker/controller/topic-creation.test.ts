@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { isUuid } from '../../../../src/base/uuid.ts'
 import { ControlWorld, directoryOf } from '../../../support/broker/control-world.ts'
 
-interface Asked {
+interface RequestFields {
   readonly name?: string
   readonly numPartitions?: number
   readonly replicationFactor?: number
@@ -11,7 +11,7 @@ interface Asked {
   readonly configs?: Readonly<Record<string, string | null>>
 }
 
-function topicOf({ name = 't', numPartitions = 1, replicationFactor = 1, ...rest }: Asked) {
+function topicOf({ name = 't', numPartitions = 1, replicationFactor = 1, ...rest }: RequestFields) {
   const isManual = rest.assignments !== undefined
   return {
     name,
@@ -26,8 +26,10 @@ function topicOf({ name = 't', numPartitions = 1, replicationFactor = 1, ...rest
 }
 
 /** Creates the topics in one request and returns their error codes. */
-function errorsOf(world: ControlWorld, ...asked: Asked[]): number[] {
-  return world.createTopics({ topics: asked.map(topicOf) }).map(({ errorCode }) => errorCode ?? -99)
+function errorsOf(world: ControlWorld, ...requested: RequestFields[]): number[] {
+  return world
+    .createTopics({ topics: requested.map(topicOf) })
+    .map(({ errorCode }) => errorCode ?? -99)
 }
 
 function running(...brokerIds: number[]): ControlWorld {
@@ -68,7 +70,7 @@ describe('CreateTopics', () => {
     expect(world.image.topicConfig('t').get('retention.ms')).toBe('5')
   })
 
-  it('takes -1 as the defaults of the broker, in every version', () => {
+  it('treats -1 as the broker default, in every version', () => {
     const properties = { 'num.partitions': '4', 'default.replication.factor': '2' }
     const world = new ControlWorld({ properties })
     world.start(1, 2)
@@ -83,7 +85,7 @@ describe('CreateTopics', () => {
     }
   })
 
-  it('rejects partition counts and replication factors that make no sense', () => {
+  it('rejects invalid partition counts and replication factors', () => {
     const world = running(1, 2)
     expect(
       errorsOf(
@@ -106,7 +108,7 @@ describe('CreateTopics', () => {
     expect([...world.image.topicsByName.keys()]).toEqual(['f'])
   })
 
-  it('rejects to replicate when all brokers are fenced, shutting down or missing', () => {
+  it('rejects a topic when all brokers are fenced, shutting down or missing', () => {
     expect(errorsOf(new ControlWorld(), {})).toEqual([ErrorCode.INVALID_REPLICATION_FACTOR])
     const world = running(1)
     world.createTopic('busy', [1])
@@ -186,7 +188,7 @@ describe('CreateTopics', () => {
     expect(world.image.topicConfig('a').size).toBe(0)
   })
 
-  it('changes nothing when it is only to validate', () => {
+  it('changes nothing with validateOnly', () => {
     const world = running(1)
     const { length } = world.log
     const results = world.createTopics({
@@ -223,7 +225,7 @@ describe('CreateTopics', () => {
 })
 
 describe('a manual assignment', () => {
-  it('is taken as it is', () => {
+  it('is used unchanged', () => {
     const world = running(1, 2, 3)
     expect(
       errorsOf(world, {
@@ -247,7 +249,7 @@ describe('a manual assignment', () => {
   it('is rejected when it is incomplete or inconsistent', () => {
     const world = running(1, 2, 3)
     world.expire(3)
-    const bad: Asked['assignments'][] = [
+    const bad: RequestFields['assignments'][] = [
       [[0, []]],
       [
         [0, [1]],

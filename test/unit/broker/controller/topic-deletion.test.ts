@@ -49,7 +49,7 @@ describe('DeleteTopics', () => {
     expect(world.createTopic('a', [1])).not.toBe(first)
   })
 
-  it('rejects what is unknown, named twice, named in two ways or not named', () => {
+  it('rejects topics that are unknown, duplicated, or have both or neither of name and ID', () => {
     const world = running()
     const id = world.createTopic('a', [1])
     const twice = world.createTopic('b', [1])

@@ -48,9 +48,9 @@ interface Fixture {
   readonly world: SimWorld
   readonly log: MemoryCoordinatorLog
   readonly runtime: CoordinatorRuntime<MemoShard>
-  readonly answers: string[]
+  readonly responses: string[]
   readonly kinds: string[]
-  readonly ask: (
+  readonly sendRequest: (
     run: (shard: MemoShard, reply: Reply<string>) => Outcome<string>,
     partition?: number,
   ) => void
@@ -75,12 +75,12 @@ function fixture({ isElected = true, loadStepBytes = 1000 } = {}): Fixture {
     loadStepBytes,
     createShard: (ports) => new MemoShard(ports),
   })
-  const answers: string[] = []
-  const ask: Fixture['ask'] = (run, partition = 0) =>
+  const responses: string[] = []
+  const sendRequest: Fixture['sendRequest'] = (run, partition = 0) =>
     runtime.request<string>({
       partition,
       run,
-      respond: (answer) => answers.push(answer),
+      respond: (result) => responses.push(result),
       onError: (error) => `error ${error}`,
     })
   if (isElected) {
@@ -91,11 +91,11 @@ function fixture({ isElected = true, loadStepBytes = 1000 } = {}): Fixture {
     world,
     log,
     runtime,
-    answers,
+    responses,
     kinds,
-    ask,
-    write: (key) => ask(() => ({ records: [record(key)], response: `wrote ${key}` })),
-    read: () => ask((shard) => ({ records: [], response: `saw ${shard.seen.length}` })),
+    sendRequest,
+    write: (key) => sendRequest(() => ({ records: [record(key)], response: `wrote ${key}` })),
+    read: () => sendRequest((shard) => ({ records: [], response: `saw ${shard.seen.length}` })),
     active: () => runtime.shardOf(0)!,
   }
 }
@@ -104,44 +104,44 @@ function record(key: string, size = 0): CoordinatorRecord {
   return { key: Buffer.from(key), value: Buffer.alloc(size) }
 }
 
-function errorAnswer(error: ErrorCode): string {
+function errorResponse(error: ErrorCode): string {
   return `error ${error}`
 }
 
 describe('CoordinatorRuntime', () => {
   it('replays immediately and responds once the write is committed', () => {
-    const { log, write, answers, active } = fixture()
+    const { log, write, responses, active } = fixture()
     log.isHeld = true
     write('a')
     expect(active().seen).toEqual(['0 a'])
-    expect(answers).toEqual([])
+    expect(responses).toEqual([])
     log.commit(0)
-    expect(answers).toEqual(['wrote a'])
+    expect(responses).toEqual(['wrote a'])
   })
 
   it('holds a read until everything that it saw is committed', () => {
-    const { log, write, read, answers } = fixture()
+    const { log, write, read, responses } = fixture()
     read()
-    expect(answers).toEqual(['saw 0'])
+    expect(responses).toEqual(['saw 0'])
     log.isHeld = true
     write('a')
     read()
     write('b')
     read()
     log.commit(0, 1)
-    expect(answers).toEqual(['saw 0', 'wrote a', 'saw 1'])
+    expect(responses).toEqual(['saw 0', 'wrote a', 'saw 1'])
     log.commit(0)
-    expect(answers.slice(3)).toEqual(['wrote b', 'saw 2'])
+    expect(responses.slice(3)).toEqual(['wrote b', 'saw 2'])
   })
 
   it('responds immediately if the outcome skips the commit wait', () => {
-    const { log, write, ask, answers } = fixture()
+    const { log, write, sendRequest, responses } = fixture()
     log.isHeld = true
     write('a')
-    ask(() => ({ records: [], response: 'later, please', skipsCommitWait: true }))
-    expect(answers).toEqual(['later, please'])
+    sendRequest(() => ({ records: [], response: 'later, please', skipsCommitWait: true }))
+    expect(responses).toEqual(['later, please'])
     log.commit(0)
-    expect(answers).toEqual(['later, please', 'wrote a'])
+    expect(responses).toEqual(['later, please', 'wrote a'])
   })
 
   describe('an operation that waits for the commit', () => {
@@ -149,7 +149,7 @@ describe('CoordinatorRuntime', () => {
       const made = fixture()
       const ran: string[] = []
       made.log.isHeld = true
-      made.ask(() => ({
+      made.sendRequest(() => ({
         records: [record('a')],
         onCommitted: () => {
           ran.push('committed')
@@ -190,36 +190,36 @@ describe('CoordinatorRuntime', () => {
   })
 
   it('returns NOT_COORDINATOR for a partition that it does not lead', () => {
-    const { ask, answers } = fixture()
-    ask(() => ({ records: [], response: 'never' }), 7)
-    expect(answers).toEqual([errorAnswer(ErrorCode.NOT_COORDINATOR)])
+    const { sendRequest, responses } = fixture()
+    sendRequest(() => ({ records: [], response: 'never' }), 7)
+    expect(responses).toEqual([errorResponse(ErrorCode.NOT_COORDINATOR)])
   })
 
   it('responds once to every pending request when it resigns', () => {
-    const { log, world, runtime, write, read, ask, answers } = fixture()
+    const { log, world, runtime, write, read, sendRequest, responses } = fixture()
     log.isHeld = true
     write('a')
     read()
-    ask((shard, reply) => {
+    sendRequest((shard, reply) => {
       shard.kept = reply
       return NO_OUTCOME
     })
     runtime.onResigned(0)
-    expect(answers).toEqual(Array(3).fill(errorAnswer(ErrorCode.NOT_COORDINATOR)))
+    expect(responses).toEqual(Array(3).fill(errorResponse(ErrorCode.NOT_COORDINATOR)))
     log.commit(0)
     world.runFor(10_000)
-    expect(answers).toHaveLength(3)
+    expect(responses).toHaveLength(3)
     expect(runtime.openCount).toBe(0)
   })
 
   it('returns COORDINATOR_NOT_AVAILABLE if the commit times out, and keeps the record', () => {
-    const { log, world, write, answers, active } = fixture()
+    const { log, world, write, responses, active } = fixture()
     log.isHeld = true
     write('a')
     world.runFor(4999)
-    expect(answers).toEqual([])
+    expect(responses).toEqual([])
     world.runFor(2)
-    expect(answers).toEqual([errorAnswer(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
+    expect(responses).toEqual([errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
     expect(active().seen).toEqual(['0 a'])
   })
 
@@ -230,92 +230,95 @@ describe('CoordinatorRuntime', () => {
     ['KAFKA_STORAGE_ERROR', 'NOT_COORDINATOR'],
     ['MESSAGE_TOO_LARGE', 'UNKNOWN_SERVER_ERROR'],
     ['INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_EPOCH'],
-  ] as const)('answers an append that fails with %s by %s and changes nothing', (given, told) => {
-    const { log, write, answers, active } = fixture()
+  ] as const)('maps the append error %s to %s, and changes nothing', (given, expected) => {
+    const { log, write, responses, active } = fixture()
     log.appendError = ErrorCode[given]
     write('a')
-    expect(answers).toEqual([errorAnswer(ErrorCode[told])])
+    expect(responses).toEqual([errorResponse(ErrorCode[expected])])
     expect(active().seen).toEqual([])
   })
 
   it('reports a failed append immediately, even while older writes await their commit', () => {
-    const { log, write, answers } = fixture()
+    const { log, write, responses } = fixture()
     log.isHeld = true
     write('a')
     log.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
     write('b')
-    expect(answers).toEqual([errorAnswer(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
+    expect(responses).toEqual([errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
   })
 
   it('runs the hook of a failed append, which can respond through a kept reply', () => {
-    const { log, ask, answers } = fixture()
+    const { log, sendRequest, responses } = fixture()
     log.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
-    ask((_, reply) => ({ records: [record('a')], onAppendFailed: (error) => reply.fail(error) }))
-    expect(answers).toEqual([errorAnswer(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
+    sendRequest((_, reply) => ({
+      records: [record('a')],
+      onAppendFailed: (error) => reply.fail(error),
+    }))
+    expect(responses).toEqual([errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
   })
 
   it('lets a request map the errors of the log itself', () => {
-    const { log, runtime, answers } = fixture()
+    const { log, runtime, responses } = fixture()
     log.maxBatchBytes = 100
     runtime.request<string>({
       partition: 0,
       run: () => ({ records: [record('a', 200)], response: 'wrote' }),
-      respond: (answer) => answers.push(answer),
+      respond: (result) => responses.push(result),
       onError: (error) => `error ${error}`,
       mapAppendError: () => ErrorCode.INVALID_COMMIT_OFFSET_SIZE,
     })
-    expect(answers).toEqual([errorAnswer(ErrorCode.INVALID_COMMIT_OFFSET_SIZE)])
+    expect(responses).toEqual([errorResponse(ErrorCode.INVALID_COMMIT_OFFSET_SIZE)])
     expect(log.appendCount).toBe(0)
   })
 
   it('spreads records that need not be atomic over batches of the allowed size', () => {
-    const { log, ask, answers, active } = fixture()
+    const { log, sendRequest, responses, active } = fixture()
     log.maxBatchBytes = 200
     const records = ['a', 'b', 'c', 'd'].map((key) => record(key, 60))
-    ask(() => ({ records, response: 'wrote', isAtomic: false }))
-    expect(answers).toEqual(['wrote'])
+    sendRequest(() => ({ records, response: 'wrote', isAtomic: false }))
+    expect(responses).toEqual(['wrote'])
     expect(log.batchCount(0)).toBe(4)
     expect(active().seen).toEqual(['0 a', '1 b', '2 c', '3 d'])
   })
 
   it('writes transactional records under their producer', () => {
-    const { ask, active } = fixture()
+    const { sendRequest, active } = fixture()
     const producer = { producerId: 9, producerEpoch: 1 }
-    ask(() => ({ records: [record('a')], response: 'wrote', producer }))
+    sendRequest(() => ({ records: [record('a')], response: 'wrote', producer }))
     expect(active().seen).toEqual(['0 a of 9'])
   })
 
   it('queues a request that a response triggers until the current operation ends', () => {
-    const { runtime, answers, write, log } = fixture()
+    const { runtime, responses, write, log } = fixture()
     runtime.request<string>({
       partition: 0,
       run: () => ({ records: [record('a')], response: 'first' }),
-      respond: (answer) => {
-        answers.push(answer)
+      respond: (result) => {
+        responses.push(result)
         write('b')
-        answers.push('asked')
+        responses.push('requested')
       },
       onError: () => 'error',
     })
-    expect(answers).toEqual(['first', 'asked', 'wrote b'])
+    expect(responses).toEqual(['first', 'requested', 'wrote b'])
     expect(log.records(0)).toHaveLength(2)
   })
 
   it('returns COORDINATOR_NOT_AVAILABLE once it is closed', () => {
-    const { runtime, log, write, answers } = fixture()
+    const { runtime, log, write, responses } = fixture()
     log.isHeld = true
     write('a')
     runtime.close()
     write('b')
     runtime.onElected(0, 9)
-    expect(answers).toEqual(Array(2).fill(errorAnswer(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
+    expect(responses).toEqual(Array(2).fill(errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
     expect(runtime.statusOf(0)).toBe('absent')
   })
 })
 
 describe('elections', () => {
   it('returns COORDINATOR_LOAD_IN_PROGRESS until the log is replayed, in steps', () => {
-    const { world, log, runtime, read, answers, kinds, active } = fixture({
+    const { world, log, runtime, read, responses, kinds, active } = fixture({
       isElected: false,
       loadStepBytes: 2000,
     })
@@ -324,26 +327,26 @@ describe('elections', () => {
     }
     runtime.onElected(0, 1)
     read()
-    expect(answers).toEqual([errorAnswer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)])
+    expect(responses).toEqual([errorResponse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)])
     expect(runtime.loadingPartitions).toEqual([0])
     world.runFor(1)
     read()
-    expect(answers[1]).toBe('saw 500')
+    expect(responses[1]).toBe('saw 500')
     expect(log.readCount).toBeGreaterThan(10)
     expect(active().loadedAfter).toBe(500)
     expect(kinds).toContain('coordinator.loaded')
   })
 
   it('replays uncommitted records, and holds responses until they are committed', () => {
-    const { world, log, runtime, read, answers } = fixture({ isElected: false })
+    const { world, log, runtime, read, responses } = fixture({ isElected: false })
     log.isHeld = true
     log.inject(0, writeBatch({ records: [record('a')], timestampMs: 1 }))
     runtime.onElected(0, 1)
     world.runFor(1)
     read()
-    expect(answers).toEqual([])
+    expect(responses).toEqual([])
     log.commit(0)
-    expect(answers).toEqual(['saw 1'])
+    expect(responses).toEqual(['saw 1'])
   })
 
   it('starts at the log start offset and handles gaps in the log', () => {
@@ -375,13 +378,13 @@ describe('elections', () => {
   })
 
   it('does not serve a partition whose log cannot be read, until it is elected again', () => {
-    const { world, log, runtime, read, answers, kinds } = fixture({ isElected: false })
+    const { world, log, runtime, read, responses, kinds } = fixture({ isElected: false })
     log.inject(0, writeBatch({ records: [record('poison')], timestampMs: 1 }))
     runtime.onElected(0, 1)
     world.runFor(1)
     read()
     expect(runtime.statusOf(0)).toBe('failed')
-    expect(answers).toEqual([errorAnswer(ErrorCode.NOT_COORDINATOR)])
+    expect(responses).toEqual([errorResponse(ErrorCode.NOT_COORDINATOR)])
     expect(kinds).toContain('coordinator.load-failed')
     log.deleteUpTo(0, 1)
     runtime.onElected(0, 2)
@@ -390,7 +393,7 @@ describe('elections', () => {
   })
 
   it('keeps its state when it is elected again with a newer epoch, and ignores older ones', () => {
-    const { runtime, log, write, active, answers } = fixture()
+    const { runtime, log, write, active, responses } = fixture()
     write('a')
     const shard = active()
     runtime.onElected(0, 1)
@@ -398,7 +401,7 @@ describe('elections', () => {
     log.elect(0, 5)
     write('b')
     expect(active()).toBe(shard)
-    expect(answers).toEqual(['wrote a', 'wrote b'])
+    expect(responses).toEqual(['wrote a', 'wrote b'])
   })
 
   it('stops loading when it resigns', () => {

@@ -88,7 +88,7 @@ describe('a group whose coordinator moves', () => {
     world.commit(2)
     world.failOver()
     const fetched = world.fetch()
-    expect(fetched.isAnswered).toBe(false)
+    expect(fetched.hasResponse).toBe(false)
     world.log.commit(0)
     expect(fetched.response.groups[0]!.topics[0]!.partitions[0]!.committedOffset).toBe(2)
   })
@@ -106,10 +106,10 @@ describe('a group whose coordinator moves', () => {
     const world = new GroupWorld()
     world.commit(1)
     world.failOver()
-    const told = world.events
+    const reported = world.events
       .filter(({ kind }) => kind.startsWith('coordinator.'))
       .map(({ kind, node, fields }) => [kind, node, fields.partition, fields.records ?? null])
-    expect(told).toEqual([
+    expect(reported).toEqual([
       ['coordinator.loaded', 'broker1', 0, 0],
       ['coordinator.unloaded', 'broker1', 0, null],
       ['coordinator.loaded', 'broker2', 0, 1],

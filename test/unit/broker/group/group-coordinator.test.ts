@@ -124,7 +124,7 @@ describe('ListGroups', () => {
     expect(groups.map(({ groupId }) => groupId)).toEqual(names)
   })
 
-  it('takes the groups of all partitions that are led here', () => {
+  it('includes the groups of all partitions that the broker leads', () => {
     const world = new GroupWorld({ partitionCount: 4 })
     for (const partition of [1, 2]) world.coordinator.onElected(partition, 1)
     expect(listGroups(world).response.errorCode).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)

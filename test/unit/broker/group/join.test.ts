@@ -11,7 +11,7 @@ describe('a first join', () => {
     expect(first.errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED)
     expect(first.memberId).toMatch(MEMBER_ID)
     const second = world.join({ memberId: first.memberId }, version)
-    expect(second.isAnswered).toBe(false)
+    expect(second.hasResponse).toBe(false)
     world.run(1)
     expect(second.response).toMatchObject({
       errorCode: ErrorCode.NONE,
@@ -35,7 +35,7 @@ describe('a first join', () => {
     expect(join.response.memberId).toMatch(MEMBER_ID)
   })
 
-  it('of v0 has its session timeout for rebalance timeout', () => {
+  it('of v0 uses its session timeout as the rebalance timeout', () => {
     const world = new GroupWorld()
     world.join({ sessionTimeoutMs: 12_345 }, 0)
     world.run(1)
@@ -100,7 +100,7 @@ describe('a rejected join', () => {
     expect(world.join({ memberId: 'm' }).response.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  it('is one too many for the group', () => {
+  it('would exceed the maximum group size', () => {
     const world = new GroupWorld({ config: { maxSize: 2 } })
     const { memberIds } = world.stableGroup(2)
     expect(world.join().response.errorCode).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED)
@@ -111,8 +111,8 @@ describe('a rejected join', () => {
     const world = new GroupWorld({ config: { maxSize: 2, initialRebalanceDelayMs: 100 } })
     const ids = [1, 2, 3].map(() => world.join().response.memberId)
     const joins = ids.map((memberId) => world.join({ memberId }))
-    const refused = { errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, memberId: '' }
-    expect(joins[2]!.response).toMatchObject(refused)
+    const rejected = { errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, memberId: '' }
+    expect(joins[2]!.response).toMatchObject(rejected)
     world.run(1000)
     expect(joins[0]!.response.members.length).toBe(2)
   })
@@ -121,13 +121,13 @@ describe('a rejected join', () => {
 describe('the initial delay', () => {
   const DELAY = { config: { initialRebalanceDelayMs: 3000 } }
 
-  it('gives members time to come together', () => {
+  it('gives more members time to join', () => {
     const world = new GroupWorld(DELAY)
     const first = world.joinNew()
     world.run(2000)
     const second = world.joinNew()
     world.run(999)
-    expect(first.isAnswered).toBe(false)
+    expect(first.hasResponse).toBe(false)
     // A member joined during the initial rebalance delay, so the delay is extended.
     world.run(3002)
     expect(first.response.members).toHaveLength(2)
@@ -142,14 +142,14 @@ describe('the initial delay', () => {
       world.joinNew({ rebalanceTimeoutMs: 7000 })
       world.run(1000)
     }
-    expect(first.isAnswered).toBe(true)
+    expect(first.hasResponse).toBe(true)
   })
 
   it('is skipped when it is 0', () => {
     const world = new GroupWorld()
     const join = world.joinNew()
     world.run(1)
-    expect(join.isAnswered).toBe(true)
+    expect(join.hasResponse).toBe(true)
   })
 })
 
@@ -162,10 +162,10 @@ describe('a rebalance', () => {
       world.heartbeat({ memberId: memberIds[0], generationId: generation }).response.errorCode,
     ).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
     const again = memberIds.map((memberId) => world.join({ memberId }))
-    const answers = [...again, third].map((held) => held.response)
-    expect(answers.map((each) => each.generationId)).toEqual([2, 2, 2])
-    expect(answers.map((each) => each.leader)).toEqual(Array(3).fill(memberIds[0]))
-    expect(answers.map((each) => each.members.length)).toEqual([3, 0, 0])
+    const responses = [...again, third].map((held) => held.response)
+    expect(responses.map((each) => each.generationId)).toEqual([2, 2, 2])
+    expect(responses.map((each) => each.leader)).toEqual(Array(3).fill(memberIds[0]))
+    expect(responses.map((each) => each.members.length)).toEqual([3, 0, 0])
   })
 
   it('drops the members that do not come back before the rebalance timeout', () => {
@@ -173,7 +173,7 @@ describe('a rebalance', () => {
     const { memberIds } = world.stableGroup(3)
     const again = world.join({ memberId: memberIds[1] })
     world.run(0)
-    expect(again.isAnswered).toBe(true)
+    expect(again.hasResponse).toBe(true)
     const changed = world.join({
       memberId: memberIds[1],
       protocols: [{ name: 'range', metadata: subscription(['bar']) }],
@@ -184,7 +184,7 @@ describe('a rebalance', () => {
         world.heartbeat({ memberId, generationId: 1 })
       world.run(7400)
     }
-    expect(changed.isAnswered).toBe(false)
+    expect(changed.hasResponse).toBe(false)
     world.run(500)
     expect(changed.response).toMatchObject({ generationId: 2, leader: memberIds[1] })
     expect(changed.response.members).toHaveLength(1)
@@ -196,18 +196,18 @@ describe('a rebalance', () => {
     world.run(1)
     const quick = world.joinNew({ rebalanceTimeoutMs: 10_000 })
     world.run(59_990)
-    expect(quick.isAnswered).toBe(false)
+    expect(quick.hasResponse).toBe(false)
     world.run(20)
     expect(quick.response.members).toHaveLength(1)
     expect(slow.response.generationId).toBe(1)
   })
 
-  it('waits for a member id that was given out, until its session expires', () => {
+  it('waits for a pending member until its session expires', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     world.join()
     const again = world.join({ memberId: memberIds[0] })
-    expect(again.isAnswered).toBe(false)
+    expect(again.hasResponse).toBe(false)
     world.run(10_001)
     expect(again.response.generationId).toBe(2)
   })
@@ -278,7 +278,7 @@ describe('a member that joins again', () => {
     const follower = world.join({ memberId: memberIds[1] })
     expect(follower.response).toMatchObject({ generationId: 1, members: [], leader: memberIds[0] })
     const leader = world.join({ memberId: memberIds[0] })
-    expect(leader.isAnswered).toBe(false)
+    expect(leader.hasResponse).toBe(false)
     expect(world.shard.classicGroup('g')!.state).toBe('PreparingRebalance')
   })
 

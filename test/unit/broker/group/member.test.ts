@@ -32,7 +32,7 @@ describe('selectProtocol', () => {
     )
   })
 
-  it('needs one that all support', () => {
+  it('requires a protocol that every member supports', () => {
     expect(() => selectProtocol([protocols(['a']), protocols(['b'])])).toThrow(
       /all members support/,
     )
@@ -60,7 +60,7 @@ describe('Member', () => {
 })
 
 describe('member ids', () => {
-  it('are the prefix and a uuid of version 4, and never twice the same', () => {
+  it('consist of the prefix and a version 4 UUID, and are unique', () => {
     const random = SimRandom.ofSeed(1)
     const ids = Array.from({ length: 100 }, () => memberIdFor('app', random))
     expect(new Set(ids).size).toBe(100)

@@ -15,13 +15,13 @@ function joined(world: GroupWorld, size: number): string[] {
 
 describe('SyncGroup', () => {
   it.each([0, 1, 2, 3, 4, 5])(
-    'v%i gives every member the part that the leader chose',
+    'v%i gives every member the assignment that the leader computed',
     (version) => {
       const world = new GroupWorld()
       const [leader, follower] = joined(world, 2)
       const named = version >= 5 ? protocol : {}
       const early = world.sync({ memberId: follower, generationId: 1, ...named }, version)
-      expect(early.isAnswered).toBe(false)
+      expect(early.hasResponse).toBe(false)
       const assignments = [
         { memberId: leader, assignment: Buffer.from('L') },
         { memberId: follower, assignment: Buffer.from('F') },
@@ -47,13 +47,13 @@ describe('SyncGroup', () => {
       world.sync({ memberId, generationId: 1 }),
     )
     const beat = world.heartbeat({ memberId: leader, generationId: 1 })
-    expect([...held, beat].map((each) => each.isAnswered)).toEqual([false, false, false, false])
+    expect([...held, beat].map((each) => each.hasResponse)).toEqual([false, false, false, false])
     world.log.commit(0)
     expect(held.map((each) => each.response.errorCode)).toEqual([0, 0, 0])
     expect(beat.response.errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('gives members that the leader forgot an empty assignment', () => {
+  it('gives members that the leader omitted an empty assignment', () => {
     const world = new GroupWorld()
     const [leader, follower] = joined(world, 2)
     world.sync({ memberId: leader, generationId: 1, assignments: [{ memberId: 'stranger' }] })
@@ -80,7 +80,7 @@ describe('SyncGroup', () => {
     ['another protocol', { protocolName: 'sticky' }, 'INCONSISTENT_GROUP_PROTOCOL'],
     ['another protocol type', { protocolType: 'connect' }, 'INCONSISTENT_GROUP_PROTOCOL'],
     ['no protocol in v5', { protocolName: null }, 'INCONSISTENT_GROUP_PROTOCOL'],
-  ] as const)('is refused with %s', (_, request, error) => {
+  ] as const)('is rejected with %s', (_, request, error) => {
     const world = new GroupWorld()
     const [leader] = joined(world, 1)
     const sync = world.sync({ memberId: leader, generationId: 1, ...protocol, ...request }, 5)
@@ -132,7 +132,7 @@ describe('Heartbeat', () => {
     ['an unknown member', { memberId: 'm' }, 'UNKNOWN_MEMBER_ID'],
     ['a wrong generation', { generationId: 2 }, 'ILLEGAL_GENERATION'],
     ['an unknown instance', { groupInstanceId: 'i' }, 'UNKNOWN_MEMBER_ID'],
-  ] as const)('is refused with %s', (_, request, error) => {
+  ] as const)('is rejected with %s', (_, request, error) => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     const beat = world.heartbeat({ memberId: memberIds[0], generationId: 1, ...request })
@@ -205,7 +205,7 @@ describe('LeaveGroup', () => {
     world.log.isHeld = true
     const leave = world.leave({ members: [{ memberId: memberIds[0] }] })
     expect(world.shard.classicGroup('g')).toMatchObject({ state: 'Empty', generation: 2 })
-    expect(leave.isAnswered).toBe(false)
+    expect(leave.hasResponse).toBe(false)
     world.log.commit(0)
     expect(leave.response.members[0]!.errorCode).toBe(ErrorCode.NONE)
   })

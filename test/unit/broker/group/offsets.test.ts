@@ -86,9 +86,9 @@ describe('OffsetCommit', () => {
     world.log.isHeld = true
     const held = world.commit(42)
     const fetched = world.fetch()
-    expect([held.isAnswered, fetched.isAnswered]).toEqual([false, false])
+    expect([held.hasResponse, fetched.hasResponse]).toEqual([false, false])
     world.log.commit(0)
-    expect(held.isAnswered).toBe(true)
+    expect(held.hasResponse).toBe(true)
     expect(fetched.response.groups[0]!.topics[0]!.partitions[0]!.committedOffset).toBe(42)
   })
 
@@ -163,7 +163,7 @@ describe('OffsetCommit', () => {
     ],
     ['no member while the group has some', {}, 9, 'UNKNOWN_MEMBER_ID'],
     ['an unknown member', { generation: 1, memberId: 'm' }, 9, 'UNKNOWN_MEMBER_ID'],
-  ] as const)('is refused from %s', (_, from, version, error) => {
+  ] as const)('is rejected from %s', (_, from, version, error) => {
     const world = new GroupWorld()
     world.stableGroup(1)
     const { response } = world.commit(1, from, version)
@@ -327,7 +327,7 @@ describe('OffsetFetch', () => {
         0,
         writeBatch({ ...producer, records: [endTxnMarkerRecord(isCommit, 0)], isControl: true }),
       )
-    const ask = (requireStable: boolean) => {
+    const sendRequest = (requireStable: boolean) => {
       const topics = [{ name: 'foo', partitionIndexes: [0] }]
       const { response } = fetch(world, 7, { groupId: 'g', topics, requireStable })
       const { committedOffset, errorCode } = response.topics[0]!.partitions[0]!
@@ -335,15 +335,15 @@ describe('OffsetFetch', () => {
     }
     world.log.inject(0, writeBatch({ ...producer, records: [inTransaction(500)], baseSequence: 0 }))
     world.failOver()
-    expect(ask(true)).toEqual([-1, ErrorCode.UNSTABLE_OFFSET_COMMIT])
-    expect(ask(false)).toEqual([100, ErrorCode.NONE])
+    expect(sendRequest(true)).toEqual([-1, ErrorCode.UNSTABLE_OFFSET_COMMIT])
+    expect(sendRequest(false)).toEqual([100, ErrorCode.NONE])
     marker(false)
     world.failOver()
-    expect(ask(true)).toEqual([100, ErrorCode.NONE])
+    expect(sendRequest(true)).toEqual([100, ErrorCode.NONE])
     world.log.inject(0, writeBatch({ ...producer, records: [inTransaction(600)], baseSequence: 1 }))
     marker(true)
     world.failOver()
-    expect(ask(true)).toEqual([600, ErrorCode.NONE])
+    expect(sendRequest(true)).toEqual([600, ErrorCode.NONE])
   })
 
   it('keeps a commit that came after the transactional one', () => {

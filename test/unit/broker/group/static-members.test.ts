@@ -101,12 +101,12 @@ describe('a static member', () => {
     const sync = world.sync({ memberId: b, groupInstanceId: 'b', generationId: 1 })
     const again = world.join({ groupInstanceId: 'b' })
     expect(sync.response.errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
-    expect(again.isAnswered).toBe(false)
+    expect(again.hasResponse).toBe(false)
     world.join({ groupInstanceId: 'a', memberId: joins[0]!.response.memberId })
     expect(again.response.generationId).toBe(2)
   })
 
-  it('stays while it is away during a rebalance, until its session expires', () => {
+  it('remains a member while absent from a rebalance, until its session expires', () => {
     const world = new GroupWorld()
     const { a, b } = staticGroup(world)
     world.joinNew({ sessionTimeoutMs: 60_000 })
@@ -117,7 +117,7 @@ describe('a static member', () => {
       sessionTimeoutMs: 60_000,
     })
     world.run(8000)
-    expect(join.isAnswered).toBe(false)
+    expect(join.hasResponse).toBe(false)
     expect(world.shard.classicGroup('g')!.members.has(b)).toBe(true)
     world.run(2001)
     expect(join.response.generationId).toBe(2)

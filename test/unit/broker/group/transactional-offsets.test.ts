@@ -59,7 +59,7 @@ function end(world: GroupWorld, producerId: number, isCommit: boolean): ErrorCod
 }
 
 /** The offset and error of a partition of foo, with or without `requireStable`. */
-function ask(world: GroupWorld, requireStable: boolean, partition = 0) {
+function sendRequest(world: GroupWorld, requireStable: boolean, partition = 0) {
   const request = {
     groupId: 'g',
     topics: [{ name: 'foo', partitionIndexes: [partition] }],
@@ -78,20 +78,20 @@ describe('TxnOffsetCommit', () => {
   it.each([0, 1, 2, 3, 4, 5, 6])('v%i is pending until the transaction is committed', (version) => {
     const world = new GroupWorld()
     expect(commit(world, 7, 42, { version })).toBe(ErrorCode.NONE)
-    expect(ask(world, true)).toEqual(UNSTABLE)
-    expect(ask(world, false)).toEqual([-1, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual(UNSTABLE)
+    expect(sendRequest(world, false)).toEqual([-1, ErrorCode.NONE])
     expect(end(world, 7, true)).toBe(ErrorCode.NONE)
-    expect(ask(world, true)).toEqual([42, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([42, ErrorCode.NONE])
   })
 
   it('is dropped when the transaction is aborted', () => {
     const world = new GroupWorld()
     world.commit(10)
     commit(world, 7, 42)
-    expect(ask(world, true)).toEqual(UNSTABLE)
-    expect(ask(world, false)).toEqual([10, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual(UNSTABLE)
+    expect(sendRequest(world, false)).toEqual([10, ErrorCode.NONE])
     end(world, 7, false)
-    expect(ask(world, true)).toEqual([10, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([10, ErrorCode.NONE])
   })
 
   it('writes a batch of the producer, and the marker another', () => {
@@ -109,7 +109,7 @@ describe('TxnOffsetCommit', () => {
     const world = new GroupWorld()
     world.log.isHeld = true
     const held = commitHeld(world, 7, 42)
-    expect(held.isAnswered).toBe(false)
+    expect(held.hasResponse).toBe(false)
     world.log.commit(0)
     expect(held.response.topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NONE)
     expect(end(world, 7, true)).toBeNull()
@@ -120,7 +120,7 @@ describe('TxnOffsetCommit', () => {
     commit(world, 7, 42)
     world.commit(50)
     end(world, 7, true)
-    expect(ask(world, true)).toEqual([50, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([50, ErrorCode.NONE])
   })
 
   it('accepts a producer without a member ID, and validates one that has it', () => {
@@ -172,14 +172,14 @@ describe('TxnOffsetCommit', () => {
 
   it("verifies the transaction according to the client's version", () => {
     const world = new GroupWorld()
-    const asked: unknown[] = []
+    const requested: unknown[] = []
     world.verifyTransaction = (partition, producer, done) => {
-      asked.push([partition, producer])
+      requested.push([partition, producer])
       done(ErrorCode.NONE, null)
     }
     for (const version of [3, 4, 5]) commit(world, 7, 42, { version })
     const producer = { transactionalId: 'id-7', producerId: 7, producerEpoch: 0 }
-    expect(asked).toEqual(
+    expect(requested).toEqual(
       ['old', 'abortable', 'implicit'].map((support) => [0, { ...producer, support }]),
     )
   })
@@ -217,9 +217,9 @@ describe('a group with offsets in an open transaction', () => {
     )
     expect(response.results[0]!.errorCode).toBe(ErrorCode.NONE)
     end(world, 7, true)
-    expect(ask(world, true)).toEqual([-1, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([-1, ErrorCode.NONE])
     world.failOver()
-    expect(ask(world, true)).toEqual([-1, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([-1, ErrorCode.NONE])
   })
 
   it('loses one of them by OffsetDelete', () => {
@@ -231,8 +231,8 @@ describe('a group with offsets in an open transaction', () => {
       coordinator.offsetDelete(0, decoded, respond),
     )
     end(world, 7, true)
-    expect(ask(world, true)).toEqual([-1, ErrorCode.NONE])
-    expect(ask(world, true, 1)).toEqual([43, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([-1, ErrorCode.NONE])
+    expect(sendRequest(world, true, 1)).toEqual([43, ErrorCode.NONE])
   })
 
   it('is kept as long as the transaction is open', () => {
@@ -240,18 +240,18 @@ describe('a group with offsets in an open transaction', () => {
     commit(world, 7, 42)
     world.run(30 * 86_400_000)
     end(world, 7, true)
-    expect(ask(world, true)).toEqual([42, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([42, ErrorCode.NONE])
   })
 
-  it('has them pending at the next coordinator too, until the marker comes there', () => {
+  it('keeps them pending on the next coordinator until the marker arrives', () => {
     const world = new GroupWorld()
     commit(world, 7, 42)
     world.failOver()
-    expect(ask(world, true)).toEqual(UNSTABLE)
+    expect(sendRequest(world, true)).toEqual(UNSTABLE)
     end(world, 7, true)
-    expect(ask(world, true)).toEqual([42, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([42, ErrorCode.NONE])
     world.failOver()
-    expect(ask(world, true)).toEqual([42, ErrorCode.NONE])
+    expect(sendRequest(world, true)).toEqual([42, ErrorCode.NONE])
   })
 })
 
@@ -260,7 +260,7 @@ it('returns NOT_COORDINATOR for a marker that arrives after it has resigned', ()
   expect(end(world, 7, true)).toBe(ErrorCode.NOT_COORDINATOR)
 })
 
-it('equals the replay of its log at every step, and a model of what counts', () => {
+it('matches the replay of its log and a model at every step', () => {
   const producer = fc.integer({ min: 1, max: 3 })
   const partition = fc.integer({ min: 0, max: 2 })
   const step = fc.oneof(
@@ -294,8 +294,8 @@ it('equals the replay of its log at every step, and a model of what counts', () 
       }
       for (const at of [0, 1, 2]) {
         const isOpen = [...pending.values()].some((own) => own.has(at))
-        expect(ask(world, false, at)[0]).toBe(counted.get(at)?.offset ?? -1)
-        expect(ask(world, true, at)[1] === ErrorCode.UNSTABLE_OFFSET_COMMIT).toBe(isOpen)
+        expect(sendRequest(world, false, at)[0]).toBe(counted.get(at)?.offset ?? -1)
+        expect(sendRequest(world, true, at)[1] === ErrorCode.UNSTABLE_OFFSET_COMMIT).toBe(isOpen)
       }
       const read = (offset: number) => world.log.read(0, offset, 1_000_000)
       const replayed = dumpOfReplay(read, 0, world.log.logEndOffset(0))

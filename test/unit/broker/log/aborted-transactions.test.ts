@@ -77,7 +77,7 @@ describe('aborted transactions', () => {
     return { disk, log }
   }
 
-  it('are found where they overlap what is read', () => {
+  it('are found if they overlap the fetched range', () => {
     const { log } = filled()
     expect(log.segmentBaseOffsets.length).toBeGreaterThan(1)
     const producers = (from: number, to: number): readonly number[] =>

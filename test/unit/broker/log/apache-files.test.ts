@@ -24,7 +24,7 @@ function filesIn(folder: string): Map<string, Buffer> {
 
 describe('a log that Apache Kafka wrote', () => {
   it.each(['txn/', 'offsets/', 'state/', 'metadata/'])(
-    '%s is recovered whole and goes on',
+    '%s is fully recovered and accepts appends',
     (folder) => {
       const { stdout } = runs.find(({ args }) => args.includes(folder + SEGMENT))!
       const offsets = [...stdout.matchAll(/^\| offset: (\d+)/gm)].map(([, text]) => Number(text))

@@ -25,8 +25,8 @@ function send(records: Buffer, config: Partial<LogConfig> = {}): AppendResult {
   if (result.error === ErrorCode.NONE) return result
   const { baseOffset, lastOffset, isDuplicate } = result
   const left = [log.logEndOffset, log.sizeBytes, log.latestEpoch]
-  const answer = [baseOffset, lastOffset, isDuplicate, result.message === null]
-  assert([...left, ...answer].join() === '0,0,-1,-1,-1,false,false', 'a refusal leaves nothing')
+  const response = [baseOffset, lastOffset, isDuplicate, result.message === null]
+  assert([...left, ...response].join() === '0,0,-1,-1,-1,false,false', 'a rejection leaves nothing')
   return result
 }
 
@@ -47,31 +47,34 @@ function storedHeaders(log: PartitionLog): readonly BatchHeader[] {
   return [readBatchHeader(readBytes(log), 0)]
 }
 
-describe('what a client sends', () => {
-  it('is held to max.decompressed.message.bytes record by record, when it is compressed', () => {
+describe('a batch from a client', () => {
+  it('is limited by max.decompressed.message.bytes per record when it is compressed', () => {
     const config = { maxDecompressedMessageBytes: 200 }
     expect(send(batch({ codec: 1, valueBytes: 200 }), config).error).toBe(ErrorCode.INVALID_RECORD)
     expect(send(batch({ codec: 1, valueBytes: 150, count: 9 }), config).error).toBe(ErrorCode.NONE)
     expect(send(batch({ valueBytes: 200 }), config).error).toBe(ErrorCode.NONE)
   })
 
-  it('is taken when it is one good batch, in any codec', () => {
+  it('is accepted if it is valid, with any codec', () => {
     for (const codec of [0, 1, 2, 3, 4] as const) {
       expect(send(batch({ codec, count: 3 })).error).toBe(ErrorCode.NONE)
     }
   })
 
-  it.each([0, 1, 2, 3, 4] as const)('must have the records that it says, codec %i', (codec) => {
-    const told = (count: number): Buffer =>
-      patched(batch({ codec, count: 3 }), (bytes) => {
-        bytes.writeInt32BE(count, 57)
-        bytes.writeInt32BE(count - 1, 23)
-      })
-    expect(send(told(2)).error).toBe(ErrorCode.INVALID_RECORD)
-    expect(send(told(4)).error).toBe(ErrorCode.INVALID_RECORD)
-    const garbage = patched(batch({ codec, valueBytes: 50 }), (bytes) => bytes.fill(0xff, 61))
-    expect(send(garbage).error).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
-  })
+  it.each([0, 1, 2, 3, 4] as const)(
+    'must contain the declared number of records, codec %i',
+    (codec) => {
+      const withRecordCount = (count: number): Buffer =>
+        patched(batch({ codec, count: 3 }), (bytes) => {
+          bytes.writeInt32BE(count, 57)
+          bytes.writeInt32BE(count - 1, 23)
+        })
+      expect(send(withRecordCount(2)).error).toBe(ErrorCode.INVALID_RECORD)
+      expect(send(withRecordCount(4)).error).toBe(ErrorCode.INVALID_RECORD)
+      const garbage = patched(batch({ codec, valueBytes: 50 }), (bytes) => bytes.fill(0xff, 61))
+      expect(send(garbage).error).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
+    },
+  )
 
   // The expected errors are those that Apache Kafka 4.3.1 returned for these batches.
   it.each([
@@ -85,7 +88,7 @@ describe('what a client sends', () => {
     expect(send(bomb, { maxMessageBytes: packed.length }).error).toBe(ErrorCode.INVALID_RECORD)
   })
 
-  it('must have records whose parts fill them', () => {
+  it('must have records whose fields match their length', () => {
     const zeros = patched(batch({ valueBytes: 50 }), (bytes) => bytes.fill(0, 61))
     expect(send(zeros).error).toBe(ErrorCode.INVALID_RECORD)
     for (let at = 61; at < 66; at += 1) {
@@ -105,7 +108,7 @@ describe('what a client sends', () => {
     expect(send(compressed, { compressionCodec: 4 }).error).toBe(ErrorCode.NONE)
   })
 
-  it('gets the largest timestamp of its records, and its own times', () => {
+  it('gets the largest timestamp of its records, which keep their own timestamps', () => {
     const log = openLog(new MemoryDisk())
     const future = patched(batch({ count: 2 }), (bytes) => {
       bytes.writeBigInt64BE(BigInt(NOW_MS + 9 * HOUR_MS), 35)
@@ -116,7 +119,7 @@ describe('what a client sends', () => {
     expect(isBatchCrcValid(readBytes(log), 0)).toBe(true)
   })
 
-  it('is rejected with INVALID_RECORD when it is no batch or an incomplete one', () => {
+  it('is rejected with INVALID_RECORD when it is missing or incomplete', () => {
     const whole = batch()
     for (let length = 0; length < whole.length; length += 1) {
       const { error } = send(whole.subarray(0, length))
@@ -124,7 +127,7 @@ describe('what a client sends', () => {
     }
   })
 
-  it('is rejected when it holds more than one batch; a rest that is no batch is left out', () => {
+  it('is rejected when a second batch follows; other trailing bytes are dropped', () => {
     const one = batch()
     expect(send(Buffer.concat([one, one])).error).toBe(ErrorCode.INVALID_RECORD)
     const log = openLog(new MemoryDisk())
@@ -132,7 +135,7 @@ describe('what a client sends', () => {
     expect(log.sizeBytes).toBe(one.length)
   })
 
-  it('is rejected in the formats before magic 2, and corrupt in those after', () => {
+  it('is rejected below magic 2, and is corrupt above it', () => {
     const magic = (value: number): Buffer => {
       const bytes = batch()
       bytes.writeInt8(value, 16)
@@ -154,7 +157,7 @@ describe('what a client sends', () => {
     }
   })
 
-  it('is corrupt when its length cannot be', () => {
+  it('is corrupt when its length is invalid', () => {
     for (const length of [-1, 0, 48, -2147483648]) {
       const bytes = batch()
       bytes.writeInt32BE(length, 8)
@@ -223,7 +226,7 @@ describe('records on a compacted topic', () => {
     timestampMs: NOW_MS,
   })
 
-  it('need a key; the response names those without', () => {
+  it('need a key; the response lists the records without one', () => {
     const result = send(Buffer.from(keyless), { cleanupPolicy: ['compact'] })
     expect(result.error).toBe(ErrorCode.INVALID_RECORD)
     expect(result.recordErrors.map((error) => error.batchIndex)).toEqual([1, 2])
@@ -242,7 +245,7 @@ describe('timestamps', () => {
     })
   }
 
-  it('may be an hour ahead and any time back by default', () => {
+  it('may be an hour in the future and arbitrarily old by default', () => {
     expect(send(timed(NOW_MS + HOUR_MS, 0)).error).toBe(ErrorCode.NONE)
     const result = send(timed(NOW_MS, NOW_MS + HOUR_MS + 1, 5))
     expect(result.error).toBe(ErrorCode.INVALID_TIMESTAMP)
@@ -254,7 +257,7 @@ describe('timestamps', () => {
     ])
   })
 
-  it('may not be further back than message.timestamp.before.max.ms', () => {
+  it('may not be older than message.timestamp.before.max.ms allows', () => {
     const config = { messageTimestampBeforeMaxMs: 1000 }
     expect(send(timed(NOW_MS - 1000, NOW_MS), config).error).toBe(ErrorCode.NONE)
     const result = send(timed(NOW_MS, NOW_MS - 1001), config)
@@ -263,12 +266,12 @@ describe('timestamps', () => {
     expect(send(timed(-1, -1), config).error).toBe(ErrorCode.NONE)
   })
 
-  it('are not looked at on a LogAppendTime topic', () => {
+  it('are not validated on a LogAppendTime topic', () => {
     const config = { messageTimestampType: 'LogAppendTime' } as const
     expect(send(timed(NOW_MS + 10 * HOUR_MS), config).error).toBe(ErrorCode.NONE)
   })
 
-  it('of type LogAppendTime are not for clients to set', () => {
+  it('of type LogAppendTime are rejected from clients', () => {
     const set = patched(batch(), (bytes) => bytes.writeInt16BE(8, 21))
     // With CreateTime, the broker corrects the timestamp type, as Kafka does.
     expect(send(Buffer.from(set)).error).toBe(ErrorCode.NONE)
@@ -294,7 +297,7 @@ describe('compression.type', () => {
     baseSequence: 0,
   }
 
-  it.each([0, 1, 2, 3, 4] as const)('stores what comes in any codec as codec %i', (target) => {
+  it.each([0, 1, 2, 3, 4] as const)('recompresses a batch of any codec with codec %i', (target) => {
     for (const codec of [0, 1, 2, 3, 4] as const) {
       const log = openLog(new MemoryDisk(), { config: { compressionCodec: target } })
       expect(append(log, writeBatch({ ...sent, codec })).error).toBe(ErrorCode.NONE)

@@ -21,7 +21,7 @@ describe('a checkpoint', () => {
     expect(disk.list('d')).toEqual(['c'])
   })
 
-  it('is null when its file is missing or empty, which says nothing', () => {
+  it('is null when its file is missing or empty', () => {
     const disk = new MemoryDisk()
     expect(readCheckpoint(disk, 'd/c')).toBeNull()
     overwrite(disk, 'd/c', Buffer.alloc(0))

@@ -146,15 +146,15 @@ const all = Array.from({ length: 10 }, (_, index) => `${index}-0`)
 
 describe('a kill in the middle of', () => {
   it('appends and rolls loses nothing that was acknowledged, and repeats nothing', () => {
-    let answered = 0
+    let responded = 0
     const kills = killAtEach(
       (log) => {
-        answered = 10
-        while (answered < 15 && addRecord(log, answered) === ErrorCode.NONE) answered += 1
+        responded = 10
+        while (responded < 15 && addRecord(log, responded) === ErrorCode.NONE) responded += 1
       },
       (opened) => {
         const found = values(opened)
-        expect(found.length).toBeGreaterThanOrEqual(answered)
+        expect(found.length).toBeGreaterThanOrEqual(responded)
         expect(found).toEqual(Array.from({ length: found.length }, (_, index) => `${index}-0`))
         expect(opened.producerEntries().length).toBe(2)
       },
@@ -162,7 +162,7 @@ describe('a kill in the middle of', () => {
     expect(kills).toBeGreaterThan(10)
   })
 
-  it('a truncation leaves the log as it was, truncated, or truncated at a border of segments', () => {
+  it('a truncation leaves the log unchanged, truncated, or truncated at a segment boundary', () => {
     for (const offset of [9, 7, 6, 4, 3, 1, 0]) {
       killAtEach(
         (log) => log.truncateTo(offset),

@@ -34,7 +34,7 @@ describe('leader epochs', () => {
     expect(disk.list(DIRECTORY)).toEqual(['leader-epoch-checkpoint'])
   })
 
-  it('count as unknown when the file is missing, empty, torn, or makes no sense', () => {
+  it('count as unknown when the file is missing, empty, torn or invalid', () => {
     const disk = new MemoryDisk()
     expect(LeaderEpochs.load(disk, DIRECTORY)).toBeNull()
     const path = `${DIRECTORY}/leader-epoch-checkpoint`
@@ -70,7 +70,7 @@ describe('leader epochs', () => {
     expect(made.latest).toBe(-1)
   })
 
-  it('drop what a new one contradicts: epochs as new, and starts as late', () => {
+  it('drop entries whose epoch or start offset conflicts with a new entry', () => {
     expect(pairs(epochs([1, 0], [2, 10], [4, 10]))).toEqual([
       [1, 0],
       [4, 10],
@@ -98,8 +98,8 @@ describe('leader epochs', () => {
   it('return the end of an epoch by the rules of KIP-101 and KIP-279', () => {
     const made = epochs([2, 5], [4, 10], [7, 30])
     const end = (epoch: number): readonly [number, number] => {
-      const answer = made.endOffsetFor(epoch, 50)
-      return [answer.epoch, answer.endOffset]
+      const response = made.endOffsetFor(epoch, 50)
+      return [response.epoch, response.endOffset]
     }
     expect(end(7)).toEqual([7, 50])
     expect(end(4)).toEqual([4, 30])

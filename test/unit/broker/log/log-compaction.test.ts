@@ -116,19 +116,16 @@ describe('compaction', () => {
     expect(contents(log)[0]).toBe('1:b=1')
   })
 
-  it.each([0, 1, 2, 3, 4] as const)(
-    'keeps codec %s of a batch that is written anew',
-    async (codec) => {
-      const log = openLog(new MemoryDisk(), { config: CONFIG })
-      put(log, 'a=1 b=1 c=1', { codec })
-      put(log, 'a=2')
-      roll(log)
-      await compact(log)
-      expect(contents(log).slice(0, 3)).toEqual(['1:b=1', '2:c=1', '3:a=2'])
-      const [first] = batches(log)
-      expect([first!.codec, first!.baseOffset, first!.lastOffset]).toEqual([codec, 0, 2])
-    },
-  )
+  it.each([0, 1, 2, 3, 4] as const)('keeps codec %s of a rewritten batch', async (codec) => {
+    const log = openLog(new MemoryDisk(), { config: CONFIG })
+    put(log, 'a=1 b=1 c=1', { codec })
+    put(log, 'a=2')
+    roll(log)
+    await compact(log)
+    expect(contents(log).slice(0, 3)).toEqual(['1:b=1', '2:c=1', '3:a=2'])
+    const [first] = batches(log)
+    expect([first!.codec, first!.baseOffset, first!.lastOffset]).toEqual([codec, 0, 2])
+  })
 
   it('keeps the last batch of each producer, without records when they are outdated', async () => {
     const disk = new MemoryDisk()
@@ -147,7 +144,7 @@ describe('compaction', () => {
     expect(after).toEqual(before)
   })
 
-  it('leaves what is not committed, not decided or active', async () => {
+  it('skips uncommitted records, open transactions and the active segment', async () => {
     const log = openLog(new MemoryDisk(), { config: CONFIG })
     put(log, 'a=1')
     roll(log)
@@ -194,7 +191,7 @@ describe('compaction', () => {
     expect(data()).toEqual(['0:a=1', '3:b=kept'])
   })
 
-  it('continues where the map of keys was full, and comes to the same end', async () => {
+  it('resumes after the offset map was full, with the same result', async () => {
     const config = { ...CONFIG, segmentBytes: 200 }
     const fill = (): PartitionLog => {
       const log = openLog(new MemoryDisk(), { config })

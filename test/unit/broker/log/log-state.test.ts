@@ -38,7 +38,7 @@ afterEach(() => {
 })
 
 describe('the state of a log in memory', () => {
-  it('is what its bytes say', () => {
+  it('matches the bytes on disk', () => {
     const log = fullLog()
     expect(log.segmentBaseOffsets.length).toBeGreaterThan(2)
     const text = liveStateOf(log)
@@ -50,7 +50,7 @@ describe('the state of a log in memory', () => {
     expect(text).toMatch(/time index: up to \d+ newest \d+\n/)
   })
 
-  it('is that also after truncations, deletion of old segments and a new epoch without records', () => {
+  it('also matches after truncations, segment deletions and a new epoch without records', () => {
     const log = fullLog()
     log.truncateTo(11)
     expect(rebuiltStateOf(log)).toBe(liveStateOf(log))
@@ -74,7 +74,7 @@ describe('the state of a log in memory', () => {
     expect(rebuiltStateOf(log)).toBe(liveStateOf(log))
   })
 
-  it('changes nothing by being looked at', () => {
+  it('is not changed by inspection', () => {
     const log = fullLog()
     const before = liveStateOf(log)
     rebuiltStateOf(log)
@@ -124,7 +124,7 @@ describe('a difference between memory and bytes', () => {
     expect(rebuiltStateOf(log)).not.toBe(liveStateOf(log))
   })
 
-  it('shows when bytes are lost below a log that runs', () => {
+  it('shows when a running log loses bytes', () => {
     const log = fullLog()
     const { log: file } = log.inspect().segments.at(-1)!
     file.truncate(file.size() - 10)

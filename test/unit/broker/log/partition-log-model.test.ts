@@ -270,7 +270,7 @@ describe('a log and an array of batches', () => {
 })
 
 describe('a power loss', () => {
-  it('leaves a prefix of what was appended that holds everything below the recovery point', () => {
+  it('leaves a prefix of the appended records that includes everything below the recovery point', () => {
     for (let seed = 1; seed <= 150; seed += 1) {
       const world = new SimWorld({ seed })
       const node = world.node('n')

@@ -25,7 +25,7 @@ const SMALL = { segmentBytes: 1000, indexIntervalBytes: 100 }
 const WHOLE = { maxBytes: 1_000_000, minOneBatch: true, endOffset: Infinity }
 
 describe('a new log', () => {
-  it('makes its directory with an empty segment and the topic id', () => {
+  it('creates its directory with an empty segment and the topic ID', () => {
     const disk = new MemoryDisk()
     const log = openLog(disk)
     expect(disk.list(DIRECTORY)).toEqual(['00000000000000000000.log', 'partition.metadata'])
@@ -87,7 +87,7 @@ describe('append as leader', () => {
     expect(log.maxTimestamp()).toEqual({ offset: 0, timestampMs: 123_456, leaderEpoch: 0 })
   })
 
-  it('takes several batches of the node itself, control batches among them', () => {
+  it('accepts several internal batches, including control batches', () => {
     const log = openLog(new MemoryDisk())
     const control = batch({ isControl: true })
     const records = Buffer.concat([batch({ count: 2 }), control, batch()])
@@ -98,7 +98,7 @@ describe('append as leader', () => {
     expect(headersOf(read).every((header) => header.partitionLeaderEpoch === 1)).toBe(true)
   })
 
-  it('rejects bytes of the node itself that are no batches, or are too large', () => {
+  it('rejects internal batches that are malformed or too large', () => {
     const log = openLog(new MemoryDisk(), { config: { maxMessageBytes: 200 } })
     const options = { leaderEpoch: 0, nowMs: NOW_MS }
     const cut = batch().subarray(0, 70)
@@ -160,7 +160,7 @@ describe('append as follower', () => {
     expect(log.appendAsFollower(Buffer.alloc(0), NOW_MS).error).toBe(ErrorCode.NONE)
   })
 
-  it('takes nothing when one of the batches is corrupt', () => {
+  it('appends nothing when one of the batches is corrupt', () => {
     const { records } = replicate(3)
     const broken = Buffer.from(records)
     broken[broken.length - 3]! ^= 1
@@ -170,7 +170,7 @@ describe('append as follower', () => {
     expect([log.logEndOffset, log.sizeBytes]).toEqual([0, 0])
   })
 
-  it('leaves out what is of a later epoch than the leader, whose CRC is right all the same', () => {
+  it("skips batches of a later epoch than the leader's, even with a valid CRC", () => {
     const { records } = replicate(3)
     const log = openLog(new MemoryDisk())
     const last = log.appendAsFollower(records, NOW_MS, 1)
@@ -194,7 +194,7 @@ describe('append as follower', () => {
     expect(log.logEndOffset).toBe(6)
   })
 
-  it('takes gaps on a compacted topic and reads over them', () => {
+  it('accepts offset gaps on a compacted topic and reads across them', () => {
     const { records } = replicate(3)
     const headers = headersOf(records)
     const gappy = Buffer.concat([
@@ -220,7 +220,7 @@ describe('read', () => {
     expect(headersOf(read.records).map((header) => header.baseOffset)).toEqual([5, 10, 15])
   })
 
-  it('leaves out batches that do not fit, but for the first when one is requested', () => {
+  it('omits batches that exceed the limit, except the first if at least one is required', () => {
     const log = filled()
     const size = log.sizeBytes / 4
     const bases = (maxBytes: number, minOneBatch: boolean): number[] =>
@@ -236,7 +236,7 @@ describe('read', () => {
     expect(bases(-1, false)).toEqual([])
   })
 
-  it('shows no batch that reaches the end of what may be seen', () => {
+  it('returns no batch that reaches the upper bound', () => {
     const log = filled()
     const bases = (offset: number, endOffset: number): number[] =>
       headersOf(log.read({ offset, maxBytes: 10_000, minOneBatch: true, endOffset }).records).map(
@@ -263,7 +263,7 @@ describe('read', () => {
     expect(log.read({ offset: 6, ...WHOLE }).firstOffset).toBe(5)
   })
 
-  it('sees immediately what was appended, also where an earlier read ended', () => {
+  it('returns new records immediately, also at the end of an earlier read', () => {
     const log = openLog(new MemoryDisk())
     for (let index = 0; index < 20; index += 1) {
       appendOk(log, batch({ text: `${index}-` }))
@@ -304,7 +304,7 @@ describe('segments', () => {
     expect(log.segmentBaseOffsets).toEqual([0, 2, 4])
   })
 
-  it('roll by the time since they were made when records have no timestamp', () => {
+  it('roll by their creation time when records have no timestamp', () => {
     const log = openLog(new MemoryDisk(), { config: { segmentMs: 1000 } })
     appendOk(log, batch({ timestampMs: -1 }), { nowMs: NOW_MS })
     appendOk(log, batch({ timestampMs: -1 }), { nowMs: NOW_MS + 1000 })
@@ -349,14 +349,14 @@ describe('close and open', () => {
     expect(appendOk(again, batch())).toBe(25)
   })
 
-  it('takes nothing after it was closed', () => {
+  it('rejects appends after it was closed', () => {
     const log = openLog(new MemoryDisk())
     log.close()
     expect(() => append(log, batch())).toThrow(/closed/)
     expect(() => log.flush(() => undefined)).toThrow(/closed/)
   })
 
-  it('leaves its files to whoever abandons it', () => {
+  it('keeps its files when it is abandoned', () => {
     const disk = new MemoryDisk()
     const log = openLog(disk)
     appendOk(log, batch())
@@ -393,7 +393,7 @@ describe('flush', () => {
     expect(openLog(disk, { recoveryPoint: 1 }).logEndOffset).toBe(1)
   })
 
-  it('says nothing about what replaces a tail that was truncated meanwhile', async () => {
+  it('does not cover records that replaced a truncated tail during the flush', async () => {
     const log = openLog(new MemoryDisk())
     for (let index = 0; index < 5; index += 1) appendOk(log, batch())
     const running = flushed(log)
@@ -403,7 +403,7 @@ describe('flush', () => {
     expect(log.recoveryPoint).toBe(2)
   })
 
-  it('survives that its segments are removed meanwhile', async () => {
+  it('tolerates the removal of its segments during the flush', async () => {
     const log = openLog(new MemoryDisk(), { config: SMALL })
     for (let index = 0; index < 40; index += 1) appendOk(log, batch())
     const running = flushed(log)
@@ -413,7 +413,7 @@ describe('flush', () => {
     expect([log.recoveryPoint, log.logEndOffset]).toEqual([10, 11])
   })
 
-  it('takes the log offline when a sync fails, however well the next would go', () => {
+  it('takes the log offline when an fsync fails, even if the next would succeed', () => {
     const world = new SimWorld({ seed: 1 })
     const node = world.node('n')
     const seen: NodeEvent[] = []
@@ -452,7 +452,7 @@ describe('a full disk', () => {
     expect(readAll(log).length).toBe(6)
   })
 
-  it('leaves a log that opens again, whatever write was the one that failed', () => {
+  it('leaves a log that can be reopened, whichever write failed', () => {
     for (let room = 0; room < 2500; room += 37) {
       const disk = new MemoryDisk()
       const log = openLog(disk, { config: SMALL })

@@ -41,7 +41,7 @@ describe('a producer snapshot', () => {
     expect(bytes.readInt16BE(0)).toBe(1)
   })
 
-  it('gives back what it was made of', () => {
+  it('round-trips', () => {
     const offset = fc.integer({ min: -1, max: Number.MAX_SAFE_INTEGER })
     const entry = fc.record({
       producerId: fc.nat(Number.MAX_SAFE_INTEGER),
@@ -60,15 +60,15 @@ describe('a producer snapshot', () => {
     )
   })
 
-  it('is as good as none when it is torn, corrupt or of another version', () => {
+  it('is ignored when it is torn, corrupt or of another version', () => {
     const bytes = encodeSnapshot([ENTRY, ENTRY])
     for (let length = 0; length < bytes.length; length += 1) {
       expect(decodeSnapshot(bytes.subarray(0, length))).toBeNull()
     }
     for (let bit = 0; bit < bytes.length * 8; bit += 1) {
-      const damaged = Buffer.from(bytes)
-      damaged[bit >> 3]! ^= 1 << (bit & 7)
-      expect(decodeSnapshot(damaged)).toBeNull()
+      const corrupted = Buffer.from(bytes)
+      corrupted[bit >> 3]! ^= 1 << (bit & 7)
+      expect(decodeSnapshot(corrupted)).toBeNull()
     }
   })
 })

@@ -50,7 +50,7 @@ describe('sequences', () => {
     expect(send(log, 5).baseOffset).toBe(5)
   })
 
-  it('may begin anywhere for a producer that is not known', () => {
+  it('may start at any value for an unknown producer', () => {
     expect(send(fresh(), 41).error).toBe(ErrorCode.NONE)
   })
 
@@ -81,7 +81,7 @@ describe('sequences', () => {
     expect(send(other, SEQUENCE_MAX - 1, 4)).toMatchObject({ isDuplicate: true, baseOffset: 0 })
   })
 
-  it('of different producers have nothing to do with each other', () => {
+  it('of different producers are independent', () => {
     const log = fresh()
     send(log, 0)
     append(log, batch({ producerId: 8, producerEpoch: 3, baseSequence: 0 }))
@@ -139,7 +139,7 @@ describe('a retry', () => {
   })
 })
 
-describe('a silent producer', () => {
+describe('an idle producer', () => {
   it('is forgotten after producer.id.expiration.ms, but not in a transaction', () => {
     const log = fresh({ producerIdExpirationMs: 1000 })
     send(log, 0)
@@ -269,7 +269,7 @@ describe('producer state equals the replay of the log', () => {
     )
   })
 
-  it('after a truncation to any border of batches', () => {
+  it('after a truncation to any batch boundary', () => {
     fc.assert(
       fc.property(steps, fc.nat(), (deeds, choice) => {
         const log = fresh(config)

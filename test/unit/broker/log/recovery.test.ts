@@ -71,7 +71,7 @@ function derived(log: PartitionLog): unknown {
 }
 
 describe('after a kill', () => {
-  it('everything that was written is there again, and all that follows from it', () => {
+  it('all written records and the state derived from them are recovered', () => {
     const { disk, log } = filledDisk()
     const before = derived(log)
     expect(derived(openLog(disk, { config: CONFIG }))).toEqual(before)
@@ -100,7 +100,7 @@ describe('after a kill', () => {
     expect(openLog(diskWith(older), { config: CONFIG }).logEndOffset).toBeGreaterThan(end)
   })
 
-  it('the recovery of a recovery finds the same', () => {
+  it('a second recovery gives the same result', () => {
     const { disk, log } = filledDisk()
     openLog(disk, { config: CONFIG })
     expect(derived(openLog(disk, { config: CONFIG }))).toEqual(derived(log))
@@ -132,9 +132,9 @@ describe('after a kill', () => {
     const bytes = files.get(name)!
     const headers = headersOf(bytes)
     for (let bit = 0; bit < bytes.length * 8; bit += 3) {
-      const damaged = Buffer.from(bytes)
-      damaged[bit >> 3]! ^= 1 << (bit & 7)
-      const opened = openLog(diskWith(new Map(files).set(name, damaged)), { config: CONFIG })
+      const corrupted = Buffer.from(bytes)
+      corrupted[bit >> 3]! ^= 1 << (bit & 7)
+      const opened = openLog(diskWith(new Map(files).set(name, corrupted)), { config: CONFIG })
       const hit = headers.findLast((header) => header.position <= bit >> 3)!
       const field = (bit >> 3) - hit.position
       // The CRC does not cover the base offset or the leader epoch.
@@ -151,8 +151,8 @@ describe('after a kill', () => {
     const name = segmentNames(files).at(-1)!
     for (const tail of [Buffer.alloc(5), Buffer.alloc(4096), Buffer.alloc(300, 0xff)]) {
       const seen: NodeEvent[] = []
-      const damaged = diskWith(new Map(files).set(name, Buffer.concat([files.get(name)!, tail])))
-      expect(derived(openLog(damaged, { config: CONFIG, seen }))).toEqual(derived(log))
+      const corrupted = diskWith(new Map(files).set(name, Buffer.concat([files.get(name)!, tail])))
+      expect(derived(openLog(corrupted, { config: CONFIG, seen }))).toEqual(derived(log))
       const cut = seen.find((event) => event.kind === 'log.tail-cut')
       expect(cut?.fields).toMatchObject({ cutBytes: tail.length, endOffset: log.logEndOffset })
     }
@@ -162,10 +162,10 @@ describe('after a kill', () => {
     const { disk, log } = filledDisk()
     const files = filesOf(disk)
     const [, second] = segmentNames(files)
-    const damaged = Buffer.from(files.get(second!)!)
-    const third = headersOf(damaged)[2]!
-    damaged[third.position + 70]! ^= 4
-    const opened = openLog(diskWith(new Map(files).set(second!, damaged)), { config: CONFIG })
+    const corrupted = Buffer.from(files.get(second!)!)
+    const third = headersOf(corrupted)[2]!
+    corrupted[third.position + 70]! ^= 4
+    const opened = openLog(diskWith(new Map(files).set(second!, corrupted)), { config: CONFIG })
     expect(opened.logEndOffset).toBe(third.baseOffset)
     expect(opened.segmentBaseOffsets).toEqual(log.segmentBaseOffsets.slice(0, 2))
     expect(readAll(opened)).toEqual(
@@ -191,7 +191,7 @@ describe('after a kill', () => {
     },
   )
 
-  it('a truncation that a power loss undid, wholly or in part, is made again', () => {
+  it('a truncation that a power loss undid, fully or partly, is repeated', () => {
     const disk = new MemoryDisk()
     const log = openLog(disk, { config: CONFIG })
     for (let index = 0; index < 6; index += 1) appendOk(log, batch({ text: `old ${index} ` }))
@@ -209,7 +209,7 @@ describe('after a kill', () => {
     }
   })
 
-  it('a batch that goes back in offsets or epochs is bad', () => {
+  it('a batch with a lower offset or epoch is invalid', () => {
     const { disk } = filledDisk(3)
     const files = filesOf(disk)
     const name = `${FIRST}.log`
@@ -273,12 +273,12 @@ describe('below the recovery point', () => {
     const { position, sizeBytes } = headersOf(bytes).at(-2)!
     bytes[position + sizeBytes - 1]! ^= 1
     const torn = Buffer.alloc(13)
-    const damaged = diskWith(
+    const corrupted = diskWith(
       new Map(files).set(inner, bytes).set(inner.replace('.log', '.timeindex'), torn),
     )
     for (let start = 1; start <= 3; start += 1) {
       expect(() =>
-        openLog(damaged, { config: CONFIG, recoveryPoint, isCleanShutdown: true }),
+        openLog(corrupted, { config: CONFIG, recoveryPoint, isCleanShutdown: true }),
       ).toThrow(/wrong CRC .* below the recovery point/)
     }
   })
@@ -306,15 +306,15 @@ describe('below the recovery point', () => {
       const emptied = diskWith(new Map(filesOf(disk)).set(inner, Buffer.alloc(0)))
       const gone = new Map(filesOf(disk))
       gone.delete(inner)
-      for (const damaged of [emptied, diskWith(gone)]) {
-        expect(() => openLog(damaged, { config: CONFIG, recoveryPoint, isCleanShutdown })).toThrow(
-          /the next segment begins at/,
-        )
+      for (const corrupted of [emptied, diskWith(gone)]) {
+        expect(() =>
+          openLog(corrupted, { config: CONFIG, recoveryPoint, isCleanShutdown }),
+        ).toThrow(/the next segment begins at/)
       }
     },
   )
 
-  it('gaps that compaction left are none of its business', async () => {
+  it('gaps left by compaction are accepted', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const { recoveryPoint, logEndOffset } = log
@@ -325,7 +325,7 @@ describe('below the recovery point', () => {
     expect(opened.logEndOffset).toBe(logEndOffset)
   })
 
-  it('a log that ends earlier at a complete batch is reported: a truncation may have been the last deed', () => {
+  it('a log that ends early at a complete batch is reported, because it may just have been truncated', () => {
     const { disk, log } = filledDisk(10)
     const seen: NodeEvent[] = []
     const opened = openLog(disk, { config: CONFIG, recoveryPoint: 1000, seen })
@@ -339,10 +339,10 @@ describe('below the recovery point', () => {
     await flushed(log)
     const files = filesOf(disk)
     const [first] = segmentNames(files)
-    const damaged = Buffer.from(files.get(first!)!)
-    damaged[70]! ^= 1
+    const corrupted = Buffer.from(files.get(first!)!)
+    corrupted[70]! ^= 1
     const { recoveryPoint } = log
-    const opened = openLog(diskWith(new Map(files).set(first!, damaged)), {
+    const opened = openLog(diskWith(new Map(files).set(first!, corrupted)), {
       config: CONFIG,
       recoveryPoint,
       isCleanShutdown: true,
@@ -359,8 +359,8 @@ describe('below the recovery point', () => {
     await flushed(log)
     const files = filesOf(disk)
     const openWithDamageIn = (name: string): PartitionLog => {
-      const damaged = new Map(files).set(name, Buffer.from(files.get(name)!).fill(0, 512, 1024))
-      return openLog(diskWith(damaged), { config, recoveryPoint: log.recoveryPoint })
+      const corrupted = new Map(files).set(name, Buffer.from(files.get(name)!).fill(0, 512, 1024))
+      return openLog(diskWith(corrupted), { config, recoveryPoint: log.recoveryPoint })
     }
     const [oldest, next] = segmentNames(files)
     expect(openWithDamageIn(oldest!).logEndOffset).toBe(65)
@@ -385,7 +385,7 @@ describe('indexes', () => {
     return /\.(index|timeindex|txnindex)$/.test(name)
   }
 
-  it('that are missing are made again as they were', async () => {
+  it('that are missing are rebuilt identically', async () => {
     const { files, before, end } = await closed()
     for (const isCleanShutdown of [true, false]) {
       const disk = diskWith(new Map([...files].filter(([name]) => !isIndex(name))))
@@ -402,7 +402,7 @@ describe('indexes', () => {
     }
   })
 
-  it('that have any bit flipped never change what is read', async () => {
+  it('that have any bit flipped never change the result of a read', async () => {
     const { files, before, end } = await closed()
     const options = { config: CONFIG, recoveryPoint: end, isCleanShutdown: true }
     const lookups = (log: PartitionLog): unknown =>
@@ -411,9 +411,9 @@ describe('indexes', () => {
     for (const [name, bytes] of files) {
       if (!/\.(index|timeindex)$/.test(name)) continue
       for (let bit = 0; bit < bytes.length * 8; bit += 5) {
-        const damaged = Buffer.from(bytes)
-        damaged[bit >> 3]! ^= 1 << (bit & 7)
-        const log = openLog(diskWith(new Map(files).set(name, damaged)), options)
+        const corrupted = Buffer.from(bytes)
+        corrupted[bit >> 3]! ^= 1 << (bit & 7)
+        const log = openLog(diskWith(new Map(files).set(name, corrupted)), options)
         for (let offset = 0; offset < end; offset += 3) {
           const { firstOffset, error } = log.read({ offset, ...WHOLE })
           expect(error).toBe(0)
@@ -426,7 +426,7 @@ describe('indexes', () => {
     }
   }, 60_000)
 
-  it('that are truncated, or hold garbage, are made again', async () => {
+  it('that are truncated or hold garbage are rebuilt', async () => {
     const { files, before, end } = await closed()
     for (const [name, bytes] of files) {
       if (!isIndex(name)) continue
@@ -441,7 +441,7 @@ describe('indexes', () => {
     }
   })
 
-  it('with the zero tail of a preallocated file are taken as they are', async () => {
+  it('with the zero tail of a preallocated file are accepted', async () => {
     const { files, before, end } = await closed()
     const padded = new Map(
       [...files].map(([name, bytes]) =>
@@ -465,18 +465,18 @@ describe('indexes', () => {
   })
 })
 
-describe('what is beside the segments', () => {
-  it('the epochs are made again from the batches when their file is missing or torn', async () => {
+describe('auxiliary files', () => {
+  it('the epochs are rebuilt from the batches when their file is missing or torn', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const files = filesOf(disk)
     const { recoveryPoint } = log
     for (const isCleanShutdown of [true, false]) {
       for (const text of [null, '', '0\n2\n0 0\n1 ', '7\n']) {
-        const damaged = new Map(files)
-        if (text === null) damaged.delete('leader-epoch-checkpoint')
-        else damaged.set('leader-epoch-checkpoint', Buffer.from(text))
-        const opened = openLog(diskWith(damaged), {
+        const corrupted = new Map(files)
+        if (text === null) corrupted.delete('leader-epoch-checkpoint')
+        else corrupted.set('leader-epoch-checkpoint', Buffer.from(text))
+        const opened = openLog(diskWith(corrupted), {
           config: CONFIG,
           recoveryPoint,
           isCleanShutdown,
@@ -486,7 +486,7 @@ describe('what is beside the segments', () => {
     }
   })
 
-  it('epochs that were truncated for a log start which was not raised are made again', async () => {
+  it('epochs that were truncated for a log start offset that was never raised are rebuilt', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const before = log.epochEntries
@@ -502,7 +502,7 @@ describe('what is beside the segments', () => {
     expect(opened.epochEntries).toEqual(before)
   })
 
-  it('the epochs above the recovery point come from the batches, whatever the file says', () => {
+  it('the epochs above the recovery point come from the batches, not from the file', () => {
     const { disk, log } = filledDisk()
     const files = filesOf(disk)
     const stale = new Map(files).set('leader-epoch-checkpoint', Buffer.from('0\n2\n0 0\n9 500\n'))
@@ -518,19 +518,19 @@ describe('what is beside the segments', () => {
     const files = filesOf(disk)
     const snapshots = [...files.keys()].filter((name) => name.endsWith('.snapshot'))
     expect(snapshots.length).toBeGreaterThan(2)
-    for (const damage of ['remove', 'flip', 'tear'] as const) {
-      const damaged = new Map(files)
+    for (const corruption of ['remove', 'flip', 'tear'] as const) {
+      const corrupted = new Map(files)
       for (const name of snapshots) {
         const bytes = Buffer.from(files.get(name)!)
-        if (damage === 'remove') damaged.delete(name)
-        else if (damage === 'tear') damaged.set(name, bytes.subarray(0, 20))
+        if (corruption === 'remove') corrupted.delete(name)
+        else if (corruption === 'tear') corrupted.set(name, bytes.subarray(0, 20))
         else {
           bytes[12]! ^= 1
-          damaged.set(name, bytes)
+          corrupted.set(name, bytes)
         }
       }
       const options = { config: CONFIG, recoveryPoint, isCleanShutdown: true }
-      expect(derived(openLog(diskWith(damaged), options))).toEqual(before)
+      expect(derived(openLog(diskWith(corrupted), options))).toEqual(before)
     }
   })
 
@@ -563,9 +563,9 @@ describe('a disk that acknowledged fsync and lost a sector', () => {
     const files = new Map(filesOf(disk))
     const segment = Buffer.from(files.get(`${FIRST}.log`)!)
     files.set(`${FIRST}.log`, segment.fill(0, segment.length - 8))
-    const damaged = diskWith(files)
+    const corrupted = diskWith(files)
     for (const isCleanShutdown of [false, true]) {
-      expect(() => openLog(damaged, { config: CONFIG, recoveryPoint, isCleanShutdown })).toThrow(
+      expect(() => openLog(corrupted, { config: CONFIG, recoveryPoint, isCleanShutdown })).toThrow(
         /0\.log: wrong CRC at \d+.*below the recovery point/,
       )
     }

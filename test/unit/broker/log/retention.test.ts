@@ -55,7 +55,7 @@ describe('retention', () => {
     expect(appendOk(log, batch(), { leaderEpoch: 9 })).toBe(10)
   })
 
-  it('drops what exceeds the size, but never below it', () => {
+  it('deletes segments that exceed the size, but never shrinks the log below it', () => {
     const log = filled({ retentionBytes: 7 * SIZE })
     expect(log.deleteOldSegments(NOW_MS)).toBe(1)
     expect(log.sizeBytes).toBe(8 * SIZE)
@@ -64,7 +64,7 @@ describe('retention', () => {
     expect(other.logStartOffset).toBe(10)
   })
 
-  it('never touches what is not below the high watermark', () => {
+  it('never deletes records at or above the high watermark', () => {
     const log = filled({ retentionBytes: 0 })
     const slow = openLog(new MemoryDisk(), { config: { ...CONFIG, retentionBytes: 0 } })
     for (let index = 0; index < 10; index += 1) appendOk(slow, batch())
@@ -98,7 +98,7 @@ describe('retention', () => {
   })
 })
 
-describe('what producers did in segments that retention drops', () => {
+describe('producer state from segments that retention deletes', () => {
   const fromProducer = (producerId: number, baseSequence: number): Buffer =>
     batch({ producerId, producerEpoch: 0, baseSequence })
 
@@ -120,7 +120,7 @@ describe('what producers did in segments that retention drops', () => {
     expect(openLog(disk, { config: CONFIG }).producerEntries()).toEqual(entries)
   }
 
-  it('outlives a restart when they were dropped after a truncation, which begins a segment of its own', () => {
+  it('survives a restart if they were deleted after a truncation, which starts a new segment', () => {
     const disk = new MemoryDisk()
     const log = produced(disk)
     log.truncateTo(4)
@@ -130,7 +130,7 @@ describe('what producers did in segments that retention drops', () => {
     expectKept(log, disk, 1)
   })
 
-  it('outlives a restart when they were dropped after a recovery', () => {
+  it('survives a restart if they were deleted after a recovery', () => {
     const disk = new MemoryDisk()
     produced(disk)
     const log = openLog(disk, { config: CONFIG })

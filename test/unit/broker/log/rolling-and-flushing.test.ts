@@ -29,7 +29,7 @@ describe('a segment', () => {
     expect(basesOf({ ...config, cleanupPolicy: ['delete'] }, [0, 100, 101])).toEqual([0])
   })
 
-  it('is closed earlier by a part of segment.jitter.ms that is drawn for each', () => {
+  it('is rolled earlier by its own random share of segment.jitter.ms', () => {
     const config = { segmentMs: 1000, segmentJitterMs: 900 }
     const times = Array.from({ length: 600 }, (_, index) => index * 10)
     const bases = basesOf(config, times).slice(1)
@@ -42,7 +42,7 @@ describe('a segment', () => {
 })
 
 describe('flush.messages', () => {
-  it('flushes when so many records are not synced, and not before', () => {
+  it('flushes when that many records are unsynced, and not before', () => {
     const world = new SimWorld({ seed: 1 })
     const { disk } = world.node('n').ports
     const log = openLog(disk, { config: { flushMessages: 3 } })

@@ -136,7 +136,7 @@ describe('a read', () => {
     ['upwards, beyond the end', 1, 6, 1],
     ['upwards, over the next batch', 1, 7, 2],
     ['downwards', 6, 7, 1],
-  ])('finds a base offset that was damaged %s', (_name, victim, byte, bit) => {
+  ])('detects a base offset that was corrupted %s', (_name, victim, byte, bit) => {
     for (const from of [0, victim]) {
       const { disk, ports } = new SimWorld({ seed: 1 }).node('n')
       const log = openLog(ports.disk)

@@ -73,11 +73,12 @@ describe('sliced recovery', () => {
     ['corrupt offset indexes', true, 'corrupt'],
     ['a missing epoch checkpoint', true, /epoch/],
     ['missing producer snapshots', true, /snapshot$/],
-  ] as const)('loses nothing in a crash at any pause, with %s', (_name, isSynced, damage) => {
+  ] as const)('loses nothing in a crash at any pause, with %s', (_name, isSynced, corruption) => {
     const { files, state, endOffset } = closedLog()
     for (const name of files.keys()) {
-      if (damage instanceof RegExp && damage.test(name)) files.delete(name)
-      if (damage === 'corrupt' && name.endsWith('.index')) files.set(name, Buffer.from([1, 2, 3]))
+      if (corruption instanceof RegExp && corruption.test(name)) files.delete(name)
+      if (corruption === 'corrupt' && name.endsWith('.index'))
+        files.set(name, Buffer.from([1, 2, 3]))
     }
     const recoveryPoint = isSynced ? endOffset : 0
     const first = { recoveryPoint, isCleanShutdown: isSynced }

@@ -42,7 +42,7 @@ describe('search by timestamp', () => {
     maxLength: 40,
   })
 
-  it('finds what a look at every record finds, before and after opening again', async () => {
+  it('matches a full scan, before and after reopening', async () => {
     await fc.assert(
       fc.asyncProperty(history, fc.nat(60), fc.nat(100), async (batches, start, cut) => {
         const disk = new MemoryDisk()
@@ -87,7 +87,7 @@ describe('search by timestamp', () => {
     expect(isRight).toBe(true)
   }
 
-  it('of the newest record leaves out what is below the log start', () => {
+  it('of the newest record ignores records below the log start offset', () => {
     const log = openLog(new MemoryDisk(), { config: CONFIG })
     for (const timestampMs of [90, 20, 70, 70, 30]) appendOk(log, timed([timestampMs, 1]))
     log.updateHighWatermark(10)

@@ -57,7 +57,7 @@ describe('the first batch of a transaction', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  it('is taken with its guard; the next ones need none', () => {
+  it('is accepted with its guard; later batches need none', () => {
     const log = fresh()
     expect(send(log, { guard: begin(log) }).error).toBe(ErrorCode.NONE)
     expect(begin(log, 1)).toBeNull()
@@ -74,7 +74,7 @@ describe('the first batch of a transaction', () => {
     expect(send(fresh(), { isTransactional: false }).error).toBe(ErrorCode.NONE)
   })
 
-  it('may not be of a later sequence than one that was seen', () => {
+  it('may not have a later sequence than the lowest seen during verification', () => {
     const log = fresh()
     begin(log, 0)
     const guard = begin(log, 5)
@@ -82,7 +82,7 @@ describe('the first batch of a transaction', () => {
     expect(send(log, { sequence: 0, guard }).error).toBe(ErrorCode.NONE)
   })
 
-  it('has sequence 0 in protocol 2 even when nothing is known of the producer', () => {
+  it('must have sequence 0 in protocol 2, even for an unknown producer', () => {
     const old = fresh()
     expect(send(old, { sequence: 4, guard: begin(old, 4) }).error).toBe(ErrorCode.NONE)
     const log = fresh()
@@ -92,7 +92,7 @@ describe('the first batch of a transaction', () => {
 })
 
 describe('a guard', () => {
-  it('is worth nothing after a marker, which may be of the very transaction that was verified', () => {
+  it('is invalid after a marker, which may have ended the verified transaction', () => {
     const log = fresh()
     const guard = begin(log)
     expect(end(log, 0, 0)).toBe(ErrorCode.NONE)
@@ -123,7 +123,7 @@ describe('a guard', () => {
     expect(send(log, { sequence: 1, guard: begin(log, 1) }).error).toBe(ErrorCode.NONE)
   })
 
-  it('is forgotten with the producers that were silent for long', () => {
+  it('expires with idle producers', () => {
     const log = fresh()
     const guard = begin(log)
     log.deleteOldSegments(NOW_MS + log.config.producerIdExpirationMs)
@@ -140,7 +140,7 @@ describe('an end marker', () => {
     expect(log.producerEntries()[0]).toMatchObject({ producerEpoch: 1, currentTxnFirstOffset: -1 })
   })
 
-  it('of protocol 2 may come twice', () => {
+  it('of protocol 2 may be repeated', () => {
     const log = fresh()
     send(log, { guard: begin(log) })
     expect(end(log, 1, 2)).toBe(ErrorCode.NONE)
@@ -161,7 +161,7 @@ describe('an end marker', () => {
     expect(end(log, 1, 2, 4)).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED)
   })
 
-  it('fences what is left of its transaction', () => {
+  it('fences the remaining batches of its transaction', () => {
     const log = fresh()
     send(log, { guard: begin(log) })
     end(log, 1, 2)

@@ -44,7 +44,7 @@ describe('MetadataImage', () => {
     expect(image.topicConfig('orders').size).toBe(0)
   })
 
-  it('keeps what a broker registered with, fenced, and the offset of its registration', () => {
+  it("stores a new broker as fenced, with its registration and that record's offset", () => {
     const image = new MetadataImage()
     image.apply(registerBroker(7, 40), 41, 3)
     expect(image.brokers.get(7)).toEqual({

@@ -46,7 +46,7 @@ describe('changedPartition', () => {
     expect(change({ leader: -1 })).toMatchObject({ leader: -1, leaderEpoch: 6, isr: [1, 2] })
   })
 
-  it('takes over what else the record carries', () => {
+  it('applies the other fields of the record', () => {
     const { RECOVERING } = LeaderRecoveryState
     const given = {
       replicas: [1, 2],

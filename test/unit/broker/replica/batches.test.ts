@@ -24,7 +24,7 @@ describe('completeBatches', () => {
     )
   })
 
-  it('stops at a length that cannot be', () => {
+  it('stops at an invalid length', () => {
     const broken = Buffer.from(all)
     broken.writeInt32BE(-5, batches[0]!.length + 8)
     expect(completeBatches(broken).length).toBe(batches[0]!.length)

@@ -51,12 +51,12 @@ function fileOf(made: ReplicaCluster, id: number): string | null {
 }
 
 describe('DeleteRecords', () => {
-  it('responds when all replicas begin at the offset', () => {
+  it('responds when all replicas have reached the new log start offset', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
     expect(starts(made)).toEqual([3, 0, 0])
     expect(deletion.result).toBeNull()
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(deletion.result).toMatchObject({ error: ErrorCode.NONE, lowWatermark: 3 })
     expect(starts(made)).toEqual([3, 3, 3])
     const read = made.consume(1, { topic: T, fetchOffset: 2 })
@@ -68,23 +68,23 @@ describe('DeleteRecords', () => {
     const { clock } = made.world.node('controller').ports
     const beganMs = clock.monoMs()
     const deletion = deleteBefore(made, 3)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(clock.monoMs() - beganMs).toBeLessThan(100)
   })
 
-  it('takes -1 for all that is committed', () => {
+  it('treats -1 as the high watermark', () => {
     const made = cluster()
     const deletion = deleteBefore(made, -1)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(deletion.result).toMatchObject({ error: ErrorCode.NONE, lowWatermark: 5 })
   })
 
-  it('changes nothing below the log start, and says where that is', () => {
+  it('changes nothing below the log start offset, and returns that offset', () => {
     const made = cluster()
     const first = deleteBefore(made, 4)
-    made.until(() => first.result !== null, 'the answer')
+    made.until(() => first.result !== null, 'the response')
     const second = deleteBefore(made, 2)
-    made.until(() => second.result !== null, 'the second answer')
+    made.until(() => second.result !== null, 'the second response')
     expect(second.result).toMatchObject({ error: ErrorCode.NONE, lowWatermark: 4 })
   })
 
@@ -93,7 +93,7 @@ describe('DeleteRecords', () => {
     ['below -1', -2, {}, ErrorCode.OFFSET_OUT_OF_RANGE],
     ['on a follower', 1, { broker: 2 }, ErrorCode.NOT_LEADER_OR_FOLLOWER],
     ['of an unknown partition', 1, { partition: 9 }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-  ])('refuses an offset %s', (_, offset, options, error) => {
+  ])('rejects an offset %s', (_, offset, options, error) => {
     const made = cluster()
     const deletion = deleteBefore(made, offset, options)
     expect(deletion.result).toMatchObject({ error, lowWatermark: -1 })
@@ -105,11 +105,11 @@ describe('DeleteRecords', () => {
     expect(deleteBefore(compacted, 0).result?.error).toBe(ErrorCode.POLICY_VIOLATION)
     const both = cluster({ 'cleanup.policy': 'compact,delete' })
     const deletion = deleteBefore(both, 0)
-    both.until(() => deletion.result !== null, 'the answer')
+    both.until(() => deletion.result !== null, 'the response')
     expect(deletion.result?.error).toBe(ErrorCode.NONE)
   })
 
-  it('gives up at the timeout while a follower that counts as alive is silent', () => {
+  it('times out while a live follower does not fetch', () => {
     const made = cluster()
     made.crash(3, 60_000)
     const deletion = deleteBefore(made, 3, { timeoutMs: 1000 })
@@ -125,7 +125,7 @@ describe('DeleteRecords', () => {
     made.crash(3, 10)
     made.world.runFor(100)
     const deletion = deleteBefore(made, 3)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(deletion.result).toMatchObject({ error: ErrorCode.NONE, lowWatermark: 3 })
     made.restart(3)
     made.until(() => made.partition(3, T).log.logStartOffset === 3, 'broker 3 learns of it')
@@ -136,16 +136,16 @@ describe('DeleteRecords', () => {
     made.crash(3, 60_000)
     const deletion = deleteBefore(made, 3, { timeoutMs: 60_000 })
     made.controller.moveLeader(T, 0, 2)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(deletion.result).toMatchObject({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER })
   })
 })
 
 describe('the log start after DeleteRecords', () => {
-  it('is in the file that Kafka has for it, and survives a power loss of every broker', () => {
+  it("is stored in Kafka's checkpoint file, and survives a power loss of every broker", () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     expect(fileOf(made, 1)).toBe('0\n1\nt 0 3\n')
     made.crash(1, 10)
     made.world.runFor(50)
@@ -154,10 +154,10 @@ describe('the log start after DeleteRecords', () => {
     expect(starts(made)).toEqual([3, 3, 3])
   })
 
-  it('is read from the file alone, as of a directory that Apache Kafka wrote', () => {
+  it('is read from the checkpoint alone, as in a directory that Apache Kafka wrote', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     made.restartCleanly(1)
     const { store } = made.broker(1).node.ports
     store.delete('log-start/t-0')
@@ -185,7 +185,7 @@ describe('the log start after DeleteRecords', () => {
     (state) => {
       const made = cluster()
       const deletion = deleteBefore(made, 3)
-      made.until(() => deletion.result !== null, 'the answer')
+      made.until(() => deletion.result !== null, 'the response')
       made.until(() => fileOf(made, 2) === '0\n1\nt 0 3\n', "the follower's checkpoint")
       if (state === 'down') made.crash(2)
       made.controller.deleteTopic(T)
@@ -205,7 +205,7 @@ describe('the log start after DeleteRecords', () => {
   it('is forgotten with the topic', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
-    made.until(() => deletion.result !== null, 'the answer')
+    made.until(() => deletion.result !== null, 'the response')
     made.controller.deleteTopic(T)
     made.world.runFor(100)
     made.controller.createTopic(T, [[1, 2, 3]], {})

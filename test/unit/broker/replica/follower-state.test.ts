@@ -13,7 +13,7 @@ function fetched(
 }
 
 describe('FollowerState', () => {
-  it('is unheard of at first, and in time if it was in sync at the election', () => {
+  it('has no position at first, and counts as caught up if it was in the ISR at the election', () => {
     const inSync = new FollowerState(2, true, 1000)
     const outOfSync = new FollowerState(3, false, 1000)
     expect(inSync.logEndOffset).toBe(-1)
@@ -32,7 +32,7 @@ describe('FollowerState', () => {
     expect(state.brokerEpoch).toBe(7)
   })
 
-  it('was caught up at its previous fetch when it requests what was the end then', () => {
+  it('was caught up at its previous fetch if it requests the log end offset of that fetch', () => {
     const state = new FollowerState(2, false, 0)
     fetched(state, 0, 10, 100)
     fetched(state, 10, 20, 200)
@@ -43,7 +43,7 @@ describe('FollowerState', () => {
     expect(state.lastCaughtUpMs).toBe(300)
   })
 
-  it('is caught up for good while it has all of an idle leader', () => {
+  it('stays caught up while it is at the log end of an idle leader', () => {
     const state = new FollowerState(2, false, 0)
     fetched(state, 5, 5, 0)
     expect(state.isCaughtUp(5, 1_000_000, LAG_MS)).toBe(true)

@@ -85,7 +85,7 @@ describe('HostedPartitions', () => {
     expect(disk.exists('t-0/partition.metadata')).toBe(true)
   })
 
-  it('says why a partition is not here', () => {
+  it('reports why a partition is not hosted', () => {
     const { hosted, open, state } = setUp()
     open(state)
     expect(hosted.find('t', 0, OTHER_ID).error).toBe(ErrorCode.INCONSISTENT_TOPIC_ID)
@@ -134,7 +134,7 @@ describe('HostedPartitions', () => {
     expect(after.disk.list('')).toEqual(['t-0', `t-0.${ZERO_UUID}-stray`])
   })
 
-  it('takes nothing unsynced for committed in a log that ends below its stored high watermark', () => {
+  it('does not treat unsynced records as committed if the log ends below its stored high watermark', () => {
     const before = setUp()
     const old = before.open(before.state)!
     old.makeLeader(before.state)
@@ -167,7 +167,7 @@ describe('HostedPartitions', () => {
     expect(kinds.filter((kind) => kind === 'partition.offline')).toHaveLength(1)
   })
 
-  it('reports a log that cannot be opened, for the broker ends by it as by one that fails later', () => {
+  it('reports a log that cannot be opened, which stops the broker as a later failure would', () => {
     const { open, state, disk, failures } = setUp()
     disk.open('t-0/partition.metadata').append([Buffer.from('version: 7\ntopic_id: x')])
     open(state)

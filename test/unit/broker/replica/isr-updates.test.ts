@@ -36,7 +36,7 @@ function setUp(): { bench: PartitionBench; updates: IsrUpdates; sent: Sent[] } {
   return { bench, updates, sent }
 }
 
-function answer(
+function responseOf(
   bench: PartitionBench,
   change: Partial<AlterPartitionResponse['topics'][number]['partitions'][number]> = {},
 ): AlterPartitionResponse {
@@ -78,7 +78,7 @@ describe('IsrUpdates', () => {
         },
       ],
     })
-    sent[0]!.done(null, answer(bench))
+    sent[0]!.done(null, responseOf(bench))
     expect([...bench.partition.leaderRole!.inSync.committed]).toEqual([1, 2])
     expect(sent).toHaveLength(1)
   })
@@ -92,9 +92,9 @@ describe('IsrUpdates', () => {
 
   it.each([
     ['the request is lost', new Error('lost'), null],
-    ['the controller refuses the broker', null, ErrorCode.STALE_BROKER_EPOCH],
-    ['the partition is not in the answer', null, ErrorCode.NONE],
-  ])('asks the same again after a while when %s', (_what, error, errorCode) => {
+    ['the controller rejects the broker', null, ErrorCode.STALE_BROKER_EPOCH],
+    ['the partition is not in the response', null, ErrorCode.NONE],
+  ])('resends the request after a backoff when %s', (_what, error, errorCode) => {
     const { bench, sent } = setUp()
     const response = errorCode === null ? null : { throttleTimeMs: 0, errorCode, topics: [] }
     sent[0]!.done(error, response)
@@ -106,12 +106,12 @@ describe('IsrUpdates', () => {
 
   it('retries when the response says that another controller is active', () => {
     const { bench, sent } = setUp()
-    sent[0]!.done(null, answer(bench, { errorCode: ErrorCode.NOT_CONTROLLER }))
+    sent[0]!.done(null, responseOf(bench, { errorCode: ErrorCode.NOT_CONTROLLER }))
     bench.world.runFor(60)
     expect(sent).toHaveLength(2)
   })
 
-  it('does not retry what metadata has settled meanwhile', () => {
+  it('does not retry a change that newer metadata has resolved', () => {
     const { bench, sent } = setUp()
     sent[0]!.done(new Error('lost'), null)
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
@@ -119,10 +119,10 @@ describe('IsrUpdates', () => {
     expect(sent).toHaveLength(1)
   })
 
-  it('is silent after it was closed', () => {
+  it('sends nothing after it was closed', () => {
     const { bench, updates, sent } = setUp()
     updates.close()
-    sent[0]!.done(null, answer(bench))
+    sent[0]!.done(null, responseOf(bench))
     bench.world.runFor(60)
     expect([...bench.partition.leaderRole!.inSync.committed]).toEqual([1])
     expect(sent).toHaveLength(1)

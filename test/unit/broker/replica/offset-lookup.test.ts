@@ -38,7 +38,7 @@ function look(
 }
 
 describe('lookUpOffset', () => {
-  it('responds to latest with the end of what the requester may see', () => {
+  it('returns the last offset visible to the requester for latest', () => {
     const bench = leaderOfThree()
     const latest = { error: 0, offset: 2, timestamp: -1, leaderEpoch: 4 }
     expect(look(bench, -1)).toMatchObject(latest)
@@ -47,7 +47,7 @@ describe('lookUpOffset', () => {
     expect(look(bench, -1, { replicaId: -2 })).toMatchObject({ offset: 3 })
   })
 
-  it('responds to earliest with the log start', () => {
+  it('returns the log start offset for earliest', () => {
     const bench = leaderOfThree()
     expect(look(bench, -2)).toMatchObject({ error: 0, offset: 0, timestamp: -1, leaderEpoch: 4 })
     bench.partition.log.incrementLogStartOffset(1)
@@ -70,7 +70,7 @@ describe('lookUpOffset', () => {
     expect(look(empty, -3)).toMatchObject({ error: 0, offset: -1, timestamp: -1 })
   })
 
-  it('takes the first record for the one with the largest timestamp where none has one', () => {
+  it('returns the first record as the largest timestamp if no record has one', () => {
     const bench = new PartitionBench()
     bench.lead({ leaderEpoch: 4, isr: [1] })
     expect(look(bench, -3)).toMatchObject({ error: 0, offset: -1, timestamp: -1 })
@@ -78,7 +78,7 @@ describe('lookUpOffset', () => {
     expect(look(bench, -3)).toMatchObject({ error: 0, offset: 0, timestamp: -1, leaderEpoch: 4 })
   })
 
-  it('is an unexpected error with an isolation level that does not exist', () => {
+  it('returns an unexpected error for an unknown isolation level', () => {
     const error = ErrorCode.UNKNOWN_SERVER_ERROR
     expect(look(leaderOfThree(), -1, { isolationLevel: 2 })).toMatchObject({ error, offset: -1 })
   })
@@ -95,12 +95,12 @@ describe('lookUpOffset', () => {
     [-5, 8],
     [-6, 10],
     [-7, 11],
-  ])('refuses timestamp %i in version %i', (timestamp, version) => {
+  ])('rejects timestamp %i in version %i', (timestamp, version) => {
     const bench = leaderOfThree()
     expect(look(bench, timestamp, { version }).error).toBe(ErrorCode.UNSUPPORTED_VERSION)
   })
 
-  it('does not say latest until the high watermark has reached its epoch (KIP-207)', () => {
+  it('does not return latest until the high watermark has reached its epoch (KIP-207)', () => {
     const bench = leaderOfThree()
     bench.lead({ leaderEpoch: 5, isr: [1, 2], partitionEpoch: 2 })
     expect(look(bench, -1).error).toBe(ErrorCode.OFFSET_NOT_AVAILABLE)
@@ -128,15 +128,15 @@ describe('lookUpEpoch', () => {
     const bench = leaderOfThree()
     bench.lead({ leaderEpoch: 7, isr: [1, 2], partitionEpoch: 2 })
     bench.append('d')
-    const ask = (leaderEpoch: number, currentLeaderEpoch = -1) =>
+    const sendRequest = (leaderEpoch: number, currentLeaderEpoch = -1) =>
       lookUpEpoch(bench.partition, { topic: TOPIC, partition: 0, currentLeaderEpoch, leaderEpoch })
-    expect(ask(7)).toMatchObject({ error: 0, leaderEpoch: 7, endOffset: 4 })
-    expect(ask(4)).toMatchObject({ leaderEpoch: 4, endOffset: 3 })
-    expect(ask(5)).toMatchObject({ leaderEpoch: 4, endOffset: 3 })
-    expect(ask(8)).toMatchObject({ error: 0, leaderEpoch: -1, endOffset: -1 })
-    expect(ask(3)).toMatchObject({ leaderEpoch: 3, endOffset: 0 })
-    expect(ask(4, 6).error).toBe(ErrorCode.FENCED_LEADER_EPOCH)
-    expect(ask(4, 8).error).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
+    expect(sendRequest(7)).toMatchObject({ error: 0, leaderEpoch: 7, endOffset: 4 })
+    expect(sendRequest(4)).toMatchObject({ leaderEpoch: 4, endOffset: 3 })
+    expect(sendRequest(5)).toMatchObject({ leaderEpoch: 4, endOffset: 3 })
+    expect(sendRequest(8)).toMatchObject({ error: 0, leaderEpoch: -1, endOffset: -1 })
+    expect(sendRequest(3)).toMatchObject({ leaderEpoch: 3, endOffset: 0 })
+    expect(sendRequest(4, 6).error).toBe(ErrorCode.FENCED_LEADER_EPOCH)
+    expect(sendRequest(4, 8).error).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
   })
 
   it('is served by the leader only', () => {

@@ -26,7 +26,7 @@ describe('Partition as leader', () => {
     ])
   })
 
-  it('commits what the entire ISR has, and nothing before every member was heard', () => {
+  it('commits records that the entire ISR has, and none before every member has fetched', () => {
     const bench = new PartitionBench()
     bench.lead()
     bench.append('a')
@@ -41,7 +41,7 @@ describe('Partition as leader', () => {
     expect(bench.partition.commitOutcome(2)).toBeNull()
   })
 
-  it('never takes its high watermark back', () => {
+  it('never lowers its high watermark', () => {
     const bench = new PartitionBench()
     bench.lead()
     bench.append('a')
@@ -51,7 +51,7 @@ describe('Partition as leader', () => {
     expect(bench.highWatermark).toBe(1)
   })
 
-  it('commits alone when it is alone in sync', () => {
+  it('commits immediately when it is the only ISR member', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.append('a')
@@ -76,7 +76,7 @@ describe('Partition as leader', () => {
     expect(bench.append('a', 1).error).toBe(ErrorCode.NONE)
   })
 
-  it('takes the number of replicas for min.insync.replicas when that is smaller', () => {
+  it('caps min.insync.replicas at the number of replicas', () => {
     const bench = new PartitionBench({ minIsr: 3 })
     bench.lead({ replicas: [1], isr: [1] })
     expect(bench.partition.effectiveMinInsyncReplicas).toBe(1)
@@ -84,7 +84,7 @@ describe('Partition as leader', () => {
     expect(bench.highWatermark).toBe(1)
   })
 
-  it('says that too few are in sync when a commit comes after the set has shrunk (20)', () => {
+  it('returns NOT_ENOUGH_REPLICAS_AFTER_APPEND for a commit after the ISR has shrunk', () => {
     const bench = new PartitionBench({ minIsr: 2 })
     bench.lead({ isr: [1, 2] })
     bench.append('a', -1)
@@ -113,18 +113,18 @@ describe('Partition as leader', () => {
     expect(bench.partition.isLeader).toBe(true)
   })
 
-  it('takes a log that is ahead of its epoch for corrupt, as leader and as follower', () => {
+  it('treats a log that is ahead of its epoch as corrupt, as leader and as follower', () => {
     const bench = new PartitionBench()
     bench.partition.log.startEpoch(4, 0)
-    const damaged = /records of leader epoch 4, but the current leader epoch is 3/
-    expect(() => bench.partition.makeLeader(bench.state({ leaderEpoch: 3 }))).toThrow(damaged)
+    const corrupted = /records of leader epoch 4, but the current leader epoch is 3/
+    expect(() => bench.partition.makeLeader(bench.state({ leaderEpoch: 3 }))).toThrow(corrupted)
     expect(bench.partition.isLeader).toBe(false)
     expect(() => bench.partition.makeFollower(bench.state({ leader: 2, leaderEpoch: 3 }))).toThrow(
-      damaged,
+      corrupted,
     )
   })
 
-  it('keeps what it knows of followers when it is elected again, and only then', () => {
+  it('keeps follower state only when it is re-elected', () => {
     const bench = new PartitionBench()
     bench.lead({ leaderEpoch: 1 })
     bench.append('a')
@@ -135,7 +135,7 @@ describe('Partition as leader', () => {
     expect(bench.partition.leaderRole?.followers.get(2)?.logEndOffset).toBe(-1)
   })
 
-  it('does not lose a proposal to metadata that it knew from the response before', () => {
+  it('keeps a proposal when metadata repeats the state of the previous response', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
@@ -150,7 +150,7 @@ describe('Partition as leader', () => {
 })
 
 describe('Partition and its ISR', () => {
-  it('proposes adding a follower that has all below the high watermark and its epoch start', () => {
+  it('proposes adding a follower that has reached the high watermark and the epoch start', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.append('a')
@@ -185,7 +185,7 @@ describe('Partition and its ISR', () => {
   it.each([
     ['is fenced', { isFenced: true }, 102],
     ['is shutting down', { isInControlledShutdown: true }, 102],
-  ])('does not ask to admit a follower that %s', (_what, change, brokerEpoch) => {
+  ])('does not propose adding a follower that %s', (_what, change, brokerEpoch) => {
     const bench = new PartitionBench()
     bench.register(2, 102, change)
     bench.lead({ isr: [1] })
@@ -204,7 +204,7 @@ describe('Partition and its ISR', () => {
     expect(() => bench.fetched(2, 1, 90)).toThrow(/broker 2 fetched with a stale broker epoch/)
   })
 
-  it('waits with the high watermark for a follower it proposed adding', () => {
+  it('holds the high watermark for a follower that it proposed adding', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
@@ -238,7 +238,7 @@ describe('Partition and its ISR', () => {
     expect(bench.highWatermark).toBe(1)
   })
 
-  it('drops who was not caught up for too long, with the controller, and then commits', () => {
+  it('removes a lagging follower from the ISR through the controller, and then commits', () => {
     const bench = new PartitionBench({ lagMs: 1000 })
     bench.lead()
     bench.append('a')
@@ -272,8 +272,8 @@ describe('Partition and its ISR', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
-    const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, refused)).toBe('done')
+    const rejected = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
+    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, rejected)).toBe('done')
     expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
     bench.fetched(2, 0)
     expect(bench.proposals).toHaveLength(2)
@@ -284,17 +284,20 @@ describe('Partition and its ISR', () => {
     ErrorCode.FENCED_LEADER_EPOCH,
     ErrorCode.NEW_LEADER_ELECTED,
     ErrorCode.UNKNOWN_TOPIC_ID,
-  ])('keeps a proposal of unknown fate until newer metadata comes (error %i)', (error) => {
-    const bench = new PartitionBench()
-    bench.lead({ isr: [1] })
-    bench.fetched(2, 0)
-    const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, refused)).toBe('done')
-    expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2])
-    bench.lead({ isr: [1, 2], partitionEpoch: 2 })
-    expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
-    expect(bench.eventsOf('partition.isr-expanded')).toMatchObject([{ replicas: [2] }])
-  })
+  ])(
+    'keeps a proposal with an unknown outcome until newer metadata arrives (error %i)',
+    (error) => {
+      const bench = new PartitionBench()
+      bench.lead({ isr: [1] })
+      bench.fetched(2, 0)
+      const rejected = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
+      expect(onAlterPartitionResult(bench.partition, bench.lastProposal, rejected)).toBe('done')
+      expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2])
+      bench.lead({ isr: [1, 2], partitionEpoch: 2 })
+      expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
+      expect(bench.eventsOf('partition.isr-expanded')).toMatchObject([{ replicas: [2] }])
+    },
+  )
 
   it.each([ErrorCode.NOT_CONTROLLER, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.UNKNOWN_SERVER_ERROR])(
     'sends a proposal again after error %i',
@@ -335,7 +338,7 @@ describe('Partition as follower', () => {
     expect(bench.highWatermark).toBe(2)
   })
 
-  it('takes a smaller high watermark from a new leader, which may know less', () => {
+  it('accepts a lower high watermark from a new leader', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 2 })
     const records = fromLeader('a', 0, 2)
@@ -347,16 +350,16 @@ describe('Partition as follower', () => {
     expect(bench.highWatermark).toBe(0)
   })
 
-  it('takes no batch of a later epoch than its own', () => {
+  it('appends no batch of a later epoch than its own', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 3 })
     const records = fromLeader('a', 0, 128)
-    const damaged = { leaderEpoch: 3, records, highWatermark: 1, logStartOffset: 0 }
-    expect(appendAsFollower(bench.partition, damaged)).toBe(ErrorCode.CORRUPT_MESSAGE)
+    const corrupted = { leaderEpoch: 3, records, highWatermark: 1, logStartOffset: 0 }
+    expect(appendAsFollower(bench.partition, corrupted)).toBe(ErrorCode.CORRUPT_MESSAGE)
     expect([bench.partition.log.logEndOffset, bench.partition.log.latestEpoch]).toEqual([0, -1])
   })
 
-  it('takes nothing that was requested in another epoch', () => {
+  it('ignores records that were requested in another epoch', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 3 })
     const records = fromLeader('a', 0, 2)
@@ -374,7 +377,7 @@ describe('Partition as follower', () => {
     expect(bench.partition.log.logStartOffset).toBe(1)
   })
 
-  it('says once for each epoch that it has caught up', () => {
+  it('reports once per epoch that it has caught up', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 2 })
     const nothing = { leaderEpoch: 2, records: null, highWatermark: 0, logStartOffset: 0 }

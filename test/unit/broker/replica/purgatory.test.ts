@@ -26,7 +26,7 @@ function setUp(limit = 100): { world: SimWorld; purgatory: Purgatory } {
 }
 
 describe('Purgatory', () => {
-  it('completes immediately what is ready immediately', () => {
+  it('completes a ready operation immediately', () => {
     const { purgatory } = setUp()
     const probe = new Probe()
     probe.ready = true
@@ -35,7 +35,7 @@ describe('Purgatory', () => {
     expect(purgatory.size).toBe(0)
   })
 
-  it('looks again only when one of its keys changes', () => {
+  it('checks an operation again only when one of its keys changes', () => {
     const { purgatory } = setUp()
     const probe = new Probe()
     purgatory.watch(probe, ['k', 'l'], 100)
@@ -82,7 +82,7 @@ describe('Purgatory', () => {
     expect(purgatory.size).toBe(1)
   })
 
-  it('ends all when it closes, and all that come later immediately', () => {
+  it('completes all operations when it closes, and later ones immediately', () => {
     const { purgatory } = setUp()
     const first = new Probe()
     const second = new Probe()
@@ -93,7 +93,7 @@ describe('Purgatory', () => {
     expect(second.reasons).toEqual(['closed'])
   })
 
-  it('does not nest: a change made by a completion is looked at after it', () => {
+  it('does not nest: a change made by a completion is checked afterwards', () => {
     const { purgatory } = setUp()
     const order: string[] = []
     const first = new Probe()
@@ -111,7 +111,7 @@ describe('Purgatory', () => {
     expect(order).toEqual(['first', 'second'])
   })
 
-  it('completes every operation exactly once whatever happens in whatever order', () => {
+  it('completes every operation exactly once, for any order of events', () => {
     const step = fc.oneof(
       fc.record({
         kind: fc.constant('watch' as const),

@@ -142,7 +142,7 @@ describe('replication under faults', () => {
     },
   )
 
-  it('repeats a seed to the byte', () => {
+  it('is deterministic for a seed', () => {
     expect(run(77).traceHash).toBe(run(77).traceHash)
   })
 })

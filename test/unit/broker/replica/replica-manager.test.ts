@@ -33,18 +33,18 @@ describe('ReplicaManager, produce and replication', () => {
   it('responds to acks=all only after both followers have the record', () => {
     const made = cluster()
     const send = made.produce(T, 'a')
-    let endsAtAnswer: readonly number[] = []
+    let endsAtResponse: readonly number[] = []
     send.onResult = () => {
-      endsAtAnswer = [1, 2, 3].map((id) => made.partition(id, T).log.logEndOffset)
+      endsAtResponse = [1, 2, 3].map((id) => made.partition(id, T).log.logEndOffset)
     }
     expect(send.result).toBeNull()
-    made.until(() => send.result !== null, 'the answer')
+    made.until(() => send.result !== null, 'the response')
     expect(send.result).toMatchObject({ error: ErrorCode.NONE, baseOffset: 0 })
-    expect(endsAtAnswer).toEqual([1, 1, 1])
+    expect(endsAtResponse).toEqual([1, 1, 1])
     for (const id of [2, 3]) expect(values(made, id)).toEqual(['a'])
   })
 
-  it('responds to acks 0 and 1 before anyone else has the record', () => {
+  it('responds to acks 0 and 1 before any follower has the record', () => {
     const made = cluster()
     expect(made.produce(T, 'a', { acks: 1 }).result).toMatchObject({ error: 0, baseOffset: 0 })
     expect(made.produce(T, 'b', { acks: 0 }).result).toMatchObject({ error: 0, baseOffset: 1 })
@@ -78,7 +78,7 @@ describe('ReplicaManager, produce and replication', () => {
     const sends = [0, 1, 2, 3, 4].flatMap((index) =>
       ['x', 'y'].map((value) => made.produce('many', `${value}${index}`, { index })),
     )
-    made.until(() => sends.every(({ result }) => result !== null), 'the answers')
+    made.until(() => sends.every(({ result }) => result !== null), 'the responses')
     expect(sends.map(({ result }) => result!.error)).toEqual(sends.map(() => 0))
     made.until(() => made.isQuiet(), 'quiet')
   })
@@ -126,13 +126,13 @@ describe('ReplicaManager, the ISR', () => {
     made.until(() => made.isQuiet(), 'the expansion')
   })
 
-  it('rejects acks=all below min.insync.replicas (19), and says so when it comes too late (20)', () => {
+  it('rejects acks=all below min.insync.replicas, before or after the append', () => {
     const made = cluster()
     made.crash(2)
     made.crash(3)
     made.world.runFor(200)
-    const refused = made.produce(T, 'a')
-    expect(refused.result).toMatchObject({
+    const rejected = made.produce(T, 'a')
+    expect(rejected.result).toMatchObject({
       error: ErrorCode.NOT_ENOUGH_REPLICAS,
       baseOffset: -1,
     })
@@ -156,7 +156,7 @@ describe('ReplicaManager, the ISR', () => {
   it('follows a reassignment: new replicas are filled, old ones are deleted', () => {
     const made = cluster({ brokers: 4 })
     const send = made.produce(T, 'a')
-    made.until(() => send.result !== null, 'the answer')
+    made.until(() => send.result !== null, 'the response')
     made.controller.reassign(T, 0, [1, 2, 4])
     made.until(() => made.isQuiet(), 'the new replica')
     expect(values(made, 4)).toEqual(['a'])
@@ -176,7 +176,7 @@ describe('ReplicaManager, leader changes', () => {
   it('truncates the diverging tail of the old leader and ends byte-identical', () => {
     const made = cluster()
     const acked = made.produce(T, 'acked')
-    made.until(() => acked.result !== null, 'the answer')
+    made.until(() => acked.result !== null, 'the response')
     made.world.network.cut('broker-1', 'broker-2')
     made.world.network.cut('broker-1', 'broker-3')
     const lost = made.produce(T, 'lost', { acks: 1, to: 1 })
@@ -185,7 +185,7 @@ describe('ReplicaManager, leader changes', () => {
     made.until(() => made.partition(2, T).isLeader, 'the new leader')
     made.world.network.healAll()
     const kept = made.produce(T, 'kept')
-    made.until(() => kept.result !== null, 'the answer of the new leader')
+    made.until(() => kept.result !== null, 'the response of the new leader')
     made.until(() => made.isQuiet(), 'quiet')
     for (const id of [1, 2, 3]) expect(values(made, id)).toEqual(['acked', 'kept'])
     expect(logBytes(made.partition(1, T)).equals(logBytes(made.partition(2, T)))).toBe(true)
@@ -243,10 +243,10 @@ describe('ReplicaManager, leader changes', () => {
     expect(checks.violations).toEqual([])
   })
 
-  it('does not respond to latest with less than it did before (KIP-207)', () => {
+  it('never returns a lower latest offset than before (KIP-207)', () => {
     const made = cluster()
     const send = made.produce(T, 'a')
-    made.until(() => send.result !== null, 'the answer')
+    made.until(() => send.result !== null, 'the response')
     for (const id of [1, 3]) made.world.network.cut(`broker-${id}`, 'broker-2')
     expect(made.partition(2, T).log.highWatermark).toBe(0)
     made.controller.moveLeader(T, 0, 2)
@@ -261,11 +261,11 @@ describe('ReplicaManager, leader changes', () => {
   })
 
   it('notifies listeners of roles, once for each epoch', () => {
-    const heard: string[] = []
+    const observed: string[] = []
     const made = new ReplicaCluster({ seed: 3 })
     made.onManager = ({ id, manager }) => {
       manager.onLeadership((partition, kind, epoch) => {
-        heard.push(`${id} ${partition.key} ${kind} ${epoch}`)
+        observed.push(`${id} ${partition.key} ${kind} ${epoch}`)
       })
     }
     made.start()
@@ -275,12 +275,12 @@ describe('ReplicaManager, leader changes', () => {
     made.world.runFor(100)
     made.controller.deleteTopic(T)
     made.world.runFor(100)
-    expect(heard.filter((line) => line.startsWith('1'))).toEqual([
+    expect(observed.filter((line) => line.startsWith('1'))).toEqual([
       '1 t-0 leader 0',
       '1 t-0 follower 1',
       '1 t-0 removed 1',
     ])
-    expect(heard.filter((line) => line.startsWith('2'))).toEqual([
+    expect(observed.filter((line) => line.startsWith('2'))).toEqual([
       '2 t-0 follower 0',
       '2 t-0 leader 1',
       '2 t-0 removed 1',
@@ -294,7 +294,7 @@ describe('ReplicaManager, followers outside of the leader log', () => {
     made.crash(3)
     made.world.runFor(200)
     const sends = ['a', 'b', 'c'].map((value) => made.produce(T, value))
-    made.until(() => sends.every(({ result }) => result !== null), 'the answers')
+    made.until(() => sends.every(({ result }) => result !== null), 'the responses')
     made.partition(1, T).log.incrementLogStartOffset(2)
     made.restart(3)
     made.until(() => made.partition(3, T).log.logEndOffset === 3, 'the third replica')
@@ -315,10 +315,10 @@ describe('ReplicaManager, start and stop', () => {
     expect(publisher.image.brokers.size).toBe(3)
   })
 
-  it('comes back with its log and high watermark after a clean end', () => {
+  it('restores its log and high watermark after a clean shutdown', () => {
     const made = cluster()
     const sends = ['a', 'b'].map((value) => made.produce(T, value))
-    made.until(() => sends.every(({ result }) => result !== null), 'the answers')
+    made.until(() => sends.every(({ result }) => result !== null), 'the responses')
     made.until(() => made.isQuiet(), 'quiet')
     made.restartCleanly(2)
     expect(made.partition(2, T).log.logEndOffset).toBe(2)
@@ -344,7 +344,7 @@ describe('ReplicaManager, start and stop', () => {
   it('removes the log of a deleted topic, and sets a stale directory of the same name aside', () => {
     const made = cluster()
     const send = made.produce(T, 'old')
-    made.until(() => send.result !== null, 'the answer')
+    made.until(() => send.result !== null, 'the response')
     made.crash(3)
     made.world.runFor(200)
     made.controller.deleteTopic(T)
@@ -416,7 +416,7 @@ describe('partitionLogAccess', () => {
     expect(outcomes).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER])
   })
 
-  it('gives a coordinator nothing that is corrupt, and takes the partition offline', () => {
+  it('returns no corrupt records to a coordinator, and takes the partition offline', () => {
     const made = cluster()
     const { manager, node } = made.broker(1)
     const log = partitionLogAccess(manager, T, 4096)

@@ -77,7 +77,7 @@ describe('topicConfigOf', () => {
     ])
   })
 
-  it('takes what is about cleaning, rolling and flushing from the topic before the broker', () => {
+  it("prefers the topic's cleaning, rolling and flushing configs to the broker's", () => {
     const broker = {
       'log.roll.jitter.hours': '1',
       'log.cleaner.min.cleanable.ratio': '0.25',
@@ -113,7 +113,7 @@ describe('topicConfigOf', () => {
     })
   })
 
-  it('takes the broker synonym where the topic says nothing', () => {
+  it('uses the broker synonym if the topic does not set the config', () => {
     const { log, minInsyncReplicas } = configOf({
       'log.segment.bytes': '2097152',
       'message.max.bytes': '5000',
@@ -126,7 +126,7 @@ describe('topicConfigOf', () => {
     expect(minInsyncReplicas).toBe(2)
   })
 
-  it('prefers the finer unit of time, and takes any negative retention as none', () => {
+  it('prefers the finer time unit, and treats any negative retention as unlimited', () => {
     expect(configOf({ 'log.retention.hours': '1' }).log.retentionMs).toBe(3_600_000)
     expect(
       configOf({ 'log.retention.hours': '1', 'log.retention.minutes': '2' }).log.retentionMs,
@@ -168,7 +168,7 @@ describe('topicConfigOf', () => {
     expect(log.segmentBytes).toBe(200)
   })
 
-  it('leaves the default where a text cannot be read', () => {
+  it('keeps the default if a value cannot be parsed', () => {
     const { log } = configOf({}, { 'retention.ms': 'soon', 'segment.bytes': '' })
     expect(log.retentionMs).toBe(604_800_000)
     expect(log.segmentBytes).toBe(1_073_741_824)

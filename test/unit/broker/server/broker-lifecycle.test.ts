@@ -73,7 +73,7 @@ class LifecycleWorld {
 }
 
 describe('BrokerLifecycle', () => {
-  it('registers, and asks to stay fenced until it is ready', () => {
+  it('registers, and stays fenced until it is ready', () => {
     const world = new LifecycleWorld().started()
     const [registration] = world.controller.requests(brokerRegistrationApi)
     expect(registration!.body).toMatchObject({
@@ -104,7 +104,7 @@ describe('BrokerLifecycle', () => {
     expect(world.calls).toEqual(['registered 33', 'unfenced'])
   })
 
-  it('asks to be unfenced immediately when it is ready, and says so once', () => {
+  it('requests unfencing as soon as it is ready, and reports that once', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)
@@ -138,12 +138,12 @@ describe('BrokerLifecycle', () => {
 
   it('registers again after a rejection, and reports it', () => {
     const world = new LifecycleWorld()
-    const refuse = ErrorCode.DUPLICATE_BROKER_REGISTRATION
-    world.controller.next(brokerRegistrationApi, (_, reply) => reply({ errorCode: refuse }))
+    const rejection = ErrorCode.DUPLICATE_BROKER_REGISTRATION
+    world.controller.next(brokerRegistrationApi, (_, reply) => reply({ errorCode: rejection }))
     world.started()
     expect(world.calls).toEqual(['registered 40'])
-    const refused = world.events.filter(({ kind }) => kind === 'broker.refused')
-    expect(refused.map(({ fields }) => fields)).toEqual([
+    const rejected = world.events.filter(({ kind }) => kind === 'broker.refused')
+    expect(rejected.map(({ fields }) => fields)).toEqual([
       { request: 'registration', error: 'DUPLICATE_BROKER_REGISTRATION' },
     ])
   })
@@ -163,7 +163,7 @@ describe('BrokerLifecycle', () => {
     },
   )
 
-  it('knows that it was fenced, and comes back', () => {
+  it('detects that it was fenced, and recovers', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)
@@ -190,7 +190,7 @@ describe('BrokerLifecycle', () => {
     expect(world.lifecycle.isUnfenced).toBe(true)
   })
 
-  it('asks for its shutdown immediately and again until the controller allows it, then is silent', () => {
+  it('requests a controlled shutdown until the controller allows it, then stops sending heartbeats', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)

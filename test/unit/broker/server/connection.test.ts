@@ -51,25 +51,25 @@ describe('ServerConnection, requests', () => {
     server.held[0]!.respond({})
     server.run()
     expect(heldGroups(server)).toEqual(['g1', 'g2'])
-    expect(client.answered).toEqual([1])
+    expect(client.responded).toEqual([1])
     server.held[1]!.respond({})
     server.held[2]!.respond({})
     server.run()
-    expect(client.answered).toEqual([1, 2, 3])
+    expect(client.responded).toEqual([1, 2, 3])
   })
 
   it('holds requests until the node is serving', () => {
-    const server = new ServerWorld({ answersAtOnce: true, isHeld: true })
+    const server = new ServerWorld({ respondsImmediately: true, isHeld: true })
     const early = server.client()
     early.heartbeat(1)
     early.heartbeat(2)
     server.run()
-    expect(early.answered).toEqual([])
+    expect(early.responded).toEqual([])
     server.acceptor.serve()
     const late = server.client()
     late.heartbeat(3)
     server.run()
-    expect([early.answered, late.answered]).toEqual([[1, 2], [3]])
+    expect([early.responded, late.responded]).toEqual([[1, 2], [3]])
   })
 
   it('serves other connections while a request of one is waiting', () => {
@@ -81,24 +81,24 @@ describe('ServerConnection, requests', () => {
     server.run()
     server.held.find(({ groupId }) => groupId === 'quick')!.respond({})
     server.run()
-    expect([slow.answered, quick.answered]).toEqual([[], [2]])
+    expect([slow.responded, quick.responded]).toEqual([[], [2]])
   })
 
-  it('puts a request together from single bytes', () => {
-    const server = new ServerWorld({ answersAtOnce: true })
+  it('reassembles a request from single bytes', () => {
+    const server = new ServerWorld({ respondsImmediately: true })
     const client = server.client()
     for (const byte of Buffer.concat(heartbeatFrame(7))) client.send(Buffer.from([byte]))
     server.run()
-    expect(client.answered).toEqual([7])
+    expect(client.responded).toEqual([7])
   })
 
   it('handles ten thousand requests from one chunk without overflowing the stack', () => {
-    const server = new ServerWorld({ answersAtOnce: true })
+    const server = new ServerWorld({ respondsImmediately: true })
     const client = server.client()
     const ids = Array.from({ length: 10_000 }, (_, i) => i)
     client.send(Buffer.concat(ids.flatMap((id) => heartbeatFrame(id))))
     server.run(1000)
-    expect(client.answered).toEqual(ids)
+    expect(client.responded).toEqual(ids)
   })
 
   it('continues with the next request after one that needs no response', () => {
@@ -110,10 +110,10 @@ describe('ServerConnection, requests', () => {
     server.held[0]!.respond(null)
     server.held[1]!.respond({})
     server.run()
-    expect(client.answered).toEqual([2])
+    expect(client.responded).toEqual([2])
   })
 
-  it('closes the connection cleanly when the handler says so, and drops queued requests', () => {
+  it("closes the connection cleanly at the handler's request, and drops queued requests", () => {
     const server = new ServerWorld()
     const client = server.client()
     client.heartbeat(1)
@@ -135,7 +135,7 @@ describe('ServerConnection, requests', () => {
     server.held[0]!.respond({})
     server.held[0]!.respond({})
     server.run()
-    expect(client.answered).toEqual([1])
+    expect(client.responded).toEqual([1])
     client.connection.destroy()
     server.run()
     server.held[1]!.respond({})
@@ -145,7 +145,7 @@ describe('ServerConnection, requests', () => {
 })
 
 describe('ServerConnection, bounds', () => {
-  it('stops reading while requests queue up behind one, and reads on when they are served', () => {
+  it('stops reading while requests are queued, and resumes when they are served', () => {
     const server = new ServerWorld({ highWaterBytes: 100 })
     const client = server.client()
     // Sends one frame per turn, so that the server can stop reading in between.
@@ -159,7 +159,7 @@ describe('ServerConnection, bounds', () => {
       server.held[i]!.respond({})
       server.run()
     }
-    expect(client.answered).toEqual(Array.from({ length: 41 }, (_, i) => i + 1))
+    expect(client.responded).toEqual(Array.from({ length: 41 }, (_, i) => i + 1))
   })
 
   it('dispatches no more requests from a client that does not read its responses', () => {
@@ -177,11 +177,15 @@ describe('ServerConnection, bounds', () => {
       server.held[i]?.respond({})
     }
     server.run()
-    expect(client.answered).toEqual([1, 2, 3, 4])
+    expect(client.responded).toEqual([1, 2, 3, 4])
   })
 
   it('drops a client that has read nothing for connections.max.idle.ms', () => {
-    const server = new ServerWorld({ highWaterBytes: 10, maxIdleMs: 5000, answersAtOnce: true })
+    const server = new ServerWorld({
+      highWaterBytes: 10,
+      maxIdleMs: 5000,
+      respondsImmediately: true,
+    })
     const client = server.client()
     client.connection.pauseReading()
     for (const id of [1, 2, 3, 4]) client.heartbeat(id)
@@ -214,15 +218,15 @@ describe('ServerConnection, bounds', () => {
     ],
     ['is of a version that is not served', Buffer.from('0000000a000c00630000000100ff', 'hex'), /./],
   ])('drops a connection whose frame %s, with one event, and serves others', (_, bytes, reason) => {
-    const server = new ServerWorld({ answersAtOnce: true })
+    const server = new ServerWorld({ respondsImmediately: true })
     const client = server.client()
     client.send(bytes)
     server.run()
     expect(client.isClosed).toBe(true)
     expect(client.frames).toEqual([])
-    const refused = server.eventsOf('connection.refused')
-    expect(refused).toHaveLength(1)
-    expect(refused[0]!.fields).toMatchObject({
+    const rejected = server.eventsOf('connection.refused')
+    expect(rejected).toHaveLength(1)
+    expect(rejected[0]!.fields).toMatchObject({
       listener: 'PLAINTEXT',
       client: expect.stringMatching(/^client:\d+$/),
       reason: expect.stringMatching(reason),
@@ -230,11 +234,11 @@ describe('ServerConnection, bounds', () => {
     const other = server.client()
     other.heartbeat(9)
     server.run()
-    expect(other.answered).toEqual([9])
+    expect(other.responded).toEqual([9])
   })
 
   it('closes a connection connections.max.idle.ms after its last response', () => {
-    const server = new ServerWorld({ maxIdleMs: 5000, answersAtOnce: true })
+    const server = new ServerWorld({ maxIdleMs: 5000, respondsImmediately: true })
     const client = server.client()
     server.run(4000)
     client.heartbeat(1)
@@ -252,17 +256,17 @@ describe('ServerConnection, bounds', () => {
     expect(client.isClosed).toBe(false)
     server.held[0]!.respond({})
     server.run(4000)
-    expect(client.answered).toEqual([1])
+    expect(client.responded).toEqual([1])
     server.run(3000)
     expect(client.isClosed).toBe(true)
   })
 
   it.each([-1, 0, 1])('takes a connection with connections.max.idle.ms=%i', (maxIdleMs) => {
-    const server = new ServerWorld({ maxIdleMs, answersAtOnce: true })
+    const server = new ServerWorld({ maxIdleMs, respondsImmediately: true })
     const client = server.client()
     client.heartbeat(1)
     server.run(100)
-    expect(client.answered).toEqual([1])
+    expect(client.responded).toEqual([1])
     server.run(3_600_000)
     expect(client.isClosed).toBe(maxIdleMs >= 0)
   })
@@ -280,7 +284,7 @@ describe('Acceptor', () => {
     expect(server.client().isClosed).toBe(true)
     server.held[0]!.respond({})
     server.run()
-    expect(client.answered).toEqual([])
+    expect(client.responded).toEqual([])
   })
 
   it('does not serve a connection that raced with the close', () => {

@@ -51,7 +51,7 @@ class ChannelWorld {
     })
   }
 
-  asked(controller: ScriptedBroker): number {
+  requestCount(controller: ScriptedBroker): number {
     return controller.requests(brokerHeartbeatApi).length
   }
 }
@@ -88,7 +88,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.error).toBeNull()
   })
 
-  it('gives up at the timeout, not before and not later', () => {
+  it('fails exactly at the timeout', () => {
     const world = new ChannelWorld()
     const { clock } = world.world.node('broker').ports
     const startMs = clock.monoMs()
@@ -103,7 +103,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.atMs - startMs).toBeLessThan(1100)
   })
 
-  it('ends by its timeout also when the controller is silent', () => {
+  it('also times out when the controller does not respond', () => {
     const world = new ChannelWorld()
     world.a.on(brokerHeartbeatApi, () => undefined)
     world.address = A
@@ -132,10 +132,10 @@ describe('ControllerChannel', () => {
   it('retries when one topic has NOT_CONTROLLER', () => {
     const world = new ChannelWorld()
     world.address = A
-    let asked = 0
+    let requested = 0
     world.a.on(createTopicsApi, (_, reply) => {
-      asked += 1
-      const errorCode = asked === 1 ? ErrorCode.NOT_CONTROLLER : ErrorCode.NONE
+      requested += 1
+      const errorCode = requested === 1 ? ErrorCode.NOT_CONTROLLER : ErrorCode.NONE
       reply({ topics: [{ name: 't', errorCode }] })
     })
     const codes: (number | undefined)[] = []
@@ -144,7 +144,7 @@ describe('ControllerChannel', () => {
       codes.push(response?.topics[0]?.errorCode)
     })
     world.world.runFor(500)
-    expect([asked, codes]).toEqual([2, [ErrorCode.NONE]])
+    expect([requested, codes]).toEqual([2, [ErrorCode.NONE]])
   })
 
   it('returns other controller errors to the caller', () => {
@@ -154,7 +154,7 @@ describe('ControllerChannel', () => {
     world.send()
     world.world.runFor(100)
     expect(world.ended[0]!.response?.errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
-    expect(world.asked(world.a)).toBe(1)
+    expect(world.requestCount(world.a)).toBe(1)
   })
 
   it('resends pending requests to the new controller', () => {
@@ -163,11 +163,11 @@ describe('ControllerChannel', () => {
     world.address = A
     world.send(5000)
     world.world.runFor(100)
-    expect(world.asked(world.a)).toBe(1)
+    expect(world.requestCount(world.a)).toBe(1)
     world.address = B
     world.channel.leaderChanged()
     world.world.runFor(100)
-    expect(world.asked(world.b)).toBe(1)
+    expect(world.requestCount(world.b)).toBe(1)
     expect(world.ended.map(({ error }) => error)).toEqual([null])
   })
 
@@ -197,7 +197,7 @@ describe('ControllerChannel', () => {
     world.channel.leaderChanged()
     expect(world.world.runUntil(() => world.ended.length > 0, 10_000)).toBe(true)
     expect(world.ended[0]!.error).toBeInstanceOf(TimeoutError)
-    expect(world.asked(world.a)).toBe(1)
+    expect(world.requestCount(world.a)).toBe(1)
   })
 
   it('rejects more than a thousand requests that wait', () => {

@@ -29,7 +29,7 @@ function setUp() {
     },
   })
   /** Responds to the latest request with `errorCode` for every partition. */
-  const answer = (errorCode: number, topError: number = ErrorCode.NONE): void => {
+  const respond = (errorCode: number, topError: number = ErrorCode.NONE): void => {
     const { request, done } = sent.at(-1)!
     const directories = (request.directories ?? []).map(({ id = '', topics = [] }) => ({
       id,
@@ -40,12 +40,12 @@ function setUp() {
     }))
     done(null, { throttleTimeMs: 0, errorCode: topError, directories })
   }
-  return { world, sent, assignments, answer }
+  return { world, sent, assignments, respond }
 }
 
 describe('DirectoryAssignments', () => {
   it('batches the assignments of one tick, and sends none twice', () => {
-    const { world, sent, assignments, answer } = setUp()
+    const { world, sent, assignments, respond } = setUp()
     assignments.assign(TOPIC, 0, A)
     assignments.assign(TOPIC, 1, B)
     assignments.assign(TOPIC, 2, A)
@@ -65,32 +65,32 @@ describe('DirectoryAssignments', () => {
         ],
       },
     ])
-    answer(ErrorCode.NONE)
+    respond(ErrorCode.NONE)
     world.runFor(1000)
     expect(sent).toHaveLength(1)
   })
 
   it('sends the latest directory of a replica, even while an older one is in flight', () => {
-    const { world, sent, assignments, answer } = setUp()
+    const { world, sent, assignments, respond } = setUp()
     assignments.assign(TOPIC, 0, A)
     world.runFor(10)
     assignments.assign(TOPIC, 0, B)
     world.runFor(10)
     expect(sent).toHaveLength(1)
-    answer(ErrorCode.NONE)
+    respond(ErrorCode.NONE)
     world.runFor(10)
     expect(sent.map(({ request }) => request.directories?.[0]?.id)).toEqual([A, B])
   })
 
   it('retries after a retriable error but not after a final one', () => {
-    const { world, sent, assignments, answer } = setUp()
+    const { world, sent, assignments, respond } = setUp()
     assignments.assign(TOPIC, 0, A)
     world.runFor(10)
-    answer(ErrorCode.NONE, ErrorCode.STALE_BROKER_EPOCH)
+    respond(ErrorCode.NONE, ErrorCode.STALE_BROKER_EPOCH)
     world.runFor(200)
     sent.at(-1)?.done(new Error('no controller'), null)
     world.runFor(200)
-    answer(ErrorCode.UNKNOWN_TOPIC_ID)
+    respond(ErrorCode.UNKNOWN_TOPIC_ID)
     world.runFor(1000)
     expect(sent).toHaveLength(3)
   })

@@ -11,12 +11,12 @@ function rangesOf(release: string): ReadonlyMap<number, readonly [number, number
 }
 
 describe('ProtocolCap', () => {
-  it('is made of the table of releases', () => {
+  it('is built from the table of releases', () => {
     const file = new URL('../../../../broker/server/protocol-releases.ts', import.meta.url)
     expect(readFileSync(file, 'utf8')).toBe(generateReleases())
   })
 
-  it('limits to what a release has in common with this broker', () => {
+  it('allows only versions that both the release and this broker support', () => {
     const old = rangesOf('2.8')
     expect([0, 1, 3, 18, 19].map((key) => old.get(key))).toEqual([
       [3, 9],
@@ -37,7 +37,7 @@ describe('ProtocolCap', () => {
     expect(released.limit(9999, { minVersion: 0, maxVersion: 0 })).toBeNull()
   })
 
-  it('takes nothing away with the newest release, and grows from release to release', () => {
+  it('removes nothing for the newest release, and grows with each release', () => {
     expect(ProtocolCap.of('4.4')).toBeNull()
     expect(ProtocolCap.of(null)).toBeNull()
     for (const [index, release] of PROTOCOL_VERSIONS.entries()) {

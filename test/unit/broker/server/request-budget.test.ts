@@ -36,7 +36,7 @@ function connect(server: ServerWorld, count = CLIENTS): RawSimClient[] {
 }
 
 function withStalledClients(count = CLIENTS): { server: ServerWorld; stalled: RawSimClient[] } {
-  const server = new ServerWorld({ ...LIMITS, answersAtOnce: true })
+  const server = new ServerWorld({ ...LIMITS, respondsImmediately: true })
   const stalled = connect(server, count)
   send(server, stalled, frameOf(3 * MIB).subarray(0, 2 * MIB))
   return { server, stalled }
@@ -53,16 +53,16 @@ describe('the budget of requests', () => {
     const { server } = withStalledClients()
     const honest = server.client()
     send(server, [honest], frameOf(sizeBytes))
-    expect(honest.answered).toEqual([1])
+    expect(honest.responded).toEqual([1])
   })
 
   it('drops stalled clients while a large request waits behind them', () => {
     const { server, stalled } = withStalledClients(2)
     const honest = server.client()
     send(server, [honest], frameOf(3 * MIB))
-    expect(honest.answered).toEqual([])
+    expect(honest.responded).toEqual([])
     server.run(20_000)
-    expect(honest.answered).toEqual([1])
+    expect(honest.responded).toEqual([1])
     expect(stalled.map(({ isClosed }) => isClosed)).toEqual([true, true])
     expect(server.eventsOf('connection.refused')[0]?.fields['reason']).toContain('queued.max')
     expect(server.budget.heldBytes).toBe(0)
@@ -72,14 +72,14 @@ describe('the budget of requests', () => {
     const { server, stalled } = withStalledClients(1)
     server.run(60_000)
     send(server, stalled, Buffer.alloc(MIB))
-    expect(stalled[0]?.answered).toEqual([1])
+    expect(stalled[0]?.responded).toEqual([1])
   })
 
-  it('finishes frames that come side by side, each larger than the limit', () => {
-    const server = new ServerWorld({ ...LIMITS, answersAtOnce: true })
+  it('completes concurrent frames that each exceed the limit', () => {
+    const server = new ServerWorld({ ...LIMITS, respondsImmediately: true })
     const clients = connect(server)
     send(server, clients, Buffer.concat([frameOf(3 * MIB + 7), frameOf(MIB + 7)]))
-    expect(clients.map(({ answered }) => answered)).toEqual(clients.map(() => [1, 1]))
+    expect(clients.map(({ responded }) => responded)).toEqual(clients.map(() => [1, 1]))
     expect(server.budget.heldBytes).toBe(0)
   })
 

@@ -27,7 +27,7 @@ interface Seen {
   readonly groupId: string
 }
 
-function heartbeats(seen: Seen[], answer: unknown = {}): AnyHandler {
+function heartbeats(seen: Seen[], response: unknown = {}): AnyHandler {
   const handler: RequestHandler<HeartbeatRequest, HeartbeatResponse> = {
     api: heartbeatApi,
     minVersion: 1,
@@ -35,7 +35,7 @@ function heartbeats(seen: Seen[], answer: unknown = {}): AnyHandler {
     listeners: ['broker'],
     handle: ({ apiVersion, clientId }, { groupId }, respond) => {
       seen.push({ version: apiVersion, clientId, groupId })
-      respond(answer as HeartbeatResponse)
+      respond(response as HeartbeatResponse)
     },
   }
   return handler
@@ -47,9 +47,9 @@ class RouterWorld {
   readonly outcomes: RoutedResponse[] = []
   readonly router: Router
 
-  constructor(answer?: unknown, listener: 'broker' | 'controller' = 'broker') {
+  constructor(response?: unknown, listener: 'broker' | 'controller' = 'broker') {
     const events = { emit: (kind: string) => void this.events.push(kind) }
-    const handlers = [heartbeats(this.seen, answer), apiVersionsHandler as AnyHandler]
+    const handlers = [heartbeats(this.seen, response), apiVersionsHandler as AnyHandler]
     this.router = new Router(handlers, listener, {
       events,
       brokerLoggers: new BrokerLoggers(),
@@ -82,8 +82,8 @@ describe('Router', () => {
   it.each([
     [null, 'none'],
     ['close', 'close'],
-  ])('forwards a handler result of %s', (answer, outcome) => {
-    const world = new RouterWorld(answer)
+  ])('forwards a handler result of %s', (response, outcome) => {
+    const world = new RouterWorld(response)
     world.route(heartbeat(2))
     expect(world.outcomes).toEqual([outcome])
   })

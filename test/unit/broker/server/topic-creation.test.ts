@@ -7,20 +7,20 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 
 type Done = (error: Error | null, response: unknown) => void
 
-interface Asked {
+interface RequestFields {
   readonly body: { topics: readonly Record<string, unknown>[]; validateOnly: boolean }
   readonly done: Done
 }
 
 class CreationWorld {
-  readonly asked: Asked[] = []
+  readonly requested: RequestFields[] = []
   readonly events: [string, Record<string, unknown>][] = []
   readonly creation: AutoTopicCreation
 
   constructor(properties: Record<string, string> = {}) {
     const channel: ControllerSender = {
       send: (_api, _version, body, _timeoutMs, done) => {
-        this.asked.push({ body: body as Asked['body'], done: done as Done })
+        this.requested.push({ body: body as RequestFields['body'], done: done as Done })
       },
     }
     this.creation = new AutoTopicCreation({
@@ -36,17 +36,17 @@ class CreationWorld {
     })
   }
 
-  answer(errorCode: number): void {
-    this.asked.at(-1)!.done(null, { topics: [{ errorCode }] })
+  respond(errorCode: number): void {
+    this.requested.at(-1)!.done(null, { topics: [{ errorCode }] })
   }
 }
 
 describe('AutoTopicCreation', () => {
-  it("asks the controller for a topic with the broker's defaults", () => {
+  it("sends the controller a topic with the broker's defaults", () => {
     const world = new CreationWorld({ 'num.partitions': '6', 'default.replication.factor': '2' })
     world.creation.requestTopic('t')
     const topics = [{ name: 't', numPartitions: 6, replicationFactor: 2 }]
-    expect(world.asked[0]!.body).toMatchObject({ topics, validateOnly: false })
+    expect(world.requested[0]!.body).toMatchObject({ topics, validateOnly: false })
   })
 
   it.each([
@@ -80,7 +80,7 @@ describe('AutoTopicCreation', () => {
   ])('gives %s the configs that Kafka gives it', (name, numPartitions, settings) => {
     const world = new CreationWorld()
     world.creation.requestTopic(name)
-    const [topic] = world.asked[0]!.body.topics
+    const [topic] = world.requested[0]!.body.topics
     expect(topic).toMatchObject({ name, numPartitions, replicationFactor: 3 })
     const configs = topic!['configs'] as readonly { name: string; value: string }[]
     expect(configs.map((config) => `${config.name}=${config.value}`)).toEqual(settings)
@@ -91,10 +91,10 @@ describe('AutoTopicCreation', () => {
     world.creation.requestTopic('t')
     world.creation.requestTopic('t')
     world.creation.requestTopic('u')
-    expect(world.asked).toHaveLength(2)
-    for (const { done } of world.asked) done(null, { topics: [{ errorCode: 0 }] })
+    expect(world.requested).toHaveLength(2)
+    for (const { done } of world.requested) done(null, { topics: [{ errorCode: 0 }] })
     world.creation.requestTopic('t')
-    expect(world.asked).toHaveLength(3)
+    expect(world.requested).toHaveLength(3)
     expect(world.events).toEqual([])
   })
 
@@ -106,8 +106,8 @@ describe('AutoTopicCreation', () => {
     })
     world.creation.requestTopic('__consumer_offsets')
     world.creation.requestOffsetsTopic()
-    expect(world.asked).toHaveLength(1)
-    expect(world.asked[0]!.body.topics[0]).toEqual({
+    expect(world.requested).toHaveLength(1)
+    expect(world.requested[0]!.body.topics[0]).toEqual({
       name: '__consumer_offsets',
       numPartitions: 7,
       replicationFactor: 2,
@@ -122,20 +122,20 @@ describe('AutoTopicCreation', () => {
   it('reports a rejection and lets the next client try again', () => {
     const world = new CreationWorld()
     world.creation.requestTopic('t')
-    world.answer(ErrorCode.INVALID_REPLICATION_FACTOR)
+    world.respond(ErrorCode.INVALID_REPLICATION_FACTOR)
     const fields = { topic: 't', reason: 'INVALID_REPLICATION_FACTOR', liveBrokers: 1 }
     expect(world.events).toEqual([['topic.creation-refused', fields]])
     world.creation.requestTopic('t')
-    world.asked.at(-1)!.done(new TimeoutError('no controller'), null)
+    world.requested.at(-1)!.done(new TimeoutError('no controller'), null)
     expect(world.events[1]![1]['reason']).toBe('no controller')
     world.creation.requestTopic('t')
-    world.answer(ErrorCode.TOPIC_ALREADY_EXISTS)
+    world.respond(ErrorCode.TOPIC_ALREADY_EXISTS)
     expect(world.events).toHaveLength(2)
   })
 
   it('bounds the creations in flight', () => {
     const world = new CreationWorld()
     for (let i = 0; i < 1500; i += 1) world.creation.requestTopic(`t${i}`)
-    expect(world.asked).toHaveLength(1000)
+    expect(world.requested).toHaveLength(1000)
   })
 })

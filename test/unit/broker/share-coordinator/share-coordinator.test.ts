@@ -99,11 +99,11 @@ describe('the state of a share partition', () => {
     const world = new ShareCoordinatorWorld()
     world.initialize()
     world.log.isHeld = true
-    const told = world.write('0-4:2x1')
+    const reported = world.write('0-4:2x1')
     const read = world.read()
-    expect([told, read]).toEqual([[], []])
+    expect([reported, read]).toEqual([[], []])
     world.log.commit(0)
-    expect([told, read]).toEqual([['NONE'], ['1 from -1: 0-4:2x1']])
+    expect([reported, read]).toEqual([['NONE'], ['1 from -1: 0-4:2x1']])
   })
 })
 
@@ -150,16 +150,16 @@ describe('the log', () => {
 
 it('returns an empty response to an incomplete request, as Kafka does', () => {
   const { coordinator } = new ShareCoordinatorWorld()
-  const answers: unknown[] = []
+  const responses: unknown[] = []
   const partitions = [{ partition: 0 }]
   for (const request of [
     { groupId: '', topics: [{ topicId: TOPIC_ID, partitions }] },
     { groupId: 'g', topics: [] },
     { groupId: 'g', topics: [{ topicId: TOPIC_ID, partitions: [] }] },
   ]) {
-    coordinator.deleteState(request, (answer) => answers.push(answer))
+    coordinator.deleteState(request, (response) => responses.push(response))
   }
-  expect(answers).toEqual([{ results: [] }, { results: [] }, { results: [] }])
+  expect(responses).toEqual([{ results: [] }, { results: [] }, { results: [] }])
 })
 
 it('keeps the batches of a snapshot as they were written', () => {

@@ -10,7 +10,7 @@ describe('combineBatches', () => {
   it.each([
     ['nothing', '', '', -1, ''],
     ['one', '1-5:0x1', '', -1, '1-5:0x1'],
-    ['neighbours of one fate', '1-5:0x1', '6-9:0x1', -1, '1-9:0x1'],
+    ['adjacent batches with the same state', '1-5:0x1', '6-9:0x1', -1, '1-9:0x1'],
     ['neighbours of two fates', '1-5:0x1', '6-9:2x1', -1, '1-5:0x1 6-9:2x1'],
     ['the same offsets later', '1-5:0x1', '1-5:2x1', -1, '1-5:2x1'],
     ['a later part', '1-9:0x1', '3-5:0x2', -1, '1-2:0x1 3-5:0x2 6-9:0x1'],

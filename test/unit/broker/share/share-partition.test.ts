@@ -95,10 +95,10 @@ describe('an acknowledgement', () => {
     ['of what was never delivered', 5, 9, 'INVALID_REQUEST'],
     ['that goes beyond', 3, 9, 'INVALID_REQUEST'],
     ['of a part', 1, 2, 'NONE'],
-  ])('%s', (_, first, last, told) => {
+  ])('%s', (_, first, last, expected) => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
-    expect(world.acknowledge('a', first, last, [ACCEPT])).toEqual([told])
+    expect(world.acknowledge('a', first, last, [ACCEPT])).toEqual([expected])
   })
 
   it('is atomic', () => {
@@ -115,12 +115,12 @@ describe('an acknowledgement', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
     world.isHeld = true
-    const told = world.acknowledge('a', 0, 4, [RELEASE])
-    expect(told).toEqual([])
+    const expected = world.acknowledge('a', 0, 4, [RELEASE])
+    expect(expected).toEqual([])
     expect(world.share.fetchOffset).toBe(5)
     expect(world.acknowledge('a', 0, 4, [ACCEPT])).toEqual(['INVALID_RECORD_STATE'])
-    world.answer()
-    expect(told).toEqual(['NONE'])
+    world.respond()
+    expect(expected).toEqual(['NONE'])
     expect(world.share.fetchOffset).toBe(0)
     world.isHeld = false
     world.acquire('b', '0-4')
@@ -162,11 +162,11 @@ describe('a lock', () => {
     const world = new SharePartitionWorld({ lockMs: 1000 })
     world.acquire('a', '0-4')
     world.isHeld = true
-    const told = world.acknowledge('a', 0, 4, [ACCEPT])
+    const expected = world.acknowledge('a', 0, 4, [ACCEPT])
     world.world.runFor(1500)
     expect(world.written).toHaveLength(1)
-    world.answer()
-    expect(told).toEqual(['NONE'])
+    world.respond()
+    expect(expected).toEqual(['NONE'])
     expect(world.state()).toBe('5..5 []')
   })
 
@@ -177,7 +177,7 @@ describe('a lock', () => {
     world.writeError = ErrorCode.COORDINATOR_NOT_AVAILABLE
     world.acknowledge('a', 0, 4, [ACCEPT])
     world.world.runFor(1500)
-    world.answer()
+    world.respond()
     expect(world.acquire('b', '0-4')).toBe('0-4x2')
   })
 
@@ -206,8 +206,8 @@ describe('records that fail repeatedly', () => {
     const log = '0-7'
     const deliveries: string[] = []
     for (let round = 0; round < 7; round += 1) {
-      const told = world.acquire('a', log)
-      deliveries.push(told)
+      const expected = world.acquire('a', log)
+      deliveries.push(expected)
       world.release('a')
     }
     expect(deliveries).toEqual(['0-7x1', '0-7x2', '0-7x3', '0-3x4', '0-0x5', '1-1x5', '2-2x5'])

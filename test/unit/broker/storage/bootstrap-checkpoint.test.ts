@@ -19,7 +19,7 @@ const OF_KAFKA = [
 ].join('')
 
 describe('the bootstrap checkpoint', () => {
-  it('gives back what was written, and only that', () => {
+  it('round-trips', () => {
     const disk = new MemoryDisk()
     expect(readBootstrapFeatures(disk)).toBeNull()
     const features = new Map([
@@ -48,7 +48,7 @@ describe('the bootstrap checkpoint', () => {
     ])
   })
 
-  it('is written as Kafka writes it, save for the times', () => {
+  it('is written as Kafka writes it, except for timestamps', () => {
     const disk = new MemoryDisk()
     const features = new Map([
       ['metadata.version', 30],
@@ -69,7 +69,7 @@ describe('the bootstrap checkpoint', () => {
     )
   })
 
-  it('keeps the credentials of users beside the features', () => {
+  it('stores user credentials together with the features', () => {
     const disk = new MemoryDisk()
     expect(readBootstrapCredentials(disk)).toEqual([])
     const features = new Map([['metadata.version', 30]])

@@ -90,7 +90,7 @@ describe('the clean shutdown file', () => {
     expect(takeCleanShutdownFile(disk)).toBeNull()
   })
 
-  it('counts without an epoch that can be read', () => {
+  it('counts even without a readable epoch', () => {
     const disk = new MemoryDisk()
     write(disk, '.kafka_cleanshutdown', '')
     expect(takeCleanShutdownFile(disk)).toBe(-1)

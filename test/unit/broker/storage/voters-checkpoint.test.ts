@@ -14,7 +14,7 @@ const VOTERS = [
 ]
 
 describe('the initial voters checkpoint', () => {
-  it('gives back what was written', () => {
+  it('round-trips', () => {
     const disk = new MemoryDisk()
     expect(readVotersCheckpoint(disk)).toBeNull()
     writeVotersCheckpoint(disk, { voters: VOTERS, listenerName: 'CONTROLLER', nowMs: 1000 })

@@ -67,7 +67,7 @@ describe('a subscription', () => {
     expect(new Bench().get()).toMatchObject({ pushIntervalMs: 300_000, metrics: [] })
   })
 
-  it('gives a client that has none an id', () => {
+  it('assigns an instance ID to a client without one', () => {
     const bench = new Bench()
     const first = bench.get(ZERO_UUID).clientInstanceId
     expect(first).not.toBe(ZERO_UUID)
@@ -75,7 +75,7 @@ describe('a subscription', () => {
     expect(bench.get().clientInstanceId).toBe(ID)
   })
 
-  it('is made of all that match the client, with the shortest interval', () => {
+  it('merges all subscriptions that match the client, with the shortest interval', () => {
     const bench = new Bench()
     bench.subscribe('a', { metrics: 'x,y', 'interval.ms': '5000' })
     bench.subscribe('b', { metrics: 'z', 'interval.ms': '1000', match: 'client_id=app.*' })
@@ -115,7 +115,7 @@ describe('a push', () => {
     expect(bench.kinds).toEqual([])
   })
 
-  it('is the last one when the client says so', () => {
+  it('is the last one if the client is terminating', () => {
     const bench = new Bench()
     expect(bench.push({ isTerminating: true })).toBe(ErrorCode.NONE)
     expect(bench.push()).toBe(ErrorCode.INVALID_REQUEST)

@@ -84,7 +84,7 @@ describe('markers', () => {
   })
 
   it.each([ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT, ErrorCode.UNSUPPORTED_VERSION])(
-    'are not needed where error %i says that there can be no records',
+    'are not needed if error %i shows that there can be no records',
     (error) => {
       const world = decided((it) => (it.markerError = () => error))
       world.run(10)
@@ -93,7 +93,7 @@ describe('markers', () => {
   )
 
   it.each([ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.TRANSACTION_COORDINATOR_FENCED])(
-    'end with error %i: somebody newer is in charge',
+    'stop after error %i, because a newer epoch has fenced them',
     (error) => {
       const world = decided((it) => (it.markerError = () => error))
       world.run(1000)

@@ -62,19 +62,16 @@ describe('records of __transaction_state', () => {
     )
   })
 
-  it.each([0, 1, 2])(
-    'come back whole at level %i, save what version 0 has no room for',
-    (level) => {
-      const record = transactionRecord(ONGOING, level)
-      const lost = { previousProducerId: -1, nextProducerId: -1, clientVersion: 0 }
-      const decoded = decodeTransactionRecord(record)
-      expect(decoded).toMatchObject({ kind: 'transaction', transactionalId: 't' })
-      expect(decoded.kind === 'transaction' && decoded.transaction).toEqual(
-        level === 0 ? { ...ONGOING, ...lost } : ONGOING,
-      )
-      expect(isFlexibleValue(record.value!)).toBe(level > 0)
-    },
-  )
+  it.each([0, 1, 2])('round-trip at level %i, except for fields that version 0 lacks', (level) => {
+    const record = transactionRecord(ONGOING, level)
+    const lost = { previousProducerId: -1, nextProducerId: -1, clientVersion: 0 }
+    const decoded = decodeTransactionRecord(record)
+    expect(decoded).toMatchObject({ kind: 'transaction', transactionalId: 't' })
+    expect(decoded.kind === 'transaction' && decoded.transaction).toEqual(
+      level === 0 ? { ...ONGOING, ...lost } : ONGOING,
+    )
+    expect(isFlexibleValue(record.value!)).toBe(level > 0)
+  })
 
   it('have no partitions in the Empty state', () => {
     const empty = { ...newTransaction('t', 7, 1, 1), producerEpoch: 0 }

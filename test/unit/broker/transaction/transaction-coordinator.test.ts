@@ -66,12 +66,12 @@ describe('EndTxn', () => {
     world.init()
     world.add('100/0', [0, 1, 2])
     world.log.isHeld = true
-    const told = world.end('100/0', true)
+    const responses = world.end('100/0', true)
     world.run(100)
-    expect([told, world.markers]).toEqual([[], []])
+    expect([responses, world.markers]).toEqual([[], []])
     world.log.isHeld = false
     world.log.commit(0)
-    expect(told).toEqual(['100/1'])
+    expect(responses).toEqual(['100/1'])
     world.run(10)
     expect(world.markers.sort()).toEqual([
       'foo-0 commit 100/1 by 1',
@@ -87,9 +87,9 @@ describe('EndTxn', () => {
     world.init()
     world.add('100/0', [0])
     world.log.isHeld = true
-    const told = world.end('100/0', true)
+    const responses = world.end('100/0', true)
     world.run(5000)
-    expect([told, world.markers]).toEqual([['COORDINATOR_NOT_AVAILABLE'], []])
+    expect([responses, world.markers]).toEqual([['COORDINATOR_NOT_AVAILABLE'], []])
     world.log.isHeld = false
     world.log.commit(0)
     world.run(10)
@@ -166,10 +166,10 @@ describe('a change of the coordinator', () => {
     world.init()
     world.add('100/0', [0])
     world.log.isHeld = true
-    const told = world.end('100/0', true)
+    const responses = world.end('100/0', true)
     world.failOver({ losesTail: true })
     world.log.isHeld = false
-    expect(told).toEqual(['NOT_COORDINATOR'])
+    expect(responses).toEqual(['NOT_COORDINATOR'])
     world.run(200)
     expect([world.state(), world.markers]).toEqual(['Ongoing 100/0', []])
   })

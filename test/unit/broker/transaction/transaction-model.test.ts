@@ -5,7 +5,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { TransactionWorld, type Told } from '../../../support/broker/transaction-world.ts'
+import { TransactionWorld, type Outcome } from '../../../support/broker/transaction-world.ts'
 
 /** The responses of transaction versions 0 and 1 to an EndTxn that has taken effect. */
 const NO_IDENTITY = '-1/-1'
@@ -21,9 +21,9 @@ const ACTIONS = {
   runLong: 1,
   hold: 1,
   release: 4,
-  refuseWrites: 1,
+  rejectWrites: 1,
   takeWrites: 4,
-  refuseMarkers: 1,
+  rejectMarkers: 1,
   takeMarkers: 4,
   failOver: 1,
   failOverWithLoss: 1,
@@ -41,8 +41,8 @@ const actions = fc.array(fc.tuple(fc.constantFrom(...names), fc.nat({ max: 11 })
 })
 
 /** An EndTxn request and the partitions in its transaction. */
-interface AskedEnd {
-  readonly told: Told[]
+interface RequestedEnd {
+  readonly reported: Outcome[]
   readonly isCommit: boolean
   readonly producer: string
   readonly protocol: 0 | 2
@@ -52,22 +52,22 @@ interface AskedEnd {
 /** The client-side state of the producers for the two transactional IDs. */
 class Producers {
   readonly world: TransactionWorld
-  readonly answers: Told[][] = []
-  readonly ends: AskedEnd[] = []
+  readonly responses: Outcome[][] = []
+  readonly ends: RequestedEnd[] = []
   readonly #identities = new Map<string, string>()
   /** Pending responses, each with its handler. */
-  #open: (readonly [Told[], () => void])[] = []
+  #open: (readonly [Outcome[], () => void])[] = []
   readonly #added = new Map<string, number[]>()
-  readonly #lastEnd = new Map<string, () => Told[]>()
+  readonly #lastEnd = new Map<string, () => Outcome[]>()
 
   constructor(world: TransactionWorld) {
     this.world = world
   }
 
   begin(id: string, expected: string | null): void {
-    const told = this.world.init(expected, { transactionalId: id, timeoutMs: 20_000 })
-    this.#await(told, () => {
-      if (isIdentity(told)) this.#identities.set(id, told[0]!)
+    const reported = this.world.init(expected, { transactionalId: id, timeoutMs: 20_000 })
+    this.#await(reported, () => {
+      if (isIdentity(reported)) this.#identities.set(id, reported[0]!)
       this.#added.set(id, [])
     })
   }
@@ -79,9 +79,9 @@ class Producers {
   add(id: string, partition: number): void {
     const producer = this.#identities.get(id)
     if (producer === undefined) return
-    const told = this.world.addTo(id, producer, [partition], this.world.level === 2 ? 2 : 0)
-    this.#await(told, () => {
-      if (told[0] === 'NONE') this.#added.set(id, [...(this.#added.get(id) ?? []), partition])
+    const reported = this.world.addTo(id, producer, [partition], this.world.level === 2 ? 2 : 0)
+    this.#await(reported, () => {
+      if (reported[0] === 'NONE') this.#added.set(id, [...(this.#added.get(id) ?? []), partition])
     })
   }
 
@@ -89,38 +89,38 @@ class Producers {
     const producer = this.#identities.get(id)
     if (producer === undefined) return
     const protocol = this.world.level === 2 ? 2 : 0
-    const ask = (): Told[] => this.world.endOf(id, producer, isCommit, protocol)
-    this.#lastEnd.set(id, ask)
-    const told = ask()
+    const sendRequest = (): Outcome[] => this.world.endOf(id, producer, isCommit, protocol)
+    this.#lastEnd.set(id, sendRequest)
+    const reported = sendRequest()
     const partitions = this.#added.get(id) ?? []
-    this.ends.push({ told, isCommit, producer, protocol, partitions })
-    this.#await(told, () => {
-      if (protocol === 2 && isIdentity(told)) this.#identities.set(id, told[0]!)
-      if (isIdentity(told) || told[0] === NO_IDENTITY) this.#added.set(id, [])
+    this.ends.push({ reported, isCommit, producer, protocol, partitions })
+    this.#await(reported, () => {
+      if (protocol === 2 && isIdentity(reported)) this.#identities.set(id, reported[0]!)
+      if (isIdentity(reported) || reported[0] === NO_IDENTITY) this.#added.set(id, [])
     })
   }
 
   endAgain(id: string): void {
-    const ask = this.#lastEnd.get(id)
-    if (ask !== undefined) this.answers.push(ask())
+    const sendRequest = this.#lastEnd.get(id)
+    if (sendRequest !== undefined) this.responses.push(sendRequest())
   }
 
   /** Processes the responses that have arrived. */
   listen(): void {
     const open = this.#open
-    this.#open = open.filter(([told]) => told.length === 0)
-    for (const [told, act] of open) if (told.length > 0) act()
+    this.#open = open.filter(([reported]) => reported.length === 0)
+    for (const [reported, act] of open) if (reported.length > 0) act()
   }
 
-  #await(told: Told[], act: () => void): void {
-    this.answers.push(told)
-    this.#open.push([told, act])
+  #await(reported: Outcome[], act: () => void): void {
+    this.responses.push(reported)
+    this.#open.push([reported, act])
     this.listen()
   }
 }
 
-function isIdentity(told: Told[]): boolean {
-  return /^\d+\/\d+$/.test(told[0] ?? '')
+function isIdentity(reported: Outcome[]): boolean {
+  return /^\d+\/\d+$/.test(reported[0] ?? '')
 }
 
 function perform(producers: Producers, name: ActionName, index: number): void {
@@ -149,13 +149,13 @@ function perform(producers: Producers, name: ActionName, index: number): void {
     case 'release':
       world.log.isHeld = false
       return world.log.commit(0)
-    case 'refuseWrites':
+    case 'rejectWrites':
       world.log.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
       return
     case 'takeWrites':
       world.log.appendError = ErrorCode.NONE
       return
-    case 'refuseMarkers':
+    case 'rejectMarkers':
       world.markerError = (_, __, partition) =>
         partition === index % 3 ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE
       return
@@ -202,16 +202,16 @@ function check(list: readonly (readonly [ActionName, number])[], seed: number): 
     producers.listen()
     perform(producers, name, index)
     expect(world.dump()).toBe(world.replayedDump())
-    for (const told of producers.answers) expect(told.length).toBeLessThanOrEqual(1)
+    for (const reported of producers.responses) expect(reported.length).toBeLessThanOrEqual(1)
   }
   mend(world)
-  for (const told of producers.answers) expect(told).toHaveLength(1)
+  for (const reported of producers.responses) expect(reported).toHaveLength(1)
   expect(world.dump()).toBe(world.replayedDump())
   expect(world.dump()).not.toContain('Prepare')
   const written = outcomes(world)
   let promised = 0
-  for (const { told, isCommit, producer, protocol, partitions } of producers.ends) {
-    if (protocol === 0 || !isIdentity(told)) continue
+  for (const { reported, isCommit, producer, protocol, partitions } of producers.ends) {
+    if (protocol === 0 || !isIdentity(reported)) continue
     const [producerId, epoch] = producer.split('/').map(Number)
     const marker = `${producerId}/${epoch! + 1}`
     for (const partition of partitions) {

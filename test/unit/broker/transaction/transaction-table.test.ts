@@ -53,21 +53,21 @@ function situation(changes: Partial<DecisionContext>): DecisionContext {
 }
 
 /** `ERROR`, or the written `STATE producer/epoch last LAST` followed by the response. */
-function told(decision: Decision): string {
+function summarize(decision: Decision): string {
   if (decision.kind === 'needs-producer-id') return 'needs id'
   const { producerId, producerEpoch } = decision.identity
-  const answer =
+  const response =
     decision.error === ErrorCode.NONE && producerId !== -1
       ? `${producerId}/${producerEpoch}`
       : errorName(decision.error)
-  if (decision.kind === 'unchanged') return answer
+  if (decision.kind === 'unchanged') return response
   const { next } = decision
-  return `${next.state} ${next.producerId}/${next.producerEpoch} last ${next.lastProducerEpoch} -> ${answer}`
+  return `${next.state} ${next.producerId}/${next.producerEpoch} last ${next.lastProducerEpoch} -> ${response}`
 }
 
 describe('InitProducerId', () => {
   const decide = (now: Transaction | null, expected: string | null, changes = {}): string =>
-    told(
+    summarize(
       decideInitProducerId(
         {
           transactionalId: 't',
@@ -157,7 +157,7 @@ describe('InitProducerId', () => {
 
 describe('AddPartitionsToTxn', () => {
   const decide = (now: Transaction | null, producer: string, partition = 1, changes = {}): string =>
-    told(
+    summarize(
       decideAddPartitions(
         { transactionalId: 't', ...identity(producer), partitions: [foo(partition)] },
         2,
@@ -298,9 +298,11 @@ describe('EndTxn', () => {
     'in transaction version %i for an unknown ID, and while a record is pending',
     (version) => {
       const request = { transactionalId: 't', ...identity('7/3'), isCommit: true }
-      expect(told(decideEnd(request, version, situation({})))).toBe('INVALID_PRODUCER_ID_MAPPING')
+      expect(summarize(decideEnd(request, version, situation({})))).toBe(
+        'INVALID_PRODUCER_ID_MAPPING',
+      )
       const pending = situation({ transaction: transaction('Ongoing'), isPending: true })
-      expect(told(decideEnd(request, version, pending))).toBe('CONCURRENT_TRANSACTIONS')
+      expect(summarize(decideEnd(request, version, pending))).toBe('CONCURRENT_TRANSACTIONS')
     },
   )
 })
@@ -309,10 +311,10 @@ describe('a version 2 client under transaction.version 0', () => {
   it('is rejected if a record would have to store its version', () => {
     const now = situation({ transaction: transaction('Ongoing'), level: 0 })
     const request = { transactionalId: 't', ...identity('7/3') }
-    expect(told(decideEnd({ ...request, isCommit: true }, 2, now))).toBe('UNSUPPORTED_VERSION')
+    expect(summarize(decideEnd({ ...request, isCommit: true }, 2, now))).toBe('UNSUPPORTED_VERSION')
     const added = { ...request, partitions: [foo(1)] }
-    expect(told(decideAddPartitions(added, 2, now))).toBe('UNSUPPORTED_VERSION')
-    expect(told(decideAddPartitions({ ...added, partitions: [foo(0)] }, 2, now))).toBe('NONE')
+    expect(summarize(decideAddPartitions(added, 2, now))).toBe('UNSUPPORTED_VERSION')
+    expect(summarize(decideAddPartitions({ ...added, partitions: [foo(0)] }, 2, now))).toBe('NONE')
   })
 })
 
@@ -327,7 +329,7 @@ describe('a coordinator-initiated abort', () => {
   ])('at level %i and epoch %i', (level, producerEpoch, newProducerId, outcome, clientVersion) => {
     const now = transaction('Ongoing', { producerEpoch })
     const decision = fenceAndAbort(now, situation({ level, newProducerId }), ErrorCode.NONE)
-    expect(told(decision)).toBe(outcome)
+    expect(summarize(decision)).toBe(outcome)
     const by = decision.kind === 'written' ? decision.next.clientVersion : clientVersion
     expect(by).toBe(clientVersion)
   })
@@ -384,7 +386,7 @@ function end(
   changes: Partial<Transaction> = {},
   newProducerId: number | null = null,
 ): string {
-  return told(
+  return summarize(
     decideEnd(
       { transactionalId: 't', ...identity(producer), isCommit },
       clientVersion,

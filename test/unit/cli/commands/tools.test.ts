@@ -31,7 +31,7 @@ describe('delete-records', () => {
 })
 
 describe('log-dirs', () => {
-  it('prints one line of JSON for the topics that are asked for', () => {
+  it('prints one line of JSON for the requested topics', () => {
     const replica = { topic: 't', partition: 0, sizeBytes: 90, offsetLag: 2, isFuture: true }
     const logDirs = [
       { path: '/d', error: null, replicas: [replica, { ...replica, topic: 'other' }] },

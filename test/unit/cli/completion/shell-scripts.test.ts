@@ -42,11 +42,11 @@ describe('shell completion', () => {
     [['kafkette', 'dump-log', '--files', 'x', '--off'], '--offsets-decoder'],
     [['kafkette', 'nosuch', ''], ''],
   ])('completes %o in bash', (line, found) => {
-    const ask = `COMP_WORDS=(${line.map((word) => `'${word}'`).join(' ')})
+    const sendRequest = `COMP_WORDS=(${line.map((word) => `'${word}'`).join(' ')})
 COMP_CWORD=$(( \${#COMP_WORDS[@]} - 1 )); _kafkette; echo "\${COMPREPLY[*]}"`
     const { stdout, stderr } = spawnSync(
       'bash',
-      ['-c', `${completionScript('bash', words)}\n${ask}`],
+      ['-c', `${completionScript('bash', words)}\n${sendRequest}`],
       {
         encoding: 'utf8',
       },

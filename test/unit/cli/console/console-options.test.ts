@@ -8,22 +8,22 @@ import {
 } from '../../../../cli/console/producer-options.ts'
 import { parseOptions } from '../../../../cli/options/option-parser.ts'
 
-let told: string[] = []
+let reported: string[] = []
 const IO = {
   out: (line: string) => {
-    told.push(line)
+    reported.push(line)
   },
   err: () => undefined,
 }
 const B = ['--bootstrap-server', 'h:1', '--topic', 't']
 
 function producer(...args: readonly string[]): ProducerPlan {
-  told = []
+  reported = []
   return producerPlan(parseOptions(PRODUCER_OPTIONS, [...B, ...args]), IO)
 }
 
 function consumer(...args: readonly string[]): ConsumerPlan {
-  told = []
+  reported = []
   return consumerPlan(parseOptions(CONSUMER_OPTIONS, ['--bootstrap-server', 'h:1', ...args]), IO)
 }
 
@@ -61,7 +61,7 @@ describe('options of console-producer', () => {
 
   it('accept deprecated names', () => {
     expect(producer('--property', 'parse.key=true').format.parseKey).toBe(true)
-    expect(told).toEqual([
+    expect(reported).toEqual([
       'Warning: --property is deprecated and will be removed in a future version. Use --reader-property instead.',
     ])
     expect(() => producer('--property', 'a=b', '--reader-property', 'c=d')).toThrow(

@@ -64,7 +64,7 @@ describe('recordOfLine', () => {
     expect(record('NIL\tk\tv', marked)).toMatchObject({ headers: [] })
   })
 
-  it('says on which line a separator is missing, or lets it pass', () => {
+  it('reports the line that lacks a separator, or ignores the error', () => {
     expect(() => record('ab', KEY)).toThrow("No key separator found on line number 3: 'ab'")
     expect(() => record('ab', ALL)).toThrow("No headers delimiter found on line number 3: 'ab'")
     expect(() => record('h\tk\tv', ALL)).toThrow(
@@ -75,7 +75,7 @@ describe('recordOfLine', () => {
     expect(record('h\tk\tv', lax)).toMatchObject({ headers: [{ key: 'h', value: null }] })
   })
 
-  it('rejects separators that cannot be told apart', () => {
+  it('rejects ambiguous separators', () => {
     expect(() => lineFormat({ 'headers.separator': '\t' })).toThrow(
       'headers.delimiter and headers.separator may not be equal',
     )

@@ -34,9 +34,9 @@ const EVERYTHING = Object.fromEntries(
 )
 
 function shown(properties: Properties, record: Partial<ConsumerRecord> = {}): string {
-  const told: string[] = []
-  const formatter = formatterOf(DEFAULT_FORMATTER, properties, (line) => told.push(line))
-  return formatter!({ ...RECORD, ...record }).toString() + told.join('')
+  const reported: string[] = []
+  const formatter = formatterOf(DEFAULT_FORMATTER, properties, (line) => reported.push(line))
+  return formatter!({ ...RECORD, ...record }).toString() + reported.join('')
 }
 
 describe('the default formatter', () => {
@@ -83,7 +83,7 @@ describe('the default formatter', () => {
     )
   })
 
-  it('knows no other class than those of Kafka', () => {
+  it("supports only Kafka's classes", () => {
     const quiet = (): void => undefined
     expect(formatterOf('foo', {}, quiet)).toBeNull()
     const none = formatterOf('org.apache.kafka.tools.consumer.NoOpMessageFormatter', {}, quiet)

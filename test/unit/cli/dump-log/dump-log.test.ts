@@ -57,7 +57,7 @@ async function dump(
 }
 
 describe('dump-log', () => {
-  it.each(runs)('prints of $args what Kafka prints', async ({ args, stdout, stderr }) => {
+  it.each(runs)('prints the same as Kafka for $args', async ({ args, stdout, stderr }) => {
     const ended = await dump(args)
     expect(ended.code).toBe(0)
     expect(ended.stdout.split('\n')).toEqual(stdout.split('\n'))

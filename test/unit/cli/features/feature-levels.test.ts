@@ -26,7 +26,7 @@ describe('levels of features', () => {
     ])
   })
 
-  it('know all that our own nodes support', () => {
+  it("include every level that Kafkette's nodes support", () => {
     const known = new Map(levelsOfRelease(null).map(({ name, level }) => [name, level]))
     for (const { name, maxSupportedVersion } of SUPPORTED_FEATURES) {
       expect([name, known.get(name)]).toEqual([name, maxSupportedVersion])

@@ -66,7 +66,7 @@ describe('parseOptions', () => {
     )
   })
 
-  it('splits values, gives defaults, and converts when asked', () => {
+  it('splits values, applies defaults, and converts on request', () => {
     expect(parse('--delete-config a,b --delete-config c').values('delete-config')).toEqual([
       'a',
       'b',

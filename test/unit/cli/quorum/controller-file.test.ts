@@ -18,7 +18,7 @@ const IS_VALID = 'Is this a valid controller configuration file?'
 afterAll(() => rmSync(directory, { recursive: true }))
 
 describe('the file of a new controller', () => {
-  it('says who it is and where', () => {
+  it('provides its identity and endpoints', () => {
     writeFileSync(join(directory, 'meta.properties'), 'directory.id=ePaQUaZiBS1bKasppq8iNw\n')
     expect(controllerOf(VALID)).toEqual({
       id: 4,

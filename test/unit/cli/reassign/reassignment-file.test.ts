@@ -60,7 +60,7 @@ describe('the file of a reassignment', () => {
   })
 })
 
-describe('what --generate is given', () => {
+describe('the input of --generate', () => {
   it('is topics and brokers, each once', () => {
     expect(parseTopicsToMove('{"topics":[{"topic":"a"},{"topic":"b"}]}')).toEqual(['a', 'b'])
     expect(parseBrokerList('1,2')).toEqual([1, 2])

@@ -47,14 +47,14 @@ describe('the lines of --verify and --list', () => {
 
   it('report moves between log directories', () => {
     const replica = { ...t(0), broker: 3, path: '/new' }
-    const tell = (current: string | null, future: string | null): string =>
+    const report = (current: string | null, future: string | null): string =>
       moveStateText(replica, moveState({ current, future }, replica.path))
     expect([
-      tell(null, null),
-      tell('/old', '/new'),
-      tell('/old', '/else'),
-      tell('/old', null),
-      tell('/new', null),
+      report(null, null),
+      report('/old', '/new'),
+      report('/old', '/else'),
+      report('/old', null),
+      report('/new', null),
     ]).toEqual([
       'Partition t-0 is not found in any live log dir on broker 3. There is likely an offline log directory on the broker.',
       'Reassignment of replica t-0-3 is still in progress.',

@@ -3,17 +3,17 @@ import { parseOptions } from '../../../../cli/options/option-parser.ts'
 import { parseReplicaAssignment } from '../../../../cli/topics/replica-assignment.ts'
 import { checkTopicOptions, TOPIC_OPTIONS } from '../../../../cli/topics/topic-options.ts'
 
-function check(line: string): { readonly problem: string; readonly told: readonly string[] } {
-  const told: string[] = []
-  const tell = (text: string): void => {
-    told.push(text)
+function check(line: string): { readonly problem: string; readonly reported: readonly string[] } {
+  const reported: string[] = []
+  const report = (text: string): void => {
+    reported.push(text)
   }
   try {
-    checkTopicOptions(parseOptions(TOPIC_OPTIONS, line.split(' ')), { out: tell, err: tell })
+    checkTopicOptions(parseOptions(TOPIC_OPTIONS, line.split(' ')), { out: report, err: report })
   } catch (error) {
-    return { problem: (error as Error).message, told }
+    return { problem: (error as Error).message, reported }
   }
-  return { problem: 'none', told }
+  return { problem: 'none', reported }
 }
 
 const ONE_ACTION =
@@ -58,7 +58,7 @@ describe('the options of topics', () => {
   })
 
   it('warn about options that have no effect', () => {
-    expect(check('--bootstrap-server b --create --topic a --delete-config x').told).toEqual([
+    expect(check('--bootstrap-server b --create --topic a --delete-config x').reported).toEqual([
       'delete-config option is no longer supported and deprecated since version 4.0. ' +
         'The config will be fully removed in future releases.',
     ])

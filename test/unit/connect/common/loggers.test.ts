@@ -10,8 +10,8 @@ const { clock } = new SimWorld({ seed: 1 }).node('worker').ports
 describe('loggers', () => {
   it('filter events by the level of the nearest configured ancestor', () => {
     const loggers = new Loggers(clock)
-    const told: string[] = []
-    const emit = loggers.filter(({ message }) => told.push(message))
+    const reported: string[] = []
+    const emit = loggers.filter(({ message }) => reported.push(message))
     const sink = createWorkerLogger(emit, null, null, SINK)
     const worker = createWorkerLogger(emit, null)
     sink.emit('warning', 'debug', 'no')
@@ -23,7 +23,7 @@ describe('loggers', () => {
     loggers.setLevel(SINK, 'DEBUG')
     sink.emit('warning', 'debug', 'yes too')
     worker.emit('warning', 'warn', 'no')
-    expect(told).toEqual(['yes', 'yes too'])
+    expect(reported).toEqual(['yes', 'yes too'])
   })
 
   it('list root and configured loggers, and set the level of a whole namespace', () => {

@@ -30,7 +30,9 @@ const SOURCE = { name: 's', 'connector.class': 'FileStreamSource', file: 'f', to
 const SINK = { name: 'k', 'connector.class': 'FileStreamSink', file: 'f', topics: 't,u' }
 const plugins = new Plugins(builtinPlugins)
 
-function told(run: (voice: ReturnType<typeof createWorkerLogger>) => void): readonly string[] {
+function messagesOf(
+  run: (voice: ReturnType<typeof createWorkerLogger>) => void,
+): readonly string[] {
   const messages: string[] = []
   run(createWorkerLogger((event) => messages.push(event.message), null))
   return messages
@@ -53,7 +55,7 @@ function connector(properties: Properties): ConnectorConfig {
 
 describe('the settings of a worker', () => {
   it('accept Apache Kafka’s sample file without warnings', () => {
-    const messages = told((voice) => parseStandaloneConfig(KAFKAS_WORKER, voice))
+    const messages = messagesOf((voice) => parseStandaloneConfig(KAFKAS_WORKER, voice))
     expect(messages).toEqual([])
     const { config } = worker()
     expect(config.long('task.shutdown.graceful.timeout.ms')).toBe(5000)
@@ -69,12 +71,16 @@ describe('the settings of a worker', () => {
       'security.protocol': 'PLAINTEXT',
       'retry.backoff.ms': '100',
     }
-    expect(told((voice) => parseStandaloneConfig({ ...KAFKAS_WORKER, ...more }, voice))).toEqual([])
+    expect(
+      messagesOf((voice) => parseStandaloneConfig({ ...KAFKAS_WORKER, ...more }, voice)),
+    ).toEqual([])
   })
 
   it('warn about unknown names, with a suggestion, and about ignored settings', () => {
     const warn = (name: string, value: string): string =>
-      told((voice) => parseStandaloneConfig({ ...KAFKAS_WORKER, [name]: value }, voice)).join()
+      messagesOf((voice) =>
+        parseStandaloneConfig({ ...KAFKAS_WORKER, [name]: value }, voice),
+      ).join()
     expect(warn('offset.flush.intervall.ms', '1')).toBe(
       'unknown worker setting "offset.flush.intervall.ms" (did you mean "offset.flush.interval.ms"?)',
     )
@@ -175,7 +181,7 @@ describe('the settings of a connector', () => {
 
   it('warn of unknown names', () => {
     const properties = { ...SOURCE, 'batch.sice': '5', 'key.converter.x': '1' }
-    expect(told((voice) => parseConnectorConfig(properties, plugins, voice))).toEqual([
+    expect(messagesOf((voice) => parseConnectorConfig(properties, plugins, voice))).toEqual([
       'unknown setting "batch.sice" (did you mean "batch.size"?)',
     ])
   })
@@ -193,7 +199,7 @@ describe('the settings of a connector', () => {
       'predicates.p.type': 'org.apache.kafka.connect.transforms.predicates.RecordIsTombstone',
       'predicates.p.negate': 'true',
     }
-    expect(told((voice) => parseConnectorConfig(properties, plugins, voice))).toEqual([
+    expect(messagesOf((voice) => parseConnectorConfig(properties, plugins, voice))).toEqual([
       'unknown setting "transforms.a.b.delimeter" (did you mean "delimiter"?)',
       'unknown setting "predicates.p.negate"',
     ])

@@ -18,13 +18,13 @@ const SINK = { name: 'k', 'connector.class': 'FileStreamSink', topics: 't' }
 const SOURCE = { name: 's', 'connector.class': 'my.Source' }
 const GROUP: DistributedChecks = { workerGroup: 'connect-k', isExactlyOnce: true }
 
-function sourcePlugin(answers: Partial<SourceConnector>): SourceConnectorPlugin {
+function sourcePlugin(responses: Partial<SourceConnector>): SourceConnectorPlugin {
   return {
     kind: 'source',
     className: 'my.Source',
     version: '1',
     config: new ConfigDef([]),
-    create: () => ({ taskConfigs: () => [], ...answers }),
+    create: () => ({ taskConfigs: () => [], ...responses }),
     createTask: () => {
       throw new Error('no task is made for a validation')
     },
@@ -76,7 +76,7 @@ describe('a validation', () => {
     ).toEqual([
       'exactly.once.support: This worker does not have exactly-once source support enabled.',
     ])
-    const answers: Partial<SourceConnector>[] = [
+    const responses: Partial<SourceConnector>[] = [
       {},
       { exactlyOnceSupport: () => 'unsupported' },
       {
@@ -86,7 +86,7 @@ describe('a validation', () => {
       },
     ]
     const texts = await Promise.all(
-      answers.map(async (source) => (await errorsOf(required, GROUP, { source }))[0]),
+      responses.map(async (source) => (await errorsOf(required, GROUP, { source }))[0]),
     )
     expect(texts).toEqual([
       expect.stringContaining('does not implement the API'),

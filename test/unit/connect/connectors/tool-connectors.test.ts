@@ -52,8 +52,8 @@ describe('VerifiableSink', () => {
     })
     sink.send({ key: 3, value: 17 })
     await sink.processed()
-    const told = { name: 'test', task: 3, sinkTask: 0, topic: 't', seqno: 17, offset: 0 }
-    expect(lines).toMatchObject([told, { ...told, flushed: true }])
+    const reported = { name: 'test', task: 3, sinkTask: 0, topic: 't', seqno: 17, offset: 0 }
+    expect(lines).toMatchObject([reported, { ...reported, flushed: true }])
     expect(lines[0]).not.toHaveProperty('flushed')
   })
 })

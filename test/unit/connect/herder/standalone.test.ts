@@ -67,7 +67,7 @@ function createHerder(): StandaloneHerder {
 }
 
 it.each(['start', 'taskConfigs'])(
-  'goes on while a connector never returns from %s',
+  'continues while a connector never returns from %s',
   async (hangs) => {
     const herder = createHerder()
     await settle(world, herder.start())

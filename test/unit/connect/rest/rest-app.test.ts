@@ -25,10 +25,13 @@ afterEach(async () => {
   await Promise.all(apps.splice(0).map((app) => app.close()))
 })
 
-async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {}): Promise<RestApp> {
+async function app(
+  responses: Partial<Herder>,
+  more: Partial<RestAppOptions> = {},
+): Promise<RestApp> {
   const created = await createRestApp({
     routes: [...rootRoutes, ...connectorRoutes, ...connectorStateRoutes, ...internalRoutes],
-    herder: () => scriptedHerder(answers),
+    herder: () => scriptedHerder(responses),
     admit: (_, proceed) => proceed(),
     requestTimeoutMs: 10_000,
     tls: null,
@@ -48,14 +51,17 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
 }
 
 /** Starts a REST server and returns its URL. */
-async function listening(answers: Partial<Herder>, tls: TlsOptions | null = null): Promise<string> {
-  const created = await app(answers, { tls })
+async function listening(
+  responses: Partial<Herder>,
+  tls: TlsOptions | null = null,
+): Promise<string> {
+  const created = await app(responses, { tls })
   await created.listen({ port: 0, host: '127.0.0.1' })
   const { port } = created.server.address() as AddressInfo
   return `${tls === null ? 'http' : 'https'}://127.0.0.1:${port}/`
 }
 
-const refuse = (url: string | null) => () => Promise.reject(new ForwardError('not here', url))
+const reject = (url: string | null) => () => Promise.reject(new ForwardError('not here', url))
 
 describe('a completed request', () => {
   it('is logged in the access log format of Kafka Connect', async () => {
@@ -80,37 +86,37 @@ describe('a request that another worker must handle', () => {
         return Promise.resolve({ isCreated: true, info: INFO })
       },
     })
-    const follower = await app({ put: refuse(leader) })
-    const answer = await follower.inject({
+    const follower = await app({ put: reject(leader) })
+    const response = await follower.inject({
       method: 'POST',
       url: '/connectors',
       headers: { 'content-type': 'application/json' },
       payload: '{"name":"c","config":{"a":"b"}}',
     })
-    expect([answer.statusCode, answer.json()]).toEqual([
+    expect([response.statusCode, response.json()]).toEqual([
       201,
       { name: 'c', config: {}, tasks: [], type: 'source' },
     ])
     expect(seen).toEqual(['c', { a: 'b', name: 'c' }])
-    expect(answer.headers.location).toMatch(/^http:\/\/localhost(:80)?\/connectors\/c$/)
+    expect(response.headers.location).toMatch(/^http:\/\/localhost(:80)?\/connectors\/c$/)
   })
 
   it('is forwarded over HTTPS if the certificate is trusted', async () => {
     const own = { key: TEST_KEY, cert: TEST_CERTIFICATE }
     const leader = await listening({ remove: () => Promise.resolve() }, own)
-    const ask = async (ca?: string): Promise<number> => {
-      const follower = await app({ remove: refuse(leader) }, { clientTls: () => ({ ca }) })
+    const sendRequest = async (ca?: string): Promise<number> => {
+      const follower = await app({ remove: reject(leader) }, { clientTls: () => ({ ca }) })
       return (await follower.inject({ method: 'DELETE', url: '/connectors/c' })).statusCode
     }
-    expect([await ask(TEST_CERTIFICATE), await ask()]).toEqual([204, 500])
+    expect([await sendRequest(TEST_CERTIFICATE), await sendRequest()]).toEqual([204, 500])
   })
 
   it('is forwarded at most twice', async () => {
-    const third = await listening({ restartConnector: refuse('http://127.0.0.1:1/') })
-    const second = await listening({ restartConnector: refuse(third) })
-    const first = await app({ restartConnector: refuse(second) })
-    const answer = await first.inject({ method: 'POST', url: '/connectors/c/restart' })
-    expect([answer.statusCode, answer.json<{ message: string }>().message]).toEqual([
+    const third = await listening({ restartConnector: reject('http://127.0.0.1:1/') })
+    const second = await listening({ restartConnector: reject(third) })
+    const first = await app({ restartConnector: reject(second) })
+    const response = await first.inject({ method: 'POST', url: '/connectors/c/restart' })
+    expect([response.statusCode, response.json<{ message: string }>().message]).toEqual([
       409,
       'Cannot complete request because of a conflicting operation (e.g. worker rebalance)',
     ])
@@ -120,18 +126,18 @@ describe('a request that another worker must handle', () => {
     const leader = await listening({
       remove: () => Promise.reject(new RequestError(404, 'Connector c not found')),
     })
-    const follower = await app({ remove: refuse(leader) })
-    const answer = await follower.inject({ method: 'DELETE', url: '/connectors/c' })
-    expect([answer.statusCode, answer.json()]).toEqual([
+    const follower = await app({ remove: reject(leader) })
+    const response = await follower.inject({ method: 'DELETE', url: '/connectors/c' })
+    expect([response.statusCode, response.json()]).toEqual([
       404,
       { error_code: 404, message: 'Connector c not found' },
     ])
   })
 
   it('gets a 409 while the target worker is unknown', async () => {
-    const follower = await app({ remove: refuse(null) })
-    const answer = await follower.inject({ method: 'DELETE', url: '/connectors/c' })
-    expect([answer.statusCode, answer.json<{ message: string }>().message]).toEqual([
+    const follower = await app({ remove: reject(null) })
+    const response = await follower.inject({ method: 'DELETE', url: '/connectors/c' })
+    expect([response.statusCode, response.json<{ message: string }>().message]).toEqual([
       409,
       expect.stringContaining('no known leader URL'),
     ])
@@ -147,8 +153,8 @@ describe('the REST API', () => {
       },
       { requestTimeoutMs: 20 },
     )
-    const answer = await slow.inject('/connectors/c')
-    expect([answer.statusCode, answer.json()]).toEqual([
+    const response = await slow.inject('/connectors/c')
+    expect([response.statusCode, response.json()]).toEqual([
       500,
       {
         error_code: 500,
@@ -160,8 +166,8 @@ describe('the REST API', () => {
 
   it('returns 404 until there is a herder', async () => {
     const early = await app({}, { herder: () => null })
-    const answer = await early.inject('/connectors')
-    expect([answer.statusCode, answer.json()]).toEqual([
+    const response = await early.inject('/connectors')
+    expect([response.statusCode, response.json()]).toEqual([
       404,
       { error_code: 404, message: 'HTTP 404 Not Found' },
     ])
@@ -174,8 +180,8 @@ describe('the REST API', () => {
       ['unhealthy', 500],
     ] as const) {
       const worker = await app({ health: () => Promise.resolve({ status, message: 'm' }) })
-      const answer = await worker.inject('/health')
-      expect([answer.statusCode, answer.json()]).toEqual([code, { status, message: 'm' }])
+      const response = await worker.inject('/health')
+      expect([response.statusCode, response.json()]).toEqual([code, { status, message: 'm' }])
     }
   })
 
@@ -184,14 +190,19 @@ describe('the REST API', () => {
       { connectors: () => [], putTaskConfigs: () => Promise.resolve() },
       { auth: new BasicAuth({ ann: 'pa:ss' }) },
     )
-    const ask = async (user?: string): Promise<number> => {
+    const sendRequest = async (user?: string): Promise<number> => {
       const authorization = `Basic ${Buffer.from(user ?? '').toString('base64')}`
       const headers = user === undefined ? {} : { authorization }
       return (await guarded.inject({ url: '/connectors', headers })).statusCode
     }
-    expect(await Promise.all([ask(), ask('ann:pa:ss'), ask('ann:pass'), ask('bob:')])).toEqual([
-      401, 200, 401, 401,
-    ])
+    expect(
+      await Promise.all([
+        sendRequest(),
+        sendRequest('ann:pa:ss'),
+        sendRequest('ann:pass'),
+        sendRequest('bob:'),
+      ]),
+    ).toEqual([401, 200, 401, 401])
     const internal = await guarded.inject({
       method: 'POST',
       url: '/connectors/c/tasks',

@@ -13,16 +13,16 @@ import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { MemoryTopic } from '../../../support/connect/memory-topic-log.ts'
 import { settle } from '../../../support/sim/sim-promise.ts'
 
-function recorder(): ConfigListener & { readonly told: string[] } {
-  const told: string[] = []
+function recorder(): ConfigListener & { readonly reported: string[] } {
+  const reported: string[] = []
   return {
-    told,
-    onConnector: (name, properties) => told.push(`${name} ${JSON.stringify(properties)}`),
-    onTaskConfigs: (name) => told.push(`tasks of ${name}`),
-    onTarget: (name) => told.push(`target of ${name}`),
-    onSessionKey: () => told.push('key'),
-    onRestart: ({ connector }) => told.push(`restart ${connector}`),
-    onLoggerLevel: (namespace, level) => told.push(`${namespace} ${level}`),
+    reported,
+    onConnector: (name, properties) => reported.push(`${name} ${JSON.stringify(properties)}`),
+    onTaskConfigs: (name) => reported.push(`tasks of ${name}`),
+    onTarget: (name) => reported.push(`target of ${name}`),
+    onSessionKey: () => reported.push('key'),
+    onRestart: ({ connector }) => reported.push(`restart ${connector}`),
+    onLoggerLevel: (namespace, level) => reported.push(`${namespace} ${level}`),
   }
 }
 
@@ -62,7 +62,7 @@ describe('the configs of a worker group', () => {
       'connector-c=null',
       'target-state-c=null',
     ])
-    expect(listener.told).toEqual([
+    expect(listener.reported).toEqual([
       'target of c',
       'c {"a":"1"}',
       'tasks of c',
@@ -79,13 +79,13 @@ describe('the configs of a worker group', () => {
     await settle(world, first.putRestart({ connector: 'c', onlyFailed: false, includeTasks: true }))
     const listener = recorder()
     await settle(world, second.start(listener))
-    expect(listener.told).toEqual([])
+    expect(listener.reported).toEqual([])
     topic.append([{ key: 'commit-c', value: 'no json' }])
     await settle(world, second.refresh(1000))
     expect(ignored).toHaveLength(2)
     await settle(world, first.putLoggerLevel('org.x', 'DEBUG'))
     await settle(world, second.refresh(1000))
-    expect(listener.told).toEqual(['org.x DEBUG'])
+    expect(listener.reported).toEqual(['org.x DEBUG'])
     expect(second.state()).toEqual(first.state())
   })
 

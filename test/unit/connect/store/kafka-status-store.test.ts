@@ -48,7 +48,7 @@ describe('the statuses of a worker group', () => {
   it.each([
     ['task', TASK],
     ['connector', { connector: 'c', task: null }],
-  ])('keep the new owner of a %s when the old one says farewell later', async (_, id) => {
+  ])('keep the new owner of a %s when the old owner reports UNASSIGNED later', async (_, id) => {
     const { world, stores } = await fixture()
     const [a, b] = stores
     const seenBy = (store: KafkaStatusStore): InstanceStatus | null =>
@@ -75,10 +75,10 @@ describe('the statuses of a worker group', () => {
   it('are retried until they are stored or superseded', async () => {
     const { world, topic, problems, stores } = await fixture()
     const [a] = stores
-    let refusals = 0
+    let rejections = 0
     topic.onSend = () => {
-      refusals += 1
-      return refusals <= 3 ? new TimeoutError('slow') : null
+      rejections += 1
+      return rejections <= 3 ? new TimeoutError('slow') : null
     }
     a.put(TASK, status('RUNNING', 'a:1', 1))
     a.put(TASK, status('FAILED', 'a:1', 1))

@@ -1,4 +1,4 @@
-// There is no Oracle server to test against, so these tests check what the driver is asked to do.
+// There is no Oracle server to test against, so these tests check the calls to the driver.
 import oracledb from 'oracledb'
 import { describe, expect, it } from 'vitest'
 import { Decimal } from '../../../../connect/plugin-api.ts'
@@ -140,7 +140,7 @@ describe('Oracle', () => {
     expect(database.dialect.defaultLiteral(-Infinity, 'FLOAT64')).toBe("TO_BINARY_DOUBLE('-INF')")
   })
 
-  it('tells bad rows and outages from other errors', () => {
+  it('distinguishes bad rows and outages from other errors', () => {
     const kinds = ['ORA-12899: a', 'NJS-500: b', 'NJS-519: b', 'ORA-01017: c'].map((text) =>
       database.dialect.classify(new Error(text)),
     )

@@ -55,7 +55,7 @@ describe('ConfigDef', () => {
     ['flag', 'yes', 'Expected value to be either true or false'],
     ['kind', 'c', 'String must be one of: a, b'],
     ['level', '0', 'Value must be between 1 and'],
-  ])('refuses %s=%s and says why', (name, value, reason) => {
+  ])('rejects %s=%s with the reason', (name, value, reason) => {
     expect(() => def.parse({ [name]: value })).toThrow(ConfigError)
     expect(() => def.parse({ [name]: value })).toThrow(reason)
   })
@@ -72,7 +72,7 @@ describe('ConfigDef', () => {
     ])
   })
 
-  it('takes any value of a setting that has no rule for it', () => {
+  it('accepts any value of a setting without a validator', () => {
     expect(def.parse({ level: '-1', rack: 'r1' }).nullableString('rack')).toBe('r1')
   })
 })

@@ -6,16 +6,16 @@ import { NodeClock } from '../../../../src/real/node-clock.ts'
 
 describe('diagnostics events', () => {
   it('reach the subscribers of the channel and the own listener with node and time', () => {
-    const heard: unknown[] = []
+    const observed: unknown[] = []
     const own: NodeEvent[] = []
-    const listener = (event: unknown): void => void heard.push(event)
+    const listener = (event: unknown): void => void observed.push(event)
     const sink = new DiagnosticsEvents('broker-1', new NodeClock(), (event) => own.push(event))
     sink.emit('quorum.elected', { leader: 1 })
     subscribe(EVENT_CHANNEL, listener)
     sink.emit('quorum.elected', { leader: 2, voters: [1, 2, 3] })
     unsubscribe(EVENT_CHANNEL, listener)
     expect(own.map((event) => event.fields.leader)).toEqual([1, 2])
-    expect(heard).toEqual([
+    expect(observed).toEqual([
       {
         atMs: expect.any(Number),
         node: 'broker-1',

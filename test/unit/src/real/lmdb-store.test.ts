@@ -126,12 +126,12 @@ describe('a store in LMDB', () => {
     ['truncated within its header', (file) => file.subarray(0, 10)],
     ['zeroed after its header', (file) => file.fill(0, 8192)],
     ['overwritten within a page', (file) => file.fill(0xff, 8192 + 24, 8192 + 64)],
-  ])('rejects a file that was %s, and leaves it unchanged', async (_name, damage) => {
+  ])('rejects a file that was %s, and leaves it unchanged', async (_name, corrupt) => {
     const path = await filledStore()
-    const damaged = damage(readFileSync(path))
-    writeFileSync(path, damaged)
+    const corrupted = corrupt(readFileSync(path))
+    writeFileSync(path, corrupted)
     expect(() => LmdbStore.open(path)).toThrow(`${path} cannot be opened: the file is corrupt`)
-    expect(readFileSync(path).equals(damaged)).toBe(true)
+    expect(readFileSync(path).equals(corrupted)).toBe(true)
   })
 
   it('reopens a file whose pages have been freed and reused', async () => {

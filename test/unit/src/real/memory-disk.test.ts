@@ -25,13 +25,13 @@ describe('a disk in memory', () => {
     const defer = (fn: () => void): void => {
       queue.push(fn)
     }
-    const answers: string[] = []
+    const responses: string[] = []
     const file = new MemoryDisk({ defer }).open('f')
-    file.fsync(() => answers.push('disk'))
-    new MemoryStore({ defer }).sync(() => answers.push('store'))
-    expect(answers).toEqual([])
+    file.fsync(() => responses.push('disk'))
+    new MemoryStore({ defer }).sync(() => responses.push('store'))
+    expect(responses).toEqual([])
     for (const fn of queue) fn()
-    expect(answers).toEqual(['disk', 'store'])
+    expect(responses).toEqual(['disk', 'store'])
   })
 
   it('has a clone that shares no later change', () => {

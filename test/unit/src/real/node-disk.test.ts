@@ -25,8 +25,8 @@ afterEach(() => {
   rmSync(root, { recursive: true, force: true })
 })
 
-describe('a disk of the machine', () => {
-  it('keeps its files where they were said to be', () => {
+describe('a real disk', () => {
+  it('stores its files under its root', () => {
     new NodeDisk(root).open('topic-0/0.log').append([Buffer.from('ab'), Buffer.from('c')])
     expect(readFileSync(join(root, 'topic-0', '0.log'), 'utf8')).toBe('abc')
     const again = new NodeDisk(root).open('topic-0/0.log')
@@ -34,7 +34,7 @@ describe('a disk of the machine', () => {
     expect(again.read(0, 9).toString()).toBe('abcd')
   })
 
-  it('writes all bytes although the system takes a few at a time', () => {
+  it('writes all bytes despite short writes', () => {
     const disk = new NodeDisk(root, { writeCalls: shortWrites(7) })
     const file = disk.open('f')
     const chunks = [1, 20, 3, 0, 55].map((count, index) => Buffer.alloc(count, 65 + index))
@@ -43,7 +43,7 @@ describe('a disk of the machine', () => {
     expect(file.read(4, 1000).equals(Buffer.concat(chunks))).toBe(true)
   })
 
-  it('says ENOSPC for a full disk and leaves no part of the append', () => {
+  it('reports ENOSPC for a full disk and leaves no partial append', () => {
     let roomBytes = 10
     const disk = new NodeDisk(root, { writeCalls: fullAfter(() => roomBytes) })
     const file = disk.open('f')
@@ -60,19 +60,19 @@ describe('a disk of the machine', () => {
   it('closes all descriptors, even with an fsync in progress', async () => {
     const disk = new NodeDisk(root)
     const before = openDescriptors()
-    const answers: (DiskErrorCode | null)[] = []
+    const responses: (DiskErrorCode | null)[] = []
     for (let index = 0; index < 20; index += 1) {
       const file = disk.open(`f${index}`)
       const twin = disk.open(`f${index}`)
       file.append([Buffer.alloc(100)])
-      file.fsync((error) => answers.push(error))
-      twin.fsync((error) => answers.push(error))
+      file.fsync((error) => responses.push(error))
+      twin.fsync((error) => responses.push(error))
       file.close()
       twin.close()
     }
-    await untilInEventLoop(() => answers.length === 40)
+    await untilInEventLoop(() => responses.length === 40)
     await untilInEventLoop(() => openDescriptors() === before)
-    expect(new Set(answers)).toEqual(new Set([null]))
+    expect(new Set(responses)).toEqual(new Set([null]))
   })
 
   it('re-creates a file that was removed while a handle was open', () => {
@@ -92,7 +92,7 @@ describe('a disk of the machine', () => {
     expect(existsSync(below)).toBe(true)
   })
 
-  it('fails with a DiskError when the root cannot be', () => {
+  it('fails with a DiskError when the root cannot be created', () => {
     new NodeDisk(root).open('file').close()
     expect(codeOf(() => new NodeDisk(join(root, 'file')))).toBe('EIO')
   })

@@ -27,8 +27,8 @@ afterEach(() => {
   open = []
 })
 
-describe('a network of the machine', () => {
-  it('says EADDRINUSE for a port that another program has', async () => {
+describe('a real network', () => {
+  it('reports EADDRINUSE for a port that is in use', async () => {
     const server = createServer().listen(0, '127.0.0.1')
     open.push(server)
     await until(() => server.listening)

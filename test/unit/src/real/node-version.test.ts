@@ -9,7 +9,7 @@ it.each([
   ['20.20.2', '22.18'],
   ['22.17.1', '22.18'],
   ['23.5.0', '23.8'],
-])('rejects Node %s and asks for %s', (version, required) => {
+])('rejects Node %s and requires %s', (version, required) => {
   expect(describeUnsupportedNode(version)).toBe(
     `Kafkette requires Node ${required} or newer, but this is Node ${version}.`,
   )

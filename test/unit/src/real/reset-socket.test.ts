@@ -48,7 +48,7 @@ describe('a socket that is reset', () => {
       .toEqual(['other ECONNRESET', 'other close', 'own close'])
   })
 
-  it('is closed also while its end is on the way: that would leave its descriptor open', async () => {
+  it('is closed even while it is ending, so that its descriptor does not leak', async () => {
     const { own, ends } = await open()
     own.end('last words')
     expect(own.writableFinished).toBe(false)
@@ -57,7 +57,7 @@ describe('a socket that is reset', () => {
     expect(ends).not.toContain('own EINVAL')
   })
 
-  it('is closed also before it is open', async () => {
+  it('is closed even before it has connected', async () => {
     const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
     resetSocket(socket)
     await isClosed(socket)

@@ -42,7 +42,7 @@ function harnessOf(server: NodePorts, client: NodePorts) {
 }
 
 describe('killed ports', () => {
-  it('run no timer, no disk, no store and no network callback any more', async () => {
+  it('run no more timer, disk, store or network callbacks', async () => {
     const cluster = startCluster()
     const scope = new ScopedPorts(cluster.ports)
     const { clock, disk, store, network, events } = scope.ports
@@ -147,7 +147,7 @@ describe('killed ports', () => {
     expect(scope.isAlive).toBe(false)
   })
 
-  it('pass an error of a living node on', () => {
+  it('rethrow an error of a running node', () => {
     const cluster = startCluster()
     const queue: (() => void)[] = []
     const store = new MemoryStore({ defer: (fn) => void queue.push(fn) })

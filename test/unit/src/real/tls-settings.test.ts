@@ -22,7 +22,7 @@ function file(name: string, content: string | Buffer): string {
 }
 
 /** Starts a REST server with these settings and returns its response to an HTTPS request. */
-async function askedOver(properties: Properties): Promise<string> {
+async function fetchOver(properties: Properties): Promise<string> {
   const server = new RestServer()
   const worker = parseStandaloneConfig(
     {
@@ -42,10 +42,10 @@ async function askedOver(properties: Properties): Promise<string> {
       const sent = request(
         `${advertisedUrl}connectors`,
         { ca: TEST_CERTIFICATE, agent: false },
-        (answer) => {
+        (response) => {
           let text = ''
-          answer.on('data', (part: Buffer) => (text += part.toString()))
-          answer.once('end', () => resolve(text))
+          response.on('data', (part: Buffer) => (text += part.toString()))
+          response.once('end', () => resolve(text))
         },
       )
       sent.once('error', reject)
@@ -68,7 +68,7 @@ describe('an https listener', () => {
       'ssl.keystore.password': 'secret',
     }
     for (const properties of [inline, pem, store]) {
-      expect(await askedOver(properties)).toBe('["c"]')
+      expect(await fetchOver(properties)).toBe('["c"]')
     }
   })
 

@@ -16,13 +16,13 @@ function startNode(seed = 1, powerCut?: 'ordered' | 'any'): { world: SimWorld; n
   return { world, node: world.node('n') }
 }
 
-function wait(world: SimWorld, ask: (done: Done) => void): DiskErrorCode | null {
-  let answer: DiskErrorCode | null | undefined
-  ask((error) => {
-    answer = error
+function wait(world: SimWorld, sendRequest: (done: Done) => void): DiskErrorCode | null {
+  let response: DiskErrorCode | null | undefined
+  sendRequest((error) => {
+    response = error
   })
-  expect(world.runUntil(() => answer !== undefined, 100_000)).toBe(true)
-  return answer!
+  expect(world.runUntil(() => response !== undefined, 100_000)).toBe(true)
+  return response!
 }
 
 function syncAll(world: SimWorld, node: SimNode, directories = ['']): void {
@@ -312,7 +312,7 @@ describe('a disk that ignores or delays syncs', () => {
     expect(lost).toBeGreaterThan(10_000)
   })
 
-  it('is honest again with the next sync after the lie', () => {
+  it('is durable again from the first sync that it does not ignore', () => {
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed)
       node.ports.disk.open('f').append([Buffer.from('x')])
@@ -330,19 +330,19 @@ describe('a disk that ignores or delays syncs', () => {
     const { world, node } = startNode()
     node.disk.extraFsyncUs = 5_000_000
     const { disk, store } = node.ports
-    let answers = 0
-    disk.open('f').fsync(() => (answers += 1))
-    disk.syncDirectory('', () => (answers += 1))
-    store.sync(() => (answers += 1))
+    let responses = 0
+    disk.open('f').fsync(() => (responses += 1))
+    disk.syncDirectory('', () => (responses += 1))
+    store.sync(() => (responses += 1))
     world.runFor(4999)
-    expect(answers).toBe(0)
+    expect(responses).toBe(0)
     world.runFor(100)
-    expect(answers).toBe(3)
+    expect(responses).toBe(3)
   })
 })
 
 describe('the trace', () => {
-  it('has a row for each fault of a disk and a clock that is set, planted or undone', () => {
+  it('has a row for each disk or clock fault that is set, injected or undone', () => {
     const { world, node } = startNode()
     node.ports.disk.open('f').append([Buffer.from('abc')])
     node.disk.flipBit('f', 1, 1)

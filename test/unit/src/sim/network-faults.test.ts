@@ -78,7 +78,7 @@ describe('connections between two hosts', () => {
     there.connection!.write([Buffer.from('first')])
     world.network.hold('client', 'server')
     there.connection!.write([Buffer.from(' try')])
-    here.connection!.write([Buffer.from('answer')])
+    here.connection!.write([Buffer.from('response')])
     world.runFor(1000)
     there.connection!.destroy()
     const retry = connect()
@@ -102,9 +102,9 @@ describe('connections between two hosts', () => {
     for (const end of [there, here]) expect(end.closes[0]?.message).toContain('ECONNRESET')
     expect(idle.closes).toEqual([])
     const later = connect()
-    accepted[2]!.connection!.write([Buffer.from('heard')])
+    accepted[2]!.connection!.write([Buffer.from('received')])
     world.runFor(100)
-    expect(later.text()).toBe('heard')
+    expect(later.text()).toBe('received')
     world.network.healAll()
     accepted[1]!.connection!.write([Buffer.from('spared')])
     world.runFor(100)
@@ -121,7 +121,7 @@ describe('connections between two hosts', () => {
 })
 
 describe('a slow host', () => {
-  it('takes its factor longer for all that goes to and from it', () => {
+  it('multiplies the latency of all its traffic by its factor', () => {
     const tripMs = (factor: number, host: string): number => {
       const { world, there, here } = startPair()
       world.network.setLatencyFactor(host, factor)

@@ -62,7 +62,7 @@ describe('the scheduler', () => {
     expect(times).toEqual(times.toSorted((a, b) => a - b))
   })
 
-  it('takes ten thousand events at one instant for a livelock', () => {
+  it('treats ten thousand events at one instant as a livelock', () => {
     const scheduler = new Scheduler()
     const again = (): void => void scheduler.after(0, 'again', again)
     again()

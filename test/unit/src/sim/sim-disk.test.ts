@@ -20,12 +20,12 @@ function startNode(seed = 1): { world: SimWorld; node: SimNode; file: DiskFile }
 }
 
 function sync(world: SimWorld, file: DiskFile): DiskErrorCode | null {
-  let answer: DiskErrorCode | null | undefined
+  let response: DiskErrorCode | null | undefined
   file.fsync((error) => {
-    answer = error
+    response = error
   })
-  expect(world.runUntil(() => answer !== undefined, 1000)).toBe(true)
-  return answer!
+  expect(world.runUntil(() => response !== undefined, 1000)).toBe(true)
+  return response!
 }
 
 function reread(node: SimNode): string {
@@ -118,7 +118,7 @@ describe('a simulated disk', () => {
   it('never calls back a crashed incarnation after an fsync', () => {
     const { world, node, file } = startNode()
     file.append([Buffer.from('x')])
-    file.fsync(() => expect.fail('answered'))
+    file.fsync(() => expect.fail('completed'))
     node.crash()
     node.restart()
     world.runFor(1000)
@@ -196,13 +196,13 @@ describe('a simulated store', () => {
 
   it('returns an injected error once', () => {
     const { world, node } = startNode()
-    const answers: (Error | null)[] = []
+    const responses: (Error | null)[] = []
     node.store.failNextSync(new Error('planted'))
     node.ports.store.put('a', 1)
-    node.ports.store.sync((error) => answers.push(error))
-    node.ports.store.sync((error) => answers.push(error))
+    node.ports.store.sync((error) => responses.push(error))
+    node.ports.store.sync((error) => responses.push(error))
     world.runFor(1000)
-    expect(answers.filter((error) => error === null)).toHaveLength(1)
-    expect(answers.filter((error) => error?.message === 'planted')).toHaveLength(1)
+    expect(responses.filter((error) => error === null)).toHaveLength(1)
+    expect(responses.filter((error) => error?.message === 'planted')).toHaveLength(1)
   })
 })

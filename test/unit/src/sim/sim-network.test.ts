@@ -137,9 +137,9 @@ describe('a simulated network', () => {
     const { world, server, client } = startPair()
     const address = { host: 'server', port: 9092 }
     server.crash()
-    const refused = connectTo(client.ports.network, address)
+    const rejected = connectTo(client.ports.network, address)
     world.runFor(100)
-    expect(refused.closes[0]?.message).toContain('ECONNREFUSED')
+    expect(rejected.closes[0]?.message).toContain('ECONNREFUSED')
     server.restart()
     const accepted = listen(world, server, 9092)
     const welcome = connectTo(client.ports.network, address)
@@ -147,7 +147,7 @@ describe('a simulated network', () => {
     expect([welcome.opens, accepted.length]).toEqual([1, 1])
   })
 
-  it('knows a node by its name and by the usual names of itself', () => {
+  it('resolves a node by its name and by loopback names', () => {
     const { world, server, accepted } = startPair()
     const own = connectTo(server.ports.network, { host: 'localhost', port: 9092 })
     const unknown = connectTo(server.ports.network, { host: 'nowhere', port: 9092 })

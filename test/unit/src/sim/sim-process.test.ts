@@ -33,7 +33,7 @@ function startPair(seed = 1) {
 }
 
 describe('a paused node', () => {
-  it('runs nothing; then everything that came, in its order, while its clock went on', () => {
+  it('runs nothing until it resumes, then runs queued events in order with an advanced clock', () => {
     const timers = fc.array(fc.nat(50), { minLength: 1, maxLength: 20 })
     fc.assert(
       fc.property(timers, fc.nat(50), (delays, pauseMs) => {
@@ -116,7 +116,7 @@ describe('a paused node', () => {
 })
 
 describe('a slow node', () => {
-  it('does one thing after another, each for its cost', () => {
+  it('runs handlers sequentially, each for its cost', () => {
     const world = new SimWorld({ seed: 1, handlerCostUs: 100 })
     const node = world.node('n')
     node.costFactor = 10
@@ -263,7 +263,7 @@ describe('a world with promises', () => {
     expect([isDone, world.scheduler.nowMs, ran.length]).toEqual([false, 50, 0])
   })
 
-  it('takes an endless round at one instant for a livelock', async () => {
+  it('treats an endless round at one instant as a livelock', async () => {
     const world = new SimWorld({ seed: 1, handlerCostUs: 0 })
     const { clock } = world.node('a').ports
     const again = (): void => void Promise.resolve().then(() => clock.after(0, 'again', again))

@@ -17,7 +17,7 @@ function startChatter(node: SimNode, next: string): void {
   network.listen(
     { host: node.name, port: 1 },
     () => ({
-      onData: (bytes) => emitUntyped(events, 'gossip.heard', { bytes: bytes.length }),
+      onData: (bytes) => emitUntyped(events, 'gossip.received', { bytes: bytes.length }),
       onClose: (error) => emitUntyped(events, 'gossip.ended', { error: error?.message ?? null }),
     }),
     () => tick(),
@@ -89,7 +89,7 @@ describe('a simulated world', () => {
     expect(node.ports.clock).not.toBe(clock)
   })
 
-  it('lets a listener crash the node that just spoke; the rest of its step has no effect', () => {
+  it('lets a listener crash the node that emitted the event; the rest of its step has no effect', () => {
     const world = new SimWorld({ seed: 1 })
     const node = world.node('n')
     world.onEvent((event) => {
@@ -105,7 +105,7 @@ describe('a simulated world', () => {
     expect(node.restart().disk.list('')).toEqual([])
   })
 
-  it('lets an error of a living node fail the run', () => {
+  it('lets an error of a running node fail the run', () => {
     const world = new SimWorld({ seed: 1 })
     world.node('n').ports.clock.after(1, 'step', () => {
       throw new Error('a bug')

@@ -18,7 +18,7 @@ describe('a trace', () => {
     expect(one.rows()).toEqual(other.rows())
   })
 
-  it('takes rows of any size, and knows all that floating numbers can be', () => {
+  it('accepts rows of any size and every floating-point value', () => {
     const hashOf = (fields: TraceRow['fields']): string => {
       const trace = new Trace()
       trace.add(0.5, 'n', 'k', fields)

@@ -111,7 +111,7 @@ describe('snappy', () => {
     expect(decompress(SNAPPY, joined).toString()).toBe('ab')
   })
 
-  it('does not allocate for a size that cannot be', () => {
+  it('does not allocate for an impossible size', () => {
     expect(() => decompress(SNAPPY, Buffer.from('ffffffff0f00', 'hex'))).toThrow(WireError)
     expect(() => decompress(SNAPPY, Buffer.from('8080801000', 'hex'))).toThrow(WireError)
   })
@@ -150,7 +150,7 @@ describe('lz4', () => {
     ['another version', 0xa0, 0x40],
     ['block size id 3', 0x60, 0x30],
     ['reserved bits', 0x60, 0x41],
-  ])('refuses %s', (_, flags, descriptor) => {
+  ])('rejects %s', (_, flags, descriptor) => {
     expect(() => decompress(LZ4, lz4Frame([block], { flags, descriptor }))).toThrow(WireError)
   })
 

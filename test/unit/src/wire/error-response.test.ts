@@ -20,7 +20,7 @@ import {
 import { arbitraryMessage, versionsOf } from '../../../support/client/wire-arbitraries.ts'
 
 /** The error response that a client decodes for this request. */
-function refused<Req, Res>(
+function rejected<Req, Res>(
   api: Api<Req, Res>,
   version: number,
   request: Input<Req>,
@@ -31,8 +31,12 @@ function refused<Req, Res>(
     version,
     encodeToBuffer<Req>(api.request, version, request),
   )
-  const answer = errorResponse(api, version, decoded, { code, name: errorName(code) })
-  return decodeFromBuffer(api.response, version, encodeToBuffer<Res>(api.response, version, answer))
+  const response = errorResponse(api, version, decoded, { code, name: errorName(code) })
+  return decodeFromBuffer(
+    api.response,
+    version,
+    encodeToBuffer<Res>(api.response, version, response),
+  )
 }
 
 describe('errorResponse', () => {
@@ -42,8 +46,8 @@ describe('errorResponse', () => {
         fc.assert(
           fc.property(arbitraryMessage(api.request, version), (request) => {
             const code = ErrorCode.INVALID_REQUEST
-            const answer = refused(api, version, request as Input<unknown>, code)
-            expect([[], [code]]).toContainEqual(errorCodesIn(api.response, answer))
+            const response = rejected(api, version, request as Input<unknown>, code)
+            expect([[], [code]]).toContainEqual(errorCodesIn(api.response, response))
           }),
           { numRuns: 20 },
         )
@@ -54,7 +58,7 @@ describe('errorResponse', () => {
   it('sets the code on each partition for Produce and Fetch', () => {
     const code = ErrorCode.NOT_LEADER_OR_FOLLOWER
     const topicData = [{ name: 't', partitionData: [{ index: 2 }, { index: 5 }] }]
-    expect(refused(produceApi, 9, { topicData }, code).responses).toMatchObject([
+    expect(rejected(produceApi, 9, { topicData }, code).responses).toMatchObject([
       {
         name: 't',
         partitionResponses: [
@@ -64,7 +68,7 @@ describe('errorResponse', () => {
       },
     ])
     const topics = [{ topic: 't', partitions: [{ partition: 3 }] }]
-    expect(refused(fetchApi, 11, { topics }, code)).toMatchObject({
+    expect(rejected(fetchApi, 11, { topics }, code)).toMatchObject({
       errorCode: 0,
       sessionId: 0,
       responses: [{ topic: 't', partitions: [{ partitionIndex: 3, errorCode: code }] }],
@@ -73,13 +77,13 @@ describe('errorResponse', () => {
 
   it('sets a fetch session error at the top level', () => {
     const code = ErrorCode.FETCH_SESSION_ID_NOT_FOUND
-    expect(refused(fetchApi, 11, { sessionId: 7, sessionEpoch: 3 }, code).errorCode).toBe(code)
+    expect(rejected(fetchApi, 11, { sessionId: 7, sessionEpoch: 3 }, code).errorCode).toBe(code)
   })
 
   it('sets the code for each group and key', () => {
     const code = ErrorCode.NOT_COORDINATOR
     const groups = [{ groupId: 'g', topics: [{ name: 't', partitionIndexes: [1] }] }]
-    expect(refused(offsetFetchApi, 8, { groups }, code).groups).toMatchObject([
+    expect(rejected(offsetFetchApi, 8, { groups }, code).groups).toMatchObject([
       {
         groupId: 'g',
         errorCode: code,
@@ -87,15 +91,15 @@ describe('errorResponse', () => {
       },
     ])
     expect(
-      refused(findCoordinatorApi, 4, { coordinatorKeys: ['g'] }, code).coordinators,
+      rejected(findCoordinatorApi, 4, { coordinatorKeys: ['g'] }, code).coordinators,
     ).toMatchObject([{ key: 'g', errorCode: code }])
-    expect(refused(joinGroupApi, 5, { groupId: 'g' }, code).errorCode).toBe(code)
+    expect(rejected(joinGroupApi, 5, { groupId: 'g' }, code).errorCode).toBe(code)
   })
 
   it('follows the fields that a version has', () => {
     const code = ErrorCode.INVALID_TXN_STATE
     const old = { v3AndBelowTopics: [{ name: 't', partitions: [4] }] }
-    expect(refused(addPartitionsToTxnApi, 3, old, code).resultsByTopicV3AndBelow).toMatchObject([
+    expect(rejected(addPartitionsToTxnApi, 3, old, code).resultsByTopicV3AndBelow).toMatchObject([
       { name: 't', resultsByPartition: [{ partitionIndex: 4, partitionErrorCode: code }] },
     ])
   })

@@ -138,7 +138,7 @@ describe('a writer', () => {
     ['int64', NaN],
     ['int32', 1.5],
     ['int32', NaN],
-  ] as const)('rejects to write the %s %d', (verb, value) => {
+  ] as const)('rejects the %s %d', (verb, value) => {
     expect(() => new Writer()[verb](value)).toThrow(WireError)
   })
 
@@ -195,7 +195,7 @@ describe('a reader', () => {
     expect(() => new Reader(Buffer.alloc(4), 5)).toThrow(WireError)
   })
 
-  it('rejects lengths and counts that cannot follow', () => {
+  it('rejects lengths and counts that exceed the remaining bytes', () => {
     expect(() => hex('7fffffff00').sizedBytes()).toThrow(WireError)
     expect(() => hex('ffffffff').sizedBytes()).toThrow(WireError)
     expect(() => hex('fffffffe').nullableBytes()).toThrow(WireError)

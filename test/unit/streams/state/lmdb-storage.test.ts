@@ -84,9 +84,9 @@ it.each<[string, (path: string) => void]>([
       file.close()
     },
   ],
-])('wipes a file that is %s', (_, damage) => {
+])('wipes a file that is %s', (_, corrupt) => {
   const directory = stateDirectory()
-  damage(writeState(directory))
+  corrupt(writeState(directory))
   expect(readCheckpoint(directory).size).toBe(0)
   expect(stateOf(openTask(directory))).toEqual([[], []])
 })

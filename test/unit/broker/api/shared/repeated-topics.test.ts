@@ -52,7 +52,11 @@ describe('topics that a request names twice, or without partitions', () => {
       { name: 't', partitions },
       { name: 'u', partitions: [] },
     ]
-    const answer = new ApiWorld({ services: { replicas } }).ask(listOffsetsHandler, 5, { topics })
-    expect(answer.topics.map(({ name, partitions: got }) => [name, got.length])).toEqual([['t', 1]])
+    const response = new ApiWorld({ services: { replicas } }).sendRequest(listOffsetsHandler, 5, {
+      topics,
+    })
+    expect(response.topics.map(({ name, partitions: got }) => [name, got.length])).toEqual([
+      ['t', 1],
+    ])
   })
 })

@@ -20,7 +20,7 @@ describe('the stored election', () => {
     expect(votedKeyOf(election)).toBeNull()
   })
 
-  it('comes back as it was stored, under the names of the quorum-state file', () => {
+  it('round-trips, with the field names of the quorum-state file', () => {
     const election = electionOf(7, 2, { id: 3, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' })
     expect(toStored(election)).toEqual({
       leaderId: 2,

@@ -9,7 +9,7 @@ function follower(): Follower {
 }
 
 describe('a follower', () => {
-  it('remembers its vote beside its leader', () => {
+  it('stores both its vote and its leader', () => {
     expect(follower().election).toEqual({
       leaderId: 2,
       leaderEpoch: 4,

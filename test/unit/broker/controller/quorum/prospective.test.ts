@@ -19,7 +19,7 @@ describe('a prospective candidate', () => {
     expect(prospective(7, null).canGrant(ONE, true, false)).toBe(false)
   })
 
-  it('keeps the vote it gave', () => {
+  it('keeps its earlier vote', () => {
     const role = prospective(-1, ONE)
     expect(role.canGrant(TWO, true, false)).toBe(false)
     expect(role.canGrant(ONE, true, false)).toBe(true)

@@ -28,7 +28,7 @@ function setUp({ nodeId = 1, voters = 3, stored, lastLogEpoch = 0 }: Setup = {})
   const ids = Array.from({ length: voters }, (_, index) => index + 1)
   const kinds: string[] = []
   world.onEvent((event) => kinds.push(event.kind))
-  const answers: (Error | null)[] = []
+  const responses: (Error | null)[] = []
   const state = new QuorumState(
     {
       nodeId,
@@ -36,13 +36,13 @@ function setUp({ nodeId = 1, voters = 3, stored, lastLogEpoch = 0 }: Setup = {})
       voters: new VoterSet(ids.map((id) => ({ nodeId: id, host: 'h', port: id }))),
       config: FAST_CONFIG,
       ...{ clock, random, store, events },
-      onStored: (error) => answers.push(error),
+      onStored: (error) => responses.push(error),
     },
     lastLogEpoch,
     lastLogEpoch === 0,
   )
   const settle = (): void => world.runFor(100)
-  return { world, sim, store, state, kinds, answers, settle }
+  return { world, sim, store, state, kinds, responses, settle }
 }
 
 /** A node that leads epoch 1. */
@@ -116,7 +116,7 @@ describe('the quorum state after a start', () => {
     expect(role).toMatchObject({ kind: 'unattached', epoch: 4, electionDeadlineMs: 0 })
   })
 
-  it('is rejected when the store holds something else', () => {
+  it('is rejected when the stored state is invalid', () => {
     expect(() => setUp({ stored: { leaderId: 'one' } })).toThrow(CorruptionError)
   })
 
@@ -172,23 +172,23 @@ describe('quorum state transitions', () => {
     expect(state.role).toMatchObject({ kind: 'prospective', votedKey: { id: 2 } })
   })
 
-  it('become durable in order, and say so', () => {
-    const { state, answers, settle } = setUp()
+  it('become durable in order, and report it', () => {
+    const { state, responses, settle } = setUp()
     settle()
     state.becomeUnattached(3)
     expect(state.isDurable).toBe(false)
     settle()
-    expect([state.isDurable, answers]).toEqual([true, [null]])
+    expect([state.isDurable, responses]).toEqual([true, [null]])
   })
 
   it('report a store that fails, and do not become durable', () => {
-    const { state, sim, answers, settle } = setUp()
+    const { state, sim, responses, settle } = setUp()
     settle()
     const error = new Error('no space')
     sim.store.failNextSync(error)
     state.becomeUnattached(3)
     settle()
-    expect([state.isDurable, answers.at(-1)]).toEqual([false, error])
+    expect([state.isDurable, responses.at(-1)]).toEqual([false, error])
   })
 
   it('keep the election deadline when only the epoch increases', () => {

@@ -50,7 +50,7 @@ function copy(leader: RaftLog, follower: RaftLog): number {
     } else {
       const bytes = leader.read(follower.endOffset, leader.endOffset, 1)
       const errorCode = follower.appendAsFollower(Buffer.from(bytes), leader.lastEpoch)
-      if (errorCode !== ErrorCode.NONE) throw new Error(`refused with ${errorCode}`)
+      if (errorCode !== ErrorCode.NONE) throw new Error(`rejected with ${errorCode}`)
     }
   }
   throw new Error('the logs do not converge')
@@ -113,7 +113,7 @@ describe('durability of the metadata log', () => {
     expect([raftLog.endOffset, raftLog.durableEnd]).toEqual([1, 1])
   })
 
-  it('is given up when an fsync fails', () => {
+  it('is not claimed when an fsync fails', () => {
     const world = new SimWorld({ seed: 1 })
     const { raftLog, flushed } = open(world, 'a')
     world.node('a').disk.failNext('fsync', 'EIO')
@@ -136,7 +136,7 @@ describe('the high watermark of the metadata log', () => {
     expect(raftLog.highWatermark).toBe(3)
   })
 
-  it('stops a truncation that would lose what is committed', () => {
+  it('prevents the truncation of committed records', () => {
     const world = new SimWorld({ seed: 1 })
     const raftLog = logOf(world, 'a', [1, 1, 2])
     raftLog.updateHighWatermark(2)
@@ -186,9 +186,9 @@ describe('a batch sent to a follower', () => {
     const { raftLog } = open(world, 'b')
     const second = leader.read(1, 2, 10_000)
     expect(raftLog.appendAsFollower(Buffer.from(second), 9)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
-    const damaged = Buffer.from(leader.read(0, 1, 10_000))
-    damaged[damaged.length - 1]! ^= 1
-    expect(raftLog.appendAsFollower(damaged, 9)).toBe(ErrorCode.CORRUPT_MESSAGE)
+    const corrupted = Buffer.from(leader.read(0, 1, 10_000))
+    corrupted[corrupted.length - 1]! ^= 1
+    expect(raftLog.appendAsFollower(corrupted, 9)).toBe(ErrorCode.CORRUPT_MESSAGE)
     const early = Buffer.from(leader.read(0, 1, 10_000))
     expect(raftLog.appendAsFollower(early, 0)).toBe(ErrorCode.CORRUPT_MESSAGE)
     expect(raftLog.endOffset).toBe(0)
@@ -264,9 +264,9 @@ describe('a metadata log that begins at a snapshot', () => {
     ['has a flipped bit', (batches) => batches.map((batch) => withTopicRenamed(batch))],
   ] satisfies [string, (batches: readonly Buffer[]) => readonly Buffer[]][])(
     'is not opened when the snapshot %s',
-    (_, damage) => {
+    (_, corrupt) => {
       const world = new SimWorld({ seed: 1 })
-      keep(world, logOf(world, 'a', [1]), INSTALLED, damage(BATCHES))
+      keep(world, logOf(world, 'a', [1]), INSTALLED, corrupt(BATCHES))
       expect(() => open(world, 'a')).toThrow(/0005-0000000002\.checkpoint is corrupt/)
     },
   )

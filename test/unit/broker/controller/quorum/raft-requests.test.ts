@@ -53,18 +53,18 @@ function travel<T>(schema: MessageSchema<T>, version: number, value: Input<T>): 
   )
 }
 
-function ask<Req, Res>(
+function sendRequest<Req, Res>(
   cluster: RaftCluster,
   schemas: { readonly request: MessageSchema<Req>; readonly response: MessageSchema<Res> },
   version: number,
   body: Input<Req>,
   handle: (request: Req, respond: (response: Input<Res>) => void) => void,
 ): Res {
-  const answers: Input<Res>[] = []
-  handle(travel(schemas.request, version, body), (response) => answers.push(response))
-  cluster.world.runUntil(() => answers.length > 0, 500)
-  expect(answers).toHaveLength(1)
-  return travel(schemas.response, version, answers[0]!)
+  const responses: Input<Res>[] = []
+  handle(travel(schemas.request, version, body), (response) => responses.push(response))
+  cluster.world.runUntil(() => responses.length > 0, 500)
+  expect(responses).toHaveLength(1)
+  return travel(schemas.response, version, responses[0]!)
 }
 
 interface VoteFields {
@@ -94,8 +94,12 @@ function vote(cluster: RaftCluster, node: RaftNode, fields: VoteFields, version 
       },
     ],
   }
-  return ask<VoteRequest, VoteResponse>(cluster, voteApi, version, body, (request, respond) =>
-    node.raft.handleVote(request, respond),
+  return sendRequest<VoteRequest, VoteResponse>(
+    cluster,
+    voteApi,
+    version,
+    body,
+    (request, respond) => node.raft.handleVote(request, respond),
   )
 }
 
@@ -120,11 +124,11 @@ describe('a Vote request', () => {
     ['a negative log epoch', { lastOffsetEpoch: -1 }, ErrorCode.INVALID_REQUEST],
     ['a negative id', { replicaId: -1 }, ErrorCode.INVALID_REQUEST],
     ['a node that is no voter', { replicaId: 9 }, ErrorCode.INCONSISTENT_VOTER_SET],
-    ['the asked node itself', { replicaId: 2 }, ErrorCode.INCONSISTENT_VOTER_SET],
+    ['the receiving node itself', { replicaId: 2 }, ErrorCode.INCONSISTENT_VOTER_SET],
   ])('with %s is rejected and changes nothing', (_what, fields, errorCode) => {
     const { cluster, follower } = quorum()
-    const answer = vote(cluster, follower, fields).topics[0]!.partitions[0]
-    expect(answer).toMatchObject({ errorCode, voteGranted: false, leaderId: 1, leaderEpoch: 1 })
+    const result = vote(cluster, follower, fields).topics[0]!.partitions[0]
+    expect(result).toMatchObject({ errorCode, voteGranted: false, leaderId: 1, leaderEpoch: 1 })
     expect(follower.raft.roleKind).toBe('follower')
   })
 
@@ -132,12 +136,12 @@ describe('a Vote request', () => {
     const { cluster, follower } = quorum()
     const wrong = [{ voterId: 3 }, { voterDirectoryId: 'AAAAAAAAAAAAAAAAAAAABQ' }]
     for (const fields of wrong) {
-      const answer = vote(cluster, follower, fields).topics[0]!.partitions[0]
-      expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_VOTER_KEY, voteGranted: false })
+      const result = vote(cluster, follower, fields).topics[0]!.partitions[0]
+      expect(result).toMatchObject({ errorCode: ErrorCode.INVALID_VOTER_KEY, voteGranted: false })
     }
   })
 
-  it('is granted once per epoch, again to the same candidate, and only to a log as long', () => {
+  it('is granted once per epoch, again to the same candidate, and only for an up-to-date log', () => {
     const { cluster, follower } = quorum()
     const granted = (fields: VoteFields) =>
       vote(cluster, follower, fields).topics[0]!.partitions[0]!.voteGranted
@@ -150,8 +154,8 @@ describe('a Vote request', () => {
 
   it('gets a response at version 0, without endpoints', () => {
     const { cluster, follower } = quorum()
-    const answer = vote(cluster, follower, { replicaEpoch: 1, lastOffsetEpoch: 0 }, 0)
-    expect(answer.topics[0]!.partitions[0]).toMatchObject({ voteGranted: false, leaderId: 1 })
+    const result = vote(cluster, follower, { replicaEpoch: 1, lastOffsetEpoch: 0 }, 0)
+    expect(result.topics[0]!.partitions[0]).toMatchObject({ voteGranted: false, leaderId: 1 })
     expect(vote(cluster, follower, { replicaEpoch: 1, lastOffsetEpoch: 0 }).nodeEndpoints).toEqual([
       { nodeId: 1, host: 'node-1', port: 9093 },
     ])
@@ -160,14 +164,14 @@ describe('a Vote request', () => {
   it('for a pre-vote is rejected while the leader is reachable, and does not raise the epoch', () => {
     const { cluster, leader, follower } = quorum()
     const preVote = { replicaEpoch: 1, preVote: true }
-    const answer = vote(cluster, follower, preVote).topics[0]!.partitions[0]
-    expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, voteGranted: false, leaderEpoch: 1 })
+    const result = vote(cluster, follower, preVote).topics[0]!.partitions[0]
+    expect(result).toMatchObject({ errorCode: ErrorCode.NONE, voteGranted: false, leaderEpoch: 1 })
     expect(vote(cluster, leader, preVote).topics[0]!.partitions[0]!.voteGranted).toBe(false)
   })
 
   it('gets a response only when the vote is durable', () => {
     const { cluster, follower } = quorum()
-    const answers: unknown[] = []
+    const responses: unknown[] = []
     const body = {
       clusterId: CLUSTER_ID,
       voterId: 2,
@@ -178,10 +182,10 @@ describe('a Vote request', () => {
         },
       ],
     }
-    follower.raft.handleVote(travel(voteApi.request, 2, body), (answer) => answers.push(answer))
-    expect([follower.raft.epoch, answers.length]).toEqual([7, 0])
+    follower.raft.handleVote(travel(voteApi.request, 2, body), (result) => responses.push(result))
+    expect([follower.raft.epoch, responses.length]).toEqual([7, 0])
     cluster.world.runFor(50)
-    expect(answers).toHaveLength(1)
+    expect(responses).toHaveLength(1)
   })
 })
 
@@ -198,7 +202,7 @@ function begin(
 ): BeginQuorumEpochResponse {
   const { clusterId = CLUSTER_ID, voterId = node.id, topicName = TOPIC } = head
   const topics = [{ topicName, partitions: [{ leaderId, leaderEpoch }] }]
-  return ask<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
+  return sendRequest<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
     cluster,
     beginQuorumEpochApi,
     1,
@@ -210,8 +214,8 @@ function begin(
 describe('a BeginQuorumEpoch request', () => {
   it('of a newer epoch is followed', () => {
     const { cluster, follower } = quorum()
-    const answer = begin(cluster, follower, 3, 4).topics[0]!.partitions[0]
-    expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, leaderId: 3, leaderEpoch: 4 })
+    const result = begin(cluster, follower, 3, 4).topics[0]!.partitions[0]
+    expect(result).toMatchObject({ errorCode: ErrorCode.NONE, leaderId: 3, leaderEpoch: 4 })
     expect(follower.calls.at(-1)).toBe('leader 3 @4')
   })
 
@@ -224,8 +228,8 @@ describe('a BeginQuorumEpoch request', () => {
     ['a negative epoch', 3, -1, ErrorCode.INVALID_REQUEST],
   ])('with %s is rejected and changes nothing', (_what, leaderId, epoch, errorCode) => {
     const { cluster, follower } = quorum()
-    const answer = begin(cluster, follower, leaderId, epoch).topics[0]!.partitions[0]
-    expect(answer).toMatchObject({ errorCode, leaderId: 1, leaderEpoch: 1 })
+    const result = begin(cluster, follower, leaderId, epoch).topics[0]!.partitions[0]
+    expect(result).toMatchObject({ errorCode, leaderId: 1, leaderEpoch: 1 })
     expect(follower.raft.leaderId).toBe(1)
   })
 
@@ -243,8 +247,8 @@ describe('a BeginQuorumEpoch request', () => {
 
   it('of another leader of its own epoch does not move a leader', () => {
     const { cluster, leader } = quorum()
-    const answer = begin(cluster, leader, 3, 1).topics[0]!.partitions[0]
-    expect(answer!.errorCode).toBe(ErrorCode.INVALID_REQUEST)
+    const result = begin(cluster, leader, 3, 1).topics[0]!.partitions[0]
+    expect(result!.errorCode).toBe(ErrorCode.INVALID_REQUEST)
     expect(leader.raft.isLeader).toBe(true)
   })
 })
@@ -261,7 +265,7 @@ function end(
       ? { preferredSuccessors: successors }
       : { preferredCandidates: successors.map((candidateId) => ({ candidateId })) }
   const topics = [{ topicName: TOPIC, partitions: [{ leaderId: 1, leaderEpoch, ...named }] }]
-  return ask<EndQuorumEpochRequest, EndQuorumEpochResponse>(
+  return sendRequest<EndQuorumEpochRequest, EndQuorumEpochResponse>(
     cluster,
     endQuorumEpochApi,
     version,
@@ -275,8 +279,8 @@ describe('an EndQuorumEpoch request', () => {
     'at version %i makes the first successor start an election immediately',
     (version) => {
       const { cluster, follower } = quorum()
-      const answer = end(cluster, follower, version, 1, [2, 3]).topics[0]!.partitions[0]
-      expect(answer!.errorCode).toBe(ErrorCode.NONE)
+      const result = end(cluster, follower, version, 1, [2, 3]).topics[0]!.partitions[0]
+      expect(result!.errorCode).toBe(ErrorCode.NONE)
       expect(follower.raft.roleKind).toBe('prospective')
     },
   )
@@ -326,8 +330,12 @@ function fetch(
     maxWaitMs,
     topics: [{ ...topic, partitions: [{ ...base, ...partition, ...known }] }],
   }
-  return ask<FetchRequest, FetchResponse>(cluster, fetchApi, version, body, (request, respond) =>
-    node.raft.handleFetch(version, request, respond),
+  return sendRequest<FetchRequest, FetchResponse>(
+    cluster,
+    fetchApi,
+    version,
+    body,
+    (request, respond) => node.raft.handleFetch(version, request, respond),
   )
 }
 
@@ -354,19 +362,19 @@ describe('a Fetch request', () => {
     ['the id of the leader', { replicaId: 1 }, ErrorCode.INVALID_REQUEST],
   ])('with %s is rejected with the leader', (_what, fields, errorCode) => {
     const { cluster, leader } = quorum()
-    const answer = fetched(cluster, leader, fields)
-    expect(answer).toMatchObject({ errorCode, currentLeader: { leaderId: 1, leaderEpoch: 1 } })
-    expect(answer.records).toHaveLength(0)
+    const result = fetched(cluster, leader, fields)
+    expect(result).toMatchObject({ errorCode, currentLeader: { leaderId: 1, leaderEpoch: 1 } })
+    expect(result.records).toHaveLength(0)
   })
 
-  it('to a follower names the leader and where it is', () => {
+  it('to a follower returns the leader and its endpoint', () => {
     const { cluster, follower } = quorum()
-    const answer = fetch(cluster, follower, {})
-    expect(answer.responses[0]!.partitions[0]).toMatchObject({
+    const result = fetch(cluster, follower, {})
+    expect(result.responses[0]!.partitions[0]).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
       currentLeader: { leaderId: 1, leaderEpoch: 1 },
     })
-    expect(answer.nodeEndpoints).toMatchObject([{ nodeId: 1, host: 'node-1', port: 9093 }])
+    expect(result.nodeEndpoints).toMatchObject([{ nodeId: 1, host: 'node-1', port: 9093 }])
   })
 
   it('from a diverged log gets the diverging epoch', () => {
@@ -391,7 +399,7 @@ describe('a Fetch request', () => {
     expect(all.records!.length).toBeGreaterThan(one.records!.length)
   })
 
-  it('is held until there is a record, a higher high watermark or the time is over', () => {
+  it('is delayed until a record arrives, the high watermark rises or the wait expires', () => {
     const { cluster, leader } = quorum()
     const { scheduler } = cluster.world
     const before = scheduler.nowMs
@@ -421,8 +429,8 @@ describe('a Fetch request', () => {
       ],
     }
     const send = (): void =>
-      leader.raft.handleFetch(18, travel(fetchApi.request, 18, body), (answer) => {
-        errors.push(answer.responses?.[0]?.partitions?.[0]?.errorCode)
+      leader.raft.handleFetch(18, travel(fetchApi.request, 18, body), (result) => {
+        errors.push(result.responses?.[0]?.partitions?.[0]?.errorCode)
       })
     send()
     expect(errors).toEqual([])
@@ -435,11 +443,11 @@ describe('a Fetch request', () => {
 
   it.each([12, 13, 16])('is understood at version %i', (version) => {
     const { cluster, leader } = quorum()
-    const answer = fetched(cluster, leader, { fetchOffset: 1 }, version)
-    expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, highWatermark: 5 })
+    const result = fetched(cluster, leader, { fetchOffset: 1 }, version)
+    expect(result).toMatchObject({ errorCode: ErrorCode.NONE, highWatermark: 5 })
   })
 
-  it('without a replica id sees only what is committed, and is not held', () => {
+  it('without a replica ID returns only committed records, and is not delayed', () => {
     const { cluster, leader } = quorum()
     cluster.isolate(1)
     cluster.proposeTo(leader)
@@ -455,12 +463,12 @@ describe('a DescribeQuorum request', () => {
   it.each([0, 1, 2])('at version %i shows voters and observers on the leader', (version) => {
     const { cluster, leader } = quorum()
     cluster.world.runFor(300)
-    const answer = travel(
+    const result = travel(
       describeQuorumApi.response,
       version,
       leader.raft.describe(travel(describeQuorumApi.request, version, request), version),
     )
-    const partition = answer.topics[0]!.partitions[0]!
+    const partition = result.topics[0]!.partitions[0]!
     expect(partition).toMatchObject({ errorCode: 0, leaderId: 1, leaderEpoch: 1, highWatermark: 5 })
     expect(partition.currentVoters.map((voter) => [voter.replicaId, voter.logEndOffset])).toEqual([
       [1, 5],
@@ -471,8 +479,8 @@ describe('a DescribeQuorum request', () => {
     // Static voters have no directory ID, as in Kafka with kraft.version 0.
     const directories = partition.currentVoters.map((voter) => voter.replicaDirectoryId)
     expect(new Set(directories)).toEqual(new Set([ZERO_UUID]))
-    expect(answer.nodes).toHaveLength(version < 2 ? 0 : 3)
-    for (const { listeners } of answer.nodes) expect(listeners[0]!.name).toBe('QUORUM')
+    expect(result.nodes).toHaveLength(version < 2 ? 0 : 3)
+    for (const { listeners } of result.nodes) expect(listeners[0]!.name).toBe('QUORUM')
   })
 
   it('is rejected by a follower and for other topics', () => {
@@ -491,8 +499,8 @@ describe('a DescribeQuorum request', () => {
     })
     expect(unknown.nodes).toBeUndefined()
     const both = { topics: [...request.topics, ...other.topics] }
-    const refused = leader.raft.describe(travel(describeQuorumApi.request, 2, both), 2)
-    expect(refused.topics?.map(({ partitions }) => partitions?.[0]?.errorCode)).toEqual([3, 3])
+    const rejected = leader.raft.describe(travel(describeQuorumApi.request, 2, both), 2)
+    expect(rejected.topics?.map(({ partitions }) => partitions?.[0]?.errorCode)).toEqual([3, 3])
   })
 })
 

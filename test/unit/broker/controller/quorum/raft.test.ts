@@ -46,7 +46,7 @@ describe('a new quorum', () => {
     expect(now(cluster)).toBeLessThan(60)
   })
 
-  it('elects another voter when the lowest does not come', () => {
+  it('elects another voter when the lowest does not start', () => {
     const cluster = new RaftCluster({ seed: 3, voters: 3 })
     cluster.start(2)
     cluster.start(3)

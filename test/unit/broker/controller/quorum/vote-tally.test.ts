@@ -36,14 +36,14 @@ describe('a vote tally', () => {
 
   it('is never both granted and rejected, and is eventually one of them', () => {
     fc.assert(
-      fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }), (answers) => {
-        const tally = new VoteTally(votersOf(answers.length))
-        for (const [index, answer] of answers.entries()) {
-          tally.record(index + 1, answer)
+      fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }), (votes) => {
+        const tally = new VoteTally(votersOf(votes.length))
+        for (const [index, vote] of votes.entries()) {
+          tally.record(index + 1, vote)
           expect(tally.isGranted && tally.isRejected).toBe(false)
         }
-        const grants = answers.filter(Boolean).length
-        expect(tally.isGranted).toBe(grants > answers.length / 2)
+        const grants = votes.filter(Boolean).length
+        expect(tally.isGranted).toBe(grants > votes.length / 2)
         expect(tally.isRejected).toBe(!tally.isGranted)
       }),
     )

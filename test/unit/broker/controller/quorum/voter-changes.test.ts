@@ -21,7 +21,7 @@ describe('a change of the voters', () => {
     ['of no voter', { problem: 'bad' }, {}, ErrorCode.INVALID_REQUEST],
     ['at a leader of nothing yet', {}, { highWatermark: 0 }, ErrorCode.REQUEST_TIMED_OUT],
   ])('%s', (_what, change, target, errorCode) => {
-    const refusal = rejectVoterChange({ ...CHANGE, ...change }, { ...LEADER, ...target })
-    expect(refusal.errorCode).toBe(errorCode)
+    const rejection = rejectVoterChange({ ...CHANGE, ...change }, { ...LEADER, ...target })
+    expect(rejection.errorCode).toBe(errorCode)
   })
 })

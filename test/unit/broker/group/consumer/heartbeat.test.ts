@@ -45,8 +45,8 @@ describe('an invalid heartbeat', () => {
     [{ memberEpoch: -2 }, "InstanceId can't be null."],
     [{ memberEpoch: -3 }, 'MemberEpoch is invalid.'],
   ])('%o is rejected', (change, errorMessage) => {
-    const answer = heartbeat(newWorld(), { ...JOIN, ...change })
-    expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
+    const response = heartbeat(newWorld(), { ...JOIN, ...change })
+    expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
   })
 
   it('names an assignor that does not exist', () => {
@@ -154,7 +154,7 @@ describe('a member of a consumer group', () => {
     expect(describeConsumers(world).groupState).toBe('Empty')
   })
 
-  it('has the settings of its group', () => {
+  it('uses the configs of its group', () => {
     const world = newWorld({ properties: { 'group.consumer.min.heartbeat.interval.ms': '100' } })
     const settings = {
       'consumer.heartbeat.interval.ms': '700',
@@ -218,9 +218,9 @@ describe('the epoch of a member', () => {
 
   it('0 lets a known member join again', () => {
     const { world } = reconciled()
-    const answer = heartbeat(world, JOIN)
-    expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: 3 })
-    expect(answer.assignment?.topicPartitions[0]?.partitions).toHaveLength(5)
+    const response = heartbeat(world, JOIN)
+    expect(response).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: 3 })
+    expect(response.assignment?.topicPartitions[0]?.partitions).toHaveLength(5)
   })
 })
 

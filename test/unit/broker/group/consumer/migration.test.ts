@@ -84,7 +84,7 @@ describe('a classic group', () => {
     const world = newWorld()
     const [a, b] = classicGroup(world)
     const late = world.joinNew({ protocols: COOPERATIVE })
-    expect(late.isAnswered).toBe(false)
+    expect(late.hasResponse).toBe(false)
     const c = new ConsumerClient(world, 'c')
     c.beat()
     expect(late.response.errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS)

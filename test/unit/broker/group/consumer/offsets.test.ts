@@ -60,7 +60,7 @@ describe('a commit to a consumer group', () => {
       ErrorCode.STALE_MEMBER_EPOCH,
     ],
     ['of an epoch to come', { memberId: 'a', epoch: 4 }, ErrorCode.STALE_MEMBER_EPOCH],
-    ['of somebody else', { memberId: 'x', epoch: 3 }, ErrorCode.UNKNOWN_MEMBER_ID],
+    ['of another member', { memberId: 'x', epoch: 3 }, ErrorCode.UNKNOWN_MEMBER_ID],
     ['from outside of a group that has members', {}, ErrorCode.UNKNOWN_MEMBER_ID],
     ['in an old version', { memberId: 'a', epoch: 3, version: 8 }, ErrorCode.UNSUPPORTED_VERSION],
   ])('%s', (_name, from, errorCode) => {

@@ -10,7 +10,7 @@ const PROPERTIES = { 'group.share.assignment.interval.ms': '0' }
 
 class ShareWorld extends GroupWorld {
   /** The requests to the share coordinator, such as `initialize foo-0`. */
-  readonly asked: string[] = []
+  readonly requested: string[] = []
   stateError: ErrorCode = ErrorCode.NONE
   /** The stub's responses by partition. */
   readonly starts = new Map<number, number>()
@@ -18,8 +18,8 @@ class ShareWorld extends GroupWorld {
   constructor() {
     super({ properties: PROPERTIES })
     this.shareStates = {
-      request: (name, { partition }, _asked, done) => {
-        this.asked.push(`${name} ${partition}`)
+      request: (name, { partition }, _request, done) => {
+        this.requested.push(`${name} ${partition}`)
         const startOffset = this.starts.get(partition) ?? -1
         const count = startOffset === -1 ? -1 : 2
         const error = { errorCode: this.stateError, errorMessage: null }
@@ -31,17 +31,17 @@ class ShareWorld extends GroupWorld {
 
   /** `ERROR` or `EPOCH: PARTITIONS`, with `-` if the assignment is unchanged. */
   beat(memberId: string, memberEpoch: number, changes: Partial<ShareGroupHeartbeatRequest> = {}) {
-    const told: string[] = []
+    const reported: string[] = []
     const subscribedTopicNames = memberEpoch === 0 ? ['foo'] : null
     const client = { clientId: 'client', clientHost: '/127.0.0.1' }
     const request = { groupId: 'g', memberId, memberEpoch, rackId: null, subscribedTopicNames }
-    this.coordinator.shares.heartbeat(client, { ...request, ...changes }, (answer) => {
-      const { errorCode = ErrorCode.NONE, assignment = null } = answer
+    this.coordinator.shares.heartbeat(client, { ...request, ...changes }, (response) => {
+      const { errorCode = ErrorCode.NONE, assignment = null } = response
       const partitions = assignment?.topicPartitions?.flatMap((each) => each.partitions ?? [])
-      const text = `${answer.memberEpoch}: ${partitions?.join(',') ?? '-'}`
-      told.push(errorCode === ErrorCode.NONE ? text.trimEnd() : errorName(errorCode))
+      const text = `${response.memberEpoch}: ${partitions?.join(',') ?? '-'}`
+      reported.push(errorCode === ErrorCode.NONE ? text.trimEnd() : errorName(errorCode))
     })
-    return told[0]
+    return reported[0]
   }
 
   groupState(): string {
@@ -58,7 +58,7 @@ describe('members', () => {
   it('get and share partitions once those are initialized', () => {
     const world = new ShareWorld()
     expect(world.beat('a', 0)).toBe('2:')
-    expect(world.asked).toHaveLength(10)
+    expect(world.requested).toHaveLength(10)
     expect(world.beat('a', 2)).toBe('3: 0,1,2,3,4,5,6,7,8,9')
     expect(world.beat('a', 3)).toBe('3: -')
     expect(world.beat('b', 0)).toBe('4: 5,6,7,8,9')
@@ -129,15 +129,15 @@ describe('offsets', () => {
     world: ShareWorld,
     topics: { topicName: string; partitions: number[] }[] | null,
   ) => {
-    const told: string[] = []
+    const reported: string[] = []
     world.coordinator.shareOffsets.describe({ groupId: 'g', topics }, (group) => {
       for (const { topicName, partitions = [] } of group.topics ?? []) {
         for (const { partitionIndex, startOffset, lag } of partitions) {
-          told.push(`${topicName}-${partitionIndex} ${startOffset} ${lag}`)
+          reported.push(`${topicName}-${partitionIndex} ${startOffset} ${lag}`)
         }
       }
     })
-    return told
+    return reported
   }
 
   it('are described with their lag if they exist', () => {
@@ -158,23 +158,23 @@ describe('offsets', () => {
   it('can be altered while the group is empty', () => {
     const world = new ShareWorld()
     const alter = (): string[] => {
-      const told: string[] = []
+      const reported: string[] = []
       const partitions = [3, 10].map((partitionIndex) => ({ partitionIndex, startOffset: 7 }))
       const request = { groupId: 'g', topics: [{ topicName: 'foo', partitions }] }
       world.coordinator.shareOffsets.alter(request, ({ errorCode = 0, responses = [] }) => {
-        told.push(errorName(errorCode))
+        reported.push(errorName(errorCode))
         for (const { topicId, partitions: altered = [] } of responses) {
           for (const each of altered) {
-            told.push(
+            reported.push(
               `${topicId === FOO_ID} ${each.partitionIndex} ${errorName(each.errorCode ?? 0)}`,
             )
           }
         }
       })
-      return told
+      return reported
     }
     expect(alter()).toEqual(['NONE', 'true 3 NONE', 'true 10 UNKNOWN_TOPIC_OR_PARTITION'])
-    expect(world.asked).toEqual(['initialize 3'])
+    expect(world.requested).toEqual(['initialize 3'])
     world.expectReplayed()
     world.beat('a', 0)
     expect(alter()).toEqual(['NON_EMPTY_GROUP'])
@@ -182,47 +182,47 @@ describe('offsets', () => {
 
   it("are rejected for a group of another type, with Kafka's message", () => {
     const world = new ShareWorld()
-    const told: (string | null | undefined)[] = []
-    const ask = (groupId: string): void => {
+    const reported: (string | null | undefined)[] = []
+    const sendRequest = (groupId: string): void => {
       const topics = [{ topicName: 'foo', partitions: [{ partitionIndex: 0, startOffset: 7 }] }]
-      world.coordinator.shareOffsets.alter({ groupId, topics }, (answer) =>
-        told.push(answer.errorMessage),
+      world.coordinator.shareOffsets.alter({ groupId, topics }, (response) =>
+        reported.push(response.errorMessage),
       )
       const names = [{ topicName: 'foo' }]
-      world.coordinator.shareOffsets.delete({ groupId, topics: names }, (answer) =>
-        told.push(answer.errorMessage),
+      world.coordinator.shareOffsets.delete({ groupId, topics: names }, (response) =>
+        reported.push(response.errorMessage),
       )
     }
     world.joinNew({ groupId: 'classic' })
-    ask('classic')
-    expect(told).toEqual(Array(2).fill('Group classic is not a share group.'))
+    sendRequest('classic')
+    expect(reported).toEqual(Array(2).fill('Group classic is not a share group.'))
   })
 
   it('can be deleted while the group is empty, and are deleted with it', () => {
     const world = new ShareWorld()
     world.beat('a', 0)
     const remove = (...names: string[]): string[] => {
-      const told: string[] = []
+      const reported: string[] = []
       const topics = names.map((topicName) => ({ topicName }))
-      world.coordinator.shareOffsets.delete({ groupId: 'g', topics }, (answer) => {
-        told.push(errorName(answer.errorCode ?? 0))
-        told.push(...(answer.responses ?? []).map((each) => errorName(each.errorCode ?? 0)))
+      world.coordinator.shareOffsets.delete({ groupId: 'g', topics }, (response) => {
+        reported.push(errorName(response.errorCode ?? 0))
+        reported.push(...(response.responses ?? []).map((each) => errorName(each.errorCode ?? 0)))
       })
-      return told
+      return reported
     }
     expect(remove('foo')).toEqual(['NON_EMPTY_GROUP'])
     world.beat('a', -1)
     expect(remove('foo', 'bar')).toEqual(['NONE', 'NONE', 'UNKNOWN_TOPIC_OR_PARTITION'])
-    expect(world.asked.filter((each) => each.startsWith('delete'))).toHaveLength(10)
+    expect(world.requested.filter((each) => each.startsWith('delete'))).toHaveLength(10)
     world.beat('a', 0)
     world.beat('a', -1)
-    const told: number[] = []
+    const reported: number[] = []
     world.coordinator.deleteGroups(2, { groupsNames: ['g'] }, ({ results = [] }) => {
-      told.push(...results.map(({ errorCode = 0 }) => errorCode))
+      reported.push(...results.map(({ errorCode = 0 }) => errorCode))
     })
-    expect(told).toEqual([ErrorCode.NONE])
+    expect(reported).toEqual([ErrorCode.NONE])
     expect(world.groupState()).toBe('none')
-    expect(world.asked.filter((each) => each.startsWith('delete'))).toHaveLength(20)
+    expect(world.requested.filter((each) => each.startsWith('delete'))).toHaveLength(20)
     world.expectReplayed()
   })
 })

@@ -27,7 +27,7 @@ function assign(wishes: readonly Wish[], counts: Readonly<Record<string, number>
 }
 
 /** Each member's partitions, such as `a0 a1`. */
-function told(assigned: ReadonlyMap<string, Assignment>, count: number): string[] {
+function format(assigned: ReadonlyMap<string, Assignment>, count: number): string[] {
   return Array.from({ length: count }, (_, index) =>
     [...(assigned.get(`m${index}`) ?? [])]
       .flatMap(([topicId, partitions]) => [...partitions].map((each) => `${topicId}${each}`))
@@ -45,10 +45,10 @@ describe('the simple assignor', () => {
     ['nothing of what is not there', ['x'], { a: 2 }, ['']],
   ])('gives %s', (_, topics, counts, expected) => {
     const wishes = topics.map((each) => ({ topics: each }))
-    expect(told(assign(wishes, counts), topics.length)).toEqual(expected)
+    expect(format(assign(wishes, counts), topics.length)).toEqual(expected)
   })
 
-  it('covers every partition evenly, and lets members keep what they have', () => {
+  it('covers every partition evenly, and keeps existing assignments', () => {
     const sizes = fc.tuple(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 12 }))
     fc.assert(
       fc.property(sizes, sizes, ([members, partitions], [later]) => {
@@ -62,7 +62,7 @@ describe('the simple assignor', () => {
         const second = assign(next, { a: partitions })
         expectFair(second, later, partitions)
         const kept = later === members ? first : second
-        expect(told(second, later)).toEqual(told(kept, later))
+        expect(format(second, later)).toEqual(format(kept, later))
       }),
     )
   })

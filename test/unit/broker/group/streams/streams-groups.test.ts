@@ -70,7 +70,7 @@ describe('reconciliation', () => {
     expect(a.active).toEqual([...ALL_TASKS, '0_4'])
   })
 
-  it('tells every member which endpoint hosts which partitions', () => {
+  it('reports to every member which endpoint hosts which partitions', () => {
     const world = new StreamsWorld({ properties: { 'group.streams.num.standby.replicas': '1' } })
     const [a, b] = [thread('a', { userEndpoint: { host: 'a', port: 1 } }), thread('b')]
     world.settle(a, b)

@@ -14,7 +14,7 @@ import { truncateReplica } from '../../../../../broker/replica/follower/follower
 
 const BATCH_BYTES = batchOf('v').length
 
-interface Answer {
+interface Response {
   results: readonly FetchPartitionResult[] | null
   count: number
 }
@@ -28,7 +28,7 @@ interface SetUp {
     offset: number,
     options?: Partial<FetchInput>,
     topics?: readonly string[],
-  ) => Answer
+  ) => Response
   /** Appends and commits a record, and notifies the service. */
   readonly commit: () => void
 }
@@ -60,7 +60,7 @@ function setUp(maxBytes = 10_000_000): SetUp {
     purgatory,
     failures,
     fetch(offset, options = {}, topics = [TOPIC]) {
-      const holder: Answer = { results: null, count: 0 }
+      const holder: Response = { results: null, count: 0 }
       const entries = topics.map((topic) => fetchEntryOf({ topic, fetchOffset: offset }))
       service.fetch(fetchInputOf(entries, { maxWaitMs: 500, ...options }), (results) => {
         holder.results = results
@@ -75,46 +75,46 @@ function setUp(maxBytes = 10_000_000): SetUp {
   }
 }
 
-function bytesOf(answer: Answer): readonly number[] {
-  return answer.results!.map(({ records }) => records.length)
+function bytesOf(response: Response): readonly number[] {
+  return response.results!.map(({ records }) => records.length)
 }
 
 describe('FetchService', () => {
-  it('responds immediately when there is enough', () => {
+  it('responds immediately when min bytes are available', () => {
     const { fetch, commit } = setUp()
     commit()
     expect(bytesOf(fetch(0))).toEqual([BATCH_BYTES])
   })
 
-  it('waits for a first byte and gives it as soon as it is committed', () => {
+  it('waits for the first byte and returns it as soon as it is committed', () => {
     const { bench, fetch, commit, purgatory } = setUp()
-    const answer = fetch(0)
-    expect(answer.count).toBe(0)
+    const response = fetch(0)
+    expect(response.count).toBe(0)
     commit()
-    expect(bytesOf(answer)).toEqual([BATCH_BYTES])
+    expect(bytesOf(response)).toEqual([BATCH_BYTES])
     bench.world.runFor(1000)
-    expect(answer.count).toBe(1)
+    expect(response.count).toBe(1)
     expect(purgatory.size).toBe(0)
   })
 
-  it('responds with what there is when the wait is over', () => {
+  it('returns the available records when the wait expires', () => {
     const { bench, fetch, commit } = setUp()
     commit()
-    const answer = fetch(0, { minBytes: 10_000 })
+    const response = fetch(0, { minBytes: 10_000 })
     bench.world.runFor(499)
-    expect(answer.count).toBe(0)
+    expect(response.count).toBe(0)
     bench.world.runFor(2)
-    expect(bytesOf(answer)).toEqual([BATCH_BYTES])
+    expect(bytesOf(response)).toEqual([BATCH_BYTES])
   })
 
-  it('counts the bytes that come one by one up to min bytes', () => {
+  it('accumulates bytes until min bytes is reached', () => {
     const { fetch, commit } = setUp()
     commit()
-    const answer = fetch(0, { minBytes: BATCH_BYTES * 3 })
+    const response = fetch(0, { minBytes: BATCH_BYTES * 3 })
     commit()
-    expect(answer.count).toBe(0)
+    expect(response.count).toBe(0)
     commit()
-    expect(bytesOf(answer)).toEqual([BATCH_BYTES * 3])
+    expect(bytesOf(response)).toEqual([BATCH_BYTES * 3])
   })
 
   it('does not wait for more when a read stops at the end of a segment', () => {
@@ -130,13 +130,13 @@ describe('FetchService', () => {
     expect(bytesOf(fetch(0, { minBytes: 10_000 }))).toEqual([BATCH_BYTES * 2])
   })
 
-  it('takes no more min bytes than max bytes, which would never come', () => {
+  it('caps min bytes at max bytes', () => {
     const { fetch, commit } = setUp(BATCH_BYTES)
     commit()
     expect(fetch(0, { minBytes: 1_000_000 }).count).toBe(1)
   })
 
-  it('does not wait without a time, without partitions, or with an error among them', () => {
+  it('does not wait with a max wait of 0, without partitions, or after a partition error', () => {
     const { fetch, commit } = setUp()
     expect(fetch(0, { maxWaitMs: 0 }).count).toBe(1)
     expect(fetch(0, {}, []).results).toEqual([])
@@ -148,7 +148,7 @@ describe('FetchService', () => {
     ])
   })
 
-  it('gives the first batch whatever the limit, then keeps it', () => {
+  it('returns the first batch regardless of the limit, then enforces the limit', () => {
     const { fetch, commit } = setUp()
     commit()
     commit()
@@ -176,7 +176,7 @@ describe('FetchService', () => {
     expect(fromFollower.results).toMatchObject([{ error: ErrorCode.OFFSET_OUT_OF_RANGE }])
   })
 
-  it('wakes a follower for what is appended and a consumer for what is committed only', () => {
+  it('wakes a follower on an append, and a consumer only on a commit', () => {
     const { bench, fetch, purgatory } = setUp()
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     const follower = fetch(0, { replicaId: 2, replicaEpoch: 102 })
@@ -213,23 +213,23 @@ describe('FetchService', () => {
   })
 
   it.each([0, 1])(
-    'reports damaged bytes, and does not read past them (isolation level %i)',
+    'reports corrupt bytes, and does not read past them (isolation level %i)',
     (isolationLevel) => {
       const { bench, fetch, commit, failures } = setUp()
       commit()
       bench.world.node('broker-1').disk.loseNextAppend()
       commit()
-      const answer = fetch(0, { isolationLevel })
-      expect(answer.results).toMatchObject([{ error: ErrorCode.KAFKA_STORAGE_ERROR }])
+      const response = fetch(0, { isolationLevel })
+      expect(response.results).toMatchObject([{ error: ErrorCode.KAFKA_STORAGE_ERROR }])
       expect(failures).toHaveLength(1)
     },
   )
 
   it('completes delayed fetches when it closes', () => {
     const { fetch, purgatory } = setUp()
-    const answer = fetch(0)
+    const response = fetch(0)
     purgatory.close()
-    expect(answer.count).toBe(1)
+    expect(response.count).toBe(1)
     expect(fetch(0).count).toBe(1)
   })
 })

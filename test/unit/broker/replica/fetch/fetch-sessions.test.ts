@@ -18,7 +18,7 @@ import { SimRandom } from '../../../../../src/sim/sim-random.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { fetchEntryOf } from '../../../../support/broker/replica-cluster.ts'
 
-type Told = Partial<FetchPartitionResult>
+type Fetched = Partial<FetchPartitionResult>
 
 class Bench {
   nowMs = 0
@@ -41,23 +41,23 @@ class Bench {
     })
   }
 
-  /** Handles a request and builds its response. `told` holds the fetch results by topic. */
-  ask(
+  /** Handles a request and builds its response. `fetched` holds the fetch results by topic. */
+  sendRequest(
     request: Partial<FetchSessionRequest>,
-    told: Readonly<Record<string, Told>> = {},
+    fetched: Readonly<Record<string, Fetched>> = {},
   ): FetchSessionResponse {
     const context = this.open(request)
     if (typeof context === 'number') return { error: context, sessionId: 0, results: [] }
     return context.buildResponse(
       context.partitions,
-      context.partitions.map(({ entry }) => resultOf(entry, told[entry.topic])),
+      context.partitions.map(({ entry }) => resultOf(entry, fetched[entry.topic])),
     )
   }
 
   /** Creates a session with `count` partitions and returns its ID. */
   create(count: number, isFollower = false): number {
     const wanted = Array.from({ length: count }, (_, partition) => want('t', { partition }))
-    return this.ask({ isFollower, wanted }).sessionId
+    return this.sendRequest({ isFollower, wanted }).sessionId
   }
 
   has(sessionId: number): boolean {
@@ -69,9 +69,9 @@ function want(topic: string, change: Partial<FetchEntry> = {}): FetchEntry {
   return fetchEntryOf({ topic, topicId: ZERO_UUID, fetchOffset: 0, ...change })
 }
 
-function resultOf(entry: FetchEntry, told: Told = {}): FetchPartitionResult {
+function resultOf(entry: FetchEntry, fetched: Fetched = {}): FetchPartitionResult {
   const empty = { ...fetchFailure(entry, ErrorCode.NONE), highWatermark: 5, logStartOffset: 0 }
-  return { ...empty, ...told }
+  return { ...empty, ...fetched }
 }
 
 function topicsOf({ results }: FetchSessionResponse): readonly string[] {
@@ -83,10 +83,10 @@ const RECORDS = { records: Buffer.from('x') }
 describe('FetchSessions', () => {
   it('returns only changed partitions in a session', () => {
     const bench = new Bench()
-    const { sessionId, results } = bench.ask({ wanted: [want('a'), want('b'), want('c')] })
+    const { sessionId, results } = bench.sendRequest({ wanted: [want('a'), want('b'), want('c')] })
     expect(results).toHaveLength(3)
-    const step = (sessionEpoch: number, told: Readonly<Record<string, Told>>) =>
-      topicsOf(bench.ask({ sessionId, sessionEpoch }, told))
+    const step = (sessionEpoch: number, fetched: Readonly<Record<string, Fetched>>) =>
+      topicsOf(bench.sendRequest({ sessionId, sessionEpoch }, fetched))
     expect(step(1, {})).toEqual([])
     expect(step(2, { b: { highWatermark: 6 } })).toEqual(['b'])
     expect(step(3, { b: { highWatermark: 6 }, c: { logStartOffset: 1 } })).toEqual(['c'])
@@ -100,54 +100,57 @@ describe('FetchSessions', () => {
 
   it('reports an error each time, and the partition once it is gone', () => {
     const bench = new Bench()
-    const { sessionId } = bench.ask({ wanted: [want('a')] })
+    const { sessionId } = bench.sendRequest({ wanted: [want('a')] })
     const error = { a: { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, highWatermark: -1 } }
-    expect(topicsOf(bench.ask({ sessionId, sessionEpoch: 1 }, error))).toEqual(['a'])
-    expect(topicsOf(bench.ask({ sessionId, sessionEpoch: 2 }, error))).toEqual(['a'])
-    expect(topicsOf(bench.ask({ sessionId, sessionEpoch: 3 }))).toEqual(['a'])
-    expect(topicsOf(bench.ask({ sessionId, sessionEpoch: 4 }))).toEqual([])
+    expect(topicsOf(bench.sendRequest({ sessionId, sessionEpoch: 1 }, error))).toEqual(['a'])
+    expect(topicsOf(bench.sendRequest({ sessionId, sessionEpoch: 2 }, error))).toEqual(['a'])
+    expect(topicsOf(bench.sendRequest({ sessionId, sessionEpoch: 3 }))).toEqual(['a'])
+    expect(topicsOf(bench.sendRequest({ sessionId, sessionEpoch: 4 }))).toEqual([])
   })
 
-  it('reads what gave records last, and keeps the place of what is changed', () => {
+  it('moves partitions that returned records to the end, and keeps the position of updated ones', () => {
     const bench = new Bench()
-    const { sessionId } = bench.ask({ wanted: [want('a'), want('b'), want('c')] })
-    bench.ask({ sessionId, sessionEpoch: 1 }, { a: RECORDS, c: { highWatermark: 6 } })
+    const { sessionId } = bench.sendRequest({ wanted: [want('a'), want('b'), want('c')] })
+    bench.sendRequest({ sessionId, sessionEpoch: 1 }, { a: RECORDS, c: { highWatermark: 6 } })
     const wanted = [want('c', { fetchOffset: 7 }), want('d')]
     const context = bench.open({ sessionId, sessionEpoch: 2, wanted })
-    if (typeof context === 'number') throw new Error(`refused with ${context}`)
+    if (typeof context === 'number') throw new Error(`rejected with ${context}`)
     expect(context.partitions.map(({ entry }) => entry.topic)).toEqual(['b', 'c', 'a', 'd'])
     expect(context.partitions[1]!.entry.fetchOffset).toBe(7)
   })
 
-  it('forgets, and ends a session without partitions', () => {
+  it('removes forgotten partitions, and closes an empty session', () => {
     const bench = new Bench()
-    const { sessionId } = bench.ask({ wanted: [want('a'), want('b')] })
+    const { sessionId } = bench.sendRequest({ wanted: [want('a'), want('b')] })
     const forget = (topic: string) => ({ topic, topicId: ZERO_UUID, partition: 0 })
-    const one = bench.ask({ sessionId, sessionEpoch: 1, forgotten: [forget('a')] }, { b: RECORDS })
+    const one = bench.sendRequest(
+      { sessionId, sessionEpoch: 1, forgotten: [forget('a')] },
+      { b: RECORDS },
+    )
     expect(topicsOf(one)).toEqual(['b'])
-    const none = bench.ask({ sessionId, sessionEpoch: 2, forgotten: [forget('b')] })
+    const none = bench.sendRequest({ sessionId, sessionEpoch: 2, forgotten: [forget('b')] })
     expect(none).toEqual({ error: ErrorCode.NONE, sessionId: 0, results: [] })
     expect(bench.sessions.size).toBe(0)
   })
 
-  it('takes a topic with another id for another one', () => {
+  it('treats a topic with a new ID as a different topic', () => {
     const bench = new Bench()
     const old = 'OldAAAAAAAAAAAAAAAAAAA'
-    const anew = 'NewAAAAAAAAAAAAAAAAAAA'
+    const recreated = 'NewAAAAAAAAAAAAAAAAAAA'
     const wanted = [want('a', { topicId: old })]
-    const { sessionId } = bench.ask({ usesTopicIds: true, wanted })
+    const { sessionId } = bench.sendRequest({ usesTopicIds: true, wanted })
     const context = bench.open({
       sessionId,
       sessionEpoch: 1,
       usesTopicIds: true,
-      wanted: [want('a', { topicId: anew })],
+      wanted: [want('a', { topicId: recreated })],
       forgotten: [{ topic: '', topicId: old, partition: 0 }],
     })
-    if (typeof context === 'number') throw new Error(`refused with ${context}`)
-    expect(context.partitions.map(({ entry }) => entry.topicId)).toEqual([anew])
+    if (typeof context === 'number') throw new Error(`rejected with ${context}`)
+    expect(context.partitions.map(({ entry }) => entry.topicId)).toEqual([recreated])
   })
 
-  it('rejects what it does not know, an unexpected epoch, and ids in a session of names', () => {
+  it('rejects an unknown session, an unexpected epoch, and topic IDs in a session of names', () => {
     const bench = new Bench()
     expect(bench.open({ sessionId: 9, sessionEpoch: 1 })).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     expect(bench.open({ sessionId: 0, sessionEpoch: 1 })).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
@@ -156,15 +159,15 @@ describe('FetchSessions', () => {
     expect(bench.open({ sessionId, sessionEpoch: 1, usesTopicIds: true })).toBe(
       ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
     )
-    expect(bench.ask({ sessionId, sessionEpoch: 1 }).error).toBe(ErrorCode.NONE)
+    expect(bench.sendRequest({ sessionId, sessionEpoch: 1 }).error).toBe(ErrorCode.NONE)
   })
 
   it('rejects a request superseded by a newer one in its session', () => {
     const bench = new Bench()
     const sessionId = bench.create(1)
     const slow = bench.open({ sessionId, sessionEpoch: 1 })
-    bench.ask({ sessionId, sessionEpoch: 2 })
-    if (typeof slow === 'number') throw new Error(`refused with ${slow}`)
+    bench.sendRequest({ sessionId, sessionEpoch: 2 })
+    if (typeof slow === 'number') throw new Error(`rejected with ${slow}`)
     expect(slow.buildResponse(slow.partitions, [])).toEqual({
       error: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
       sessionId,
@@ -175,9 +178,9 @@ describe('FetchSessions', () => {
   it('ends a session with epoch -1, and replaces it with epoch 0', () => {
     const bench = new Bench()
     const first = bench.create(1)
-    const second = bench.ask({ sessionId: first, wanted: [want('a')] }).sessionId
+    const second = bench.sendRequest({ sessionId: first, wanted: [want('a')] }).sessionId
     expect([bench.has(first), bench.has(second), first === second]).toEqual([false, true, false])
-    const last = bench.ask({ sessionId: second, sessionEpoch: -1, wanted: [want('a')] })
+    const last = bench.sendRequest({ sessionId: second, sessionEpoch: -1, wanted: [want('a')] })
     expect([last.sessionId, last.results.length, bench.sessions.size]).toEqual([0, 1, 0])
   })
 
@@ -187,7 +190,7 @@ describe('FetchSessions', () => {
 })
 
 describe('a full session cache', () => {
-  it('has no place for another while all are in use', () => {
+  it('creates no session while all are in use', () => {
     const bench = new Bench()
     const kept = [bench.create(1), bench.create(1), bench.create(1)]
     expect(bench.create(5)).toBe(0)
@@ -197,13 +200,13 @@ describe('a full session cache', () => {
     expect(none.create(1)).toBe(0)
   })
 
-  it('gives up the session that was idle longest, after two minutes', () => {
+  it('evicts the longest idle session after two minutes', () => {
     const bench = new Bench()
     const first = bench.create(9, true)
     const second = bench.create(1)
     bench.create(1)
     bench.nowMs = 10
-    bench.ask({ sessionId: first, sessionEpoch: 1 })
+    bench.sendRequest({ sessionId: first, sessionEpoch: 1 })
     bench.nowMs = SESSION_EVICTION_MS
     expect(bench.create(1)).toBe(0)
     bench.nowMs += 1
@@ -211,11 +214,11 @@ describe('a full session cache', () => {
     expect([bench.has(first), bench.has(second)]).toEqual([true, false])
   })
 
-  it('gives up an old smaller session for a larger one, and never a follower for a consumer', () => {
+  it('evicts an old, smaller session for a larger one, but never a follower for a consumer', () => {
     const bench = new Bench()
     const ids = [bench.create(4), bench.create(2), bench.create(1, true)]
     bench.nowMs = SESSION_EVICTION_MS + 1
-    for (const sessionId of ids) bench.ask({ sessionId, sessionEpoch: 1 })
+    for (const sessionId of ids) bench.sendRequest({ sessionId, sessionEpoch: 1 })
     expect(bench.create(2)).toBe(0)
     expect(bench.create(3)).toBeGreaterThan(0)
     expect(ids.map((id) => bench.has(id))).toEqual([true, false, true])
@@ -223,11 +226,11 @@ describe('a full session cache', () => {
     other.slots = 1
     const follower = other.create(1, true)
     other.nowMs = SESSION_EVICTION_MS + 1
-    other.ask({ sessionId: follower, sessionEpoch: 1 })
+    other.sendRequest({ sessionId: follower, sessionEpoch: 1 })
     expect(other.create(100)).toBe(0)
   })
 
-  it('makes place for a follower immediately, at the cost of the smallest other', () => {
+  it('evicts the smallest other session for a follower immediately', () => {
     const bench = new Bench()
     const ids = [bench.create(4), bench.create(2), bench.create(1, true)]
     expect(bench.create(1, true)).toBeGreaterThan(0)

@@ -29,7 +29,7 @@ function leaderOfThree(): PartitionBench {
 }
 
 describe('readPartition', () => {
-  it('shows consumers what is committed and followers all', () => {
+  it('returns committed records to consumers and all records to followers', () => {
     const bench = leaderOfThree()
     const consumed = bench.read({ offset: 0 })
     expect(consumed.records.length).toBe(2 * BATCH_BYTES)
@@ -59,7 +59,7 @@ describe('readPartition', () => {
     expect(bench.read({ offset: 2, reader }).abortedTransactions).toEqual([])
   })
 
-  it('gives nothing, and no error, between the visible end and the log end', () => {
+  it('returns no records and no error between the visible end and the log end', () => {
     const bench = leaderOfThree()
     for (const offset of [2, 3]) {
       const result = bench.read({ offset })
@@ -68,7 +68,7 @@ describe('readPartition', () => {
     }
   })
 
-  it('rejects an offset beyond the log, with what it knows of the log', () => {
+  it('rejects an offset beyond the log, and returns the log offsets', () => {
     const bench = leaderOfThree()
     const known = { error: ErrorCode.OFFSET_OUT_OF_RANGE, highWatermark: 2, logStartOffset: 0 }
     expect(bench.read({ offset: 4 })).toMatchObject(known)
@@ -82,7 +82,7 @@ describe('readPartition', () => {
     expect(bench.read({ ...read, reader: follower(2) }).records.length).toBe(read.maxBytes)
   })
 
-  it('keeps the byte limit but for the first batch', () => {
+  it('enforces the byte limit, except for the first batch', () => {
     const bench = leaderOfThree()
     const read = (maxBytes: number, minOneBatch: boolean): number =>
       bench.read({ offset: 0, maxBytes, minOneBatch }).records.length
@@ -92,7 +92,7 @@ describe('readPartition', () => {
     expect(read(BATCH_BYTES * 2 - 1, false)).toBe(BATCH_BYTES * 2 - 1)
   })
 
-  it('rejects older and newer leader epochs, and takes none', () => {
+  it('rejects older and newer leader epochs, and accepts a fetch without one', () => {
     const bench = leaderOfThree()
     const errorOf = (currentLeaderEpoch: number): number =>
       bench.read({ offset: 0 }, { currentLeaderEpoch }).error
@@ -132,7 +132,7 @@ describe('readPartition', () => {
     expect(bench.highWatermark).toBe(2)
   })
 
-  it('learns where a follower is, and returns the high watermark that follows from it', () => {
+  it("updates the follower's position, and returns the resulting high watermark", () => {
     const bench = leaderOfThree()
     const result = bench.read({ offset: 3, reader: follower(2) }, { currentLeaderEpoch: 2 })
     expect(bench.highWatermark).toBe(3)
@@ -148,7 +148,7 @@ describe('readPartition', () => {
     expect(bench.highWatermark).toBe(2)
   })
 
-  it('returns to a follower where its log diverges from this one, and does not count it', () => {
+  it('returns the diverging epoch to a follower, and does not count its fetch', () => {
     const bench = leaderOfThree()
     const read = (offset: number, lastFetchedEpoch: number) =>
       bench.read({ offset, reader: follower(2) }, { currentLeaderEpoch: 2, lastFetchedEpoch })
@@ -161,7 +161,7 @@ describe('readPartition', () => {
     expect(read(9, 2).divergingEpoch).toEqual({ epoch: 2, endOffset: 3 })
   })
 
-  it('rejects a last epoch it cannot place', () => {
+  it('rejects an unknown last fetched epoch', () => {
     const bench = leaderOfThree()
     const result = bench.read({ offset: 1 }, { lastFetchedEpoch: 7 })
     expect(result.error).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)

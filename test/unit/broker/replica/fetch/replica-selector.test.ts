@@ -18,44 +18,44 @@ function setUp() {
   bench.fetched(2, 2)
   bench.fetched(3, 2)
   const select = replicaSelectorOf(RACK_AWARE, 1, (id) => bench.registrations.get(id))!
-  const ask = (rackId: string, offset = 0, listenerName = 'PLAINTEXT') =>
+  const sendRequest = (rackId: string, offset = 0, listenerName = 'PLAINTEXT') =>
     select(bench.partition, { rackId, listenerName }, offset)
-  return { bench, inRack, ask }
+  return { bench, inRack, sendRequest }
 }
 
 describe('RackAwareReplicaSelector', () => {
-  it('names the replica of the rack that has most, and of equals the one with the higher id', () => {
-    const { bench, ask } = setUp()
-    expect(ask('b')).toBe(3)
+  it('selects the most caught-up replica in the rack, and the higher ID on a tie', () => {
+    const { bench, sendRequest } = setUp()
+    expect(sendRequest('b')).toBe(3)
     bench.fetched(2, 3)
-    expect(ask('b')).toBe(2)
+    expect(sendRequest('b')).toBe(2)
   })
 
-  it('names nobody where the leader is in the rack, nobody is, or there is no rack', () => {
-    const { inRack, ask } = setUp()
-    expect([ask('a'), ask('c'), ask('')]).toEqual([null, null, null])
+  it('selects no replica if the leader is in the rack, no replica is, or the client has no rack', () => {
+    const { inRack, sendRequest } = setUp()
+    expect([sendRequest('a'), sendRequest('c'), sendRequest('')]).toEqual([null, null, null])
     inRack(1, 'b')
-    expect(ask('b')).toBeNull()
+    expect(sendRequest('b')).toBeNull()
   })
 
-  it('leaves out who lacks the offset, is out of sync, fenced, or not on the listener', () => {
-    const { bench, inRack, ask } = setUp()
+  it('skips replicas that lack the offset or the listener, are out of sync or are fenced', () => {
+    const { bench, inRack, sendRequest } = setUp()
     bench.fetched(2, 3)
-    expect([ask('b', 3), ask('b', 4)]).toEqual([2, null])
+    expect([sendRequest('b', 3), sendRequest('b', 4)]).toEqual([2, null])
     inRack(2, 'b', { isFenced: true })
-    expect(ask('b')).toBe(3)
-    expect(ask('b', 0, 'OTHER')).toBeNull()
+    expect(sendRequest('b')).toBe(3)
+    expect(sendRequest('b', 0, 'OTHER')).toBeNull()
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
-    expect(ask('b')).toBeNull()
+    expect(sendRequest('b')).toBeNull()
   })
 
   it('runs on the leader only', () => {
-    const { bench, ask } = setUp()
+    const { bench, sendRequest } = setUp()
     bench.follow({ leaderEpoch: 2 })
-    expect(ask('b')).toBeNull()
+    expect(sendRequest('b')).toBeNull()
   })
 
-  it('is there only for a class that is known', () => {
+  it('exists only for a known class', () => {
     expect(replicaSelectorOf(null, 1, () => undefined)).toBeNull()
     const leader = 'org.apache.kafka.common.replica.LeaderSelector'
     expect(replicaSelectorOf(leader, 1, () => undefined)).toBeNull()

@@ -16,7 +16,7 @@ import { unlimitedReplication } from '../../../../support/broker/unlimited-quota
 import { StepRunner } from '../../../../../broker/replica/step-runner.ts'
 
 const BACKOFF_MS = 40
-type PartitionAnswer = Input<FetchResponse['responses'][number]['partitions'][number]>
+type PartitionResponse = Input<FetchResponse['responses'][number]['partitions'][number]>
 
 /** A stub for the leader, broker 2. It holds requests until the test responds. */
 class ScriptedLeader {
@@ -44,7 +44,7 @@ class ScriptedLeader {
     return this.requests.at(-1)!
   }
 
-  answer(partition: PartitionAnswer, errorCode: number = ErrorCode.NONE, sessionId = 0): void {
+  respond(partition: PartitionResponse, errorCode: number = ErrorCode.NONE, sessionId = 0): void {
     const { topicId } = this.#bench.partition
     const partitions = [{ partitionIndex: 0, highWatermark: 0, logStartOffset: 0, ...partition }]
     this.reply({ errorCode, sessionId, responses: [{ topicId, partitions }] })
@@ -113,7 +113,7 @@ const SESSION = 77
 describe('FollowerFetcher in a session', () => {
   it('sends only changes and treats omitted partitions as unchanged', () => {
     const { bench, leader } = setUp()
-    leader.answer({ records: batchAt(0, 3), highWatermark: 1 }, ErrorCode.NONE, SESSION)
+    leader.respond({ records: batchAt(0, 3), highWatermark: 1 }, ErrorCode.NONE, SESSION)
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 1 })
     expect(leader.last.topics[0]!.partitions[0]!.fetchOffset).toBe(1)
     expect(bench.eventsOf('replica.caught-up')).toHaveLength(0)
@@ -122,16 +122,16 @@ describe('FollowerFetcher in a session', () => {
     expect(bench.eventsOf('replica.caught-up')).toHaveLength(1)
   })
 
-  it('is not caught up by silence while the leader has more', () => {
+  it('is not caught up if the response omits the partition while the leader has more records', () => {
     const { bench, leader } = setUp()
-    leader.answer({ records: batchAt(0, 3), highWatermark: 2 }, ErrorCode.NONE, SESSION)
+    leader.respond({ records: batchAt(0, 3), highWatermark: 2 }, ErrorCode.NONE, SESSION)
     leader.reply({ sessionId: SESSION, responses: [] })
     expect(bench.eventsOf('replica.caught-up')).toHaveLength(0)
   })
 
-  it('requests all immediately when the leader has lost the session', () => {
+  it('sends a full fetch immediately when the leader has lost the session', () => {
     const { leader } = setUp()
-    leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
+    leader.respond({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     leader.reply({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND })
     expect(leader.last).toMatchObject({ sessionId: 0, sessionEpoch: 0 })
     expect(leader.last.topics[0]!.partitions).toHaveLength(1)
@@ -140,7 +140,7 @@ describe('FollowerFetcher in a session', () => {
 
   it('starts a new session when a response is lost', () => {
     const { bench, leader } = setUp()
-    leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
+    leader.respond({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     leader.hangUp()
     bench.world.runFor(BACKOFF_MS + 10)
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 0 })
@@ -148,10 +148,10 @@ describe('FollowerFetcher in a session', () => {
 
   it('restarts the session after ignoring a response', () => {
     const { bench, leader, fetcher } = setUp()
-    leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
+    leader.respond({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
     fetcher.add(bench.partition)
-    leader.answer({ highWatermark: 5 }, ErrorCode.NONE, SESSION)
+    leader.respond({ highWatermark: 5 }, ErrorCode.NONE, SESSION)
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 2 })
     leader.reply({ sessionId: SESSION, responses: [] })
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 0 })
@@ -159,8 +159,8 @@ describe('FollowerFetcher in a session', () => {
 
   it('lets the leader forget a partition that it does not request', () => {
     const { bench, leader } = setUp()
-    leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
-    leader.answer({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, ErrorCode.NONE, SESSION)
+    leader.respond({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
+    leader.respond({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, ErrorCode.NONE, SESSION)
     bench.world.runFor(BACKOFF_MS + 10)
     expect(leader.last.sessionEpoch).toBe(2)
   })
@@ -195,10 +195,10 @@ describe('FollowerFetcher', () => {
     ])
   })
 
-  it('appends what it gets and requests what follows immediately', () => {
+  it('appends the fetched records and fetches again immediately', () => {
     const { bench, leader } = setUp()
     const records = Buffer.concat([batchAt(0, 2), batchAt(1, 3)])
-    leader.answer({ records, highWatermark: 1 })
+    leader.respond({ records, highWatermark: 1 })
     expect(bench.partition.log.logEndOffset).toBe(2)
     expect(bench.highWatermark).toBe(1)
     expect(leader.last.topics[0]!.partitions[0]).toMatchObject({
@@ -210,14 +210,14 @@ describe('FollowerFetcher', () => {
   it('leaves out a batch that is truncated at the end of a response', () => {
     const { bench, leader } = setUp()
     const records = Buffer.concat([batchAt(0, 3), batchAt(1, 3).subarray(0, 40)])
-    leader.answer({ records, highWatermark: 1 })
+    leader.respond({ records, highWatermark: 1 })
     expect(bench.partition.log.logEndOffset).toBe(1)
   })
 
   it('truncates where the logs diverge, then continues', () => {
     const { bench, leader, truncated } = setUp()
-    leader.answer({ records: Buffer.concat([batchAt(0, 2), batchAt(1, 3)]) })
-    leader.answer({ divergingEpoch: { epoch: 2, endOffset: 1 } })
+    leader.respond({ records: Buffer.concat([batchAt(0, 2), batchAt(1, 3)]) })
+    leader.respond({ divergingEpoch: { epoch: 2, endOffset: 1 } })
     expect(truncated).toEqual([1])
     expect(bench.partition.log.logEndOffset).toBe(1)
     expect(leader.last.topics[0]!.partitions[0]).toMatchObject({
@@ -232,18 +232,18 @@ describe('FollowerFetcher', () => {
     ErrorCode.FENCED_LEADER_EPOCH,
     ErrorCode.UNKNOWN_TOPIC_ID,
     ErrorCode.KAFKA_STORAGE_ERROR,
-  ])('leaves a partition alone for a while after error %i', (errorCode) => {
+  ])('backs off for a partition after error %i', (errorCode) => {
     const { bench, leader } = setUp()
-    leader.answer({ errorCode })
+    leader.respond({ errorCode })
     bench.world.runFor(BACKOFF_MS - 10)
     expect(leader.requests).toHaveLength(1)
     bench.world.runFor(20)
     expect(leader.requests).toHaveLength(2)
   })
 
-  it('fetches immediately in a new leader epoch, whatever it waited for', () => {
+  it('fetches immediately in a new leader epoch, even during a backoff', () => {
     const { bench, leader, fetcher } = setUp()
-    leader.answer({ errorCode: ErrorCode.FENCED_LEADER_EPOCH })
+    leader.respond({ errorCode: ErrorCode.FENCED_LEADER_EPOCH })
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
     fetcher.add(bench.partition)
     fetcher.pump()
@@ -251,10 +251,10 @@ describe('FollowerFetcher', () => {
     expect(leader.last.topics[0]!.partitions[0]!.currentLeaderEpoch).toBe(4)
   })
 
-  it('takes nothing from a response that was requested in an older epoch', () => {
+  it('ignores a response that was requested in an older epoch', () => {
     const { bench, leader } = setUp()
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
-    leader.answer({ records: batchAt(0, 3), highWatermark: 1 })
+    leader.respond({ records: batchAt(0, 3), highWatermark: 1 })
     expect(bench.partition.log.logEndOffset).toBe(0)
   })
 
@@ -262,7 +262,7 @@ describe('FollowerFetcher', () => {
     const { bench, leader } = setUp()
     const broken = batchAt(0, 3)
     broken.writeUInt8(broken.readUInt8(broken.length - 1) ^ 1, broken.length - 1)
-    leader.answer({ records: broken, highWatermark: 1 })
+    leader.respond({ records: broken, highWatermark: 1 })
     expect(bench.partition.log.logEndOffset).toBe(0)
     expect(leader.requests).toHaveLength(1)
     bench.world.runFor(BACKOFF_MS + 10)
@@ -279,15 +279,15 @@ describe('FollowerFetcher', () => {
     expect(leader.connections).toBe(2)
   })
 
-  it('backs off after an top-level error', () => {
+  it('backs off after a top-level error', () => {
     const { bench, leader } = setUp()
-    leader.answer({}, ErrorCode.UNKNOWN_SERVER_ERROR)
+    leader.respond({}, ErrorCode.UNKNOWN_SERVER_ERROR)
     expect(leader.requests).toHaveLength(1)
     bench.world.runFor(BACKOFF_MS + 10)
     expect(leader.requests).toHaveLength(2)
   })
 
-  it('waits for an address, and looks immediately when the brokers change', () => {
+  it('waits for an address, and checks again as soon as the brokers change', () => {
     let address: typeof ADDRESS | null = null
     const { bench, leader, fetcher } = setUp(() => address)
     expect(leader.requests).toHaveLength(0)
@@ -297,7 +297,7 @@ describe('FollowerFetcher', () => {
     expect(leader.requests).toHaveLength(1)
   })
 
-  it('gives up a long poll for a partition that is not in it', () => {
+  it('abandons a long poll that does not include a new partition', () => {
     const { bench, leader, fetcher } = setUp()
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
     fetcher.add(bench.partition)
@@ -312,7 +312,7 @@ describe('FollowerFetcher', () => {
   it('requests nothing more once a partition is removed or it is closed', () => {
     const { bench, leader, fetcher } = setUp()
     fetcher.remove(bench.partition.key)
-    leader.answer({ records: batchAt(0, 3), highWatermark: 1 })
+    leader.respond({ records: batchAt(0, 3), highWatermark: 1 })
     bench.world.runFor(2000)
     expect(bench.partition.log.logEndOffset).toBe(0)
     expect(leader.requests).toHaveLength(1)

@@ -64,7 +64,7 @@ describe('truncationFor', () => {
     expect(truncationFor(new EpochLog([4, 4]), 2, 7)).toBe(0)
   })
 
-  it('ends, by steps that each truncate, at the longest common beginning of the logs (KIP-279)', () => {
+  it('truncates step by step to the longest common prefix of the logs (KIP-279)', () => {
     const tail = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 6 })
     fc.assert(
       fc.property(tail, tail, tail, (common, ofLeader, ofFollower) => {

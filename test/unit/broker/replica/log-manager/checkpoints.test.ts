@@ -11,7 +11,7 @@ function setUp() {
 }
 
 describe('Checkpoints', () => {
-  it('knows nothing at first', () => {
+  it('is empty at first', () => {
     const { checkpoints, key } = setUp()
     expect(checkpoints.highWatermark(key)).toBe(0)
     expect(checkpoints.recoveryPoint(key)).toBe(0)
@@ -43,7 +43,7 @@ describe('Checkpoints', () => {
     expect(checkpoints.writeRecoveryPoint(bench.partition)).toBe(false)
   })
 
-  it('forgets a partition, and takes nonsense for nothing', () => {
+  it('removes a partition, and treats a corrupt file as empty', () => {
     const { bench, store, checkpoints, key } = setUp()
     checkpoints.write([bench.partition])
     checkpoints.forget(key)

@@ -54,7 +54,7 @@ function many(count: number, prefix = 'k'): readonly string[] {
 }
 
 describe('the cleaner', () => {
-  it('compacts a log that is dirty enough and says so in the checkpoint', () => {
+  it('compacts a log that is dirty enough and updates the checkpoint', () => {
     const brokers = cluster()
     create(brokers, 't')
     write(
@@ -134,7 +134,7 @@ describe('the cleaner', () => {
   it.each([
     ['an offset', 7],
     ['a value', 100],
-  ])('gives up a log with %s that is damaged and goes on with the others', (_name, byte) => {
+  ])('skips a log with %s that is corrupt, and continues with the others', (_name, byte) => {
     const brokers = cluster()
     const uncleanable: unknown[] = []
     brokers.world.onEvent(({ kind, fields }) => {

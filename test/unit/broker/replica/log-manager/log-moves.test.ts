@@ -22,7 +22,7 @@ function fill(bench: TwoDirectories, from: number, count: number): string[] {
 }
 
 describe('a replica that is moved to another log directory', () => {
-  it('is rejected by one that is cordoned', () => {
+  it('is rejected by a cordoned directory', () => {
     const bench = new TwoDirectories()
     const { directories } = bench.manager
     expect([directories.cordon(['b']), directories.cordon(['b'])]).toEqual([true, false])
@@ -31,7 +31,7 @@ describe('a replica that is moved to another log directory', () => {
     expect(bench.move('b')).toBe(ErrorCode.NONE)
   })
 
-  it('is copied there while it is written to, then moves there, and the old log goes', () => {
+  it('is copied during writes, then switches over, and the old log is deleted', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     const values = fill(bench, 0, 20)
     expect(bench.move('b')).toBe(ErrorCode.NONE)
@@ -63,7 +63,7 @@ describe('a replica that is moved to another log directory', () => {
     expect([bench.whereIs(), bench.values()]).toEqual(['a', values])
   })
 
-  it('keeps where its log starts, and does without what was deleted meanwhile', () => {
+  it('keeps its log start offset, and skips records that were deleted during the move', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     const values = fill(bench, 0, 20)
     bench.move('b')
@@ -78,7 +78,7 @@ describe('a replica that is moved to another log directory', () => {
     expect(bench.values()).toEqual(values.slice(12))
   })
 
-  it('goes nowhere when that is taken back, and elsewhere when it is requested', () => {
+  it('stays when the move is cancelled, and follows a new request', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     limit(bench)
     fill(bench, 0, 20)
@@ -90,7 +90,7 @@ describe('a replica that is moved to another log directory', () => {
     expect(bench.whereIs()).toBe('a')
   })
 
-  it('moves no faster than it may', () => {
+  it('respects the throttle', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     limit(bench)
     fill(bench, 0, 40)
@@ -102,7 +102,7 @@ describe('a replica that is moved to another log directory', () => {
     expect(bench.whereIs()).toBe('b')
   })
 
-  it('gets the errors of Kafka', () => {
+  it("gets Kafka's errors", () => {
     const bench = new TwoDirectories()
     const { manager } = bench
     expect(bench.move('c')).toBe(ErrorCode.LOG_DIR_NOT_FOUND)
@@ -123,7 +123,7 @@ describe('a replica that is moved to another log directory', () => {
     expect(bench.whereIs()).toBe('a')
   })
 
-  it('stays where it is when the other directory fails, and moves again when it is mended', () => {
+  it('stays when the target directory fails, and moves again once it is repaired', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     limit(bench)
     const values = fill(bench, 0, 20)
@@ -138,7 +138,7 @@ describe('a replica that is moved to another log directory', () => {
     expect([bench.whereIs(), bench.values()]).toEqual(['b', values])
   })
 
-  it('is offline with a directory that fails, and back when that is', () => {
+  it('is offline while its directory has failed, and online again afterwards', () => {
     const bench = new TwoDirectories()
     const values = fill(bench, 0, 3)
     bench.move('b')
@@ -152,7 +152,7 @@ describe('a replica that is moved to another log directory', () => {
     expect([bench.whereIs(), bench.values()]).toEqual(['b', values])
   })
 
-  it('waits for the metadata to know where it is', () => {
+  it('waits until the metadata has its directory', () => {
     const bench = new TwoDirectories()
     fill(bench, 0, 3)
     const change = { topicId: TOPIC_ID, partitionId: 0, directories: [DirectoryId.UNASSIGNED] }
@@ -210,9 +210,9 @@ function stopInMove(stopAt: number, isPowerCut: boolean): boolean {
 }
 
 describe.each([false, true])(
-  'an end in the middle of a move, as a power loss: %s',
+  'a crash in the middle of a move, with power loss: %s',
   (isPowerCut) => {
-    it('leaves one good log, whenever it comes', () => {
+    it('leaves one intact log at any point', () => {
       let stopAt = 1
       while (stopInMove(stopAt, isPowerCut)) stopAt += 1
       expect(stopAt).toBeGreaterThan(30)

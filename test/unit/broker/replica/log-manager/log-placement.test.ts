@@ -63,13 +63,13 @@ function setUp(counts: readonly number[] = [0, 0, 0], offline: readonly string[]
 }
 
 describe('LogPlacement', () => {
-  it('puts a new log where there are the fewest, of several such into the first', () => {
+  it('puts a new log in the directory with the fewest logs, and in the first on a tie', () => {
     expect(setUp([1, 0, 0]).placeOf(DirectoryId.UNASSIGNED)).toBe(`${B} false`)
     expect(setUp([2, 2, 1]).placeOf(DirectoryId.UNASSIGNED)).toBe(`${C} false`)
     expect(setUp().placeOf(DirectoryId.MIGRATING)).toBe(`${A} false`)
   })
 
-  it('puts it where the metadata has it, or where it was requested, which counts more', () => {
+  it('prefers a requested directory to the one in the metadata', () => {
     const { placement, directories, placeOf } = setUp()
     expect(placeOf(C)).toBe(`${C} false`)
     placement.prefer('t-0', directories.byPath(B)!)
@@ -77,14 +77,14 @@ describe('LogPlacement', () => {
     expect(placeOf(C)).toBe(`${C} false`)
   })
 
-  it('finds a log where it is, also elsewhere than the metadata has it', () => {
+  it('finds an existing log, even in another directory than the metadata names', () => {
     const { put, placeOf } = setUp()
     put(B)
     expect(placeOf(DirectoryId.UNASSIGNED)).toBe(`${B} true`)
     expect(placeOf(C)).toBe(`${B} true`)
   })
 
-  it('goes by the metadata when there are two, and rejects two others', () => {
+  it('follows the metadata for a log in two directories, and fails if it names neither', () => {
     const { put, placeOf } = setUp()
     put(A)
     put(B)
@@ -92,7 +92,7 @@ describe('LogPlacement', () => {
     expect(() => placeOf(C)).toThrow(`found in both ${A} and ${B}`)
   })
 
-  it('takes the copy for the log when a kill came between the two renames of a move', () => {
+  it('uses the future log after a kill between the two renames of a move', () => {
     const { put, placeOf, names } = setUp()
     put(A, `t-0.${'a'.repeat(32)}-delete`)
     put(B, `t-0.${'b'.repeat(32)}-future`)
@@ -100,7 +100,7 @@ describe('LogPlacement', () => {
     expect(names(B)).toEqual(['t-0'])
   })
 
-  it('takes no copy for the log of which nothing is aside, or that is of another topic', () => {
+  it('does not use a future log if no old log was renamed, or if it belongs to another topic', () => {
     const alone = setUp()
     alone.put(B, `t-0.${'b'.repeat(32)}-future`)
     expect(alone.placeOf(A)).toBe(`${A} false`)
@@ -110,7 +110,7 @@ describe('LogPlacement', () => {
     expect(other.placeOf(A)).toBe(`${A} false`)
   })
 
-  it('makes no new log of one that may be in an offline directory', () => {
+  it('does not create a log that may exist in an offline directory', () => {
     const { placeOf, put } = setUp([0, 0, 0], [C])
     expect(placeOf(C)).toBeNull()
     expect(placeOf(DirectoryId.UNASSIGNED)).toBeNull()

@@ -106,7 +106,7 @@ describe('LogRemovals', () => {
     expect(names()).toEqual(['t-0-delete', 't-1'])
   })
 
-  it('takes a directory for failed in which nothing can be removed', () => {
+  it('marks a directory as failed if a removal in it fails', () => {
     const { world, node, create, failed } = setUp({ 'log.segment.delete.delay.ms': '0' })
     const { removals, directory } = create()
     directory.disk.makeDirectory('t-0')

@@ -12,10 +12,10 @@ interface SetUp {
   readonly service: ProduceService
   readonly purgatory: Purgatory
   readonly failures: Error[]
-  readonly send: (acks: number, topics?: readonly string[], records?: Buffer) => Answer
+  readonly send: (acks: number, topics?: readonly string[], records?: Buffer) => Response
 }
 
-interface Answer {
+interface Response {
   results: readonly AppendResult[] | null
   count: number
 }
@@ -41,7 +41,7 @@ function setUp(minIsr = 1): SetUp {
     purgatory,
     failures,
     send(acks, topics = [TOPIC], records = batchOf('v')) {
-      const holder: Answer = { results: null, count: 0 }
+      const holder: Response = { results: null, count: 0 }
       service.append({
         requiredAcks: acks,
         timeoutMs: 1000,
@@ -70,36 +70,36 @@ describe('ProduceService', () => {
   it('responds to acks=all when the high watermark has passed the records', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
-    const answer = send(-1)
+    const response = send(-1)
     bench.fetched(2, 1)
     purgatory.check(bench.partition.key)
-    expect(answer.count).toBe(0)
+    expect(response.count).toBe(0)
     bench.fetched(3, 1)
     purgatory.check(bench.partition.key)
-    expect(answer.results).toMatchObject([{ error: 0, baseOffset: 0 }])
+    expect(response.results).toMatchObject([{ error: 0, baseOffset: 0 }])
     bench.world.runFor(5000)
-    expect(answer.count).toBe(1)
+    expect(response.count).toBe(1)
     expect(purgatory.size).toBe(0)
   })
 
   it('responds with a timeout and leaves the record where it is', () => {
     const { bench, send } = setUp()
     bench.lead()
-    const answer = send(-1)
+    const response = send(-1)
     bench.world.runFor(999)
-    expect(answer.count).toBe(0)
+    expect(response.count).toBe(0)
     bench.world.runFor(2)
-    expect(answer.results).toMatchObject([{ error: ErrorCode.REQUEST_TIMED_OUT, baseOffset: 0 }])
+    expect(response.results).toMatchObject([{ error: ErrorCode.REQUEST_TIMED_OUT, baseOffset: 0 }])
     expect(bench.partition.log.logEndOffset).toBe(1)
   })
 
   it('responds with NOT_LEADER_OR_FOLLOWER on losing leadership', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
-    const answer = send(-1)
+    const response = send(-1)
     bench.follow({ leaderEpoch: 2, partitionEpoch: 2 })
     purgatory.check(bench.partition.key)
-    expect(answer.results).toMatchObject([
+    expect(response.results).toMatchObject([
       {
         error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
         currentLeader: { leaderId: 2, leaderEpoch: 2 },
@@ -107,14 +107,14 @@ describe('ProduceService', () => {
     ])
   })
 
-  it('rejects with 19 and appends nothing, or returns 20, when too few are in sync', () => {
+  it('returns NOT_ENOUGH_REPLICAS before an append, or its AFTER_APPEND variant, for a small ISR', () => {
     const { bench, purgatory, send } = setUp(2)
     bench.lead({ isr: [1, 2] })
-    const answer = send(-1)
+    const response = send(-1)
     bench.fetched(2, 1)
     bench.lead({ isr: [1], partitionEpoch: 2 })
     purgatory.check(bench.partition.key)
-    expect(answer.results).toMatchObject([{ error: ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND }])
+    expect(response.results).toMatchObject([{ error: ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND }])
     expect(send(-1).results).toMatchObject([
       { error: ErrorCode.NOT_ENOUGH_REPLICAS, baseOffset: -1 },
     ])
@@ -124,19 +124,19 @@ describe('ProduceService', () => {
   it('waits for the good partitions of a request and reports the errors of the others', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
-    const answer = send(-1, ['nothing', TOPIC])
-    expect(answer.count).toBe(0)
+    const response = send(-1, ['nothing', TOPIC])
+    expect(response.count).toBe(0)
     bench.fetched(2, 1)
     bench.fetched(3, 1)
     purgatory.check(bench.partition.key)
-    expect(answer.results).toMatchObject([
+    expect(response.results).toMatchObject([
       { topic: 'nothing', error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, baseOffset: -1 },
       { topic: TOPIC, error: ErrorCode.NONE },
     ])
     expect(send(-1, ['nothing']).count).toBe(1)
   })
 
-  it('passes on what the log says against a batch', () => {
+  it('returns the error with which the log rejects a batch', () => {
     const { bench, send } = setUp()
     bench.lead()
     const broken = batchOf('v')
@@ -152,12 +152,12 @@ describe('ProduceService', () => {
     expect(failures).toMatchObject([{ code: 'ENOSPC' }])
   })
 
-  it('sends all that waits away when it closes', () => {
+  it('completes all delayed requests when it closes', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
-    const answer = send(-1)
+    const response = send(-1)
     purgatory.close()
-    expect(answer.results).toMatchObject([{ error: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
+    expect(response.results).toMatchObject([{ error: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
   })
 })
 
@@ -176,7 +176,7 @@ describe('ProduceService for coordinators', () => {
     expect(errors).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  it('reports when the epoch has ended, or the time', () => {
+  it('reports the end of the epoch or a timeout', () => {
     const { bench, service, purgatory } = setUp()
     bench.lead()
     const errors: number[] = []

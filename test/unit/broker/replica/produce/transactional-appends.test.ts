@@ -26,9 +26,9 @@ interface Sketch {
 
 class World {
   readonly cluster: ReplicaCluster
-  readonly asked: AddPartitionsToTxnRequest[] = []
+  readonly requested: AddPartitionsToTxnRequest[] = []
   /** The coordinator's error for every partition in a request, or null to disconnect. */
-  answer: (count: number) => ErrorCode | null = () => ErrorCode.NONE
+  errorOf: (count: number) => ErrorCode | null = () => ErrorCode.NONE
 
   constructor(properties: Readonly<Record<string, string>> = {}) {
     this.cluster = new ReplicaCluster({ seed: 3, brokers: 1, properties })
@@ -46,10 +46,10 @@ class World {
     })
     coordinator.on(addPartitionsToTxnApi, ({ body, version }, reply) => {
       expect(version).toBe(5)
-      this.asked.push(body)
-      const error = this.answer(this.asked.length)
+      this.requested.push(body)
+      const error = this.errorOf(this.requested.length)
       if (error === null) reply.drop()
-      else reply(this.#answerOf(body.transactions, error))
+      else reply(this.#responseOf(body.transactions, error))
     })
     coordinator.listen()
     controller.register(9)
@@ -86,7 +86,7 @@ class World {
   /** The error code and message of one Produce request. */
   outcome(sketch: Sketch = {}): readonly [ErrorCode, string | null] {
     const holder = this.produce(sketch)
-    this.cluster.until(() => holder.results !== null, 'an answer', 40_000)
+    this.cluster.until(() => holder.results !== null, 'a response', 40_000)
     return [holder.results![0]!.error, holder.results![0]!.message]
   }
 
@@ -120,7 +120,7 @@ class World {
     return error!
   }
 
-  #answerOf(transactions: AddPartitionsToTxnRequest['transactions'], partitionErrorCode: number) {
+  #responseOf(transactions: AddPartitionsToTxnRequest['transactions'], partitionErrorCode: number) {
     return {
       resultsByTransaction: transactions.map(({ transactionalId, topics }) => ({
         transactionalId,
@@ -141,11 +141,11 @@ describe('a transactional Produce', () => {
     const world = new World().coordinate()
     expect(world.outcome()).toEqual([ErrorCode.NONE, null])
     expect(world.outcome({ sequence: 1 })).toEqual([ErrorCode.NONE, null])
-    expect(world.asked).toHaveLength(1)
+    expect(world.requested).toHaveLength(1)
     expect(world.end(true)).toBe(ErrorCode.NONE)
     expect(world.outcome({ sequence: 2 })).toEqual([ErrorCode.NONE, null])
-    expect(world.asked).toHaveLength(2)
-    for (const { transactions } of world.asked) {
+    expect(world.requested).toHaveLength(2)
+    for (const { transactions } of world.requested) {
       expect(transactions).toEqual([
         {
           transactionalId: ID,
@@ -161,69 +161,69 @@ describe('a transactional Produce', () => {
   it('of protocol 2 has its partition added', () => {
     const world = new World().coordinate()
     expect(world.outcome({ support: 'implicit' })).toEqual([ErrorCode.NONE, null])
-    expect(world.asked[0]!.transactions[0]!.verifyOnly).toBe(false)
+    expect(world.requested[0]!.transactions[0]!.verifyOnly).toBe(false)
   })
 
   it('is rejected with an error that its client supports', () => {
     const world = new World().coordinate()
-    world.answer = () => ErrorCode.TRANSACTION_ABORTABLE
+    world.errorOf = () => ErrorCode.TRANSACTION_ABORTABLE
     const unknown = 'Partition was not added to the transaction'
     expect(world.outcome({ support: 'old' })).toEqual([ErrorCode.INVALID_TXN_STATE, unknown])
     expect(world.outcome()).toEqual([ErrorCode.TRANSACTION_ABORTABLE, null])
-    world.answer = () => ErrorCode.PRODUCER_FENCED
+    world.errorOf = () => ErrorCode.PRODUCER_FENCED
     expect(world.outcome()).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH, null])
-    world.answer = () => ErrorCode.INVALID_PRODUCER_ID_MAPPING
+    world.errorOf = () => ErrorCode.INVALID_PRODUCER_ID_MAPPING
     expect(world.outcome()).toEqual([ErrorCode.INVALID_PRODUCER_ID_MAPPING, null])
     expect(world.cluster.partition(1, 'orders').log.logEndOffset).toBe(0)
   })
 
-  it('is to be tried again when the coordinator is not there', () => {
+  it('gets a retriable error when the coordinator is unavailable', () => {
     const world = new World()
     const because = (name: string) =>
       `Unable to verify the partition has been added to the transaction. Underlying error: ${name}`
     const again = (name: string) => [ErrorCode.NOT_ENOUGH_REPLICAS, because(name)]
     expect(world.outcome()).toEqual(again('COORDINATOR_NOT_AVAILABLE'))
     world.coordinate()
-    world.answer = () => ErrorCode.NOT_COORDINATOR
+    world.errorOf = () => ErrorCode.NOT_COORDINATOR
     expect(world.outcome()).toEqual(again('NOT_COORDINATOR'))
-    world.answer = () => ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+    world.errorOf = () => ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     expect(world.outcome({ support: 'implicit' })).toEqual(again('COORDINATOR_LOAD_IN_PROGRESS'))
-    world.answer = () => null
+    world.errorOf = () => null
     expect(world.outcome()).toEqual(again('NETWORK_EXCEPTION'))
-    world.answer = () => ErrorCode.NONE
+    world.errorOf = () => ErrorCode.NONE
     expect(world.outcome()).toEqual([ErrorCode.NONE, null])
   })
 
-  it('of protocol 2 waits a little for the transaction before to end', () => {
+  it('of protocol 2 waits briefly for the previous transaction to end', () => {
     const world = new World().coordinate()
-    world.answer = (count) => (count < 3 ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
+    world.errorOf = (count) => (count < 3 ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
     expect(world.outcome({ support: 'implicit' })).toEqual([ErrorCode.NONE, null])
-    expect(world.asked).toHaveLength(3)
+    expect(world.requested).toHaveLength(3)
   })
 
   it('reports a transaction that is still completing, with an error its client supports', () => {
     const world = new World().coordinate()
-    world.answer = () => ErrorCode.CONCURRENT_TRANSACTIONS
+    world.errorOf = () => ErrorCode.CONCURRENT_TRANSACTIONS
     expect(world.outcome()[0]).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
-    expect(world.asked).toHaveLength(1)
+    expect(world.requested).toHaveLength(1)
     expect(world.outcome({ support: 'implicit' })[0]).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
-    expect(world.asked.length).toBeGreaterThan(3)
+    expect(world.requested.length).toBeGreaterThan(3)
   })
 
   it('is not verified where that is switched off, except when its partition must be added', () => {
     const world = new World({ 'transaction.partition.verification.enable': 'false' }).coordinate()
     expect(world.outcome()).toEqual([ErrorCode.NONE, null])
-    expect(world.asked).toHaveLength(0)
+    expect(world.requested).toHaveLength(0)
     world.end(true)
     expect(world.outcome({ support: 'implicit', sequence: 1 })).toEqual([ErrorCode.NONE, null])
-    expect(world.asked).toHaveLength(1)
+    expect(world.requested).toHaveLength(1)
   })
 
   it('is not appended when the marker came while the transaction was being verified', () => {
     const world = new World().coordinate()
     const held = world.produce()
     expect(world.end(false)).toBe(ErrorCode.NONE)
-    world.cluster.until(() => held.results !== null, 'an answer')
+    world.cluster.until(() => held.results !== null, 'a response')
     expect(held.results![0]!.error).toBe(ErrorCode.INVALID_TXN_STATE)
     expect(world.cluster.partition(1, 'orders').log.logEndOffset).toBe(1)
   })
@@ -233,7 +233,7 @@ describe('a transactional Produce', () => {
     const first = world.produce()
     const second = world.produce()
     const third = world.produce()
-    world.cluster.until(() => third.results !== null, 'the last answer')
+    world.cluster.until(() => third.results !== null, 'the last response')
     expect(first.results![0]!.error).toBe(ErrorCode.NONE)
     expect(second.results![0]!.error).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
     expect(third.results![0]!.error).toBe(ErrorCode.NONE)
@@ -257,7 +257,7 @@ it('forgets silent producers every producer.id.expiration.check.interval.ms, but
 })
 
 describe('markers', () => {
-  it('move what readers of committed records see, and say what was aborted', () => {
+  it('advance the last stable offset, and report aborted transactions', () => {
     const world = new World().coordinate()
     world.outcome()
     const { log } = world.cluster.partition(1, 'orders')

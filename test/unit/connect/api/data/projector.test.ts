@@ -83,7 +83,7 @@ describe('project', () => {
       structSchema({ a: INT32_SCHEMA, b: STRING_SCHEMA }, { name: 'o' }),
       'Required field `b` is missing from source schema: Schema{o:STRUCT}',
     ],
-  ])('%#: it is refused', (source, value, target, message) => {
+  ])('%#: it is rejected', (source, value, target, message) => {
     expect(() => project(source, value, target)).toThrow(message)
   })
 })

@@ -132,13 +132,13 @@ describe('logical types', () => {
   })
 
   it('reject a date with a time of day, a time outside the day and another scale', () => {
-    const refuse = (schema: Schema, value: Instant | Decimal): void => {
+    const expectRejected = (schema: Schema, value: Instant | Decimal): void => {
       expect(() => logicalTypeOf(schema)!.toBase(schema, value)).toThrow(DataError)
     }
-    refuse(dateSchema(), new Instant(1))
-    refuse(timeSchema(), new Instant(86_400_001))
-    refuse(timeSchema(), new Instant(-1))
-    refuse(decimalSchema(2), new Decimal(1n, 3))
+    expectRejected(dateSchema(), new Instant(1))
+    expectRejected(timeSchema(), new Instant(86_400_001))
+    expectRejected(timeSchema(), new Instant(-1))
+    expectRejected(decimalSchema(2), new Decimal(1n, 3))
   })
 
   it('read and print decimals exactly', () => {

@@ -80,9 +80,9 @@ describe('a group of workers', () => {
   })
 
   it('lets only the leader change connectors, and forwards to it', async () => {
-    const refused = second.herder.put('b', countingSource('b', 1), PUT)
-    await expect(refused).rejects.toThrow(ForwardError)
-    await expect(refused).rejects.toMatchObject({ url: 'http://w1:8083/' })
+    const rejected = second.herder.put('b', countingSource('b', 1), PUT)
+    await expect(rejected).rejects.toThrow(ForwardError)
+    await expect(rejected).rejects.toMatchObject({ url: 'http://w1:8083/' })
     await first.herder.put('b', countingSource('b', 5), PUT)
     await whenTasks('tasks of a and b', 8, ['w1', 'w2'])
     expect(Math.abs(group.loads.w1! - group.loads.w2!)).toBeLessThanOrEqual(1)

@@ -31,14 +31,14 @@ const full: Assignment = {
   delayMs: 1234,
 }
 const complete: Assignment = { ...full, revoked: NO_WORK, delayMs: 0 }
-const refused: Assignment = { ...complete, error: 1, assigned: NO_WORK }
+const rejected: Assignment = { ...complete, error: 1, assigned: NO_WORK }
 const url = 'http://w:8083/'
 
 describe('the protocol of a group of workers', () => {
   it.each([
     ['assignment0', 0, complete],
     ['assignment1', 1, full],
-    ['assignment2', 2, refused],
+    ['assignment2', 2, rejected],
   ] as const)('has %s as Kafka has it', (name, version, assignment) => {
     const bytes = Buffer.from(codec[name]!, 'hex')
     expect(encodeAssignment(version, assignment).toString('hex')).toBe(codec[name])

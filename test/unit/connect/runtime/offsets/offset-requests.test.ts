@@ -43,9 +43,9 @@ describe('the offsets of a source', () => {
     })
     const fixture = new WorkerFixture([source])
     const offsets = [{ partition, offset: { at: 5 } }]
-    const refused = await fixture.failure(fixture.worker.alterOffsets('c', SOURCE, offsets))
-    expect(refused.message).toBe('Failed to modify offsets for source connector c')
-    expect((refused.cause as Error).message).toBe('not these')
+    const rejected = await fixture.failure(fixture.worker.alterOffsets('c', SOURCE, offsets))
+    expect(rejected.message).toBe('Failed to modify offsets for source connector c')
+    expect((rejected.cause as Error).message).toBe('not these')
     const nested = [{ partition, offset: { at: [1] } }] as unknown as readonly ConnectorOffset[]
     const wrong = await fixture.failure(fixture.worker.alterOffsets('c', SOURCE, nested))
     expect(wrong.message).toBe(
@@ -64,8 +64,8 @@ describe('the offsets of a source', () => {
       },
     })
     const offsets = [{ partition, offset: { at: 5 } }]
-    const answer = await fixture.wait(fixture.worker.alterOffsets('c', SOURCE, offsets))
-    expect(answer).toContain('The Connect framework-managed offsets for this connector have been')
+    const response = await fixture.wait(fixture.worker.alterOffsets('c', SOURCE, offsets))
+    expect(response).toContain('The Connect framework-managed offsets for this connector have been')
     const [stored] = fixture.kafka.topics.get('offsets')!
     expect(readOffsetRecord(stored!.key, stored!.value)).toEqual({ connector: 'c', ...offsets[0] })
     expect([...fixture.kafka.owners.keys()]).toEqual(['g-c-0'])

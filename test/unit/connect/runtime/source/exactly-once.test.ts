@@ -42,19 +42,19 @@ function offsetsIn(fixture: WorkerFixture, topic = 'offsets'): readonly unknown[
 
 describe('an exactly-once source', () => {
   it('commits each batch with its offsets, then notifies the task', async () => {
-    const told: unknown[] = []
+    const reported: unknown[] = []
     const fixture = fixtureOf(batches([record(1), record(2)], [record(3)]), {
       task: {
         commitRecord: ({ sourceOffset }, stored) =>
-          void told.push([sourceOffset.at, stored?.offset]),
-        commit: () => void told.push('commit'),
+          void reported.push([sourceOffset.at, stored?.offset]),
+        commit: () => void reported.push('commit'),
       },
     })
     fixture.startTask(SOURCE)
     await fixture.run(100)
     expect(fixture.kafka.values('t')).toEqual(['v1', 'v2', 'v3'])
     expect(offsetsIn(fixture)).toEqual([2, 3])
-    expect(told).toEqual([[1, 0], [2, 1], 'commit', [3, 2], 'commit'])
+    expect(reported).toEqual([[1, 0], [2, 1], 'commit', [3, 2], 'commit'])
     const [, settings] = fixture.kafka.createdClients[0]!
     expect(settings).toMatchObject({ 'transactional.id': 'g-c-0', 'enable.idempotence': 'true' })
   })
@@ -166,8 +166,8 @@ describe('an exactly-once source', () => {
     await fixture.run(100)
     expect(calls).toEqual(['before, owned: false', 'after, owned: true'])
     const late = fixtureOf(batches([record(1)]))
-    const refuse = { ...checks, afterProducer: () => Promise.reject(new Error('not mine')) }
-    late.startTask(SOURCE, { checks: refuse })
+    const reject = { ...checks, afterProducer: () => Promise.reject(new Error('not mine')) }
+    late.startTask(SOURCE, { checks: reject })
     await late.run(100)
     expect(late.states).toEqual(['c-0 FAILED'])
     expect(late.kafka.values('t')).toEqual([])

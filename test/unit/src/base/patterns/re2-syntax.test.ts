@@ -18,7 +18,7 @@ describe('RE2 syntax', () => {
     '\\x{41}',
     '^*',
     '()',
-  ])('takes %s', (pattern) => {
+  ])('accepts %s', (pattern) => {
     expect(re2Problem(pattern)).toBeNull()
   })
 
@@ -40,7 +40,7 @@ describe('RE2 syntax', () => {
     ['(a)\\1', 'invalid escape sequence'],
     ['\\Z', 'invalid escape sequence'],
     ['\\', 'trailing backslash at end of expression'],
-  ])('refuses %s: %s', (pattern, problem) => {
+  ])('rejects %s: %s', (pattern, problem) => {
     expect(re2Problem(pattern)).toBe(problem)
   })
 })
