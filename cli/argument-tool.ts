@@ -1,9 +1,12 @@
 import { KafketteError } from '../src/base/errors.ts'
-import { explain, type ToolIo } from './kafka-tool.ts'
+import { explain, ToolCommand, type ToolIo } from './kafka-tool.ts'
 import {
   ArgumentError,
+  argumentWords,
+  commandHelp,
   HelpRequested,
   parseArguments,
+  toolHelp,
   type ArgumentTool,
   type ParsedArguments,
 } from './options/argument-parser.ts'
@@ -12,6 +15,20 @@ import type { Admin } from '../src/client/index.ts'
 import { executionMessage } from './tool-errors.ts'
 
 const FAILED = 1
+
+export function argumentToolCommand(
+  tool: ArgumentTool,
+  summary: string,
+  run: (args: readonly string[], io: ToolIo) => Promise<number>,
+): ToolCommand {
+  const command = new ToolCommand(tool.name, summary, argumentWords(tool), run, () =>
+    toolHelp(tool),
+  )
+  for (const each of tool.subcommands) {
+    command.subcommandHelp.set(each.name, () => commandHelp(tool, each))
+  }
+  return command
+}
 
 /**
  * Runs a tool with argparse4j syntax and returns its exit code. `helpCode` is the exit code of

@@ -59,6 +59,8 @@ const FAILED = 1
 /** Adapts a tool to Commander. `toolOptions` lists its flags for shell completion. */
 export class ToolCommand extends Command {
   readonly toolOptions: readonly string[]
+  /** The help of the subcommands that the tool parses itself, for the CLI reference. */
+  readonly subcommandHelp: Map<string, () => string> = new Map()
   readonly #help: (() => string) | null
 
   constructor(

@@ -3,12 +3,16 @@ import {
   type Admin,
   type EndpointDescription,
 } from '../../src/client/index.ts'
-import { connectionOf, runArgumentTool, textOf, withAdmin } from '../argument-tool.ts'
-import { readProperties } from '../command-config.ts'
-import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import {
-  argumentWords,
-  toolHelp,
+  argumentToolCommand,
+  connectionOf,
+  runArgumentTool,
+  textOf,
+  withAdmin,
+} from '../argument-tool.ts'
+import { readProperties } from '../command-config.ts'
+import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
+import {
   type ArgumentGroup,
   type ArgumentSpec,
   type ArgumentTool,
@@ -77,8 +81,7 @@ const CLUSTER_TOOL: ArgumentTool = {
 
 export function clusterCommand(): ToolCommand {
   const summary = 'Show the cluster ID and nodes, or unregister a broker (kafka-cluster.sh).'
-  const words = argumentWords(CLUSTER_TOOL)
-  return new ToolCommand('cluster', summary, words, runCluster, () => toolHelp(CLUSTER_TOOL))
+  return argumentToolCommand(CLUSTER_TOOL, summary, runCluster)
 }
 
 export function runCluster(args: readonly string[], io: ToolIo): Promise<number> {

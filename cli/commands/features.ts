@@ -1,6 +1,6 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import type { Admin, FeaturesDescription } from '../../src/client/index.ts'
-import { connectionOf, textOf, withAdmin } from '../argument-tool.ts'
+import { argumentToolCommand, connectionOf, textOf, withAdmin } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { FEATURES_TOOL } from '../features/feature-arguments.ts'
 import {
@@ -11,13 +11,11 @@ import {
   versionMapping,
 } from '../features/feature-levels.ts'
 import { updateFeatures, wantedLevels, type FeatureAction } from '../features/update-features.ts'
-import { explain, ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { explain, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import {
   ArgumentError,
-  argumentWords,
   HelpRequested,
   parseArguments,
-  toolHelp,
   type ParsedArguments,
 } from '../options/argument-parser.ts'
 import { executionMessage, withCallName } from '../tool-errors.ts'
@@ -26,9 +24,7 @@ const FAILED = 1
 
 export function featuresCommand(): ToolCommand {
   const summary = 'Describe, upgrade and downgrade feature levels (kafka-features.sh).'
-  return new ToolCommand('features', summary, argumentWords(FEATURES_TOOL), runFeatures, () =>
-    toolHelp(FEATURES_TOOL),
-  )
+  return argumentToolCommand(FEATURES_TOOL, summary, runFeatures)
 }
 
 export async function runFeatures(args: readonly string[], io: ToolIo): Promise<number> {

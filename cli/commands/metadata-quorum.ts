@@ -1,12 +1,16 @@
 import { existsSync } from 'node:fs'
 import type { Admin, Properties } from '../../src/client/index.ts'
-import { connectionOf, runArgumentTool, textOf, withAdmin } from '../argument-tool.ts'
+import {
+  argumentToolCommand,
+  connectionOf,
+  runArgumentTool,
+  textOf,
+  withAdmin,
+} from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { parseUuid } from '../java-values.ts'
-import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
 import {
-  argumentWords,
-  toolHelp,
   type ArgumentSpec,
   type ArgumentTool,
   type ParsedArguments,
@@ -85,10 +89,7 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
 
 export function metadataQuorumCommand(): ToolCommand {
   const summary = 'Describe the metadata quorum, add and remove voters (kafka-metadata-quorum.sh).'
-  const words = argumentWords(METADATA_QUORUM_TOOL)
-  return new ToolCommand('metadata-quorum', summary, words, runMetadataQuorum, () =>
-    toolHelp(METADATA_QUORUM_TOOL),
-  )
+  return argumentToolCommand(METADATA_QUORUM_TOOL, summary, runMetadataQuorum)
 }
 
 export function runMetadataQuorum(args: readonly string[], io: ToolIo): Promise<number> {

@@ -1,17 +1,12 @@
-import { runArgumentTool } from '../argument-tool.ts'
-import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
-import { argumentWords, toolHelp, type ParsedArguments } from '../options/argument-parser.ts'
+import { argumentToolCommand, runArgumentTool } from '../argument-tool.ts'
+import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
+import { toolHelp, type ParsedArguments } from '../options/argument-parser.ts'
 import { runPerfTest } from '../perf/perf-test.ts'
 import { PRODUCER_PERF_TOOL, producerPerfPlan } from '../perf/producer-arguments.ts'
 
 export function producerPerfTestCommand(): ToolCommand {
-  return new ToolCommand(
-    PRODUCER_PERF_TOOL.name,
-    'Measure producer throughput and latency (kafka-producer-perf-test.sh).',
-    argumentWords(PRODUCER_PERF_TOOL),
-    runProducerPerfTest,
-    () => toolHelp(PRODUCER_PERF_TOOL),
-  )
+  const summary = 'Measure producer throughput and latency (kafka-producer-perf-test.sh).'
+  return argumentToolCommand(PRODUCER_PERF_TOOL, summary, runProducerPerfTest)
 }
 
 export async function runProducerPerfTest(args: readonly string[], io: ToolIo): Promise<number> {

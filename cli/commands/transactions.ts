@@ -1,11 +1,17 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Admin, Properties } from '../../src/client/index.ts'
-import { connectionOf, runArgumentTool, textOf, withAdmin } from '../argument-tool.ts'
+import {
+  argumentToolCommand,
+  connectionOf,
+  runArgumentTool,
+  textOf,
+  withAdmin,
+} from '../argument-tool.ts'
 import { tabTable } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
-import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
-import { argumentWords, toolHelp, type ParsedArguments } from '../options/argument-parser.ts'
+import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
+import { type ParsedArguments } from '../options/argument-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { abortSpec, abortTransaction } from '../transactions/abort-transaction.ts'
 import { findHanging } from '../transactions/find-hanging.ts'
@@ -20,10 +26,7 @@ type Action = (admin: Admin) => Promise<void>
 
 export function transactionsCommand(): ToolCommand {
   const summary = 'Inspect transactions and abort hanging ones (kafka-transactions.sh).'
-  const words = argumentWords(TRANSACTIONS_TOOL)
-  return new ToolCommand('transactions', summary, words, runTransactions, () =>
-    toolHelp(TRANSACTIONS_TOOL),
-  )
+  return argumentToolCommand(TRANSACTIONS_TOOL, summary, runTransactions)
 }
 
 export function runTransactions(args: readonly string[], io: ToolIo): Promise<number> {

@@ -262,7 +262,7 @@ export function toolHelp(tool: ArgumentTool): string {
   ].join('\n')
 }
 
-function commandHelp(tool: ArgumentTool, command: Subcommand): string {
+export function commandHelp(tool: ArgumentTool, command: Subcommand): string {
   return [
     usageOf(tool, command),
     '',
