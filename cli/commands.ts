@@ -75,7 +75,8 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/consumer-perf-test.ts')).consumerPerfTestCommand(),
     'e2e-latency': async () => (await import('./commands/e2e-latency.ts')).e2eLatencyCommand(),
   },
-  'Shell integration:': {
+  'Help and shell integration:': {
+    docs: async () => (await import('./commands/docs.ts')).docsCommand(),
     completion: async () => (await import('./commands/completion.ts')).completionCommand(),
   },
 }

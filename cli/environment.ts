@@ -1,15 +1,14 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
-export const VERSION: string = readVersion()
+const parent = fileURLToPath(new URL('..', import.meta.url))
 
-function readVersion(): string {
-  for (const path of ['../package.json', '../../package.json']) {
-    try {
-      const text = readFileSync(new URL(path, import.meta.url), 'utf8')
-      return (JSON.parse(text) as { version: string }).version
-    } catch {
-      // In dist/, this file is one directory deeper than in the source tree.
-    }
-  }
-  return 'unknown'
-}
+/** In dist/, this file is one directory deeper than in the source tree. */
+export const PACKAGE_ROOT: string = existsSync(join(parent, 'package.json'))
+  ? parent
+  : join(parent, '..')
+
+export const VERSION: string = (
+  JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as { version: string }
+).version

@@ -8,17 +8,30 @@ import { HIDDEN, redactText } from '../src/base/redaction.ts'
 const FAILED = 1
 const USAGE = 2
 
+const MANUAL = `
+Run "kafkette docs" for the manual, or "kafkette docs tutorial" to get started.`
+
 /** Runs a command line and sets `process.exitCode`. */
 export async function run(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', ignoreClosedPipe)
+  const program = await createProgram(argv[2])
+  try {
+    await program.parseAsync(withoutUnknownHelp(argv))
+  } catch (error) {
+    process.exitCode = report(error)
+  }
+}
+
+/** Loads the commands that the first argument needs, or all of them without one. */
+export async function createProgram(wanted = ''): Promise<Command> {
   const program = new Command('kafkette')
     .description('An embeddable Kafka in TypeScript: brokers, Connect and CLI tools without a JVM.')
     .version(VERSION, '-V, --version')
+    .addHelpText('after', MANUAL)
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')
     .exitOverride()
     .enablePositionalOptions()
-  const [, , wanted = ''] = argv
   for (const [group, commands] of Object.entries(COMMANDS)) {
     for (const [name, load] of Object.entries(commands)) {
       if (isNeeded(name, wanted)) program.addCommand((await load()).helpGroup(group))
@@ -26,11 +39,7 @@ export async function run(argv: readonly string[]): Promise<void> {
   }
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program)
   redactUsageErrors(program)
-  try {
-    await program.parseAsync(withoutUnknownHelp(argv))
-  } catch (error) {
-    process.exitCode = report(error)
-  }
+  return program
 }
 
 /** Only `--help`, an unknown command and shell completion need every command to be loaded. */

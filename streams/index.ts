@@ -1,4 +1,8 @@
-// The public API of `kafkette/streams`.
+/**
+ * Kafka Streams: the DSL, the Processor API, state stores and the test driver.
+ *
+ * @module kafkette/streams
+ */
 export type { KafketteErrorCode } from '../src/base/code-table.ts'
 export { RecordError, StreamsError, TopologyError } from './api/errors.ts'
 export type {

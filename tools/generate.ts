@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
+import { cliReference } from './cli-reference.ts'
 import { connectSettings } from './connect-settings.ts'
 import { connectorSettingsPage } from './connector-settings.ts'
 import { controlApi } from './control-api.ts'
@@ -23,6 +24,7 @@ const files = generateProtocol()
 files.set('broker/config/config-keys.ts', generateConfigKeys())
 files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())
+files.set('docs/reference/cli.md', await cliReference())
 files.set('docs/reference/connect-settings.md', connectSettings())
 files.set('docs/reference/connectors/settings.md', connectorSettingsPage())
 files.set('docs/reference/settings.md', settingReference())

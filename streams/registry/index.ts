@@ -1,3 +1,7 @@
-// The public API of `kafkette/streams/registry`.
+/**
+ * Streams serdes that use a schema registry.
+ *
+ * @module kafkette/streams/registry
+ */
 export { registrySerde } from './registry-serde.ts'
 export type { RegistrySerdeOptions } from './registry-serde-options.ts'

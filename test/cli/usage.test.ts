@@ -51,6 +51,7 @@ describe('kafkette', () => {
     ])
     expect([all.code, start.code, connect.code, version.code]).toEqual([0, 0, 0, 0])
     expect(all.stdout).toMatch(/start .*\n(.*\n)*.*connect-standalone/)
+    expect(all.stdout).toContain('Run "kafkette docs" for the manual')
     for (const option of ['brokers', 'port', 'data-dir', 'isolation', 'set', 'json']) {
       expect(start.stdout).toContain(`--${option}`)
     }

@@ -1,8 +1,10 @@
+import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
+import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
 import { readPage } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 import { pinned, tarball } from './support/workspace.ts'
@@ -62,17 +64,40 @@ describe('installation', () => {
 })
 
 describe('the tarball', () => {
-  it('contains the build and the license files, and nothing else', async () => {
+  it('contains the build, the manual, the examples and the license files, and nothing else', async () => {
     const project = await UserProject.empty()
     const files = (await project.run(`tar -tf '${tarball()}' | cut -d/ -f2-`)).trim().split('\n')
-    expect(files.filter((file) => !file.startsWith('dist/')).sort()).toEqual([
-      'CHANGELOG.md',
-      'LICENSE',
-      'NOTICE',
-      'README.md',
-      'package.json',
-    ])
+    const manual = execFileSync('git', ['ls-files', 'docs', 'examples'], { cwd: ROOT })
+    expect(files.filter((file) => !file.startsWith('dist/')).sort()).toEqual(
+      [
+        'CHANGELOG.md',
+        'CONTRIBUTING.md',
+        'LICENSE',
+        'NOTICE',
+        'README.md',
+        'package.json',
+        'scenarios/replication/failover.scenario.ts',
+        'tools/conformance/tolerated.json',
+        ...manual.toString().trim().split('\n'),
+      ].sort(),
+    )
     expect(files).toContain('dist/THIRD-PARTY-NOTICES.txt')
+  })
+
+  it('has no broken link in its pages, doc comments and messages', async () => {
+    const root = join((await UserProject.shared()).path, 'node_modules/kafkette')
+    const pages = globSync(['*.md', '{docs,examples}/**/*.md'], { cwd: root })
+    const code = globSync('dist/**/*.{ts,mts,js,cjs}', { cwd: root })
+    expect(pages).toEqual(expect.arrayContaining(['README.md', 'docs/reference/api/kafkette.md']))
+    expect(code).toContain('dist/types/fixture/check/checks.d.ts')
+    expect(brokenLinks(root, pages)).toEqual([])
+    expect(missingPaths(root, code, PAGE_PATH)).toEqual([])
+  })
+
+  it('prints its manual with kafkette docs', async () => {
+    const project = await UserProject.shared()
+    expect(await project.run('kafkette docs tutorial')).toMatch(/^# Tutorial/)
+    expect(await project.run('kafkette docs --path')).toMatch(/node_modules\/kafkette\/docs\n$/)
   })
 
   it('passes publint and attw', async () => {

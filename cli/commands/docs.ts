@@ -1,0 +1,70 @@
+import { Command, Option } from 'commander'
+import { columns, widthOf } from '../columns.ts'
+import {
+  DOCS_FOLDER,
+  findPages,
+  listPages,
+  readPage,
+  searchPages,
+  sectionsOf,
+} from '../docs/manual.ts'
+
+interface Flags {
+  readonly list?: true
+  readonly search?: readonly string[]
+  readonly path?: true
+}
+
+export function docsCommand(): Command {
+  return new Command('docs')
+    .description('Read and search the manual.')
+    .argument('[page...]', 'a name or a link, with an optional #section; omit it for the index')
+    .addOption(new Option('-l, --list', 'list the pages').conflicts(['search', 'path']))
+    .addOption(
+      new Option('-s, --search <words...>', 'find lines with all of these words').conflicts('path'),
+    )
+    .option('--path', "print the manual's folder, or the page's file")
+    .addHelpText('after', EXAMPLES)
+    .action(run)
+}
+
+function run(words: readonly string[], { list, search, path }: Flags, command: Command): void {
+  if (words.length > 0 && (list === true || search !== undefined)) {
+    command.error('error: --list and --search cover all pages, and take no page name')
+  }
+  if (list === true) return printList()
+  if (search !== undefined) return printMatches(search.join(' '))
+  if (path === true && words.length === 0) return console.log(DOCS_FOLDER)
+  const [name = '', anchor] = words.join(' ').split('#')
+  const [page, ...others] = findPages(name)
+  console.log(path === true ? page.file : readPage(page, anchor))
+  if (others.length > 0) console.error(`\nSee also: ${others.map((each) => each.name).join(', ')}`)
+}
+
+function printList(): void {
+  const pages = listPages()
+  const width = widthOf(
+    0,
+    pages.map(({ name }) => name),
+  )
+  for (const { name, file } of pages) {
+    const title = sectionsOf(file)[0]?.lines[0]?.replace(/^#+ /, '') ?? ''
+    console.log(columns([width + 1], [name, title]))
+  }
+}
+
+function printMatches(text: string): void {
+  const matches = searchPages(text)
+  if (matches.length > 0) return console.log(matches.join('\n'))
+  console.error(`No line of the manual has all the words of "${text}"`)
+  process.exitCode = 1
+}
+
+const EXAMPLES = `
+Examples:
+  kafkette docs tutorial
+  kafkette docs guides/test-fixture.md#reset-a-cluster
+  kafkette docs --search KAFKETTE_LEAKS
+  kafkette docs cli | less
+
+Exit codes: 0 success, 1 no search result, 2 unknown page or section.`

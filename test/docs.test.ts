@@ -1,0 +1,98 @@
+// The package suite checks the links again in the installed copy, and runs the guides' code.
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { manifest, ROOT } from '../tools/build/manifest.ts'
+import { cliReference } from '../tools/cli-reference.ts'
+import { brokenLinks, linksOf, missingPaths, PAGE_PATH } from './support/markdown-links.ts'
+
+const SOURCE_PATH =
+  /`((?:src|broker|connect|observer|simulator|fixture|launch|chaos|campaigns|scenarios|lessons|bench|cli|tools|test)\/(?:[\w./-]+(?:\.\w+|\/))?)`/g
+
+const read = (file: string) => readFileSync(join(ROOT, file), 'utf8')
+const { files: packed } = JSON.parse(read('package.json')) as { files: string[] }
+const pages = listFiles('*.md')
+
+function listFiles(...patterns: string[]) {
+  return execFileSync('git', ['ls-files', '-co', '--exclude-standard', ...patterns], { cwd: ROOT })
+    .toString()
+    .trim()
+    .split('\n')
+    .filter((file) => existsSync(join(ROOT, file)))
+}
+
+it('links only to pages and headings that exist', () => {
+  expect(pages).toContain('README.md')
+  expect(brokenLinks(ROOT, pages)).toEqual([])
+})
+
+it('names only source files and pages that exist', () => {
+  const manual = pages.filter((page) => !page.startsWith('examples/'))
+  expect(missingPaths(ROOT, manual, SOURCE_PATH)).toEqual([])
+  expect(missingPaths(ROOT, listFiles('*.ts'), PAGE_PATH)).toEqual([])
+})
+
+it('links only to files in the package', () => {
+  const isPacked = (path: string) =>
+    ['README.md', 'LICENSE', ...packed].some((entry) => `${path}/`.startsWith(`${entry}/`))
+  const links = pages.filter(isPacked).flatMap((page) => linksOf(ROOT, page))
+  expect(links.filter(({ target }) => !isPacked(target)).map(({ shown }) => shown)).toEqual([])
+})
+
+it('reaches every page from the index', () => {
+  const reached = new Set(['docs/README.md'])
+  for (const page of reached) {
+    for (const { target } of linksOf(ROOT, page)) if (pages.includes(target)) reached.add(target)
+  }
+  const manual = pages.filter((page) => /^(docs|examples)\//.test(page))
+  expect(manual.filter((page) => !reached.has(page))).toEqual([])
+  const listed = linksOf(ROOT, 'docs/README.md').map(({ target }) => target)
+  expect(listed).toEqual(expect.arrayContaining(listFiles('docs/guides')))
+})
+
+it('packs nothing that running an example leaves behind', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'kafkette-pack-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const kept = ['examples/nestjs/package.json', 'examples/postgres-cdc/servers.env']
+  const leftovers = [
+    'nestjs/node_modules/jest/index.js',
+    'nestjs/package-lock.json',
+    'nestjs/dist/main.js',
+    'java/target/classes/A.class',
+    'python/__pycache__/a.pyc',
+    'python/.venv/bin/python',
+  ]
+  for (const file of [...kept, ...leftovers.map((path) => `examples/${path}`)]) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true })
+    writeFileSync(join(folder, file), '{}')
+  }
+  const stub = { name: 'stub', version: '1.0.0', files: packed }
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(stub))
+  const output = execFileSync('npm', ['pack', '--dry-run', '--json'], { cwd: folder })
+  const [{ files }] = JSON.parse(output.toString()) as [{ files: { path: string }[] }]
+  expect(files.map(({ path }) => path).sort()).toEqual([...kept, 'package.json'])
+})
+
+it('names the current version', () => {
+  const text = [...pages, 'src/client/network/broker-channel.ts'].map(read).join('')
+  const versions = text.matchAll(/kafkette-([\d.]+)\.tgz|clientSoftwareVersion: '(.*?)'/g)
+  expect(new Set([...versions].map(([, tarball, client]) => tarball ?? client))).toEqual(
+    new Set([manifest.version]),
+  )
+})
+
+it('quotes only messages that the source contains in the troubleshooting page', () => {
+  const source = listFiles('*.ts', ':!test').map(read).join('')
+  const symptoms = read('docs/troubleshooting.md').match(/^\| .*? \|/gm)!
+  const fragments = symptoms
+    .flatMap((symptom) => symptom.match(/(?<= ")[^"]+/g) ?? [])
+    .flatMap((message) => message.split('…').map((fragment) => fragment.trim()))
+  expect(fragments.length).toBeGreaterThan(20)
+  expect(fragments.filter((fragment) => !source.includes(fragment))).toEqual([])
+})
+
+it('has a current CLI reference (npm run generate)', async () => {
+  expect(read('docs/reference/cli.md')).toBe(await cliReference())
+})
