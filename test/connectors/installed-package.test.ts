@@ -1,8 +1,9 @@
 // Uses the connectors as a new user would: from the packed tarball, outside the checkout.
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startPostgres } from '../../launch/servers/database-servers.ts'
+import snowflake from '../../launch/servers/snowflake-driver/package.json' with { type: 'json' }
 import { startMinio, startOpenSearch } from '../../launch/servers/storage-servers.ts'
-import { packIntoWorkspace } from '../package/support/global-setup.ts'
+import { installIntoWorkspace } from '../package/support/global-setup.ts'
 import { UserProject } from '../package/support/user-project.ts'
 import { pinned } from '../package/support/workspace.ts'
 
@@ -38,7 +39,7 @@ const cleanup = new AsyncDisposableStack()
 let project: UserProject
 
 beforeAll(async () => {
-  cleanup.defer(packIntoWorkspace())
+  cleanup.defer(await installIntoWorkspace())
   project = await UserProject.install([], 24)
 })
 afterAll(() => cleanup.disposeAsync())
@@ -53,7 +54,7 @@ it('installs no driver, and gives the install command when a connector starts', 
     mysql: pinned('mysql2'),
     oracle: pinned('oracledb'),
     s3: pinned('@aws-sdk/client-s3', 'hyparquet-writer'),
-    snowflake: pinned('snowflake-sdk'),
+    snowflake: [`snowflake-sdk@${snowflake.dependencies['snowflake-sdk']}`],
   }
   for (const [name, packages] of Object.entries(needs)) {
     expect(commandOf(name)).toBe(` ${packages.join(' ')}`)

@@ -12,8 +12,8 @@ const SUITES: Readonly<Record<string, string[]>> = {
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['verbose', './tools/count-reporter.ts'],
-    include: mode.split(',').flatMap((name) => SUITES[name] ?? ['test/package/*.test.ts']),
-    exclude: mode.includes('languages') ? [] : LANGUAGES,
+    include: SUITES[mode] ?? ['test/package/*.test.ts'],
+    exclude: mode === 'languages' ? [] : LANGUAGES,
     globalSetup: ['test/package/support/global-setup.ts'],
     maxWorkers: 2,
     testTimeout: 600_000,

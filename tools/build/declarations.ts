@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DIST, ENTRY_POINTS, ROOT } from './manifest.ts'
 
@@ -7,20 +7,23 @@ const TYPES = join(DIST, 'types')
 const RELATIVE_IMPORT = /(?:from |import ?\(?)['"](\.[^'"]*)\.[jt]s['"]/g
 
 /**
- * Writes the declarations as CommonJS, which both module systems can import, plus an ES module copy
- * of each entry point. A class therefore has one type, however it is imported.
+ * Writes the declarations, unless the build has them. They are CommonJS, which both module systems
+ * can import, plus an ES module copy of each entry point. A class therefore has one type, however
+ * it is imported.
  */
-export function writeDeclarations(): void {
+export function addDeclarations(): void {
+  const marker = join(TYPES, 'package.json')
+  if (existsSync(marker)) return
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
   execFileSync(process.execPath, [tsc, '-p', 'tsconfig.build.json'], {
     cwd: ROOT,
     stdio: 'inherit',
   })
   removeUnreachable()
-  writeFileSync(join(TYPES, 'package.json'), '{ "type": "commonjs" }\n')
   for (const { path } of ENTRY_POINTS) {
     copyFileSync(join(TYPES, `${path}.d.ts`), join(TYPES, `${path}.d.mts`))
   }
+  writeFileSync(marker, '{ "type": "commonjs" }\n')
 }
 
 function removeUnreachable(): void {

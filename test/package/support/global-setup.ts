@@ -1,28 +1,60 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { addDeclarations } from '../../../tools/build/declarations.ts'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { UserProject } from './user-project.ts'
-import { NODE_RELEASES, pinned, TOOLS, workspace, WORKSPACE_VARIABLE } from './workspace.ts'
+import {
+  NODE_RELEASES,
+  pinned,
+  tarball,
+  TOOLS,
+  workspace,
+  WORKSPACE_VARIABLE,
+} from './workspace.ts'
 
 /** Packs the build and installs it once, for the tests that need no installation of their own. */
 export default async function setup() {
-  const removeWorkspace = packIntoWorkspace()
+  const removeWorkspace = await installIntoWorkspace()
+  if (existsSync(workspace('shared'))) return removeWorkspace
   installTools()
-  const shared = await UserProject.install(
-    pinned('kafkajs', '@platformatic/kafka', 'vitest', 'jest', 'typescript', '@types/node'),
-  )
+  const shared = await UserProject.install([
+    ...pinned('kafkajs', '@platformatic/kafka', 'vitest', 'typescript', '@types/node'),
+    'jest@30.5.2',
+  ])
   renameSync(shared.path, workspace('shared'))
   return removeWorkspace
 }
 
-/** Creates the workspace with the tarball and the examples. Returns a function that removes it. */
-export function packIntoWorkspace() {
-  process.env[WORKSPACE_VARIABLE] = mkdtempSync(join(tmpdir(), 'kafkette-package-'))
-  cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
-  npm(ROOT, 'pack', '--ignore-scripts', '--pack-destination', workspace('kafkette'))
-  return () => rmSync(workspace(), { recursive: true, force: true })
+/**
+ * Creates the workspace with the tarball, the examples and a project that has installed only the
+ * tarball. Returns a function that removes it. A workspace that the caller has named is kept, so
+ * that several suites can use it.
+ */
+export async function installIntoWorkspace() {
+  const isTemporary = process.env[WORKSPACE_VARIABLE] === undefined
+  process.env[WORKSPACE_VARIABLE] ??= mkdtempSync(join(tmpdir(), 'kafkette-package-'))
+  if (!existsSync(workspace('installed'))) {
+    cpSync(join(ROOT, 'examples'), workspace('kafkette/examples'), { recursive: true })
+    // `npm ci` builds without declarations.
+    addDeclarations()
+    npm(ROOT, 'pack', '--ignore-scripts', '--pack-destination', workspace('kafkette'))
+    const project = await UserProject.empty(24)
+    await project.run(`npm install --save-dev '${tarball()}'`)
+    renameSync(project.path, workspace('installed'))
+  }
+  return () => {
+    if (isTemporary) rmSync(workspace(), { recursive: true, force: true })
+  }
 }
 
 function installTools() {
@@ -41,3 +73,5 @@ function installTools() {
 function npm(cwd: string, ...args: string[]) {
   execFileSync('npm', args, { cwd, stdio: 'pipe' })
 }
+
+if (import.meta.main) await setup()

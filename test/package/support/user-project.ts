@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFile, symlink } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
 import { ROOT } from '../../../tools/build/manifest.ts'
-import { nodeDirectory, tarball, TOOLS, workspace, type NodeMajor } from './workspace.ts'
+import { nodeDirectory, TOOLS, workspace, type NodeMajor } from './workspace.ts'
 
 const COMMAND_TIMEOUT_MS = 300_000
 /** Variables that `npm run` and vitest set, and that a user's shell does not have. */
@@ -24,17 +25,22 @@ export class UserProject {
     return project
   }
 
-  /** Installs the tarball and `packages`. npm fails if their peer dependencies conflict. */
-  static async install(packages: string[] = [], node?: NodeMajor) {
-    const project = await UserProject.empty(node)
-    await project.run(`npm install --save-dev ${packages.join(' ')} '${tarball()}'`)
+  /**
+   * Copies a project that has installed the which is faster than installing it again, and
+   * installs `packages`. npm fails if their peer dependencies conflict.
+   */
+  static async install(packages: string[] = [], node: NodeMajor = 22) {
+    const project = new UserProject(node)
+    await project.run(`cp -a '${workspace('installed')}/.' .`)
+    if (packages.length > 0) await project.run(`npm install --save-dev ${packages.join(' ')}`)
     return project
   }
 
   /** Uses the global setup's installation, which the test must not change. */
-  static async shared(node?: NodeMajor) {
-    const project = await UserProject.empty(node)
-    symlinkSync(workspace('shared/node_modules'), join(project.path, 'node_modules'))
+  static async shared(node: NodeMajor = 22) {
+    const project = new UserProject(node)
+    await copyFile(workspace('installed/package.json'), join(project.path, 'package.json'))
+    await symlink(workspace('shared/node_modules'), join(project.path, 'node_modules'))
     return project
   }
 
