@@ -3,9 +3,10 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { env } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Connection } from 'snowflake-sdk'
 import { USER } from '../../launch/servers/external-server.ts'
 import { startFakesnow } from '../../launch/servers/fakesnow.ts'
+import { loadDriver } from '../../connectors/common/drivers.ts'
+import type { Connection, Driver } from '../../connectors/snowflake/driver-types.ts'
 import { driverEnvironment } from '../../connectors/snowflake/session.ts'
 import type { SinkTarget } from './orders.ts'
 
@@ -27,8 +28,7 @@ export async function snowflakeTarget(): Promise<SinkTarget> {
         sqlText,
         binds,
         rowMode: 'array',
-        complete: (error, _statement, rows = []) =>
-          error ? reject(error) : resolve(rows as unknown[][]),
+        complete: (error, _statement, rows = []) => (error ? reject(error) : resolve(rows)),
       })
     })
   return {
@@ -72,7 +72,10 @@ export async function snowflakeTarget(): Promise<SinkTarget> {
 async function connect(accessUrl: string, privateKey: string): Promise<Connection> {
   // Without these variables, importing the driver contacts cloud metadata services.
   Object.assign(env, driverEnvironment({}))
-  const { default: driver } = await import('snowflake-sdk')
+  const { default: driver } = await loadDriver<{ default: Driver }>(
+    'The benchmark',
+    'snowflake-sdk',
+  )
   driver.configure({ logLevel: 'OFF' })
   const connection = driver.createConnection({
     accessUrl,

@@ -1,10 +1,10 @@
 // The entry point of the thread that runs snowflake-sdk for one task. See `Session`.
 import { parentPort, workerData } from 'node:worker_threads'
-import type snowflake from 'snowflake-sdk'
 import { isError, messageOf } from '../../src/base/errors.ts'
 import { isSocketFailure } from '../common/driver-errors.ts'
 import { loadDriver } from '../common/drivers.ts'
-import type { Login, ThreadRequest, ThreadResponse, Row } from './session.ts'
+import type { Connection, Driver } from './driver-types.ts'
+import type { Bind, Login, ThreadRequest, ThreadResponse, Row } from './session.ts'
 
 const NETWORK_ERROR = '401001'
 const HTTP_ERROR = '401002'
@@ -13,14 +13,14 @@ const TRANSIENT_CODES = new Set(
   '000625 000630 390104 390111 390112 390114 401003 401004 407002'.split(' '),
 )
 
-const { default: driver } = await loadDriver<{ default: typeof snowflake }>(
+const { default: driver } = await loadDriver<{ default: Driver }>(
   'The Snowflake connector',
   'snowflake-sdk',
 )
 // By default, the driver logs to the console and to snowflake.log in the working directory.
 driver.configure({ logLevel: 'OFF' })
 
-let connection: snowflake.Connection | null = null
+let connection: Connection | null = null
 let hasLoggedIn = false
 
 parentPort?.on('message', (request: ThreadRequest) => {
@@ -32,7 +32,7 @@ parentPort?.on('message', (request: ThreadRequest) => {
   )
 })
 
-async function execute(sqlText: string, binds: snowflake.Binds): Promise<readonly Row[]> {
+async function execute(sqlText: string, binds: readonly Bind[]): Promise<readonly Row[]> {
   const current = (connection ??= await logIn())
   return await new Promise((resolve, reject) => {
     current.execute({
@@ -44,7 +44,7 @@ async function execute(sqlText: string, binds: snowflake.Binds): Promise<readonl
   })
 }
 
-function logIn(): Promise<snowflake.Connection> {
+function logIn(): Promise<Connection> {
   // The task retries a failed login itself, and logs each attempt.
   const options = { ...(workerData as Login), sfRetryMaxLoginRetries: 0 }
   return new Promise((resolve, reject) => {

@@ -1,10 +1,11 @@
 import type { KeyObject } from 'node:crypto'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { createServerDirectory, ExternalServer, USER } from './external-server.ts'
-import { pythonProgram, serverFile } from './server-software.ts'
+import { installSnowflakeDriver, pythonProgram, serverFile } from './server-software.ts'
 
 /** A Snowflake emulator for snowflake-sdk. USER logs in with the private half of `publicKey`. */
 export async function startFakesnow(publicKey: KeyObject): Promise<ExternalServer> {
+  await installSnowflakeDriver()
   const port = await findFreePort()
   const key = publicKey.export({ format: 'der', type: 'spki' }).toString('base64')
   const python = await pythonProgram('python')

@@ -1,10 +1,11 @@
 // Finds or downloads the programs that the connectors are tested and benchmarked against.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cachedDirectory, downloadJars } from '../apache-kafka/jars.ts'
 import { MissingRequirementError } from '../apache-kafka/requirements.ts'
+import { installNpmPackages, NODE_MODULES } from '../npm-packages.ts'
 import { LaunchedProcess, type Command } from '../process/launched-process.ts'
 
 const CONDA_PACKAGES = ['minio-server=2025.01.20', 'mysql-server=9.6.0']
@@ -42,6 +43,14 @@ export async function pythonProgram(name: 'python' | 'fakesnow'): Promise<string
   return join(prefix, 'bin', name)
 }
 
+/** Links snowflake-sdk into node_modules, where the connector looks for it. */
+export async function installSnowflakeDriver(): Promise<void> {
+  const prefix = await installNpmPackages(serverFile('snowflake-driver'))
+  const link = join(NODE_MODULES, 'snowflake-sdk')
+  rmSync(link, { recursive: true, force: true })
+  symlinkSync(join(prefix, 'node_modules/snowflake-sdk'), link, 'junction')
+}
+
 export function postgresProgram(name: 'initdb' | 'postgres'): string {
   const { stdout } = spawnSync('pg_config', ['--bindir'], { encoding: 'utf8' })
   const path = join((stdout as string | null)?.trim() ?? '', name)
@@ -61,7 +70,12 @@ export async function installServers(): Promise<void> {
     // Maven's local repository is not safe for concurrent use.
     for (const name of ['opensearch', 'hdfs', 'debezium'] as const) await serverJars(name)
   }
-  await Promise.all([condaProgram('minio'), pythonProgram('python'), downloadAllJars()])
+  await Promise.all([
+    condaProgram('minio'),
+    pythonProgram('python'),
+    installSnowflakeDriver(),
+    downloadAllJars(),
+  ])
 }
 
 /** These installations contain their own path, so a marker file shows that one is complete. */

@@ -3,6 +3,7 @@ import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { installNpmPackages } from '../../launch/npm-packages.ts'
 import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
 import { brokenLinks, missingPaths, PAGE_PATH } from '../support/markdown-links.ts'
 import { readPage } from './support/guide.ts'
@@ -15,6 +16,7 @@ const PNPM_BUILDS = readPage('docs/guides/installation.md').blocks.find(
 )!.text
 
 async function expectWorkingPackage(project: UserProject) {
+  expect(project.read(`node_modules/kafkette/${manifest.types}`)).toContain('startCluster')
   project.copy('test/package/programs')
   expect(await project.run('node --test-reporter=tap features.mjs')).toMatch(/^# pass [1-9]/m)
   const output = await project.run(
@@ -24,6 +26,7 @@ async function expectWorkingPackage(project: UserProject) {
 }
 
 describe('installation', () => {
+  // guides.test.ts runs `npm install` with each of these releases.
   it.each([22, 24, 26] as const)('works from the tarball on Node %i', async (node) => {
     await expectWorkingPackage(await UserProject.install([], node))
   })
@@ -102,8 +105,9 @@ describe('the tarball', () => {
 
   it('passes publint and attw', async () => {
     const project = await UserProject.empty(24)
+    const linters = await installNpmPackages(join(import.meta.dirname, 'linters'))
     const lint = (tool: string, flags: string) =>
-      project.run(`'${join(ROOT, 'node_modules/.bin', tool)}' '${tarball()}' ${flags}`)
+      project.run(`'${join(linters, 'node_modules/.bin', tool)}' '${tarball()}' ${flags}`)
     await lint('publint', '--strict')
     // vitest itself cannot be loaded with require().
     const vitest = './vitest ./vitest/setup'

@@ -21,7 +21,12 @@ const SOURCES = [
   'scenarios',
   'bench',
   'cli',
+  'dashboard',
+  'tools/build',
 ]
+const SETTINGS = ['package.json', 'tsconfig.json', 'tsconfig.build.json']
+/** The build writes this file last. */
+export const NOTICES: string = join(DIST, 'THIRD-PARTY-NOTICES.txt')
 
 export const SOURCE_MAIN: string = join(ROOT, 'cli/main.ts')
 
@@ -30,12 +35,19 @@ export const SOURCE_MAIN: string = join(ROOT, 'cli/main.ts')
  * several times faster, because Node has no modules to resolve and no types to strip.
  */
 export function currentMain(): string {
-  const built = join(DIST, 'cli/main.js')
-  const builtMs = statSync(built, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  const isCurrent = SOURCES.every((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).every(
-      (file) => statSync(join(ROOT, folder, file)).mtimeMs < builtMs,
-    ),
+  return isBuildCurrent() ? join(DIST, 'cli/main.js') : SOURCE_MAIN
+}
+
+/** Whether `dist` is complete and newer than every source. Deleting a file changes its folder. */
+export function isBuildCurrent(): boolean {
+  const builtMs = statSync(NOTICES, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  const isOlder = (...path: string[]): boolean => statSync(join(ROOT, ...path)).mtimeMs < builtMs
+  return (
+    [...SETTINGS, ...SOURCES].every((path) => isOlder(path)) &&
+    SOURCES.every((folder) =>
+      readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).every((file) =>
+        isOlder(folder, file),
+      ),
+    )
   )
-  return isCurrent ? built : SOURCE_MAIN
 }

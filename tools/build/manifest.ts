@@ -13,6 +13,7 @@ interface Target {
 interface Manifest {
   readonly name: string
   readonly version: string
+  readonly types: string
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
   readonly peerDependencies: Readonly<Record<string, string>>

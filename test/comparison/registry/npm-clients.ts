@@ -1,29 +1,12 @@
 // Installs the JavaScript clients. They are too large to be dependencies of the project.
-import { createHash } from 'node:crypto'
-import { cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
+import { installNpmPackages, npmPrefix } from '../../../launch/npm-packages.ts'
 
 const MANIFESTS = join(import.meta.dirname, 'npm-clients')
-const LOCK = readFileSync(join(MANIFESTS, 'package-lock.json'))
-const DIRECTORY = join(
-  // npm rejects the lock file if its prefix contains a symbolic link.
-  realpathSync(join(import.meta.dirname, '../../../node_modules')),
-  '.cache/registry-clients',
-  createHash('sha256').update(LOCK).digest('hex').slice(0, 12),
-)
 
-export async function installNpmClients(): Promise<void> {
-  const marker = join(DIRECTORY, 'installed')
-  if (existsSync(marker)) return
-  cpSync(MANIFESTS, DIRECTORY, { recursive: true })
-  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
-  await using npm = new LaunchedProcess(['npm', 'ci', '--prefix', DIRECTORY, ...flags], {
-    cwd: DIRECTORY,
-  })
-  await npm.succeeded()
-  writeFileSync(marker, '')
+export function installNpmClients(): Promise<string> {
+  return installNpmPackages(MANIFESTS)
 }
 
 /** Loads an installed package. The caller declares the part of its API that it uses. */
@@ -35,7 +18,7 @@ export function loadClient<Module>(name: string): Module {
     AWS_SECRET_ACCESS_KEY: 'dummy-secret',
     METADATA_SERVER_DETECTION: 'none',
   })
-  return createRequire(join(DIRECTORY, 'package.json'))(name) as Module
+  return createRequire(join(npmPrefix(MANIFESTS), 'package.json'))(name) as Module
 }
 
 /** The options that make avsc use a `bigint` for each `long` without a logical type. */

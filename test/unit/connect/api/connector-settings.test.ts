@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { choiceSetting, ConnectorSettings } from '../../../../connect/api/connector-settings.ts'
 import { DRIVER_VERSIONS } from '../../../../connectors/common/drivers.ts'
+import snowflake from '../../../../launch/servers/snowflake-driver/package.json' with { type: 'json' }
 import { bundledPlugins } from '../../../../connectors/index.ts'
 import { manifest } from '../../../../tools/build/manifest.ts'
 
@@ -65,7 +66,7 @@ it.each(['prefer', 'verify-ca', 'record.key'])('a choice accepts %s in any case'
 it('the drivers are optional peers, and their install commands name the tested versions', () => {
   const { vitest: _, ...peers } = manifest.peerDependencies
   expect(Object.keys(DRIVER_VERSIONS)).toEqual(Object.keys(peers))
-  expect(manifest.devDependencies).toMatchObject(DRIVER_VERSIONS)
+  expect({ ...manifest.devDependencies, ...snowflake.dependencies }).toMatchObject(DRIVER_VERSIONS)
 })
 
 it('the bundled plugins enforce every list of valid values that they declare', () => {
