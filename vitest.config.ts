@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { env } from 'node:process'
 import { defineConfig } from 'vitest/config'
@@ -9,8 +10,13 @@ env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/nod
 const OWN_PROCESS = ['fake-timers', 'leaks', 'platforms', 'start-failure'].map(
   (name) => `test/fixture/${name}.test.ts`,
 )
+const CORES = availableParallelism()
+/** Each group of projects has its own number of workers. The groups run one after the other. */
+const COMPUTING = { maxWorkers: CORES + 1, sequence: { groupOrder: 1 } }
+/** Tests in real time mostly wait. Each worker has to load the sources, which limits their number. */
+const WAITING = { maxWorkers: Math.min(3 * CORES, CORES + 8), sequence: { groupOrder: 2 } }
 /** Simulations only compute, so their duration depends on the machine. */
-const SIMULATION = { testTimeout: 240_000 }
+const SIMULATION = { ...COMPUTING, testTimeout: 240_000 }
 
 const project = (name: string, include: readonly string[], more = {}) => ({
   test: {
@@ -19,41 +25,37 @@ const project = (name: string, include: readonly string[], more = {}) => ({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000 } },
+    // No module of ours keeps state, so a worker's files can share their imports.
+    isolate: false,
     // The code runs faster when Node loads it itself.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     ...more,
   },
 })
 
-// No module of ours keeps state, so with `isolate: false` a worker's files can share their imports.
 const DEFAULT_PROJECTS = [
   project('unit', ['test/*.test.ts', 'test/unit/**/*.test.ts'], {
-    isolate: false,
+    ...COMPUTING,
     setupFiles: ['test/support/property-seed.ts'],
   }),
   project('sim', ['test/sim/*.test.ts'], SIMULATION),
-  project('wire', ['test/wire/**/*.test.ts', 'test/fixture/**/*.test.ts'], {
-    isolate: false,
+  project('integration', ['test/{cli,compatibility,fixture,scenarios,wire}/**/*.test.ts'], {
+    ...WAITING,
     exclude: OWN_PROCESS,
   }),
-  project('cli', [
-    'test/cli/**/*.test.ts',
-    'test/compatibility/**/*.test.ts',
-    'test/scenarios/**/*.test.ts',
-    ...OWN_PROCESS,
-  ]),
+  project('own-process', OWN_PROCESS, { ...WAITING, isolate: true }),
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
 const CATALOGUE = project('catalogue', ['test/sim/catalogue/*.test.ts'], {
   ...SIMULATION,
+  isolate: true,
   maxConcurrency: 2,
 })
 
 export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['default', './tools/count-reporter.ts'],
-    maxWorkers: 3,
     // For `npm run test:coverage`. Code that runs only in child processes is not counted.
     coverage: {
       include: [
