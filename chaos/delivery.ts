@@ -1,4 +1,5 @@
 import type { ReadRecord } from '../fixture/index.ts'
+import { compareRecords } from '../src/base/compare-records.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { describeMatch, idOf, quote } from './record-id.ts'
 import type { RecordPosition } from './report.ts'
@@ -29,28 +30,26 @@ export interface Delivery {
  * Both lists must be sorted by partition and offset. Throws `ConfigError` unless every input record
  * has a unique ID, because a duplicate could otherwise hide a loss.
  */
-export function compareRecords(
+export function compareDelivery(
   expectation: DeliveryExpectation,
   inputs: readonly ReadRecord[],
   outputs: readonly ReadRecord[],
 ): Delivery {
-  const byId = indexInputs(inputs, expectation.match ?? 'key')
-  const unexpected: ReadRecord[] = []
-  const reordered: Delivery['reordered'][number][] = []
-  /** The latest input record so far, for each pair of an input and an output partition. */
-  const latest = new Map<string, Delivered>()
-  for (const output of outputs) {
-    const id = idOf(output, outputMatchOf(expectation))
-    const record = id === null ? undefined : byId.get(id)
-    if (record === undefined) unexpected.push(output)
-    if (record?.outputs.push(output) !== 1) continue
-    const route = `${record.input.partition} ${output.partition}`
-    const overtakenBy = latest.get(route)
-    if (overtakenBy !== undefined && overtakenBy.input.offset > record.input.offset) {
-      reordered.push({ ...record, overtakenBy })
-    } else latest.set(route, record)
+  const { match = 'key' } = expectation
+  const { groups, unexpected, reordered } = compareRecords(inputs, outputs, {
+    by: (record) => idOf(record, match),
+    foundBy: (record) => idOf(record, outputMatchOf(expectation)),
+    partitionOf: ({ partition }) => partition,
+  })
+  const byInput = new Map<ReadRecord, Delivered>()
+  for (const { id, expected, found } of groups) {
+    const [input] = expected
+    if (input === undefined) continue
+    assertUniqueId(id, expected, match)
+    byInput.set(input, { id, input, outputs: found })
   }
-  const records = [...byId.values()]
+  const records = [...byInput.values()]
+  const delivered = (input: ReadRecord): Delivered => byInput.get(input) as Delivered
   return {
     expectation,
     inputs: inputs.length,
@@ -58,7 +57,10 @@ export function compareRecords(
     delivered: records.filter((record) => record.outputs.length > 0),
     lost: records.filter((record) => record.outputs.length === 0),
     duplicated: records.filter((record) => record.outputs.length > 1),
-    reordered,
+    reordered: reordered.map(({ record, overtakenBy }) => ({
+      ...delivered(record),
+      overtakenBy: delivered(overtakenBy),
+    })),
     unexpected,
   }
 }
@@ -82,24 +84,15 @@ export function describePosition({ topic, partition, offset }: RecordPosition): 
   return `${topic}-${partition} at offset ${offset}`
 }
 
-function indexInputs(
+function assertUniqueId(
+  id: unknown,
   inputs: readonly ReadRecord[],
   match: RecordMatch,
-): Map<string, Delivered & { readonly outputs: ReadRecord[] }> {
-  const byId = new Map<string, Delivered & { readonly outputs: ReadRecord[] }>()
-  const advice = 'match records by a key, header or JSON field that is unique'
-  for (const input of inputs) {
-    const id = idOf(input, match)
-    if (id === null) {
-      const value = quote(input.value ?? 'null')
-      throw new ConfigError(`the input record ${value} has no ${describeMatch(match)}; ${advice}`)
-    }
-    if (byId.has(id)) {
-      throw new ConfigError(
-        `two input records have the ${describeMatch(match)} ${quote(id)}; ${advice}`,
-      )
-    }
-    byId.set(id, { id, input, outputs: [] })
-  }
-  return byId
+): asserts id is string {
+  if (typeof id === 'string' && inputs.length === 1) return
+  const problem =
+    typeof id === 'string'
+      ? `two input records have the ${describeMatch(match)} ${quote(id)}`
+      : `the input record ${quote(inputs[0]?.value ?? 'null')} has no ${describeMatch(match)}`
+  throw new ConfigError(`${problem}; match records by a key, header or JSON field that is unique`)
 }

@@ -1,6 +1,6 @@
 import { ConfigError } from '../src/base/errors.ts'
 import {
-  compareRecords,
+  compareDelivery,
   definiteViolation,
   describePosition,
   outputMatchOf,
@@ -43,7 +43,7 @@ export class OutputWatch {
     const outputs = await Promise.all(expectations.map(({ output }) => read(output)))
     // The input is read last, so that it has the source of every output record.
     const inputs = await read(input)
-    return expectations.map((each, index) => compareRecords(each, inputs, outputs[index] ?? []))
+    return expectations.map((each, index) => compareDelivery(each, inputs, outputs[index] ?? []))
   }
 
   /**

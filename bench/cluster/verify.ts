@@ -1,4 +1,5 @@
 // Checks a run's acknowledgements against the log. The guide states exactly what is checked.
+import { CopyCounter } from '../../src/base/compare-records.ts'
 import { hasErrorCode, KafketteError } from '../../src/base/errors.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { fetchApi } from '../../src/wire/messages/01-fetch.ts'
@@ -35,13 +36,19 @@ export async function verifyBatches(
 ): Promise<Verification> {
   const { values, sentBatches, ackedOffsets } = written
   ackedOffsets?.forEach((offsets, partition) => {
-    const sorted = offsets.toSorted()
-    for (let batch = 0; batch < Math.max(sorted.length, sentBatches[partition]!); batch += 1) {
-      const expected = FIRST_OFFSET + batch * values.length
-      if (sorted[batch] === expected && batch < sentBatches[partition]!) continue
-      const found = sorted[batch] ?? 'none'
-      fail(partition, `expected an acknowledgement for offset ${expected}, found ${found}`)
-    }
+    const counter = new CopyCounter(sentBatches[partition]!)
+    // Responses from several connections arrive in any order.
+    const surplus = offsets.filter(
+      (offset) => typeof counter.add((offset - FIRST_OFFSET) / values.length, 0) === 'string',
+    )
+    if (counter.counts.missing + surplus.length === 0) return
+    let batch = 0
+    while (counter.has(batch)) batch += 1
+    const expected =
+      counter.counts.missing > 0
+        ? `an acknowledgement for offset ${FIRST_OFFSET + batch * values.length}`
+        : 'no further acknowledgement'
+    fail(partition, `expected ${expected}, found ${surplus[0] ?? 'none'}`)
   })
   const ends = expectedEndOffsets(written)
   await verifyEndOffsets(target, topic, ends, catchUpMs)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ReadRecord } from '../../../fixture/client/text-record.ts'
-import { compareRecords } from '../../../chaos/delivery.ts'
+import { compareDelivery } from '../../../chaos/delivery.ts'
 import type { Evidence, ProduceEntry } from '../../../chaos/evidence.ts'
 import { explainDelivery } from '../../../chaos/explain.ts'
 import { idOf } from '../../../chaos/record-id.ts'
@@ -23,7 +23,7 @@ function violationOf(
   steps: object[] = [],
 ) {
   const evidence = steps.map((entry, index) => ({ ...entry, atMs: index * 10 })) as Evidence[]
-  const delivery = compareRecords(
+  const delivery = compareDelivery(
     { output: 'out', guarantee },
     topic('in', ...input),
     topic('out', ...output),
@@ -51,7 +51,7 @@ it.each([
 it('rejects an input whose IDs are missing or repeated', () => {
   expect(() => violationOf('at-least-once', ['aba'], ['ab'])).toThrow('two input records have')
   const expectation = { output: 'out', guarantee: 'ordered', match: 'json:id' } as const
-  expect(() => compareRecords(expectation, topic('in', 'a'), [])).toThrow('has no JSON field "id"')
+  expect(() => compareDelivery(expectation, topic('in', 'a'), [])).toThrow('has no JSON field "id"')
 })
 
 it.each([
