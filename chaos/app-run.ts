@@ -1,23 +1,32 @@
 import type { FaultState } from '../observer/model/frame.ts'
 import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
 import { parseDurationMs } from '../fixture/duration.ts'
+import type { RecordedEvent } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'
 import type { RunEvidence } from './explain.ts'
+import { checkFigures } from './figures.ts'
 import { InputFeed } from './input-feed.ts'
 import { Judge } from './judge.ts'
 import { OutputWatch } from './output-watch.ts'
 import { quote } from './record-id.ts'
-import type { RunReport, TimelineEntry } from './report.ts'
+import type { Figures, RunReport, ScenarioEvent, ScenarioStep } from './report.ts'
 import { EVIDENCE_APIS } from './request-evidence.ts'
 import { formatMs, RunClock } from './run-clock.ts'
-import type { Input, Scenario } from './scenario.ts'
+import type { Hook, Input, RunContext, Scenario } from './scenario.ts'
 import { createRedactor, redactFindings } from './scenario-secrets.ts'
 import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
 import { AppStage } from './stage.ts'
 import { AppFailure, Supervisor } from './supervisor.ts'
 import { Traffic } from './traffic.ts'
-import { deliveriesOf, expectationsOf, inputOf, isInline, requestsOf } from './validate.ts'
+import {
+  deliveriesOf,
+  expectationsOf,
+  inputOf,
+  isInline,
+  isRemote,
+  requestsOf,
+} from './scenario-fields.ts'
 import type { Redactor } from '../src/base/redaction.ts'
 
 /** Longer than the clients' default session timeouts, which a group may have to wait for. */
@@ -32,7 +41,7 @@ export interface AppRunOptions {
   readonly seed: number
   readonly faults: readonly NumberedFault[]
   readonly signal?: AbortSignal
-  readonly onProgress?: (entry: TimelineEntry) => void
+  readonly onProgress?: (event: ScenarioEvent) => void
   readonly onOutput?: (text: string) => void
   /** Records the run. The caller begins it, and decides whether to keep it. */
   readonly viewer?: RunViewer
@@ -55,8 +64,13 @@ class AppRun {
   readonly #judge = new Judge(() => this.#evidence())
   /** The faults whose first action has been logged. */
   readonly #logged = new Set<number>()
+  readonly #stage: AppStage
+  readonly #listeners: ((event: RecordedEvent) => void)[] = []
+  /** Gets its state from `setup`. */
+  #run: RunContext
+  #isSetUp = false
+  #figures: Figures | undefined
   #watch: AsyncDisposable | undefined
-  #stage: AppStage | null = null
   #supervisor: Supervisor | null = null
   #feed: InputFeed | null = null
 
@@ -67,14 +81,26 @@ class AppRun {
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
     this.#faults = options.faults.map(emptyReport)
+    const stage = new AppStage(options.scenario)
+    this.#stage = stage
+    this.#run = {
+      seed: options.seed,
+      state: undefined,
+      faults: this.#faults,
+      cluster: (alias) => stage.clusterNamed(alias),
+      link: (index = 0) => stage.linkAt(index),
+      findBroker: (target) => stage.findBroker(target),
+      nowMs: () => this.#clock.nowMs(),
+      log: (text) => this.#log(String(text), { kind: 'log' }),
+      onEvent: (listener) => void this.#listeners.push(listener),
+    }
   }
 
   async run(): Promise<RunOutcome> {
-    const { scenario, seed, signal, viewer } = this.#options
+    const { seed, signal, viewer } = this.#options
     let error: string | null = null
     try {
-      const onEvent = this.#traffic.onEvent.bind(this.#traffic)
-      this.#stage = await AppStage.start(scenario, seed, this.#clock.signal, onEvent)
+      await this.#stage.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
       this.#watch = await viewer?.watchCluster(this.#stage.cluster, {
         nowMs: () => this.#clock.nowMs(),
         listFaults: (ofCluster) => this.#listFaults(ofCluster),
@@ -102,6 +128,7 @@ class AppRun {
       violation: findings.violation,
       faults: this.#faults.map((fault) => ({ ...fault })),
       checks: findings.checks,
+      ...(this.#figures !== undefined && { figures: this.#figures }),
       crashes: this.#supervisor?.crashes ?? 0,
     }
     viewer?.conclude(outcomeOf(outcome, endMs))
@@ -111,12 +138,13 @@ class AppRun {
   async #test(stage: AppStage): Promise<void> {
     const { scenario, faults } = this.#options
     const common = { stage, clock: this.#clock, timeoutMs: this.#timeoutMs }
+    await this.#prepare(stage)
     const supervisor = await this.#startApp(stage)
     const input = inputOf(scenario)
     const expectations = deliveriesOf(scenario)
     const outputs = expectations.map(({ output }) => output)
     const isSingleStage = (): boolean =>
-      isInline(scenario) && !this.#traffic.hasProducedOutside(outputs)
+      this.#hasRequests() && !this.#traffic.hasProducedOutside(outputs)
     const watch = new OutputWatch({
       ...common,
       input: input?.topic ?? '',
@@ -126,60 +154,97 @@ class AppRun {
     if (input !== null) await this.#startFeed(stage, supervisor, input)
     const silence = await watch.awaitFirstOutput()
     if (silence !== null) throw new KafketteError('APPLICATION', supervisor.withOutput(silence))
-    const ready = Promise.resolve(scenario.ready?.(stage.cluster)).then(() => true)
-    if ((await this.#clock.within(this.#timeoutMs, ready)) === undefined) {
-      const text = `"ready" did not resolve within ${formatMs(this.#timeoutMs)}`
-      throw new KafketteError('APPLICATION', supervisor.withOutput(text))
-    }
-    this.#progress('The application is running')
+    await this.#call('ready')
+    this.#progress('The application is running', { kind: 'app-running' })
     await new Schedule({
       ...common,
+      run: this.#run,
       traffic: this.#traffic,
       supervisor,
       feed: this.#feed,
-      log: (text, fault) => this.#log(text, fault),
+      log: (text, step) => this.#log(text, step),
       hasViolation: (fault) => this.#judge.checkSoFar(watch, fault),
     }).run(faults, this.#faults)
     if (this.#judge.violation !== null) return
-    if (!(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
+    // A scenario with several clusters may lose its first one for good.
+    const isLost = stage.clusters.size > 1 && !stage.cluster.brokers.some((each) => each.isRunning)
+    if (!isLost && !(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
       // This throws an error that describes the state of the cluster.
       await stage.cluster.until.quiet({ timeoutMs: 1 })
     }
-    this.#progress('The cluster is healthy; checking the results')
+    const health = isLost ? 'The faults have ended' : 'The cluster is healthy'
+    this.#progress(`${health}; checking the results`, { kind: 'checking' })
     if (this.#feed === null) await supervisor.stop(this.#timeoutMs)
     else await this.#drain(this.#feed, watch, supervisor)
+    await this.#call('settle')
     for (const each of expectationsOf(scenario)) {
-      if ('check' in each) await this.#judge.checkCustom(each, stage.cluster)
+      if ('check' in each) await this.#judge.checkCustom(each, stage.cluster, this.#run)
+    }
+    if (scenario.figures !== undefined)
+      this.#figures = checkFigures(await this.#call('figures'), this.#redactor)
+  }
+
+  /** Calls a function of the scenario, if it has one, within the scenario's timeout. */
+  async #call(
+    name: 'setup' | 'ready' | 'settle' | 'figures' | 'teardown',
+    clock = this.#clock,
+  ): Promise<unknown> {
+    const hook: Hook | undefined = this.#options.scenario[name]
+    const called = Promise.resolve(hook?.(this.#stage.cluster, this.#run))
+    const result = await clock.within(this.#timeoutMs, Promise.all([called]))
+    if (result !== undefined) return result[0]
+    const text = `"${name}" did not resolve within ${formatMs(this.#timeoutMs)}`
+    throw new KafketteError('APPLICATION', this.#supervisor?.withOutput(text) ?? text)
+  }
+
+  #onEvent(event: RecordedEvent): void {
+    this.#traffic.onEvent(event)
+    try {
+      for (const listener of this.#listeners) listener(event)
+    } catch (error) {
+      this.#clock.abort(error)
     }
   }
 
-  async #startApp(stage: AppStage): Promise<Supervisor> {
-    const { scenario, seed, faults, onOutput } = this.#options
-    const { cluster } = stage
-    this.#progress(`Started ${cluster.brokers.length} brokers at ${cluster.bootstrapServers}`)
-    if (cluster.dashboardUrl !== null && (scenario.cluster?.dashboard ?? false) !== false) {
-      this.#progress(`The dashboard is at ${cluster.dashboardUrl}`)
+  /** Starts everything between the clusters and the application. */
+  async #prepare(stage: AppStage): Promise<void> {
+    const { scenario, faults } = this.#options
+    const { cluster, clusters } = stage
+    for (const [alias, { brokers, bootstrapServers }] of clusters) {
+      const size = `${brokers.length} broker${brokers.length === 1 ? '' : 's'}`
+      const text = `Started ${clusters.size > 1 ? `cluster ${alias} with ` : ''}${size}`
+      const step = { kind: 'cluster-started', alias, bootstrapServers } as const
+      this.#progress(`${text} at ${bootstrapServers}`, step)
     }
+    const url = cluster.dashboardUrl
+    if (url !== null && (scenario.cluster?.dashboard ?? false) !== false) {
+      this.#progress(`The dashboard is at ${url}`, { kind: 'dashboard', url })
+    }
+    this.#run = { ...this.#run, state: await this.#call('setup') }
+    this.#isSetUp = true
     if (isInline(scenario)) {
       const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
       this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), stage.appIds)
     }
+    await stage.startLinks()
     await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
+  }
+
+  async #startApp(stage: AppStage): Promise<Supervisor> {
+    const { scenario, onOutput } = this.#options
     const supervisor = new Supervisor({
       scenario,
       stage,
-      seed,
+      run: this.#run,
       onOutput,
       clock: this.#clock,
       timeoutMs: this.#timeoutMs,
       hasFaultFired: () => this.#hasFaultFired(),
-      log: (text) => this.#log(text, null),
+      log: (text) => this.#log(text, { kind: 'app-exited' }),
     })
     this.#supervisor = supervisor
     supervisor.start()
-    if (
-      !(await this.#clock.until(this.#timeoutMs, async () => (await stage.countRequests()) > 0))
-    ) {
+    if (!(await this.#clock.until(this.#timeoutMs, () => stage.hasConnected()))) {
       const text =
         `the application did not connect within ${formatMs(this.#timeoutMs)}; ` +
         'it must take its brokers from KAFKA_BOOTSTRAP_SERVERS or cluster.bootstrapServers'
@@ -205,7 +270,7 @@ class AppRun {
     )
     const steps = this.#faults.length + 1
     const { scenario } = this.#options
-    const [delivery] = isInline(scenario) ? deliveriesOf(scenario) : []
+    const [delivery] = this.#hasRequests() ? deliveriesOf(scenario) : []
     const countForwarded = delivery === undefined ? null : this.#traffic.sentCounter(delivery)
     this.#feed = new InputFeed({
       cluster,
@@ -248,8 +313,16 @@ class AppRun {
     const note = (error: unknown): void => void problems.push(messageOf(error))
     await this.#watch?.[Symbol.asyncDispose]().then(undefined, note)
     await this.#supervisor?.stop(FINAL_GRACE_MS).catch(note)
-    await this.#stage?.cluster.stop().catch(note)
+    // The run's clock has been aborted.
+    if (this.#isSetUp) await this.#call('teardown', new RunClock()).catch(note)
+    await this.#stage.stop(note)
     return problems[0] ?? null
+  }
+
+  /** Whether the runner sees every request between the input and the outputs. */
+  #hasRequests(): boolean {
+    const { scenario } = this.#options
+    return isInline(scenario) && !deliveriesOf(scenario).some((each) => isRemote(each, scenario))
   }
 
   #hasFaultFired(): boolean {
@@ -276,7 +349,7 @@ class AppRun {
     return {
       evidence: this.#traffic.evidence,
       faults: this.#faults,
-      hasRequests: isInline(this.#options.scenario),
+      hasRequests: this.#hasRequests(),
       abortedCopyOf: ({ partition, offset }) =>
         aborted.find(
           ({ index }) =>
@@ -285,21 +358,23 @@ class AppRun {
     }
   }
 
-  #log(text: string, fault: number | null): void {
+  /** Unlike other progress, these steps are part of a violation's timeline. */
+  #log(text: string, step: ScenarioStep): void {
+    const fault = step.kind === 'fault' ? step.fault : null
     this.#traffic.evidence.push({ kind: 'action', atMs: this.#clock.nowMs(), text, fault })
     const isInjection = fault !== null && !this.#logged.has(fault)
     if (isInjection) this.#logged.add(fault)
-    this.#progress(text, isInjection)
+    this.#progress(text, step, isInjection)
   }
 
-  #progress(message: string, isInjection = false): void {
+  #progress(message: string, step: ScenarioStep, isInjection = false): void {
     if (this.#clock.signal.aborted) return
     const text = this.#redactor.redact(message)
     const { viewer, onProgress } = this.#options
     const atMs = this.#clock.nowMs()
     if (isInjection) viewer?.feed.noteFault(atMs, text)
     else viewer?.feed.noteAction(atMs, text)
-    onProgress?.({ atMs, text })
+    onProgress?.({ ...step, atMs, text })
   }
 }
 

@@ -5,11 +5,11 @@ import { clearTimeout, setTimeout } from '../src/real/system-timers.ts'
 import { commandError } from '../src/real/user-command.ts'
 import { AppProcess, directoryOf } from './app-process.ts'
 import { formatMs } from './run-clock.ts'
-import type { AppCommand, AppFunction, Cleanup } from './scenario.ts'
+import type { AppCommand, AppFunction, Cleanup, RunContext } from './scenario.ts'
 
 export interface AppOptions {
   readonly cluster: Cluster
-  readonly seed: number
+  readonly run: RunContext
   /** Called if the application ends without being told to. `isClean` means exit code 0. */
   readonly onExit: (error: KafketteError, isClean: boolean) => void
   readonly onOutput: ((text: string) => void) | undefined
@@ -97,9 +97,10 @@ export class FunctionApp implements App {
   }
 
   start(): void {
-    const { cluster, seed, onExit } = this.#options
+    const { cluster, run, onExit } = this.#options
     const { signal } = this.#stopping
-    this.#running = (async () => this.#run({ cluster, seed, signal }))().catch((error: unknown) => {
+    const context = { cluster, seed: run.seed, signal }
+    this.#running = (async () => this.#run(context, run))().catch((error: unknown) => {
       // Passing the signal to a timer or a request is a normal way to stop.
       if (signal.aborted && (error as Partial<Error> | null)?.name === 'AbortError') return
       onExit(thrownBy('the application', error), false)

@@ -1,7 +1,8 @@
 import { parseDurationMs } from '../fixture/duration.ts'
+import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from './run-clock.ts'
 import type { FaultTiming, ScheduledFault } from './scenario.ts'
-import { requestsOf } from './validate.ts'
+import { requestsOf } from './scenario-fields.ts'
 
 const VERBS = { kill: 'Kill', stop: 'Stop', pause: 'Pause' }
 const PEERS = { all: 'the network', clients: 'the clients', brokers: 'the other brokers' }
@@ -32,6 +33,9 @@ export function describeTrigger(timing: FaultTiming): string | null {
 }
 
 function describeEffect(fault: ScheduledFault): string {
+  if (isMachineFault(fault)) {
+    return `Give ${describeTarget(fault.target)} ${MACHINE_EFFECTS[fault.fault]}`
+  }
   switch (fault.fault) {
     case 'kill':
     case 'stop':

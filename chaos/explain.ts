@@ -20,7 +20,7 @@ const SAMPLE_RECORDS = 100
 export interface RunEvidence {
   readonly evidence: readonly Evidence[]
   readonly faults: readonly FaultReport[]
-  /** False if the brokers ran in other processes, so that the evidence has no requests. */
+  /** False if the evidence lacks requests, because brokers ran in other processes or clusters. */
   readonly hasRequests: boolean
   /** Finds the aborted copy of an input record. */
   readonly abortedCopyOf: (input: RecordPosition) => AbortedCopy | undefined

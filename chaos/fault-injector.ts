@@ -3,14 +3,18 @@ import type { Broker, Cluster, Fault } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { describePosition } from './delivery.ts'
 import type { InputFeed } from './input-feed.ts'
+import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { hasCaughtUp, hasUnreplicatedTail, readReplicaSizes } from './replica-sizes.ts'
+import type { FaultStep } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
 import type {
   CustomFault,
   FaultTiming,
+  MachineFault,
   NetworkFault,
   ProcessFault,
   RequestFault,
+  RunContext,
   ScheduledFault,
 } from './scenario.ts'
 import type { AppStage } from './stage.ts'
@@ -25,9 +29,12 @@ const PARKED_FETCH_MS = 700
 const TAKEOVER_LIMIT_MS = 5000
 const CUT_MS = 2000
 const DEFAULT_MS = 1000
+/** How long a disk fault waits for an operation to affect. */
+const DISK_HIT_MS = 10_000
 
 export interface InjectorOptions {
   readonly stage: AppStage
+  readonly run: RunContext
   readonly clock: RunClock
   readonly traffic: Traffic
   readonly supervisor: Supervisor
@@ -40,8 +47,11 @@ export interface Firing {
   readonly number: number
   readonly held: HeldRequest | null
   /** Reports an action. The first call marks the fault as fired. */
-  readonly log: (text: string, broker?: number) => void
+  readonly log: (step: FaultStep, text: string, broker?: number) => void
 }
+
+/** Like `Firing.log`, for a text that continues "Broker 2". */
+type BrokerLog = (step: FaultStep, text: string) => void
 
 /** Applies faults to the cluster and the application, and undoes them. */
 export class FaultInjector {
@@ -59,6 +69,7 @@ export class FaultInjector {
 
   /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
   async inject(fault: ScheduledFault, firing: Firing): Promise<string | null> {
+    if (isMachineFault(fault)) return this.#onBroker(fault, firing)
     switch (fault.fault) {
       case 'kill':
       case 'stop':
@@ -72,13 +83,16 @@ export class FaultInjector {
         return this.#onRequest(fault, firing)
       case 'rebalance':
         if ((await this.#options.stage.evictMembers()) === 0) return 'no group had members'
-        firing.log("The application's consumers are removed from their group")
+        firing.log('injected', "The application's consumers are removed from their group")
         await this.#awaitRejoin(firing.held)
         return null
       case 'aborted-input': {
         const copy = (await this.#options.feed?.abortNext(firing.number)) ?? null
         if (copy === null) return 'no input record was left'
-        firing.log(`A transaction is aborted after it wrote to ${describePosition(copy)}`)
+        firing.log(
+          'injected',
+          `A transaction is aborted after it wrote to ${describePosition(copy)}`,
+        )
         return null
       }
       default:
@@ -90,10 +104,18 @@ export class FaultInjector {
     if (held === null) return null
     const what = `${held.api} ${fault.after === undefined ? 'request' : 'response'}`
     if (fault.fault === 'delay') {
-      log(`The ${what} is delayed by ${formatMs(durationMs(fault, DEFAULT_MS))}`, held.broker)
+      log(
+        'injected',
+        `The ${what} is delayed by ${formatMs(durationMs(fault, DEFAULT_MS))}`,
+        held.broker,
+      )
       await this.#clock.within(durationMs(fault, DEFAULT_MS), held.ended)
     } else {
-      log(`The connection to broker ${held.broker} breaks, and the ${what} is lost`, held.broker)
+      log(
+        'injected',
+        `The connection to broker ${held.broker} breaks, and the ${what} is lost`,
+        held.broker,
+      )
       held.drop()
     }
     return null
@@ -105,26 +127,35 @@ export class FaultInjector {
     if (app === null) return 'the application was not running'
     if (fault.fault === 'pause') {
       app.signal('SIGSTOP')
-      log(`The application is paused${fault.evict === true ? ', and its session expires' : ''}`)
+      log(
+        'injected',
+        `The application is paused${fault.evict === true ? ', and its session expires' : ''}`,
+      )
       const evicted = fault.evict === true ? await stage.evictMembers() : 0
       await this.#clock.sleep(durationMs(fault, DEFAULT_MS))
-      log('The application resumes')
+      log('undone', 'The application resumes')
       app.signal('SIGCONT')
       if (evicted > 0) await this.#awaitRejoin(held)
       return null
     }
-    log(fault.fault === 'kill' ? 'The application is killed' : 'The application gets SIGTERM')
+    log(
+      'injected',
+      fault.fault === 'kill' ? 'The application is killed' : 'The application gets SIGTERM',
+    )
     if (fault.fault === 'stop') held?.release()
     await app.stop(fault.fault === 'kill' ? 0 : timeoutMs)
     traffic.dropHeld()
     await this.#clock.until(timeoutMs, () => stage.expireSessions())
     await this.#clock.sleep(durationMs(fault, 0))
-    log('The application restarts')
+    log('undone', 'The application restarts')
     await supervisor.restart()
     return null
   }
 
-  async #onBroker(fault: ProcessFault | NetworkFault, firing: Firing): Promise<string | null> {
+  async #onBroker(
+    fault: ProcessFault | NetworkFault | MachineFault,
+    firing: Firing,
+  ): Promise<string | null> {
     const { stage, timeoutMs } = this.#options
     const target = fault.target ?? firing.held?.broker ?? -1
     const broker = await stage.findBroker(target)
@@ -133,12 +164,42 @@ export class FaultInjector {
       return `another fault was affecting broker ${broker.id}`
     }
     this.#busy.add(broker)
-    const log = (text: string): void => firing.log(`Broker ${broker.id} ${text}`, broker.id)
-    if (fault.fault === 'cut') await this.#cut(fault, broker, firing.held, log)
+    const log: BrokerLog = (step, text) =>
+      firing.log(step, `Broker ${broker.id} ${text}`, broker.id)
+    let missed: string | null = null
+    if (isMachineFault(fault)) missed = await this.#onMachine(fault, broker, firing.held, log)
+    else if (fault.fault === 'cut') await this.#cut(fault, broker, firing.held, log)
     else await this.#takeDown(fault, broker, firing.held, log)
     this.#busy.delete(broker)
     // The next fault must not hit a cluster that is still short of a replica.
     if (this.#busy.size === 0) await this.#clock.until(timeoutMs, () => stage.isStable())
+    return missed
+  }
+
+  async #onMachine(
+    fault: MachineFault,
+    broker: Broker,
+    held: HeldRequest | null,
+    log: BrokerLog,
+  ): Promise<string | null> {
+    const effect = MACHINE_EFFECTS[fault.fault]
+    const disk = fault.fault === 'clock-skew' ? null : diskOptionsOf(fault)
+    const active =
+      fault.fault === 'clock-skew'
+        ? this.#cluster.clock.skew(broker.id, fault.params.ms)
+        : this.#cluster.diskFault({ ...disk, broker: broker.id, optional: true })
+    held?.release()
+    if ('hits' in active && !(await this.#clock.until(DISK_HIT_MS, () => active.hits > 0))) {
+      active.remove()
+      return `it affected no disk operation of broker ${broker.id} within ${formatMs(DISK_HIT_MS)}`
+    }
+    log('injected', `has ${effect}`)
+    await this.#clock.sleep(durationMs(fault, DEFAULT_MS))
+    active.remove()
+    // As in Apache Kafka, a log directory that has failed stays offline until a restart.
+    const restarts = disk?.full === true || disk?.fails !== undefined || !broker.isRunning
+    log('undone', `no longer has ${effect}${restarts ? ', and restarts' : ''}`)
+    if (restarts) await broker.restart()
     return null
   }
 
@@ -146,31 +207,34 @@ export class FaultInjector {
     fault: NetworkFault,
     { id }: Broker,
     held: HeldRequest | null,
-    log: (text: string) => void,
+    log: BrokerLog,
   ): Promise<void> {
     const { peers = 'all' } = fault
     const others = peers === 'all' ? ['clients', 'brokers'] : [peers]
     const cut = this.#cluster.cut({ between: [id, others], optional: true })
-    log(`is cut off from the ${others.join(' and the ').replace('brokers', 'other brokers')}`)
+    log(
+      'injected',
+      `is cut off from the ${others.join(' and the ').replace('brokers', 'other brokers')}`,
+    )
     held?.release()
     await this.#clock.sleep(durationMs(fault, CUT_MS))
     cut.remove()
-    log('is reconnected')
+    log('undone', 'is reconnected')
   }
 
   async #takeDown(
     fault: ProcessFault,
     broker: Broker,
     held: HeldRequest | null,
-    log: (text: string) => void,
+    log: BrokerLog,
   ): Promise<void> {
     if (fault.unreplicated === true) {
       const blocks = await this.#leaveUnreplicated(broker, held, log)
-      log('is killed')
+      log('injected', 'is killed')
       await broker.kill()
       for (const block of blocks) block.remove()
     } else {
-      log({ kill: 'is killed', stop: 'shuts down', pause: 'is paused' }[fault.fault])
+      log('injected', { kill: 'is killed', stop: 'shuts down', pause: 'is paused' }[fault.fault])
       await broker[fault.fault]()
       // A paused broker keeps its connections.
       if (fault.fault === 'pause') held?.release()
@@ -178,7 +242,7 @@ export class FaultInjector {
     }
     if (fault.for !== undefined) await this.#clock.sleep(parseDurationMs(fault.for))
     else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.stage.isStable())
-    log(fault.fault === 'pause' ? 'resumes' : 'restarts')
+    log('undone', fault.fault === 'pause' ? 'resumes' : 'restarts')
     await (fault.fault === 'pause' ? broker.resume() : broker.start())
   }
 
@@ -186,12 +250,12 @@ export class FaultInjector {
   async #leaveUnreplicated(
     broker: Broker,
     held: HeldRequest | null,
-    log: (text: string) => void,
+    log: BrokerLog,
   ): Promise<readonly Fault[]> {
     const read = (): ReturnType<typeof readReplicaSizes> =>
       readReplicaSizes(this.#cluster, broker.id)
     for (let attempt = 1; ; attempt += 1) {
-      log('can no longer replicate')
+      log('replication-blocked', 'can no longer replicate')
       const blocks = await this.#blockReplication(broker)
       held?.release()
       await this.#clock.sleep(UNREPLICATED_MS)
@@ -204,7 +268,7 @@ export class FaultInjector {
       )
       if (sizes === undefined || sizes.size === 0) return blocks
       if (hasUnreplicatedTail([...sizes.values()])) return blocks
-      log('has no records to lose yet, and replicates again')
+      log('replication-restored', 'has no records to lose yet, and replicates again')
       for (const block of blocks) block.remove()
       await this.#clock.until(TAKEOVER_LIMIT_MS, async () => hasCaughtUp(sizes, await read()))
     }
@@ -240,8 +304,8 @@ export class FaultInjector {
 
   async #custom(fault: CustomFault, { held, log }: Firing): Promise<null> {
     try {
-      log(fault.name)
-      const undo = await fault.fault(this.#cluster)
+      log('injected', fault.name)
+      const undo = await fault.fault(this.#cluster, this.#options.run)
       held?.release()
       await this.#clock.sleep(durationMs(fault, typeof undo === 'function' ? DEFAULT_MS : 0))
       if (typeof undo === 'function') await undo()

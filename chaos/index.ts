@@ -16,6 +16,8 @@ export {
   otherController,
 } from '../simulator/plan/selectors.ts'
 export type { KafketteErrorCode } from '../src/base/code-table.ts'
+export { compareRecords } from '../src/base/compare-records.ts'
+export type { CompareOptions, RecordComparison, RecordGroup } from '../src/base/compare-records.ts'
 export type { Cluster } from '../fixture/index.ts'
 export type * from './scenario.ts'
 export type * from './report.ts'

@@ -5,7 +5,7 @@ import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
 import type { OutputWatch } from './output-watch.ts'
 import { quote } from './record-id.ts'
 import type { CheckReport, Violation, ViolationKind } from './report.ts'
-import type { CustomExpectation, ScheduledFault } from './scenario.ts'
+import type { CustomExpectation, RunContext, ScheduledFault } from './scenario.ts'
 
 /** Collects the results of a run's expectations. The first violation is the one that is reported. */
 export class Judge {
@@ -42,17 +42,22 @@ export class Judge {
   checkDeliveries(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       const violation = explainDelivery(delivery, this.#evidence())
-      const { guarantee, output } = delivery.expectation
-      const name = `${guarantee} delivery to ${quote(output)}`
+      const { guarantee, output, cluster } = delivery.expectation
+      const place = cluster === undefined ? '' : ` on ${cluster}`
+      const name = `${guarantee} delivery to ${quote(output)}${place}`
       this.checks.push({ name, passed: violation === null, detail: describeCounts(delivery) })
       this.violation ??= violation
     }
   }
 
-  async checkCustom({ name, check }: CustomExpectation, cluster: Cluster): Promise<void> {
+  async checkCustom(
+    { name, check }: CustomExpectation,
+    cluster: Cluster,
+    run: RunContext,
+  ): Promise<void> {
     let report: CheckReport
     try {
-      const result = await check(cluster)
+      const result = await check(cluster, run)
       report =
         result === false
           ? { name, passed: false, detail: 'it returned false' }

@@ -39,10 +39,9 @@ export class OutputWatch {
   async compare(): Promise<readonly Delivery[]> {
     const { stage, input, expectations, timeoutMs } = this.#options
     if (expectations.length === 0) return []
-    const read = (topic: string) => stage.cluster.read(topic, { timeoutMs })
-    const outputs = await Promise.all(expectations.map(({ output }) => read(output)))
+    const outputs = await Promise.all(expectations.map((each) => stage.readOutput(each, timeoutMs)))
     // The input is read last, so that it has the source of every output record.
-    const inputs = await read(input)
+    const inputs = await stage.cluster.read(input, { timeoutMs })
     return expectations.map((each, index) => compareDelivery(each, inputs, outputs[index] ?? []))
   }
 

@@ -1,9 +1,10 @@
+import { FAULTS_BY_NAME } from '../simulator/plan/fault.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import type { Random } from '../src/ports/random.ts'
 import { SimRandom } from '../src/sim/sim-random.ts'
 import type { FaultGenerator, Scenario, ScheduledFault } from './scenario.ts'
-import { commandOf } from './validate.ts'
+import { commandOf } from './scenario-fields.ts'
 
 export const RANDOM_FAULT_KINDS = [
   'leader-loss',
@@ -68,16 +69,13 @@ const STEPS: Readonly<Record<RandomFaultKind, (random: Random) => readonly Step[
 /**
  * The schedule of `kafkette chaos`: faults at the moments that are dangerous for an application
  * that consumes and produces. The seed decides their order and their triggers. The default is every
- * kind that the scenario supports. Throws `ConfigError` for an unknown kind.
+ * kind that the scenario supports. The name of a fault, such as `cut`, selects the kinds that inject
+ * it. Throws `ConfigError` for an unknown kind.
  */
-export function randomFaults(kinds?: readonly RandomFaultKind[]): FaultGenerator {
-  const unknown = kinds?.find((kind) => !RANDOM_FAULT_KINDS.includes(kind))
-  if (unknown !== undefined) {
-    const hint = didYouMean(unknown, RANDOM_FAULT_KINDS)
-    throw new ConfigError(
-      `unknown fault "${unknown}"${hint}; expected one of ${RANDOM_FAULT_KINDS.join(', ')}`,
-    )
-  }
+export function randomFaults(
+  names?: readonly (RandomFaultKind | 'kill' | 'cut' | 'client-kill' | 'client-pause')[],
+): FaultGenerator {
+  const kinds = names?.flatMap(kindsNamed)
   return (seed, scenario) => {
     const random = SimRandom.ofSeed(seed)
     const chosen = RANDOM_FAULT_KINDS.filter(
@@ -89,6 +87,17 @@ export function randomFaults(kinds?: readonly RandomFaultKind[]): FaultGenerator
       .sort((a, b) => a.rank - b.rank)
       .flatMap(({ step }) => step.map((fault) => ({ ...fault, optional: true })))
   }
+}
+
+function kindsNamed(name: string): readonly string[] {
+  const row = FAULTS_BY_NAME.get(name)
+  if (row?.chaos !== undefined) return row.chaos
+  if (RANDOM_FAULT_KINDS.some((kind) => kind === name)) return [name]
+  const problem =
+    row?.scenario === true
+      ? `the fault "${name}" requires a scenario file`
+      : `unknown fault "${name}"${didYouMean(name, RANDOM_FAULT_KINDS)}`
+  throw new ConfigError(`${problem}; expected one of ${RANDOM_FAULT_KINDS.join(', ')}`)
 }
 
 function isSupported(kind: RandomFaultKind, scenario: Scenario): boolean {

@@ -1,20 +1,55 @@
+import { stripVTControlCharacters } from 'node:util'
 import { element, escapeMarkup } from '../src/base/markup.ts'
-import { formatRun } from './report-text.ts'
-import type { RunReport, ScenarioReport } from './report.ts'
+import { formatControl, formatRun } from './report-text.ts'
+import type { NegativeControlReport, RunReport, ScenarioReport } from './report.ts'
 
 /** XML 1.0 cannot represent other characters, even as references. */
 const NOT_XML = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
 
-/** Formats a report as JUnit XML, with one test case per seed. */
+export interface TestCase {
+  readonly name: string
+  readonly tookMs: number
+  /** The report as text. */
+  readonly text: string
+  /** Null for a pass. A problem without a type is an error instead of a failure. */
+  readonly problem: { readonly message: string; readonly type?: string } | null
+}
+
+/** Formats a report as JUnit XML, with one test case per seed or negative control. */
 export function formatJUnit({ scenario, runs }: ScenarioReport): string {
+  return formatTestCases(scenario, runs.map(toTestCase))
+}
+
+export function toTestCase(run: RunReport): TestCase {
+  const { seed, tookMs, error, negativeControl: control } = run
+  const violation = run.shrunk?.violation ?? run.violation
+  if (control !== undefined) return toControlCase(control, run)
+  const base = { name: `seed ${seed}`, tookMs, text: formatRun(run) }
+  if (violation === null) return { ...base, problem: error === null ? null : { message: error } }
+  return { ...base, problem: { message: violation.summary, type: violation.kind } }
+}
+
+export function toControlCase(
+  control: NegativeControlReport,
+  { seed, tookMs, error }: Pick<RunReport, 'seed' | 'tookMs'> & { readonly error?: string | null },
+): TestCase {
+  const { name, isDetected, detail } = control
+  const type = typeof error === 'string' ? undefined : 'undetected'
+  const problem = isDetected ? null : { message: detail, type }
+  return { name: `negative control ${name}`, tookMs, text: formatControl(control, seed), problem }
+}
+
+export function formatTestCases(scenario: string, all: readonly TestCase[]): string {
+  const problems = all.flatMap(({ problem }) => problem ?? [])
+  const errors = problems.filter(({ type }) => type === undefined).length
   const totals = {
     name: scenario,
-    tests: runs.length,
-    failures: runs.filter(({ verdict }) => verdict === 'fail').length,
-    errors: runs.filter(({ verdict }) => verdict === 'error').length,
-    time: runs.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1000,
+    tests: all.length,
+    failures: problems.length - errors,
+    errors,
+    time: all.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1000,
   }
-  const cases = runs.map((run) => `\n${testCase(scenario, run)}`)
+  const cases = all.map((each) => `\n${formatCase(scenario, each)}`)
   const suites = element(
     'testsuites',
     totals,
@@ -25,17 +60,12 @@ export function formatJUnit({ scenario, runs }: ScenarioReport): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n${suites.replaceAll(NOT_XML, '\uFFFD')}\n`
 }
 
-function testCase(scenario: string, run: RunReport): string {
-  const { seed, tookMs, error } = run
-  const violation = run.shrunk?.violation ?? run.violation
-  const text = escapeMarkup(formatRun(run))
-  const [message = ''] = (violation?.summary ?? error ?? '').split('\n')
-  let result = element('system-out', {}, text)
-  if (violation !== null) result = element('failure', { message, type: violation.kind }, text)
-  else if (error !== null) result = element('error', { message }, text)
-  return element(
-    'testcase',
-    { classname: scenario, name: `seed ${seed}`, time: tookMs / 1000 },
-    result,
-  )
+function formatCase(classname: string, { name, tookMs, text, problem }: TestCase): string {
+  const body = escapeMarkup(stripVTControlCharacters(text))
+  const [message = ''] = problem?.message.split('\n') ?? []
+  let result = element('system-out', {}, body)
+  if (problem?.type !== undefined)
+    result = element('failure', { message, type: problem.type }, body)
+  else if (problem !== null) result = element('error', { message }, body)
+  return element('testcase', { classname, name, time: tookMs / 1000 }, result)
 }

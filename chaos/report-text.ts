@@ -1,5 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
+import { formatFigures } from './figures.ts'
 import type {
+  NegativeControlReport,
   RunReport,
   ScenarioReport,
   ShrunkSchedule,
@@ -15,6 +17,7 @@ export function formatReport({ runs, verdict }: ScenarioReport): string {
 
 export function formatRun(run: RunReport): string {
   const { seed, verdict, tookMs, faults, checks, crashes, error, violation, shrunk } = run
+  if (run.negativeControl !== undefined) return formatControl(run.negativeControl, seed)
   const fired = faults.filter(({ firedMs }) => firedMs !== null).length
   const summary = [
     `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${fired} of ${faults.length} faults fired`,
@@ -28,6 +31,7 @@ export function formatRun(run: RunReport): string {
     ),
   ]
   const sections = [
+    ...formatFigures(run.figures ?? {}),
     summary.join('\n'),
     ...(error === null ? [] : [`Error: ${error}`]),
     ...(violation === null ? [] : describeViolation(shrunk?.violation ?? violation)),
@@ -36,6 +40,13 @@ export function formatRun(run: RunReport): string {
   ]
   // The application's output may contain colours and cursor movements.
   return stripVTControlCharacters(sections.join('\n\n'))
+}
+
+export function formatControl(control: NegativeControlReport, seed: number): string {
+  const { name, description, isDetected, detail } = control
+  const heading = `${isDetected ? 'ok  ' : 'FAIL'} Negative control "${name}", seed ${seed}`
+  const lines = [heading, description, stripVTControlCharacters(detail)]
+  return lines.filter((line) => line !== '').join('\n     ')
 }
 
 export function formatEntry({ atMs, text }: TimelineEntry): string {

@@ -6,7 +6,10 @@ export type Verdict = 'pass' | 'fail' | 'error'
 export interface ScenarioReport {
   readonly format: 1
   readonly scenario: string
-  /** The verdict of the last run. The first run that does not pass is the last. */
+  /**
+   * The verdict of the last run. The first run that does not pass is the last. With the option
+   * `negativeControls`, it is `pass` if every control failed as expected.
+   */
   readonly verdict: Verdict
   readonly runs: readonly RunReport[]
 }
@@ -22,6 +25,10 @@ export interface RunReport {
   readonly violation: Violation | null
   readonly faults: readonly FaultReport[]
   readonly checks: readonly CheckReport[]
+  /** The result of the scenario's `figures`, if the run got that far. */
+  readonly figures?: Figures
+  /** Present in a run of a negative control. */
+  readonly negativeControl?: NegativeControlReport
   /** How often the application exited on its own and was restarted. */
   readonly crashes: number
   /** The smallest schedule that was found to cause the same violation; null without shrinking. */
@@ -30,12 +37,28 @@ export interface RunReport {
   readonly rerun: string
 }
 
+/** Measurements by name. A list of rows is printed as a table. */
+export type Figures = Readonly<Record<string, number | string | readonly FigureRow[]>>
+
+export type FigureRow = Readonly<Record<string, number | string | undefined>>
+
+export interface NegativeControlReport {
+  readonly name: string
+  readonly description: string
+  /** Whether the run failed in a way that `mustFail` lists. */
+  readonly isDetected: boolean
+  /** The observed outcome, as a sentence. */
+  readonly detail: string
+}
+
 export interface FaultReport {
   /** The position in the seed's full schedule, from 1. The option `only` takes these numbers. */
   readonly number: number
   readonly description: string
   /** Null if the fault did not fire. */
   readonly firedMs: number | null
+  /** When the runner began to undo the fault, such as by restarting the broker. */
+  readonly undoneMs?: number
   /** When the fault had been undone and the cluster had recovered. */
   readonly endedMs: number | null
   /** The affected broker, if there is one. */
@@ -117,3 +140,26 @@ export interface ShrunkSchedule {
   readonly reproduced: number
   readonly repeats: number
 }
+
+/** A step of a scenario. Programs should use `kind` and its fields; `text` may change. */
+export type ScenarioEvent = ScenarioStep & {
+  readonly text: string
+  /** The time in the run, or null for a step between runs. */
+  readonly atMs: number | null
+}
+
+export type ScenarioStep =
+  | { readonly kind: 'run-started'; readonly seed: number; readonly negativeControl: string | null }
+  | { readonly kind: 'cluster-started'; readonly alias: string; readonly bootstrapServers: string }
+  | { readonly kind: 'dashboard'; readonly url: string }
+  | {
+      readonly kind: 'fault'
+      /** The fault's number. */
+      readonly fault: number
+      readonly step: FaultStep
+      readonly broker: number | null
+    }
+  | { readonly kind: 'app-running' | 'app-exited' | 'checking' | 'shrinking' | 'log' }
+
+/** An `unreplicated` kill first blocks replication, and restores it if it has to try again. */
+export type FaultStep = 'replication-blocked' | 'replication-restored' | 'injected' | 'undone'

@@ -2,6 +2,7 @@ import * as v from 'valibot'
 import {
   array,
   assertValid,
+  boolean,
   expected,
   integer,
   nonEmptyString,
@@ -11,12 +12,19 @@ import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
 import { parseDurationMs, type Duration } from '../fixture/duration.ts'
 import { ConfigError, KafketteError } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'
-import { runApp, type AppRunOptions, type RunOutcome } from './app-run.ts'
+import { runApp, type RunOutcome } from './app-run.ts'
 import { formatReport } from './report-text.ts'
-import type { RunReport, ScenarioReport } from './report.ts'
-import type { Scenario } from './scenario.ts'
+import type {
+  NegativeControlReport,
+  RunReport,
+  ScenarioEvent,
+  ScenarioReport,
+  Verdict,
+} from './report.ts'
+import type { NegativeControl, Scenario } from './scenario.ts'
 import { listFaults, shrinkSchedule } from './shrink-schedule.ts'
-import { defineScenario, duration, fn, scheduleOf } from './validate.ts'
+import { duration, fn, scheduleOf } from './validate-faults.ts'
+import { applyControl, defineScenario } from './validate.ts'
 
 const RUN_DEFAULTS = { seed: 1, runs: 1, shrink: '15s', repeats: 3 } as const
 const MAX_SEED = 2 ** 31 - 1
@@ -36,10 +44,15 @@ export interface RunOptions {
   readonly shrink?: Duration
   /** How often to run the shrunk schedule, to measure how reliably it reproduces. Default 3. */
   readonly repeats?: number
+  /**
+   * Runs the scenario's negative controls instead of the scenario. Each tries up to `runs` seeds to
+   * fail as expected. It cannot be combined with `shrink` or `repeats`.
+   */
+  readonly negativeControls?: boolean
   /** Stops the run. The call then rejects with the reason, and leaves nothing running. */
   readonly signal?: AbortSignal
-  /** Receives each step. `atMs` is the time in the run, or null for a step between runs. */
-  readonly onProgress?: (step: { readonly text: string; readonly atMs: number | null }) => void
+  /** Receives each step as a typed event. */
+  readonly onProgress?: (event: ScenarioEvent) => void
   /** Receives the standard output and standard error of an application that is a command. */
   readonly onOutput?: (text: string) => void
   /**
@@ -59,6 +72,7 @@ const optionsSchema = object({
   only: v.optional(array(integer(1))),
   shrink: v.optional(duration),
   repeats: v.optional(integer(0, MAX_RUNS)),
+  negativeControls: v.optional(boolean),
   signal: v.optional(v.custom((value) => typeof value === 'object', expected('an AbortSignal'))),
   onProgress: v.optional(fn),
   onOutput: v.optional(fn),
@@ -71,22 +85,16 @@ const optionsSchema = object({
  * Runs a scenario on a new cluster for each seed, and resolves with the report whatever its verdict.
  * Throws `ConfigError` for an invalid scenario or option.
  */
-export async function runScenario(
-  scenario: Scenario,
+export async function runScenario<State = unknown>(
+  scenario: Scenario<State>,
   options: RunOptions = {},
 ): Promise<ScenarioReport> {
   defineScenario(scenario)
   assertValid(optionsSchema, options as unknown, 'options')
-  const { seed: first = RUN_DEFAULTS.seed, runs: count = RUN_DEFAULTS.runs } = options
   const own = options.html === undefined ? undefined : await createViewer(options.html)
-  const viewer = own ?? options.viewer
-  const runs: RunReport[] = []
-  for (let seed = first; seed < first + count; seed += 1) {
-    runs.push(await runSeed(scenario, seed, { ...options, viewer }))
-    if (runs.at(-1)?.verdict !== 'pass') break
-  }
+  const run = options.negativeControls === true ? runControls : runSeeds
+  const { verdict, runs } = await run(scenario, { ...options, viewer: own ?? options.viewer })
   await own?.publish()
-  const verdict = runs.at(-1)?.verdict ?? 'error'
   return { format: 1, scenario: scenario.name ?? 'scenario', verdict, runs }
 }
 
@@ -94,8 +102,8 @@ export async function runScenario(
  * For test runners: like `runScenario`, but throws `KafketteError` SCENARIO_FAILED with the text
  * report unless the scenario passes.
  */
-export async function assertScenario(
-  scenario: Scenario,
+export async function assertScenario<State = unknown>(
+  scenario: Scenario<State>,
   options: RunOptions = {},
 ): Promise<ScenarioReport> {
   const shrink = options.shrink ?? (options.repeats === undefined ? 0 : undefined)
@@ -109,25 +117,110 @@ async function createViewer(path: string): Promise<RunViewer> {
   return new RunViewer({ file: { path, option: 'options.html' } })
 }
 
-async function runSeed(scenario: Scenario, seed: number, options: RunOptions): Promise<RunReport> {
-  const { only = null, signal, onProgress, onOutput, viewer, rerun = rerunCall } = options
+type Result = Pick<ScenarioReport, 'verdict' | 'runs'>
+
+async function runSeeds(scenario: Scenario, options: RunOptions): Promise<Result> {
+  const runs: RunReport[] = []
+  for (const seed of seedsOf(options)) {
+    options.onProgress?.({
+      kind: 'run-started',
+      seed,
+      negativeControl: null,
+      text: `Seed ${seed}`,
+      atMs: null,
+    })
+    runs.push(await runSeed(scenario, seed, options))
+    if (runs.at(-1)?.verdict !== 'pass') break
+  }
+  return { verdict: runs.at(-1)?.verdict ?? 'error', runs }
+}
+
+async function runControls(scenario: Scenario, options: RunOptions): Promise<Result> {
+  const { negativeControls = [] } = scenario
+  const { viewer, shrink = 0, repeats = 0 } = options
+  if (negativeControls.length === 0) throw new ConfigError('the scenario has no negative controls')
+  if (parseDurationMs(shrink) > 0 || repeats > 0) {
+    throw new ConfigError('negative controls are not shrunk or repeated')
+  }
+  const runs: RunReport[] = []
+  let verdict: Verdict = 'pass'
+  for (const control of negativeControls) {
+    const run = await runControl(scenario, control, options)
+    const { name, isDetected, detail } = run.negativeControl
+    // The replay shows the first control that did not fail as expected, or else the first of all.
+    if (verdict === 'pass' && (runs.length === 0 || !isDetected)) {
+      viewer?.keep(`This is the negative control "${name}".`, detail)
+    }
+    if (!isDetected && verdict !== 'fail') verdict = run.verdict === 'error' ? 'error' : 'fail'
+    runs.push(run)
+  }
+  return { verdict, runs }
+}
+
+/** Returns the first run that failed as expected, or else the last one. */
+async function runControl(
+  scenario: Scenario,
+  control: NegativeControl,
+  options: RunOptions,
+): Promise<RunReport & { readonly negativeControl: NegativeControlReport }> {
+  const { name } = control
+  const { only = null, rerun = rerunControls, onProgress } = options
+  const seeds = seedsOf(options)
+  for (let seed = options.seed ?? RUN_DEFAULTS.seed; ; seed += 1) {
+    const text = `Negative control "${name}", seed ${seed}`
+    onProgress?.({ kind: 'run-started', seed, negativeControl: name, text, atMs: null })
+    const outcome = await runFaults(applyControl(scenario, control), seed, only, options)
+    const negativeControl = judgeControl(control, outcome)
+    if (negativeControl.isDetected || outcome.verdict === 'error' || seed === seeds.at(-1)) {
+      return { ...outcome, negativeControl, shrunk: null, rerun: rerun(seed, only) }
+    }
+  }
+}
+
+function judgeControl(
+  { name, description = '', mustFail }: NegativeControl,
+  { checks, violation, error }: RunOutcome,
+): NegativeControlReport {
+  const failed = checks.filter(({ passed }) => !passed).map((check) => check.name)
+  if (violation !== null && violation.kind !== 'check') failed.push(violation.kind)
+  const found = mustFail.filter((each) => failed.includes(each))
+  const list = (names: readonly string[], separator = ', '): string =>
+    names.map((each) => `"${each}"`).join(separator)
+  const result = failed.length === 0 ? 'it passed' : `it failed ${list(failed)}`
+  const instead = error === null ? result : `it ended with an error: ${error}`
+  const detail =
+    found.length > 0
+      ? `Failed as expected: ${list(found)}.`
+      : `Expected a failure of ${list(mustFail, ' or ')}, but ${instead}.`
+  return { name, description, isDetected: found.length > 0, detail }
+}
+
+function seedsOf({ seed = RUN_DEFAULTS.seed, runs = RUN_DEFAULTS.runs }: RunOptions): number[] {
+  return Array.from({ length: runs }, (_, index) => seed + index)
+}
+
+/** Runs the faults with these numbers, or all of them, on new clusters. */
+function runFaults(
+  scenario: Scenario,
+  seed: number,
+  numbers: readonly number[] | null,
+  { signal, viewer, onOutput, onProgress }: RunOptions,
+): Promise<RunOutcome> {
   const schedule = scheduleOf(scenario, seed).map((fault, index) => ({ fault, number: index + 1 }))
-  const unknown = only?.find((number) => number > schedule.length)
+  const unknown = numbers?.find((number) => number > schedule.length)
   if (unknown !== undefined) {
     throw new ConfigError(`there is no fault ${unknown}; the schedule has ${schedule.length}`)
   }
-  const run = (
-    numbers: readonly number[] | null,
-    listeners: Pick<AppRunOptions, 'onOutput' | 'onProgress'> = {},
-  ): Promise<RunOutcome> => {
-    const faults = schedule.filter(({ number }) => numbers?.includes(number) ?? true)
-    const selection = numbers === null ? '' : `, ${listFaults(numbers)}`
-    viewer?.begin(`${scenario.name ?? 'scenario'} (seed ${seed}${selection})`)
-    return runApp({ scenario, seed, signal, viewer, faults, ...listeners })
-  }
-  const report = (text: string): void => onProgress?.({ text, atMs: null })
-  report(`Seed ${seed}`)
-  let outcome = await run(only, { onOutput, onProgress })
+  const faults = schedule.filter(({ number }) => numbers?.includes(number) ?? true)
+  const selection = numbers === null ? '' : `, ${listFaults(numbers)}`
+  viewer?.begin(`${scenario.name ?? 'scenario'} (seed ${seed}${selection})`)
+  return runApp({ scenario, seed, signal, viewer, faults, onOutput, onProgress })
+}
+
+async function runSeed(scenario: Scenario, seed: number, options: RunOptions): Promise<RunReport> {
+  const { only = null, signal, onProgress, viewer, rerun = rerunCall } = options
+  const report = (text: string): void => onProgress?.({ kind: 'shrinking', text, atMs: null })
+  let outcome = await runFaults(scenario, seed, only, options)
   if (outcome.verdict === 'pass' && only?.length === 0) {
     outcome = { ...outcome, verdict: 'error', error: 'no fault fired, because none was selected' }
     viewer?.conclude(outcomeOf(outcome, outcome.tookMs))
@@ -141,12 +234,12 @@ async function runSeed(scenario: Scenario, seed: number, options: RunOptions): P
   }
   report(`${violation.summary.split('\n')[0]}\nLooking for the faults that matter`)
   const shrunk = await shrinkSchedule(outcome, violation, {
-    run,
+    run: (numbers) => runFaults(scenario, seed, numbers, { signal, viewer }),
     limitMs,
     repeats,
     onStep: (text) => report(`  ${text}`),
     onSmaller: (numbers) => {
-      const note = `This run has the shrunk schedule, with ${numbers.length} of the ${schedule.length} faults.`
+      const note = `This run has the shrunk schedule, with ${numbers.length} of the ${scheduleOf(scenario, seed).length} faults.`
       viewer?.keep(...describeSeed(outcome, options), note)
     },
   })
@@ -161,6 +254,10 @@ function describeSeed({ seed, verdict }: RunOutcome, { runs = 1 }: RunOptions): 
   return [`Seed ${seed} is the first seed that did not pass.`]
 }
 
-function rerunCall(seed: number, only: readonly number[] | null): string {
-  return `runScenario(scenario, { seed: ${seed}${only === null ? '' : `, only: [${only.join(', ')}]`} })`
+function rerunCall(seed: number, only: readonly number[] | null, more = ''): string {
+  return `runScenario(scenario, { seed: ${seed}${only === null ? '' : `, only: [${only.join(', ')}]`}${more} })`
+}
+
+function rerunControls(seed: number, only: readonly number[] | null): string {
+  return rerunCall(seed, only, ', negativeControls: true')
 }

@@ -1,22 +1,23 @@
 import { Redactor } from '../src/base/redaction.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario.ts'
-import { commandOf } from './validate.ts'
+import { commandOf } from './scenario-fields.ts'
 
 type Findings = Pick<RunReport, 'error' | 'violation' | 'checks'>
 
 /** Knows the secrets that the application is given, and may therefore print. */
 export function createRedactor(scenario: Scenario): Redactor {
-  const { cluster = {}, connectors = [] } = scenario
+  const { cluster = {}, clusters = {}, links = [], connectors = [] } = scenario
   const app = commandOf(scenario)
   const redactor = new Redactor()
-  redactor.addSettings(cluster.security?.users ?? {}, () => true)
+  const all = [cluster, ...Object.values(clusters)]
+  for (const { security } of all) redactor.addSettings(security?.users ?? {}, () => true)
   redactor.addCommand(app?.command ?? [])
   for (const settings of [
     process.env,
     app?.env,
-    cluster.properties,
-    cluster.connect?.properties,
+    ...all.flatMap(({ properties, connect }) => [properties, connect?.properties]),
+    ...links.map(({ properties }) => properties),
     ...connectors,
   ]) {
     redactor.addSettings(settings ?? {})

@@ -1,7 +1,7 @@
 import { parseDurationMs } from '../fixture/duration.ts'
 import { describeFault, describeTrigger } from './describe-fault.ts'
 import { FaultInjector, type InjectorOptions } from './fault-injector.ts'
-import type { FaultReport } from './report.ts'
+import type { FaultReport, ScenarioStep } from './report.ts'
 import { formatMs } from './run-clock.ts'
 import type { ScheduledFault } from './scenario.ts'
 import type { Triggered } from './traffic.ts'
@@ -15,7 +15,7 @@ export interface NumberedFault {
 }
 
 export interface ScheduleOptions extends InjectorOptions {
-  readonly log: (text: string, fault: number) => void
+  readonly log: (text: string, step: ScenarioStep) => void
   /** Whether the output already violates an expectation, which makes further faults pointless. */
   readonly hasViolation: (after: ScheduledFault) => Promise<boolean>
 }
@@ -75,12 +75,13 @@ export class Schedule {
     const missed = await this.#injector.inject(fault, {
       number: report.number,
       held: triggered.held,
-      log: (text, broker) => {
+      log: (step, text, broker) => {
         if (report.firedMs === null) supervisor.onFault()
         report.firedMs ??= clock.nowMs()
         report.broker ??= broker ?? null
         report.missed = null
-        log(text, report.number)
+        if (step === 'undone') report.undoneMs = clock.nowMs()
+        log(text, { kind: 'fault', fault: report.number, step, broker: report.broker })
         onFired()
       },
     })

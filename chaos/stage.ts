@@ -1,49 +1,115 @@
 import { resolveTarget } from '../simulator/plan/resolve-target.ts'
-import { startCluster, type Cluster, type RecordedEvent } from '../fixture/index.ts'
-import type { Broker, RequestFilter, StartClusterOptions } from '../fixture/index.ts'
+import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../fixture/index.ts'
+import type {
+  Broker,
+  ReadRecord,
+  RecordedEvent,
+  RequestFilter,
+  StartClusterOptions,
+} from '../fixture/index.ts'
 import { findBrokerInstability } from '../fixture/waits/cluster-stability.ts'
 import { OWN_CLIENT_ID } from '../fixture/watch/request-log.ts'
+import { ConfigError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
 import type { RecordPosition } from './report.ts'
-import type { Scenario } from './scenario.ts'
-import { deliveriesOf, inputOf } from './validate.ts'
+import type { DeliveryExpectation, Scenario } from './scenario.ts'
+import { aliasesOf, deliveriesOf, inputOf, isRemote } from './scenario-fields.ts'
 
 const DEFAULT_BROKERS = 3
 const DEFAULT_PARTITIONS = 3
 const MAX_REPLICAS = 3
+const SEEDS = 2 ** 31
 /** The client IDs, group IDs and transactional IDs of Connect workers and their tasks. */
-const NOT_CONNECT = /^(?!connect(or)?($|-))/
+const CONNECT_IDS = 'connect(or)?($|-)'
+/** MirrorMaker names its clients after the flow, and its group after the source cluster. */
+const MIRROR_IDS = '.*->|.*-mm2($|-)'
 
-/** The cluster of one run, and the application as that cluster sees it. */
+/** The clusters of one run, and the application as those clusters see it. */
 export class AppStage {
-  readonly cluster: Cluster
+  /** By alias, starting with the scenario's `cluster`. */
+  readonly clusters = new Map<string, Cluster>()
   /** Matches the IDs that belong to the application; undefined if all do. */
   readonly appIds: RegExp | undefined
+  readonly #scenario: Scenario
+  readonly #links: ClusterLink[] = []
+  #linking: Promise<void> = Promise.resolve()
 
-  private constructor(cluster: Cluster, appIds: RegExp | undefined) {
-    this.cluster = cluster
-    this.appIds = appIds
+  /** The caller must call `stop`, even if `start` fails. */
+  constructor(scenario: Scenario) {
+    const { app, links = [] } = scenario
+    const hasConnect = links.length > 0 || mainOptions(scenario).connect !== undefined
+    const others = links.length > 0 ? `${CONNECT_IDS}|${MIRROR_IDS}` : CONNECT_IDS
+    this.#scenario = scenario
+    this.appIds = app !== undefined && hasConnect ? new RegExp(`^(?!${others})`) : undefined
   }
 
-  /** The caller must stop `cluster`. */
-  static async start(
-    scenario: Scenario,
+  /** The scenario's `cluster`. */
+  get cluster(): Cluster {
+    return this.clusterNamed(aliasesOf(this.#scenario)[0])
+  }
+
+  clusterNamed(alias: string): Cluster {
+    const cluster = this.clusters.get(alias)
+    if (cluster !== undefined) return cluster
+    const aliases = aliasesOf(this.#scenario).join(', ')
+    throw new ConfigError(`unknown cluster alias "${alias}"; the aliases are ${aliases}`)
+  }
+
+  linkAt(index: number): ClusterLink {
+    const link = this.#links[index]
+    if (link !== undefined) return link
+    const reason = index in (this.#scenario.links ?? []) ? 'starts after "setup"' : 'does not exist'
+    throw new ConfigError(`scenario.links[${index}] ${reason}`)
+  }
+
+  /** Starts the clusters. `onEvent` receives the events of the first one. */
+  async start(
     seed: number,
     signal: AbortSignal,
     onEvent: (event: RecordedEvent) => void,
-  ): Promise<AppStage> {
-    const options = clusterOptions(scenario)
-    const cluster = await startCluster({
-      ...options,
-      ...(options.dataDir === undefined && { seed }),
-      signal,
-      onEvent: (event) => {
-        onEvent(event)
-        options.onEvent?.(event)
-      },
-    })
-    const hasBoth = scenario.app !== undefined && options.connect !== undefined
-    return new AppStage(cluster, hasBoth ? NOT_CONNECT : undefined)
+  ): Promise<void> {
+    const scenario = this.#scenario
+    const main = mainOptions(scenario)
+    const onMainEvent = (event: RecordedEvent): void => {
+      onEvent(event)
+      main.onEvent?.(event)
+    }
+    for (const [index, alias] of aliasesOf(scenario).entries()) {
+      const options = index === 0 ? { ...main, onEvent: onMainEvent } : scenario.clusters?.[alias]
+      // The seed decides a cluster's ID and its topic IDs, so each cluster needs its own.
+      const own = options?.dataDir === undefined && { seed: (seed + index) % SEEDS }
+      this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
+    }
+  }
+
+  startLinks(): Promise<void> {
+    const start = async (): Promise<void> => {
+      for (const options of this.#scenario.links ?? []) {
+        this.#links.push(await linkClusters(Object.fromEntries(this.clusters), options))
+      }
+    }
+    return (this.#linking = start())
+  }
+
+  /** Stops everything, even if a part fails to stop. */
+  async stop(onError: (error: unknown) => void): Promise<void> {
+    // A link that is still starting would otherwise be left running.
+    await this.#linking.catch(() => undefined)
+    await Promise.all(this.#links.map((link) => link.stop().catch(onError)))
+    await Promise.all([...this.clusters.values()].map((cluster) => cluster.stop().catch(onError)))
+  }
+
+  /** A remote topic counts as empty until its link has created it. */
+  async readOutput(
+    expectation: DeliveryExpectation,
+    timeoutMs: number,
+  ): Promise<readonly ReadRecord[]> {
+    const { output, cluster: alias = aliasesOf(this.#scenario)[0] } = expectation
+    const cluster = this.clusterNamed(alias)
+    const exists =
+      cluster === this.cluster ||
+      (await cluster.admin.listTopics()).some(({ name }) => name === output)
+    return exists ? cluster.read(output, { timeoutMs }) : []
   }
 
   /** Whether all running brokers are registered and in sync, and all others are fenced. */
@@ -52,11 +118,17 @@ export class AppStage {
   }
 
   /** Counts the application's requests. A broker whose history has a gap contributes none. */
-  async countRequests(filter: RequestFilter = {}): Promise<number> {
-    const counts = this.cluster.brokers.map(({ id }) =>
-      this.cluster.countRequests({ ...filter, broker: id, clientId: this.appIds }).catch(() => 0),
+  async countRequests(filter: RequestFilter = {}, cluster = this.cluster): Promise<number> {
+    const counts = cluster.brokers.map(({ id }) =>
+      cluster.countRequests({ ...filter, broker: id, clientId: this.appIds }).catch(() => 0),
     )
     return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0)
+  }
+
+  /** Whether the application has sent a request to any cluster. */
+  async hasConnected(): Promise<boolean> {
+    const counts = [...this.clusters.values()].map((cluster) => this.countRequests({}, cluster))
+    return (await Promise.all(counts)).some((count) => count > 0)
   }
 
   /** Returns undefined if no broker matches the ID or selector at the moment. */
@@ -136,24 +208,31 @@ export class AppStage {
   }
 }
 
+function mainOptions(scenario: Scenario): StartClusterOptions {
+  const { cluster, connectors = [] } = scenario
+  const local = deliveriesOf(scenario).filter((each) => !isRemote(each, scenario))
+  const named = [inputOf(scenario)?.topic ?? [], local.map(({ output }) => output)]
+  return {
+    ...(connectors.length > 0 && { connect: {} }),
+    ...cluster,
+    topics: { ...Object.fromEntries(named.flat().map((name) => [name, {}])), ...scenario.topics },
+  }
+}
+
 /** The defaults are those of a typical production cluster, which loses no acks=all write. */
-function clusterOptions(scenario: Scenario): StartClusterOptions {
-  const { cluster = {}, connectors = [] } = scenario
-  const { brokers = DEFAULT_BROKERS } = cluster
-  const named = [inputOf(scenario)?.topic ?? [], deliveriesOf(scenario).map(({ output }) => output)]
+function withDefaults(options: StartClusterOptions = {}): StartClusterOptions {
+  const { brokers = DEFAULT_BROKERS } = options
   return {
     leaks: 'ignore',
     keepAlive: true,
-    ...(connectors.length > 0 && { connect: {} }),
-    ...cluster,
+    ...options,
     brokers,
-    topics: { ...Object.fromEntries(named.flat().map((name) => [name, {}])), ...scenario.topics },
     properties: {
       'auto.create.topics.enable': true,
       'num.partitions': DEFAULT_PARTITIONS,
       'default.replication.factor': Math.min(MAX_REPLICAS, brokers),
       'min.insync.replicas': brokers >= MAX_REPLICAS ? 2 : 1,
-      ...cluster.properties,
+      ...options.properties,
     },
   }
 }

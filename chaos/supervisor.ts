@@ -1,9 +1,9 @@
 import { KafketteError } from '../src/base/errors.ts'
 import { CommandApp, FunctionApp, type App } from './app.ts'
 import type { RunClock } from './run-clock.ts'
-import type { Scenario } from './scenario.ts'
+import type { RunContext, Scenario } from './scenario.ts'
 import type { AppStage } from './stage.ts'
-import { commandOf, inputOf } from './validate.ts'
+import { commandOf, inputOf } from './scenario-fields.ts'
 
 const MAX_CRASHES_IN_A_ROW = 5
 const FIRST_BACKOFF_MS = 250
@@ -21,7 +21,7 @@ export interface SupervisorOptions {
   readonly scenario: Scenario
   readonly stage: AppStage
   readonly clock: RunClock
-  readonly seed: number
+  readonly run: RunContext
   readonly timeoutMs: number
   readonly hasFaultFired: () => boolean
   readonly log: (text: string) => void
@@ -41,9 +41,9 @@ export class Supervisor {
   #isStopped = false
 
   constructor(options: SupervisorOptions) {
-    const { scenario, stage, seed, onOutput } = options
+    const { scenario, stage, run, onOutput } = options
     const command = commandOf(scenario)
-    const common = { cluster: stage.cluster, seed, onOutput, onExit: this.#onExit.bind(this) }
+    const common = { cluster: stage.cluster, run, onOutput, onExit: this.#onExit.bind(this) }
     this.#options = options
     if (command !== null) this.#app = new CommandApp(command, common)
     else

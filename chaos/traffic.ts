@@ -12,7 +12,7 @@ import { idOf } from './record-id.ts'
 import { eventEntry, fetchEntries, noteResults, requestEntries } from './request-evidence.ts'
 import type { RunClock } from './run-clock.ts'
 import type { DeliveryExpectation, FaultTiming, RequestName } from './scenario.ts'
-import { requestsOf } from './validate.ts'
+import { requestsOf } from './scenario-fields.ts'
 
 /** A request or its response, which waits until one of the two methods is called. */
 export interface HeldRequest {

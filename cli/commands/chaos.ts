@@ -73,8 +73,8 @@ function parseMatch(text: string): string {
 
 const HELP = `
 Kinds of fault:
-  leader-loss, coordinator-loss, lost-response, network-partition, rebalance,
-  app-kill, app-pause, aborted-input
+  leader-loss, coordinator-loss, lost-response, network-partition (or cut),
+  rebalance, app-kill, app-pause, aborted-input
 
 The exit code is 0 for a pass, 1 for a violation and 2 for a setup error.
 

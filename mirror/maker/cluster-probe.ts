@@ -34,7 +34,10 @@ export class ClusterProbe {
       if (kind === 'client.disconnected' && typeof why === 'string') this.#lastError = why
     }
     try {
-      this.#admin = new Admin(settings, { ...ports, events: { emit } })
+      this.#admin = new Admin(
+        { 'client.id': `${alias}-mm2-probe`, ...settings },
+        { ...ports, events: { emit } },
+      )
     } catch (error) {
       throw new ConnectError(`Cluster "${alias}": ${messageOf(error)}`, { cause: error })
     }

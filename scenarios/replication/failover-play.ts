@@ -2,7 +2,7 @@
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RecordedEvent } from '../../fixture/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
-import { expectationsOf } from '../../chaos/validate.ts'
+import { expectationsOf } from '../../chaos/scenario-fields.ts'
 import { runScenario, type Cluster, type FaultReport, type RunReport } from '../../chaos/index.ts'
 import type { Round, Tally } from '../lib/checks.ts'
 import { identifierOf } from '../lib/display-names.ts'

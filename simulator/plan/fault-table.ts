@@ -1,12 +1,26 @@
 import * as v from 'valibot'
 import { boolean, number, oneOf, string } from './schema.ts'
 
-export interface FaultDefinition {
-  /** The name that users see, if it differs from the kind that schedules and traces store. */
-  readonly name?: string
+/** A fault, and how each runner offers it. */
+export interface FaultRow {
   readonly effect: string
   /** The closest equivalent in the test fixture, as Markdown. */
   readonly fixture?: string
+  /** Whether scenario files have it under the same name, or else their equivalent as Markdown. */
+  readonly scenario?: true | string
+  /** The kinds of `kafkette chaos --faults` that inject it. Its name is an alias for them. */
+  readonly chaos?: readonly string[]
+}
+
+/** A fault that plans have. */
+export interface FaultDefinition extends FaultRow {
+  /** The name that users see, if it differs from the kind that schedules and traces store. */
+  readonly name?: string
+  /**
+   * What a plan needs to inject it. `kafkette` means hooks in a node's file I/O, which would require
+   * root with Apache Kafka. By default it needs the brokers' processes, of either implementation.
+   */
+  readonly needs?: 'simulator' | 'kafkette' | 'client'
   /** `one-node` excludes the target `all`. A `machine` is a node or a client. */
   readonly targets: 'node' | 'one-node' | 'machine' | 'client' | 'topic'
   /** Whether the fault can be undone at `untilMs`. */
@@ -29,7 +43,7 @@ const onlyTopic = optional(string, 'affect only this topic')
 const ms = required(number, 'the offset, which may be negative')
 
 /**
- * Every fault, keyed by its stored kind. Seeds sample the kinds in this order, so reordering the
+ * The faults of plans, keyed by its stored kind. Seeds sample the kinds in this order, so reordering the
  * table changes the plan of every seed.
  */
 export const FAULT_TABLE = {
@@ -37,6 +51,8 @@ export const FAULT_TABLE = {
     name: 'kill',
     effect: 'Kills the process. The page cache survives.',
     fixture: '`k.broker(id).kill()`',
+    scenario: true,
+    chaos: ['leader-loss', 'coordinator-loss'],
     targets: 'node',
     lasts: true,
     params: { isSilent: optional(boolean, 'peers get no connection reset'), afterOperations },
@@ -44,6 +60,7 @@ export const FAULT_TABLE = {
   'power-cut': {
     effect: 'Kills the machine. Unsynced writes may be lost or torn.',
     fixture: 'none; `k.diskFault({ torn: true })` tears only the last batch of a log',
+    scenario: '`kill` with `unreplicated: true`',
     targets: 'one-node',
     lasts: true,
     params: {
@@ -53,6 +70,7 @@ export const FAULT_TABLE = {
   },
   'power-cut-all': {
     effect: 'Cuts the power of every node. They restart in random order.',
+    needs: 'simulator',
     targets: 'node',
     lasts: true,
     params: { spreadMs: optional(number, 'the restarts are spread over this time (default 1000)') },
@@ -60,6 +78,7 @@ export const FAULT_TABLE = {
   pause: {
     effect: 'Suspends the process, like SIGSTOP. Its clock keeps running.',
     fixture: '`k.broker(id).pause()`',
+    scenario: true,
     targets: 'node',
     lasts: true,
   },
@@ -67,6 +86,7 @@ export const FAULT_TABLE = {
     name: 'stop',
     effect: 'Performs a controlled shutdown.',
     fixture: '`k.broker(id).stop()`',
+    scenario: true,
     targets: 'one-node',
     lasts: true,
   },
@@ -79,6 +99,7 @@ export const FAULT_TABLE = {
   },
   'stale-disk': {
     effect: 'Kills the node and restores its disk from a backup.',
+    needs: 'simulator',
     targets: 'one-node',
     lasts: true,
     params: { ageMs: optional(number, 'the age of the backup (default 1000)') },
@@ -87,6 +108,7 @@ export const FAULT_TABLE = {
     name: 'corrupt',
     effect: 'Flips one bit in a log segment.',
     fixture: '`k.diskFault({ corrupt: true })`, on reads only',
+    scenario: true,
     targets: 'node',
     params: {
       where: optional(oneOf(['closed', 'tail', 'any']), 'the segment; `tail` is the active one'),
@@ -95,34 +117,51 @@ export const FAULT_TABLE = {
       isOverBudget: optional(boolean, 'corrupt even the last intact in-sync replica'),
     },
   },
-  'lose-write': { effect: 'The next append reports success but is lost.', targets: 'node' },
-  'misdirect-write': { effect: 'The next append goes to the wrong position.', targets: 'node' },
+  'lose-write': {
+    effect: 'The next append reports success but is lost.',
+    needs: 'simulator',
+    targets: 'node',
+  },
+  'misdirect-write': {
+    effect: 'The next append goes to the wrong position.',
+    needs: 'simulator',
+    targets: 'node',
+  },
   'read-error': {
     name: 'failing-read',
     effect: 'The next read fails with EIO.',
     fixture: "`k.diskFault({ fails: 'read' })`, until removed",
+    needs: 'simulator',
+    scenario: true,
     targets: 'node',
   },
   'write-error': {
     name: 'failing-write',
     effect: 'The next append fails with EIO.',
     fixture: "`k.diskFault({ fails: 'write' })`, until removed",
+    needs: 'simulator',
+    scenario: true,
     targets: 'node',
   },
   'fsync-error': {
     name: 'failing-sync',
     effect: 'The next fsync fails with EIO. Later ones succeed.',
     fixture: "`k.diskFault({ fails: 'sync' })`, until removed",
+    needs: 'kafkette',
+    scenario: true,
     targets: 'node',
   },
   'lying-fsync': {
     effect: 'Every fsync reports success without making anything durable.',
+    needs: 'simulator',
     targets: 'node',
     lasts: true,
   },
   'disk-full': {
     effect: 'The disk runs out of space.',
     fixture: '`k.diskFault({ full: true })`',
+    needs: 'kafkette',
+    scenario: true,
     targets: 'node',
     lasts: true,
     params: { freeBytes: optional(number, 'the space that remains (default 1024)') },
@@ -131,6 +170,8 @@ export const FAULT_TABLE = {
     name: 'disk-delay',
     effect: 'Delays every fsync.',
     fixture: '`k.diskFault({ delayMs })`',
+    needs: 'kafkette',
+    scenario: true,
     targets: 'node',
     lasts: true,
     params: { stallMs: optional(number, `the delay (default ${FAULT_DEFAULTS.stallMs})`) },
@@ -138,6 +179,7 @@ export const FAULT_TABLE = {
   'log-dir-failure': {
     effect: 'One log directory fails. Once repaired, it is used after the next restart.',
     fixture: "`k.diskFault({ fails: 'write', directory })`",
+    scenario: true,
     targets: 'node',
     lasts: true,
     params: {
@@ -157,6 +199,8 @@ export const FAULT_TABLE = {
   cut: {
     effect: 'Partitions the network between the target and its peers.',
     fixture: '`k.cut({ between })`, `k.cut({ from, to })`',
+    scenario: true,
+    chaos: ['network-partition'],
     targets: 'machine',
     lasts: true,
     params: { direction: optional(oneOf(['out', 'in', 'both']), 'default `both`'), peers },
@@ -166,6 +210,8 @@ export const FAULT_TABLE = {
     name: 'lost-response',
     effect: 'Drops the responses on open connections and resets them.',
     fixture: '`k.fault(faults.lostResponse(api))`, for one API',
+    scenario: true,
+    chaos: ['lost-response'],
     targets: 'node',
     params: { peers },
   },
@@ -187,51 +233,94 @@ export const FAULT_TABLE = {
   'clock-skew': {
     effect: 'Shifts the wall clock temporarily.',
     fixture: '`k.clock.skew(id, duration)`',
+    needs: 'simulator',
+    scenario: true,
     targets: 'machine',
     lasts: true,
     params: { ms },
   },
   'clock-jump': {
     effect: 'Shifts the wall clock permanently.',
+    needs: 'simulator',
     targets: 'machine',
     params: { ms },
   },
   'clock-drift': {
     effect: 'Changes the rate of the clock.',
+    needs: 'simulator',
     targets: 'machine',
     lasts: true,
     params: { permille: required(number, 'the rate, where 1000 is normal') },
   },
   'elect-preferred': {
     effect: 'Runs a preferred leader election for all partitions.',
+    needs: 'client',
     targets: 'topic',
     params: { topic: optional(string, 'ignored') },
   },
   'create-partitions': {
     effect: 'Adds partitions to a topic.',
+    needs: 'client',
     targets: 'topic',
     params: { topic, count: required(number, 'the new total') },
   },
   'recreate-topic': {
     effect: 'Deletes a topic and creates it again.',
+    needs: 'client',
     targets: 'topic',
     params: { topic },
   },
   'reassign-topic': {
     effect: 'Reassigns all partitions of a topic.',
+    needs: 'client',
     targets: 'topic',
     params: { topic, replicas: required(string, 'broker IDs, such as `"3 4 5"`') },
   },
   'alter-topic': {
     effect: 'Changes one topic configuration.',
+    needs: 'client',
     targets: 'topic',
     params: { topic, name: required(string, 'its name'), value: required(string, 'its new value') },
   },
   'client-crash': {
     name: 'client-kill',
     effect: 'Kills a client.',
+    needs: 'client',
+    scenario: "`kill` with `target: 'app'`",
+    chaos: ['app-kill'],
     targets: 'client',
     lasts: true,
   },
-  'client-pause': { effect: 'Suspends a client.', targets: 'client', lasts: true },
+  'client-pause': {
+    effect: 'Suspends a client.',
+    needs: 'client',
+    scenario: "`pause` with `target: 'app'`",
+    chaos: ['app-pause'],
+    targets: 'client',
+    lasts: true,
+  },
 } as const satisfies Record<string, FaultDefinition>
+
+/** The faults that act on an application's requests or input, which plans do not have. */
+export const APPLICATION_FAULTS: Readonly<Record<string, FaultRow>> = {
+  'lost-request': {
+    effect: 'Closes the connection of one request before the broker processes it.',
+    fixture: '`k.fault({ api, disconnect: true })`',
+    scenario: true,
+  },
+  delay: {
+    effect: 'Holds one request or its response.',
+    fixture: '`k.fault({ api, delayMs })`',
+    scenario: true,
+  },
+  rebalance: {
+    effect: "Removes the application's consumers from their groups.",
+    scenario: true,
+    chaos: ['rebalance'],
+  },
+  'aborted-input': {
+    effect: 'Writes an input record in a transaction that is aborted.',
+    scenario: true,
+    chaos: ['aborted-input'],
+  },
+}

@@ -1,5 +1,10 @@
 import * as v from 'valibot'
-import { FAULT_TABLE, type FaultDefinition } from './fault-table.ts'
+import {
+  APPLICATION_FAULTS,
+  FAULT_TABLE,
+  type FaultDefinition,
+  type FaultRow,
+} from './fault-table.ts'
 import { byKind, integer, ms, nonEmptyString, object, plainObject, string } from './schema.ts'
 import type { Infer } from './schema.ts'
 
@@ -56,6 +61,12 @@ export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
 export function faultName(kind: FaultKind): string {
   return FAULTS[kind].name ?? kind
 }
+
+/** The faults of all runners. */
+export const FAULTS_BY_NAME: ReadonlyMap<string, FaultRow> = new Map([
+  ...FAULT_KINDS.map((kind) => [faultName(kind), FAULTS[kind]] as const),
+  ...Object.entries(APPLICATION_FAULTS),
+])
 
 export function kindOfName(name: unknown): FaultKind | undefined {
   return FAULT_KINDS.find((kind) => faultName(kind) === name)

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { describeFault } from '../../../chaos/describe-fault.ts'
 import { RANDOM_FAULT_KINDS } from '../../../chaos/random-faults.ts'
-import { scheduleOf } from '../../../chaos/validate.ts'
+import { FAULTS_BY_NAME } from '../../../simulator/plan/fault.ts'
+import { FAULT_SCHEMAS, scheduleOf } from '../../../chaos/validate-faults.ts'
 import {
   defineScenario,
   leaderOf,
@@ -38,6 +39,18 @@ describe('defineScenario', () => {
     [{ expect: { output: 'a', guarantee: 'ordered', match: 'id' } }, 'header:NAME or json:PATH'],
     [{ expect: { name: 'a' } }, 'missing field "check"'],
     [{ faults: [] }, 'expected at least one fault'],
+    [{ links: [{}] }, '"links" requires "clusters"'],
+    [{ clusters: { primary: {} } }, '"primary" is the alias of "cluster"'],
+    [{ clusters: { b: { seed: 1 } } }, 'scenario.clusters.b: the runner sets "seed"'],
+    [{ expect: { output: 'a', guarantee: 'ordered', cluster: 'b' } }, 'expected primary'],
+    [
+      { negativeControls: [{ name: 'a', change: {}, mustFail: ['lots'] }] },
+      'scenario.negativeControls[0]: "mustFail" has the unknown check "lots"',
+    ],
+    [
+      { negativeControls: [{ name: 'a', change: { ap: [] }, mustFail: ['lost'] }] },
+      'scenario.negativeControls[0]: scenario: unknown field "ap"',
+    ],
     [{ timeout: '5 s' }, 'scenario.timeout: expected a duration'],
   ])('rejects %j', (change, message) => {
     expect(define(change)).toThrow(message)
@@ -59,6 +72,11 @@ describe('defineScenario', () => {
     [{ fault: 'pause', target: 1, evict: true }, '"evict" requires target "app"'],
     [{ fault: 'lost-response', before: 'Produce' }, '"lost-response" requires "after"'],
     [{ fault: 'rebalance', for: '1s' }, 'unknown field "for"'],
+    [{ fault: 'power-cut', target: 1 }, 'use `kill` with `unreplicated: true`'],
+    [{ fault: 'wipe-disk', target: 1 }, 'only built-in scenarios have the fault "wipe-disk"'],
+    [{ fault: 'disk-full', target: 'app' }, 'applies only to brokers'],
+    [{ fault: 'disk-full' }, 'requires a "target"'],
+    [{ fault: 'corrupt', target: 1, params: {} }, 'missing field "topic"'],
     [{ fault: () => undefined }, 'missing field "name"'],
   ])('rejects the fault %j', (fault, message) => {
     expect(define({ faults: [fault] })).toThrow(message)
@@ -74,6 +92,7 @@ describe('defineScenario', () => {
 it.each([
   [{ sed: 1 }, 'did you mean "seed"?'],
   [{ runs: 0 }, 'options.runs: expected an integer from 1'],
+  [{ negativeControls: true }, 'the scenario has no negative controls'],
   [{ only: [2] }, 'there is no fault 2; the schedule has 1'],
 ])('runScenario rejects the options %j', async (options, message) => {
   await expect(runScenario(VALID, options as object)).rejects.toThrow(message)
@@ -112,7 +131,20 @@ describe('randomFaults', () => {
     expect(schedule(3)).toEqual(expect.arrayContaining(alone))
   })
 
+  it('accepts the name of a fault for its kinds', () => {
+    const of = (name: 'cut' | 'network-partition') => schedule(3, { faults: randomFaults([name]) })
+    expect(of('cut')).toEqual(of('network-partition'))
+    expect(() => randomFaults(['disk-full' as 'cut'])).toThrow('requires a scenario file')
+  })
+
   it('suggests a kind', () => {
     expect(() => randomFaults(['rebalanse' as 'rebalance'])).toThrow('did you mean "rebalance"?')
   })
+})
+
+it('has exactly the faults that the fault table lists for it', () => {
+  const rows = [...FAULTS_BY_NAME]
+  const inFiles = rows.filter(([, { scenario }]) => scenario === true).map(([name]) => name)
+  expect(inFiles.sort()).toEqual(Object.keys(FAULT_SCHEMAS).sort())
+  expect(rows.flatMap(([, { chaos = [] }]) => chaos).sort()).toEqual(RANDOM_FAULT_KINDS.toSorted())
 })

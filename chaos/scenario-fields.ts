@@ -1,0 +1,53 @@
+// Reads the fields of a scenario that can be given in several forms.
+import type {
+  AppCommand,
+  CustomFault,
+  DeliveryExpectation,
+  Expectation,
+  FaultTiming,
+  Input,
+  RequestName,
+  Scenario,
+  ScheduledFault,
+} from './scenario.ts'
+
+export function inputOf({ input }: Scenario): Input | null {
+  return typeof input === 'string' ? { topic: input } : (input ?? null)
+}
+
+export function commandOf({ app }: Scenario): AppCommand | null {
+  if (app === undefined || typeof app === 'function') return null
+  return 'command' in app ? app : { command: app }
+}
+
+export function expectationsOf({ expect }: Scenario): readonly Expectation[] {
+  return [expect].flat()
+}
+
+export function deliveriesOf(scenario: Scenario): readonly DeliveryExpectation[] {
+  return expectationsOf(scenario).filter((each) => 'output' in each)
+}
+
+/** The requests that trigger a fault; empty if it has another trigger. */
+export function requestsOf({ before, after }: FaultTiming): readonly RequestName[] {
+  return [before ?? after ?? []].flat()
+}
+
+/** Request hooks, which triggers and explanations need, work only with brokers in this process. */
+export function isInline({ cluster }: Scenario): boolean {
+  return cluster?.isolation !== 'process'
+}
+
+/** The first alias is that of the scenario's `cluster`. */
+export function aliasesOf({ alias = 'primary', clusters = {} }: Scenario): [string, ...string[]] {
+  return [alias, ...Object.keys(clusters)]
+}
+
+/** Whether the output is on another cluster than the input. */
+export function isRemote({ cluster }: DeliveryExpectation, scenario: Scenario): boolean {
+  return cluster !== undefined && cluster !== aliasesOf(scenario)[0]
+}
+
+export function isCustom(fault: ScheduledFault): fault is CustomFault {
+  return typeof fault.fault === 'function'
+}

@@ -1,0 +1,191 @@
+import * as v from 'valibot'
+import { parseDurationMs, type Duration } from '../fixture/duration.ts'
+import { checkEventFilter } from '../fixture/watch/event-log.ts'
+import { checkFilterValues } from '../fixture/watch/request-log.ts'
+import { FAULTS_BY_NAME } from '../simulator/plan/fault.ts'
+import {
+  array,
+  assertValid,
+  boolean,
+  expected,
+  integer,
+  isObject,
+  nonEmptyString,
+  number,
+  object,
+  oneOf,
+  plainObject,
+  positiveMs,
+  string,
+} from '../simulator/plan/schema.ts'
+import { parseTarget } from '../simulator/plan/target.ts'
+import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { isMachineFault } from './machine-faults.ts'
+import { commandOf, isCustom, isInline, requestsOf } from './scenario-fields.ts'
+import type {
+  MachineFault,
+  NetworkFault,
+  ProcessFault,
+  Scenario,
+  ScheduledFault,
+} from './scenario.ts'
+
+const MAX_FAULTS = 1000
+const MAX_DURATION_MS = 86_400_000
+
+const { optional } = v
+/** @internal The package's declarations must not refer to valibot, which is bundled. */
+export const fn = v.function(expected('a function'))
+/** @internal */
+export const duration = v.custom<Duration>(
+  isDuration,
+  expected("a duration up to 24h, such as '500ms'"),
+)
+const requests = v.lazy((input) =>
+  Array.isArray(input) ? v.pipe(array(string), v.minLength(1, expected('a request name'))) : string,
+)
+const target = optional(
+  v.custom(isTarget, expected("'app', a broker ID or a selector such as leaderOf('orders', 0)")),
+)
+
+const trigger = {
+  fault: v.unknown(),
+  at: optional(duration),
+  before: optional(requests),
+  after: optional(requests),
+  event: optional(string),
+  topic: optional(nonEmptyString),
+  nth: optional(integer(1)),
+  timeout: optional(duration),
+  optional: optional(boolean),
+}
+const lasting = { ...trigger, for: optional(duration) }
+const targeted = { ...lasting, target }
+/** @internal */
+export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.GenericSchema> = {
+  kill: object({ ...targeted, unreplicated: optional(boolean) }),
+  stop: object(targeted),
+  pause: object({ ...targeted, evict: optional(boolean) }),
+  cut: object({ ...targeted, peers: optional(oneOf(['all', 'clients', 'brokers'])) }),
+  'lost-request': object(trigger),
+  'lost-response': object(trigger),
+  delay: object(lasting),
+  rebalance: object(trigger),
+  'aborted-input': object(trigger),
+  'disk-full': object(targeted),
+  'failing-read': object(targeted),
+  'failing-write': object(targeted),
+  'failing-sync': object(targeted),
+  'disk-delay': object({
+    ...targeted,
+    params: optional(object({ stallMs: optional(positiveMs) })),
+  }),
+  'log-dir-failure': object({
+    ...targeted,
+    params: optional(object({ index: optional(integer(1)) })),
+  }),
+  corrupt: object({
+    ...targeted,
+    params: object({ topic: nonEmptyString, partition: optional(integer(0)) }),
+  }),
+  'clock-skew': object({ ...targeted, params: object({ ms: number }) }),
+}
+const fault = v.lazy((input) => {
+  const kind = isObject(input) ? input['fault'] : undefined
+  if (typeof kind === 'function') return object({ ...lasting, name: nonEmptyString })
+  const known = Object.entries(FAULT_SCHEMAS).find(([name]) => name === kind)
+  if (known !== undefined) return known[1]
+  const row = typeof kind === 'string' ? FAULTS_BY_NAME.get(kind) : undefined
+  if (row !== undefined) {
+    const instead = row.scenario ?? 'a function for a custom fault'
+    return v.never(`only built-in scenarios have the fault "${String(kind)}"; use ${instead}`)
+  }
+  const fields = { fault: oneOf(Object.keys(FAULT_SCHEMAS)) }
+  return v.pipe(plainObject, v.looseObject(fields, 'missing field "fault"'))
+})
+/** @internal */
+export const faults = v.pipe(
+  array(fault),
+  v.maxLength(MAX_FAULTS, `expected at most ${MAX_FAULTS} faults`),
+)
+
+/** Returns the faults for a seed. Throws `ConfigError` if one is invalid. */
+export function scheduleOf(scenario: Scenario, seed: number): readonly ScheduledFault[] {
+  const schedule =
+    typeof scenario.faults === 'function' ? scenario.faults(seed, scenario) : scenario.faults
+  assertValid(faults, schedule as unknown, 'scenario.faults')
+  if (schedule.length === 0) throw new ConfigError('scenario.faults: expected at least one fault')
+  for (const [index, each] of schedule.entries()) {
+    const problem = triggerProblem(each, scenario) ?? effectProblem(each, scenario)
+    if (problem !== null) throw new ConfigError(`scenario.faults[${index}]: ${problem}`)
+  }
+  return schedule
+}
+
+function triggerProblem(fault: ScheduledFault, scenario: Scenario): string | null {
+  const triggers = (['before', 'after', 'event'] as const).filter((key) => fault[key] !== undefined)
+  if (triggers.length > 1) return `"${triggers.join('" and "')}" cannot be combined`
+  const unused = (['topic', 'nth', 'timeout'] as const).find((key) => fault[key] !== undefined)
+  if (triggers.length === 0 && unused !== undefined) {
+    return `"${unused}" requires "before", "after" or "event"`
+  }
+  if (requestsOf(fault).length > 0 && !isInline(scenario)) {
+    return 'a request can trigger a fault only with isolation "inline"'
+  }
+  try {
+    for (const api of requestsOf(fault)) checkFilterValues({ api })
+    checkEventFilter({ kind: fault.event })
+    return null
+  } catch (error) {
+    return messageOf(error)
+  }
+}
+
+function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null {
+  const hasRequest = requestsOf(fault).length > 0
+  switch (fault.fault) {
+    case 'lost-request':
+      return fault.before === undefined ? '"lost-request" requires "before"' : null
+    case 'lost-response':
+      return fault.after === undefined ? '"lost-response" requires "after"' : null
+    case 'delay':
+      return hasRequest ? null : '"delay" requires "before" or "after"'
+    case 'aborted-input':
+      return scenario.input === undefined ? '"aborted-input" requires an "input"' : null
+    case 'rebalance':
+      return null
+    default:
+      return isCustom(fault) ? null : targetProblem(fault, scenario)
+  }
+}
+
+function targetProblem(
+  fault: ProcessFault | NetworkFault | MachineFault,
+  scenario: Scenario,
+): string | null {
+  if (fault.target === undefined && requestsOf(fault).length === 0) {
+    return `"${fault.fault}" requires a "target", unless a request triggers it`
+  }
+  if (fault.target !== 'app') return 'evict' in fault ? '"evict" requires target "app"' : null
+  if (fault.fault === 'cut') return "cut a broker off from peers: 'clients' instead of the app"
+  if (isMachineFault(fault)) return `"${fault.fault}" applies only to brokers`
+  if ('unreplicated' in fault) return '"unreplicated" applies only to brokers'
+  if (commandOf(scenario) === null) return 'target "app" requires an app that is a command'
+  return fault.fault === 'pause' && process.platform === 'win32'
+    ? 'Windows cannot pause a process'
+    : null
+}
+
+function isDuration(value: unknown): boolean {
+  try {
+    const durationMs = parseDurationMs(value as Duration)
+    return durationMs >= 0 && durationMs <= MAX_DURATION_MS
+  } catch {
+    return false
+  }
+}
+
+function isTarget(value: unknown): boolean {
+  if (typeof value !== 'string') return Number.isInteger(value)
+  return value === 'app' || !['name', 'all', undefined].includes(parseTarget(value)?.kind)
+}

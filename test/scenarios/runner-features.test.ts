@@ -1,0 +1,221 @@
+// The parts of `defineScenario` beyond one application on one cluster.
+import { describe, it } from 'vitest'
+import {
+  defineScenario,
+  formatJUnit,
+  formatReport,
+  leaderOf,
+  runScenario,
+} from '../../chaos/index.ts'
+import type { AppFunction, Scenario, ScenarioEvent, ScheduledFault } from '../../chaos/index.ts'
+import { realPorts } from '../../launch/real-ports.ts'
+import { createClient } from '../../src/client/index.ts'
+
+/** Writes to `orders` with acks=all, one record at a time. */
+const writer: AppFunction = async ({ cluster: { bootstrapServers }, signal }) => {
+  const client = createClient({ bootstrapServers, ports: realPorts() })
+  const producer = client.producer({ 'linger.ms': '10' })
+  while (!signal.aborted) await producer.send({ topic: 'orders', value: 'a' })
+  await client.close()
+}
+
+const BASE: Scenario = {
+  cluster: { brokers: 1 },
+  topics: { orders: { partitions: 1 } },
+  app: writer,
+  faults: [{ name: 'Nothing happens', fault: () => undefined }],
+  expect: { name: 'no loss', check: (k) => k.check.noAckedLoss() },
+}
+
+async function run(change: Partial<Scenario>) {
+  return (await runScenario({ ...BASE, ...change }, { shrink: 0 })).runs[0]!
+}
+
+describe.concurrent('the functions of a scenario', () => {
+  it('share the state of their own run, and report figures', async ({ expect }) => {
+    const calls: string[] = []
+    const report = await runScenario(
+      {
+        cluster: { brokers: 1, security: { users: { shop: 'top-secret' } } },
+        setup: (_, { seed }) => ({ note: (name: string) => void calls.push(`${name} ${seed}`) }),
+        app: async ({ cluster }, { state }) => {
+          const config = cluster.clientConfig('kafkajs', { user: 'shop' })
+          const admin = new (await import('kafkajs')).Kafka(config).admin()
+          await admin.listTopics()
+          return () => admin.disconnect().then(() => state.note('stop'))
+        },
+        ready: (_, { state }) => state.note('ready'),
+        faults: [{ name: 'Note', fault: (_, { state }) => state.note('fault') }],
+        settle: (_, { state }) => state.note('settle'),
+        expect: { name: 'note', check: (_, { state }) => state.note('check') },
+        figures: (_, { seed }) => ({
+          seed,
+          password: 'top-secret',
+          Rows: [{ a: 1 }, { b: 'two' }],
+        }),
+        teardown: (_, { state }) => state.note('teardown'),
+      },
+      { runs: 2 },
+    )
+    const order = ['ready', 'fault', 'stop', 'settle', 'check', 'teardown']
+    expect(calls).toEqual([1, 2].flatMap((seed) => order.map((name) => `${name} ${seed}`)))
+    expect(report.runs[1]!.figures).toMatchObject({ seed: 2, Rows: [{ a: 1 }, { b: 'two' }] })
+    expect(formatReport(report)).toMatch(/seed +│ 2[^]*Rows:[^]*│ a │ b +│[^]*two/)
+    expect(JSON.stringify(report)).not.toContain('top-secret')
+  })
+
+  const fail = (): never => {
+    throw new Error('broken')
+  }
+
+  it.for<[string, Partial<Scenario>, string]>([
+    ['setup', { setup: fail }, 'broken'],
+    ['settle', { settle: fail }, 'broken'],
+    ['teardown', { teardown: fail }, 'broken'],
+    ['an event listener', { setup: (k, { onEvent }) => (onEvent(fail), k.topic()) }, 'broken'],
+    ['a figure', { figures: () => ({ rate: NaN }) }, 'scenario.figures().rate: expected a finite'],
+    ['an alias', { ready: (_, { cluster }) => cluster('west') }, 'the aliases are primary'],
+    ['a link', { ready: (_, { link }) => link() }, 'scenario.links[0] does not exist'],
+    ['a hanging setup', { setup: () => new Promise(() => {}), timeout: 50 }, '"setup" did not'],
+  ])('end the run with an error for %s', async ([, change, message], { expect }) => {
+    expect(await run(change)).toMatchObject({
+      verdict: 'error',
+      error: expect.stringContaining(message),
+    })
+  })
+})
+
+it.concurrent('reports progress as typed events', async ({ expect }) => {
+  const events: ScenarioEvent[] = []
+  const faults: ScheduledFault[] = [{ fault: 'pause', target: 1, for: 0 }]
+  const { runs } = await runScenario(
+    { ...BASE, faults, settle: (_, { log }) => log('Done') },
+    { seed: 5, onProgress: (event) => events.push(event) },
+  )
+  expect(events).toMatchObject([
+    { kind: 'run-started', seed: 5, atMs: null },
+    { kind: 'cluster-started', alias: 'primary' },
+    { kind: 'app-running' },
+    { kind: 'fault', fault: 1, step: 'injected', broker: 1 },
+    { kind: 'fault', fault: 1, step: 'undone', broker: 1 },
+    { kind: 'checking' },
+    { kind: 'log', text: 'Done' },
+  ])
+  const { firedMs, undoneMs, endedMs } = runs[0]!.faults[0]!
+  expect(firedMs! <= undoneMs! && undoneMs! <= endedMs!).toBe(true)
+})
+
+describe.concurrent('negative controls', () => {
+  const scenario = defineScenario<unknown>({
+    ...BASE,
+    setup: () => 'good',
+    expect: [
+      { name: 'good', check: (_, { state }) => state === 'good' },
+      { name: 'other', check: (_, { state }) => state !== 'other' },
+    ],
+  })
+  const check = (setup: Scenario['setup'], mustFail: string, runs = 1) =>
+    runScenario(
+      {
+        ...scenario,
+        negativeControls: [{ name: 'defect', change: { setup }, mustFail: [mustFail] }],
+      },
+      { negativeControls: true, runs },
+    )
+
+  it('pass if they fail as expected for one of the seeds', async ({ expect }) => {
+    const report = await check((_, { seed }) => (seed === 2 ? 'bad' : 'good'), 'good', 3)
+    expect(report).toMatchObject({ verdict: 'pass', runs: [{ seed: 2, verdict: 'fail' }] })
+    expect(formatReport(report)).toMatch(/^ok {3}Negative control "defect", seed 2\n/)
+    expect(formatJUnit(report)).toContain('tests="1" failures="0" errors="0"')
+  })
+
+  it.for<[string, Scenario['setup'], string, string, string]>([
+    ['pass', () => 'good', 'fail', 'but it passed', 'failures="1"'],
+    ['fail another check', () => 'bad', 'fail', 'but it failed "good"', 'failures="1"'],
+    ['cannot run', () => Promise.reject(new Error('no')), 'error', 'an error: no', 'errors="1"'],
+  ])('do not pass if they %s', async ([, setup, verdict, text, xml], { expect }) => {
+    const report = await check(setup, 'other')
+    expect(report.verdict).toBe(verdict)
+    expect(formatReport(report)).toContain(text)
+    expect(formatJUnit(report)).toContain(xml)
+  })
+})
+
+describe.concurrent('linked clusters', () => {
+  const linked: Partial<Scenario> = {
+    app: undefined,
+    clusters: { backup: { brokers: 1 } },
+    links: [{ topics: ['orders'] }],
+    input: 'orders',
+    expect: { output: 'primary.orders', cluster: 'backup', guarantee: 'ordered' },
+  }
+
+  it('compare a remote topic with the input', async ({ expect }) => {
+    const outage: ScheduledFault = {
+      name: 'The link is cut',
+      for: '200ms',
+      fault: (_, { link }) => (link().cut(), () => link().heal()),
+    }
+    expect(await run({ ...linked, faults: [outage] })).toMatchObject({
+      verdict: 'pass',
+      checks: [{ name: 'ordered delivery to "primary.orders" on backup', passed: true }],
+    })
+  })
+
+  it('fail if records never arrive', async ({ expect }) => {
+    const input = {
+      topic: 'orders',
+      records: ['a', 'b', 'c', 'd'].map((key) => ({ key, value: '' })),
+    }
+    const faults: ScheduledFault[] = [
+      { name: 'The link stops', fault: (_, { link }) => link().stop() },
+      { name: 'More input', fault: () => undefined },
+    ]
+    const { verdict, checks } = await run({ ...linked, input, faults, timeout: '10s' })
+    expect([verdict, checks[0]?.passed]).toEqual(['fail', false])
+  })
+
+  it('do not mistake MirrorMaker for the application', async ({ expect }) => {
+    const { error } = await run({ ...linked, app: () => undefined, timeout: '2s' })
+    expect(error).toContain('the application did not connect')
+  })
+})
+
+describe.concurrent('disk and clock faults', () => {
+  const target = leaderOf('orders', 0)
+
+  it.for<ScheduledFault>([
+    { fault: 'disk-full', target },
+    { fault: 'failing-write', target },
+    { fault: 'log-dir-failure', target, params: { index: 1 } },
+  ])('$fault takes the leader down, and is undone', async (fault, { expect }) => {
+    const { faults, ...result } = await run({
+      cluster: {},
+      faults: [{ ...fault, for: '100ms' } as ScheduledFault],
+      figures: (k) => ({
+        died: k
+          .events({ kind: 'broker.died' })
+          .map(({ node }) => node)
+          .join(),
+        running: k.brokers.filter(({ isRunning }) => isRunning).length,
+      }),
+    })
+    const figures = { died: `broker-${faults[0]!.broker}`, running: 3 }
+    expect(result).toMatchObject({ verdict: 'pass', error: null, figures })
+  })
+
+  it('clock-skew shifts the append times for its duration', async ({ expect }) => {
+    const day = 86_400_000
+    const { figures } = await run({
+      topics: { orders: { partitions: 1, configs: { 'message.timestamp.type': 'LogAppendTime' } } },
+      faults: [{ fault: 'clock-skew', before: 'Produce', params: { ms: day }, for: '2s' }],
+      settle: (k) => k.produce('orders', ['last']),
+      figures: async (k) => {
+        const isAhead = (await k.read('orders')).map(({ timestampMs }) => timestampMs > Date.now())
+        return { some: String(isAhead.includes(true)), last: String(isAhead.at(-1)) }
+      },
+    })
+    expect(figures).toEqual({ some: 'true', last: 'false' })
+  })
+})
