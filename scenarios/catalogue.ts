@@ -54,7 +54,7 @@ import { idempotenceAcrossFailover } from './replication/idempotence-across-fail
 import { isolatedLeader } from './replication/isolated-leader.ts'
 import { isrShrink } from './replication/isr-shrink.ts'
 import { kafkajsInTheBox } from './replication/kafkajs-in-the-box.ts'
-import type { Scenario } from './lib/scenario.ts'
+import type { CatalogueEntry, Scenario } from './lib/scenario.ts'
 import { lastReplicaStanding } from './replication/last-replica-standing.ts'
 import { logDirLoss } from './storage/log-dir-loss.ts'
 import { lostAck } from './replication/lost-ack.ts'
@@ -68,12 +68,10 @@ import { splitBrainPrevention } from './replication/split-brain-prevention.ts'
 import { staleHw } from './replication/stale-hw.ts'
 import { uncleanElection } from './replication/unclean-election.ts'
 import { zombieLeader } from './replication/zombie-leader.ts'
-import { mirrorActiveActive, mirrorFailover, mirrorWorkerLoss } from './mirror/mirror-scenarios.ts'
-import { expiredToken, revokedAcl, throttling } from './security/security-scenarios.ts'
-import { streamsInstanceLoss } from './streams/streams-scenarios.ts'
+import { PROGRAMS } from './programs.ts'
 
-/** All scenarios. Register new ones here. */
-export const SCENARIOS: readonly Scenario[] = [
+/** Register new plans here. */
+export const PLANS: readonly Scenario[] = [
   failover,
   minIsrBlock,
   zombieLeader,
@@ -143,11 +141,6 @@ export const SCENARIOS: readonly Scenario[] = [
   pauseStopResume,
   internalTopicTrouble,
   connectRebalanceStorm,
-  mirrorActiveActive,
-  mirrorFailover,
-  mirrorWorkerLoss,
-  streamsInstanceLoss,
-  revokedAcl,
-  expiredToken,
-  throttling,
 ]
+
+export const SCENARIOS: readonly CatalogueEntry[] = [...PLANS, ...PROGRAMS]

@@ -3,5 +3,6 @@ import { pathToFileURL } from 'node:url'
 import { currentMain, SOURCE_MAIN } from './build/current-main.ts'
 
 // Mutants patch the sources, so negative controls need those.
-const main = process.argv.includes('--twins') ? SOURCE_MAIN : currentMain()
+const hasControls = process.argv.some((word) => ['--negative-controls', '--twins'].includes(word))
+const main = hasControls ? SOURCE_MAIN : currentMain()
 await import(pathToFileURL(main).href)

@@ -1,4 +1,4 @@
-import { Command, InvalidArgumentError } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import type { RunFlags as BuiltinFlags } from '../../scenarios/lib/run-options.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
@@ -6,9 +6,16 @@ import { parseSeed, runOptions, viewOptions, type RunFlags } from '../scenario/r
 
 type Flags = BuiltinFlags & Omit<RunFlags, 'seed'>
 
-const FILE_ONLY = ['runs', 'only', 'shrink', 'repeats', 'junit'] as const
-const RUN_ONLY = ['html', 'dashboard', 'dashboardPort', 'dashboardWait', 'tokenFile'] as const
-const BUILTIN_ONLY = ['seeds', 'twins', 'bootstrapServer', 'out', 'records'] as const
+const FILE_ONLY = ['runs', 'only', 'shrink', 'repeats'] as const
+const RUN_ONLY = [
+  'junit',
+  'html',
+  'dashboard',
+  'dashboardPort',
+  'dashboardWait',
+  'tokenFile',
+] as const
+const BUILTIN_ONLY = ['seeds', 'bootstrapServer', 'out', 'records'] as const
 
 export function scenarioCommand(): Command {
   const command = new Command('scenario')
@@ -19,12 +26,13 @@ export function scenarioCommand(): Command {
     .option('--seed <n>', 'seed for all random choices (default: 1)')
     .option('--json', 'print the report as one line of JSON')
     .option('--verbose', "print the complete timeline; for a file, the application's output")
+    .option('--negative-controls', 'run the variants with a deliberate defect, which must fail')
+    .addOption(new Option('--twins').implies({ negativeControls: true }).hideHelp())
   for (const option of viewOptions()) command.addOption(option)
   command
     .optionsGroup('Built-in scenarios:')
     .option('--mode <mode>', 'sim (simulator), real (broker processes) or kafka (Apache Kafka)')
     .option('--seeds <a..b>', 'run once per seed, with randomly shifted fault times')
-    .option('--twins', 'run the negative controls: broken variants that must fail')
     .option(
       '--bootstrap-server <host:port>',
       'run the workload against an existing cluster, without broker faults',

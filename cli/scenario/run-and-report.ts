@@ -23,7 +23,7 @@ export async function runAndReport(
   words: readonly string[],
 ): Promise<void> {
   // An unwritable file should not waste a long run, nor a stale file survive an interrupted one.
-  if (flags.junit !== undefined) writeReport(flags.junit, '')
+  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
   // The dashboard that the scenario asks for is served like that of the flag, at one URL for all runs.
   const { dashboard, ...cluster } = scenario.cluster ?? {}
   await viewRuns(flags, { http: checkHttpOption('dashboard', dashboard) }, (viewer) =>
@@ -38,7 +38,7 @@ async function run(
   words: readonly string[],
   viewer: RunViewer | undefined,
 ): Promise<boolean> {
-  const { seed, runs, only, shrink, repeats, junit } = flags
+  const { seed, runs, only, shrink, repeats, junit, negativeControls } = flags
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   let report: ScenarioReport
   try {
@@ -48,6 +48,7 @@ async function run(
       only,
       shrink,
       repeats,
+      negativeControls,
       viewer,
       signal: stop.signal,
       onProgress: ({ text, atMs }) =>
@@ -66,12 +67,12 @@ async function run(
   process.stdout.write(
     flags.json === true ? `${JSON.stringify(report)}\n` : `\n${formatReport(report)}\n`,
   )
-  if (junit !== undefined) writeReport(junit, formatJUnit(report))
+  if (junit !== undefined) writeJUnit(junit, formatJUnit(report))
   process.exitCode = EXIT_CODES[report.verdict]
   return true
 }
 
-function writeReport(path: string, text: string): void {
+export function writeJUnit(path: string, text: string): void {
   try {
     writeFileSync(path, text)
   } catch (error) {

@@ -1,43 +1,35 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { withInvariantCodes } from '../../simulator/invariants.ts'
+import { formatTestCases, toControlCase, type TestCase } from '../../chaos/report-junit.ts'
+import { formatControl } from '../../chaos/report-text.ts'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
-import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
-import { didYouMean } from '../../src/base/nearest-name.ts'
-import { colors } from '../../src/real/colors.ts'
 import { SCENARIOS } from '../../scenarios/catalogue.ts'
 import { displayName } from '../../scenarios/lib/display-names.ts'
 import { jittered } from '../../scenarios/lib/jitter.ts'
 import { listJson, listText } from '../../scenarios/lib/list.ts'
 import {
-  replayOutcome,
-  reportJson,
-  reportText,
-  type Report,
-} from '../../scenarios/lib/play-report.ts'
-import {
-  failureReason,
-  planReportJson,
-  planReportText,
-  timelineMarkdown,
-  verdictLine,
-} from '../../scenarios/lib/plan-report-text.ts'
-import { runScenario, type PlanReport, type RunChoice } from '../../scenarios/lib/plan-run.ts'
+  canRunNegativeControl,
+  needsClone,
+  runNegativeControl,
+  type ControlResult,
+} from '../../scenarios/lib/negative-controls.ts'
+import { verdictLine } from '../../scenarios/lib/plan-report-text.ts'
+import { runScenario, type RunChoice } from '../../scenarios/lib/plan-run.ts'
+import { runProgram, runProgramControls } from '../../scenarios/lib/program-run.ts'
 import {
   runOptions,
   type RunFlags,
   type RunOptions as ParsedOptions,
 } from '../../scenarios/lib/run-options.ts'
-import type { Play, Scenario, ScenarioResult } from '../../scenarios/lib/scenario.ts'
-import { LiveTimeline } from '../../scenarios/lib/live-timeline.ts'
-import {
-  canRunNegativeControl,
-  needsClone,
-  runNegativeControl,
-  type NegativeControlReport,
-} from '../../scenarios/lib/negative-controls.ts'
+import type { CatalogueEntry, Program, Scenario } from '../../scenarios/lib/scenario.ts'
+import { planResult, type SeedResult } from '../../scenarios/lib/seed-result.ts'
+import { withInvariantCodes } from '../../simulator/invariants.ts'
+import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
+import { didYouMean } from '../../src/base/nearest-name.ts'
+import { colors } from '../../src/real/colors.ts'
 import { printWarning } from '../print-problem.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
+import { writeJUnit } from './run-and-report.ts'
 import type { ViewFlags } from './run-flags.ts'
 import { viewRuns } from './view-runs.ts'
 
@@ -53,18 +45,20 @@ export async function runBuiltin(
   flags: RunFlags & ViewFlags,
 ): Promise<void> {
   if (name === undefined || flags.list === true) {
-    process.stdout.write(`${flags.json === true ? listJson(SCENARIOS) : listText(SCENARIOS)}\n`)
+    const list = flags.json === true ? await listJson(SCENARIOS) : listText(SCENARIOS)
+    process.stdout.write(`${list}\n`)
     return
   }
   const scenario = scenarioNamed(name)
   const options = runOptions(scenario, flags)
+  if (options.junitFile !== null) writeJUnit(options.junitFile, '')
   await viewRuns(flags, { isSimulated: options.mode === 'sim' }, async (viewer) => {
     await runUntilInterrupted(scenario, { ...options, viewer })
     return true
   })
 }
 
-async function runUntilInterrupted(scenario: Scenario, options: RunOptions): Promise<void> {
+async function runUntilInterrupted(scenario: CatalogueEntry, options: RunOptions): Promise<void> {
   // A simulation never yields to a signal handler, and has nothing to clean up.
   const stop = options.mode === 'sim' ? null : listenForShutdown({ stopsOnStdinEnd: false })
   void stop?.requested.then(() => {
@@ -73,7 +67,10 @@ async function runUntilInterrupted(scenario: Scenario, options: RunOptions): Pro
     process.exit(INTERRUPTED)
   })
   try {
-    process.exitCode = (await runAs(scenario, options)) ? 0 : FAILURE_EXIT_CODE
+    const cases = await runAs(scenario, options)
+    const { junitFile } = options
+    if (junitFile !== null) writeJUnit(junitFile, formatTestCases(scenario.name, cases))
+    process.exitCode = cases.every(({ problem }) => problem === null) ? 0 : FAILURE_EXIT_CODE
   } catch (error) {
     throw hasErrorCode(error, 'MISSING_REQUIREMENT') ? new ConfigError(messageOf(error)) : error
   } finally {
@@ -81,7 +78,7 @@ async function runUntilInterrupted(scenario: Scenario, options: RunOptions): Pro
   }
 }
 
-function scenarioNamed(name: string): Scenario {
+function scenarioNamed(name: string): CatalogueEntry {
   const found = SCENARIOS.find((candidate) => candidate.name === name)
   if (found !== undefined) return found
   const names = SCENARIOS.map((candidate) => candidate.name)
@@ -94,157 +91,151 @@ function startingWith(text: string, names: readonly string[]): string {
   return names.find((name) => name.startsWith(text)) ?? text
 }
 
-function runAs(scenario: Scenario, options: RunOptions): Promise<boolean> {
-  if (options.wantsTwins) return runTwins(scenario, options)
-  const { first, last } = options.seeds
-  const { play, bulk } = scenario
-  const { records } = options
-  if (records !== null && bulk !== null) {
-    return runPlay(scenario, (story, viewer) => bulk(story, records, viewer), options)
-  }
-  if (first !== last) return runMany(scenario, options)
-  if (options.mode === 'real' && play !== null) return runPlay(scenario, play, options)
-  return runOnce(scenario, options)
+async function runAs(scenario: CatalogueEntry, options: RunOptions): Promise<readonly TestCase[]> {
+  if (options.wantsNegativeControls) return runControls(scenario, options)
+  if (options.seeds.first !== options.seeds.last) return runMany(scenario, options)
+  const result = await runSeed(scenario, choiceOf(options), options)
+  options.viewer?.keep()
+  writeOut(result, options)
+  process.stdout.write(options.isJson ? `${result.json}\n` : result.text)
+  return [result.testCase]
 }
 
-async function runOnce(scenario: Scenario, options: RunOptions): Promise<boolean> {
-  const plan = scenario.plan(options.seeds.first)
-  const { report } = await runScenario(
-    scenario,
-    options.isJittered ? jittered(plan) : plan,
-    choiceOf(options),
-  )
-  options.viewer?.keep()
-  writeOut(report, options)
-  process.stdout.write(
-    options.isJson ? `${planReportJson(report)}\n` : planReportText(report, options.isVerbose),
-  )
-  return report.verdict === 'pass'
+async function runSeed(
+  scenario: CatalogueEntry,
+  choice: RunChoice,
+  options: RunOptions,
+): Promise<SeedResult> {
+  const { mode, records, seeds, isJson, isJittered, isVerbose } = options
+  const isSingle = seeds.first === seeds.last
+  const run = async (program: Promise<Program>): Promise<SeedResult> =>
+    runProgram(scenario, await program, choice, (line) => {
+      if (isSingle && !isJson) process.stdout.write(`${line}\n`)
+    })
+  if (!('plan' in scenario)) return run(scenario.program())
+  if (records !== null && scenario.bulkProgram) return run(scenario.bulkProgram(records))
+  // Only a plan has fault times that a range of seeds can shift.
+  if (mode === 'real' && isSingle && scenario.program) return run(scenario.program())
+  const plan = scenario.plan(choice.seed)
+  const { report } = await runScenario(scenario, isJittered ? jittered(plan) : plan, choice)
+  return planResult(report, isVerbose)
 }
 
 /** Prints one line per failed seed, followed by the totals. */
-async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean> {
+async function runMany(
+  scenario: CatalogueEntry,
+  options: RunOptions,
+): Promise<readonly TestCase[]> {
   const { first, last } = options.seeds
-  const failed: PlanReport[] = []
+  const cases: TestCase[] = []
+  const failures: Pick<SeedResult, 'seed' | 'broken' | 'reason'>[] = []
   for (let seed = first; seed <= last; seed += 1) {
-    const plan = jittered(scenario.plan(seed))
-    // The replay shows the first failure, so later seeds are not recorded unless they are live.
-    const viewer = failed.length > 0 && options.mode === 'sim' ? undefined : options.viewer
-    const { report } = await runScenario(scenario, plan, { ...choiceOf(options), seed, viewer })
-    if (failed.length === 0) {
+    // The replay shows the first failure, so later seeds are recorded only to show a plan live.
+    const isLive = options.mode !== 'sim' && 'plan' in scenario && options.records === null
+    const viewer = failures.length === 0 || isLive ? options.viewer : undefined
+    const result = await runSeed(scenario, { ...choiceOf(options), seed, viewer }, options)
+    cases.push(result.testCase)
+    if (failures.length === 0) {
       viewer?.keep(
-        report.verdict === 'pass'
+        result.verdict === 'pass'
           ? `Seeds ${first} to ${last} passed, and seed ${seed} is the last.`
           : `Seed ${seed} is the first of the seeds ${first} to ${last} that failed.`,
       )
     }
-    if (report.verdict === 'pass') continue
-    failed.push(report)
-    writeOut(report, options)
-    if (options.isJson) continue
-    process.stdout.write(`seed ${seed} ${verdictLine(report)}: ${failureReason(report)}\n`)
+    if (result.verdict === 'pass') continue
+    failures.push({ seed, broken: result.broken, reason: result.reason })
+    writeOut(result, options)
+    if (!options.isJson)
+      process.stdout.write(`seed ${seed} ${verdictLine(result)}: ${result.summary}\n`)
   }
-  const runs = last - first + 1
-  const summary = { scenario: scenario.name, mode: options.mode, runs, failed: failed.length }
-  const [worst] = failed
-  const verdict = { verdict: worst === undefined ? 'pass' : 'fail', broken: worst?.broken ?? null }
-  if (options.isJson) {
-    const seeds = failed.map(({ seed, broken, reason }) => ({ seed, broken, reason }))
-    process.stdout.write(
-      `${JSON.stringify({ ...summary, ...verdict, failures: seeds }, withInvariantCodes)}\n`,
-    )
-  } else {
-    const line =
-      worst === undefined ? verdictLine({ verdict: 'pass', broken: null }) : verdictLine(worst)
-    process.stdout.write(`${runs - failed.length} of ${runs} seeds passed\n${line}\n`)
-  }
-  return worst === undefined
+  const [runs, failed] = [cases.length, failures.length]
+  const end = {
+    verdict: failed === 0 ? 'pass' : 'fail',
+    broken: failures[0]?.broken ?? null,
+  } as const
+  const json = { scenario: scenario.name, mode: options.mode, runs, failed, ...end, failures }
+  process.stdout.write(
+    options.isJson
+      ? `${JSON.stringify(json, withInvariantCodes)}\n`
+      : `${runs - failed} of ${runs} seeds passed\n${verdictLine(end)}\n`,
+  )
+  return cases
 }
 
-async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolean> {
+async function runControls(
+  scenario: CatalogueEntry,
+  options: RunOptions,
+): Promise<readonly TestCase[]> {
+  const running =
+    'plan' in scenario
+      ? runPlanControls(scenario, options)
+      : await runProgramControls(scenario, await scenario.program(), choiceOf(options))
+  const results: ControlResult[] = []
+  const cases: TestCase[] = []
+  for await (const result of running) {
+    const shown = { ...result, name: displayName(result.name) }
+    results.push(result)
+    cases.push(toControlCase(shown, result))
+    if (!options.isJson) process.stdout.write(`${formatControl(shown, result.seed)}\n`)
+  }
+  if (results.length === 0) {
+    throw new ConfigError(
+      `Scenario "${scenario.name}" has no negative controls to run in ${options.mode} mode`,
+    )
+  }
+  const missed = results.find(({ isDetected }) => !isDetected)
+  const verdict = missed === undefined ? 'pass' : 'fail'
+  const broken = missed === undefined ? null : `twin ${missed.name}`
+  const twins = results.map(({ name, description, seed, isDetected, detail }) => ({
+    twin: name,
+    says: description,
+    seed,
+    isAsItShould: isDetected,
+    detail,
+  }))
+  process.stdout.write(
+    options.isJson
+      ? `${JSON.stringify({ scenario: scenario.name, verdict, broken, twins })}\n`
+      : `${verdictLine({ verdict, broken })}\n`,
+  )
+  return cases
+}
+
+async function* runPlanControls(
+  scenario: Scenario,
+  options: RunOptions,
+): AsyncIterable<ControlResult> {
   const choice = choiceOf(options)
   const twins = scenario.twins.filter((twin) => canRunNegativeControl(twin, choice))
   for (const { name } of scenario.twins.filter((twin) => needsClone(twin, choice))) {
     printWarning(`skipping "${displayName(name)}": its mutant is available only in a clone`)
   }
-  if (twins.length === 0) {
-    throw new ConfigError(
-      `Scenario "${scenario.name}" has no negative controls to run in ${options.mode} mode`,
-    )
-  }
   // A control with a mutant runs in another process, which the viewer cannot observe.
-  if (options.viewer !== undefined && twins.every(({ plant }) => plant !== undefined)) {
+  if (
+    options.viewer !== undefined &&
+    twins.length > 0 &&
+    twins.every(({ plant }) => plant !== undefined)
+  ) {
     throw new ConfigError(
       `The negative controls of "${scenario.name}" apply mutants, which --html and --dashboard cannot show`,
     )
   }
-  const reports = []
-  let shown: NegativeControlReport | null = null
+  let shown: ControlResult | null = null
   for (const twin of twins) {
-    const report = await runNegativeControl(scenario, twin, choice)
-    reports.push(report)
+    const result = await runNegativeControl(scenario, twin, choice)
     // The replay shows the first control that did not fail as expected, or else the first of all.
-    const isPreferred = shown === null || (shown.isAsItShould && !report.isAsItShould)
+    const isPreferred = shown === null || (shown.isDetected && !result.isDetected)
     if (twin.plant === undefined && isPreferred) {
-      shown = report
+      shown = result
       // Such a run may pass, but the scenario's lesson does not hold for it.
       if (twin.mustFail === undefined) options.viewer?.conclude({ summary: twin.says })
       options.viewer?.keep(
         `This is the negative control "${displayName(twin.name)}".`,
-        report.detail,
+        result.detail,
       )
     }
-    if (options.isJson) continue
-    const mark = report.isAsItShould ? colors.green('ok  ') : colors.red('FAIL')
-    process.stdout.write(
-      `${mark} Negative control "${displayName(report.twin)}", seed ${report.seed}\n` +
-        `     ${report.says}\n     ${report.detail}\n`,
-    )
+    yield result
   }
-  const odd = reports.find(({ isAsItShould }) => !isAsItShould)
-  const verdict = odd === undefined ? 'pass' : 'fail'
-  const broken = odd === undefined ? null : `twin ${odd.twin}`
-  process.stdout.write(
-    options.isJson
-      ? `${JSON.stringify({ scenario: scenario.name, verdict, broken, twins: reports })}\n`
-      : `${verdictLine({ verdict, broken })}\n`,
-  )
-  return odd === undefined
-}
-
-async function runPlay(scenario: Scenario, play: Play, options: RunOptions): Promise<boolean> {
-  const story = new LiveTimeline({ isSilent: options.isJson })
-  let result: ScenarioResult | null = null
-  let error: string | null = null
-  try {
-    result = await play(story, options.viewer)
-  } catch (thrown) {
-    error = messageOf(thrown)
-  }
-  const failed = result?.checks.find((check) => !check.passed)
-  const hasPassed = result !== null && failed === undefined
-  const report: Report = {
-    scenario: scenario.name,
-    verdict: hasPassed ? 'pass' : 'fail',
-    broken: failed?.name ?? (error === null ? null : 'error'),
-    tookMs: Math.round(story.nowMs()),
-    result,
-    error,
-    story: story.lines,
-  }
-  options.viewer?.conclude(replayOutcome(report, scenario.lesson))
-  options.viewer?.keep()
-  process.stdout.write(options.isJson ? `${reportJson(report)}\n` : reportText(report))
-  if (options.outDirectory !== null) {
-    mkdirSync(options.outDirectory, { recursive: true })
-    writeFileSync(join(options.outDirectory, 'verdict.json'), `${reportJson(report)}\n`)
-    const lines = report.story.map(({ atMs, text }) => `- ${(atMs / 1000).toFixed(2)} s: ${text}`)
-    writeFileSync(
-      join(options.outDirectory, 'story.md'),
-      `# ${scenario.name}\n\n${lines.join('\n')}\n`,
-    )
-  }
-  return hasPassed
 }
 
 function choiceOf(options: RunOptions): RunChoice {
@@ -260,11 +251,9 @@ function choiceOf(options: RunOptions): RunChoice {
 }
 
 /** With several seeds, each failure overwrites the files of the previous one. */
-function writeOut(report: PlanReport, { outDirectory }: RunOptions): void {
+function writeOut(result: SeedResult, { outDirectory }: RunOptions): void {
   if (outDirectory === null) return
   mkdirSync(outDirectory, { recursive: true })
-  writeFileSync(join(outDirectory, 'verdict.json'), `${planReportJson(report)}\n`)
-  const entries = report.history.map((entry) => JSON.stringify(entry))
-  writeFileSync(join(outDirectory, 'history.jsonl'), `${entries.join('\n')}\n`)
-  writeFileSync(join(outDirectory, 'story.md'), timelineMarkdown(report))
+  const files = { 'verdict.json': `${result.json}\n`, ...result.files() }
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(outDirectory, name), text)
 }

@@ -13,7 +13,8 @@ const EXIT_DELAY_MS = 1000
 export async function runFile(path: string, flags: RunFlags): Promise<void> {
   const scenario = await loadScenario(path)
   const name = scenario.name ?? basename(path).replace(/(\.scenario)?\.\w+$/, '')
-  await runAndReport({ ...scenario, name }, flags, ['scenario', path])
+  const controls = flags.negativeControls === true ? ['--negative-controls'] : []
+  await runAndReport({ ...scenario, name }, flags, ['scenario', path, ...controls])
   // The scenario's code may have left a client or a timer open.
   setTimeout(() => process.exit(), EXIT_DELAY_MS).unref()
 }

@@ -23,12 +23,13 @@ export interface RunFlags extends ViewFlags {
   readonly repeats?: number
   readonly json?: boolean
   readonly junit?: string
+  readonly negativeControls?: boolean
   readonly verbose?: boolean
 }
 
 export const parseSeed: (text: string) => number = integer(0, MAX_SEED)
 
-/** The options that control the runs and the report, except for `--seed`, `--json` and `--verbose`. */
+/** The options that control the runs, except for `--seed`. */
 export function runOptions(): readonly Option[] {
   const numbers = list(integer(1, MAX_RUNS))
   return [
@@ -46,12 +47,13 @@ export function runOptions(): readonly Option[] {
       '--repeats <count>',
       'runs that measure how often the shrunk schedule reproduces (default: 3)',
     ).argParser(integer(0, MAX_RUNS)),
-    new Option('--junit <file>', 'also write the report as JUnit XML'),
   ]
 }
 
+/** The options that write or show a run in another form. */
 export function viewOptions(): readonly Option[] {
   return [
+    new Option('--junit <file>', 'also write the report as JUnit XML'),
     new Option('--html <file>', 'write a replay of the run as one HTML page'),
     new Option('--dashboard', 'show the run live in a browser, and then its replay'),
     new Option(

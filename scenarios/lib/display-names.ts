@@ -5,12 +5,6 @@ import { invariantLabel } from '../../simulator/invariants.ts'
 
 const DISPLAY_NAMES: Readonly<Record<string, string>> = {
   // Checks and metrics.
-  'nothing acked was lost': 'no acknowledged record was lost',
-  'nothing was written twice': 'no record was duplicated',
-  'each dead leader truncated its unreplicated tail': 'each killed leader truncated its log',
-  'order per key held': 'the records of each key are in order',
-  'the group consumed every acked record': 'the group consumed every acknowledged record',
-  'plain broker': 'not the controller',
   acked: 'acknowledged',
   refused: 'rejected',
   unknown: 'outcome unknown',
@@ -18,7 +12,6 @@ const DISPLAY_NAMES: Readonly<Record<string, string>> = {
   'written twice': 'duplicated',
   'longest gap': 'longest gap between acks',
   'acks a second': 'acknowledgements per second',
-  'records a second': 'records per second',
   'retries answered as repeats': 'retries deduplicated',
   'values of committed ones left': 'values of committed transactions left',
   'records that the sleeper missed': 'records missed (retention.bytes)',
@@ -126,11 +119,6 @@ const DISPLAY_NAMES: Readonly<Record<string, string>> = {
 export function displayName(name: string): string {
   const probe = PROBES.find((each) => name === `sometimes ${each.name}`)
   return probe?.says ?? DISPLAY_NAMES[name] ?? name
-}
-
-/** The inverse of `displayName` for the names in the table. */
-export function identifierOf(text: string): string {
-  return Object.keys(DISPLAY_NAMES).find((name) => DISPLAY_NAMES[name] === text) ?? text
 }
 
 /** Labels a failed invariant by name and code, and a failed expectation by its quoted text. */

@@ -1,8 +1,8 @@
 import { withInvariantCodes } from '../../simulator/invariants.ts'
-import { SECTIONS, type Scenario, type Section } from './scenario.ts'
+import { SECTIONS, type CatalogueEntry, type Section } from './scenario.ts'
 
 /** Lists the scenarios by section, one per line. */
-export function listText(scenarios: readonly Scenario[]): string {
+export function listText(scenarios: readonly CatalogueEntry[]): string {
   const width = Math.max(...scenarios.map(({ name }) => name.length))
   const lines: string[] = []
   for (const section of sectionsOf(scenarios)) {
@@ -15,10 +15,14 @@ export function listText(scenarios: readonly Scenario[]): string {
 }
 
 /** The same list as one line of JSON. */
-export function listJson(scenarios: readonly Scenario[]): string {
-  const rows = sectionsOf(scenarios).flatMap((section) => ofSection(scenarios, section))
-  return JSON.stringify(
-    rows.map(({ name, section, number, summary, lesson, modes, defaultMode, ...rest }) => ({
+export async function listJson(scenarios: readonly CatalogueEntry[]): Promise<string> {
+  const sorted = sectionsOf(scenarios).flatMap((section) => ofSection(scenarios, section))
+  const rows = sorted.map(async (entry) => {
+    const { name, section, number, summary, lesson, modes, defaultMode } = entry
+    const plan = 'plan' in entry ? entry : null
+    const controls =
+      'plan' in entry ? entry.twins : ((await entry.program()).default.negativeControls ?? [])
+    return {
       name,
       section,
       number,
@@ -26,19 +30,22 @@ export function listJson(scenarios: readonly Scenario[]): string {
       lesson,
       modes,
       defaultMode,
-      invariants: rest.invariants,
-      expect: rest.expect.map((each) => each.name),
-      twins: rest.twins.map((twin) => twin.name),
-    })),
-    withInvariantCodes,
-  )
+      invariants: plan?.invariants ?? [],
+      expect: plan?.expect.map((each) => each.name) ?? [],
+      twins: controls.map((control) => control.name),
+    }
+  })
+  return JSON.stringify(await Promise.all(rows), withInvariantCodes)
 }
 
-function sectionsOf(scenarios: readonly Scenario[]): readonly Section[] {
+function sectionsOf(scenarios: readonly CatalogueEntry[]): readonly Section[] {
   return [...new Set(scenarios.map(({ section }) => section))].sort()
 }
 
-function ofSection(scenarios: readonly Scenario[], section: Section): readonly Scenario[] {
+function ofSection(
+  scenarios: readonly CatalogueEntry[],
+  section: Section,
+): readonly CatalogueEntry[] {
   return scenarios
     .filter((scenario) => scenario.section === section)
     .toSorted((a, b) => a.number - b.number)

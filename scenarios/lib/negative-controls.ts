@@ -1,26 +1,20 @@
 import { withInvariantNames } from '../../simulator/invariants.ts'
+import type { NegativeControlReport } from '../../chaos/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type * as Planting from '../../campaigns/mutants/planted-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import { LiveTimeline } from './live-timeline.ts'
-import { replayOutcome } from './play-report.ts'
 import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from './plan-run.ts'
-import type { NegativeControl, Play, Scenario } from './scenario.ts'
+import type { NegativeControl, Scenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
 const PLANTING = new URL('../../campaigns/mutants/planted-process.ts', import.meta.url).href
 const IS_CLONE = import.meta.url.endsWith('.ts')
 
-/** The result of a twin: a negative control that is expected to fail. */
-export interface NegativeControlReport {
-  readonly twin: string
-  readonly says: string
-  readonly isAsItShould: boolean
-  /** The observed outcome. */
-  readonly detail: string
+export interface ControlResult extends NegativeControlReport {
   readonly seed: number
+  readonly tookMs: number
 }
 
 interface ChildReport extends Pick<PlanReport, 'broken'> {
@@ -33,15 +27,17 @@ export async function runNegativeControl(
   scenario: Scenario,
   twin: NegativeControl,
   choice: RunChoice,
-): Promise<NegativeControlReport> {
-  const seeds = twin.seeds ?? 1
-  let detail = ''
-  for (let seed = choice.seed; seed < choice.seed + seeds; seed += 1) {
-    const seen = await attempt(scenario, twin, { ...choice, seed })
-    if (seen.isAsItShould) return { twin: twin.name, says: twin.says, seed, ...seen }
-    ;({ detail } = seen)
+): Promise<ControlResult> {
+  const startedMs = performance.now()
+  const result = (seed: number, seen: Attempt): ControlResult => {
+    const tookMs = Math.round(performance.now() - startedMs)
+    return { name: twin.name, description: twin.says, seed, tookMs, ...seen }
   }
-  return { twin: twin.name, says: twin.says, seed: choice.seed, isAsItShould: false, detail }
+  for (let seed = choice.seed; ; seed += 1) {
+    const seen = await attempt(scenario, twin, { ...choice, seed })
+    if (seen.isDetected) return result(seed, seen)
+    if (seed === choice.seed + (twin.seeds ?? 1) - 1) return result(choice.seed, seen)
+  }
 }
 
 /** A mutant needs its own process, which only simulation mode provides. */
@@ -54,7 +50,7 @@ export function needsClone(twin: NegativeControl, { mode }: RunChoice): boolean 
   return twin.plant !== undefined && mode === 'sim' && !IS_CLONE
 }
 
-type Attempt = Pick<NegativeControlReport, 'isAsItShould' | 'detail'>
+type Attempt = Pick<NegativeControlReport, 'isDetected' | 'detail'>
 
 async function attempt(
   scenario: Scenario,
@@ -64,31 +60,15 @@ async function attempt(
   if (twin.plant !== undefined) {
     const report = await runWithMutant(scenario.name, twin.plant, choice.seed)
     return typeof report === 'string'
-      ? { isAsItShould: false, detail: report }
+      ? { isDetected: false, detail: report }
       : failuresOf(twin, report)
   }
-  if (twin.load !== undefined) return attemptProgram(twin, await twin.load(), choice)
   const plan = scenario.plan(choice.seed)
   const done = await runScenario(scenario, twin.change?.(plan) ?? plan, choice)
   const failures = failuresOf(twin, { ...done.report, checks: done.report.outcomes })
-  return twin.mustFail !== undefined && !failures.isAsItShould
+  return twin.mustFail !== undefined && !failures.isDetected
     ? failures
     : shown(twin, done, failures)
-}
-
-async function attemptProgram(
-  twin: NegativeControl,
-  play: Play,
-  { viewer }: RunChoice,
-): Promise<Attempt> {
-  const story = new LiveTimeline({ isSilent: true })
-  const result = await play(story, viewer)
-  const broken = result.checks.find(({ passed }) => !passed)?.name ?? null
-  const verdict = broken === null ? 'pass' : 'fail'
-  const tookMs = Math.round(story.nowMs())
-  viewer?.conclude(replayOutcome({ verdict, error: null, result, tookMs }, twin.says))
-  const expectations = result.checks.map(({ name, passed }) => ({ name, isMet: passed }))
-  return failuresOf(twin, { broken, expectations, checks: [] })
 }
 
 function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {
@@ -98,11 +78,10 @@ function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): At
     if (verdict === 'invalid') broken.add(invariant)
   for (const { name, isMet } of report.expectations) if (isMet === false) broken.add(name)
   const found = mustFail.filter((name) => broken.has(name))
-  if (found.length > 0)
-    return { isAsItShould: true, detail: `Failed as expected: ${labels(found)}.` }
+  if (found.length > 0) return { isDetected: true, detail: `Failed as expected: ${labels(found)}.` }
   const instead = broken.size === 0 ? 'it passed' : `it failed ${labels([...broken])}`
   return {
-    isAsItShould: false,
+    isDetected: false,
     detail: `Expected a failure of ${labels(mustFail, ' or ')}, but ${instead}.`,
   }
 }
@@ -123,9 +102,9 @@ function shown(
     .map((each) => `${displayName(each.name)} (${each.detail})`)
     .join('; ')
   const isShown = missing.length === 0
-  const also = isShown && failures.isAsItShould ? `${failures.detail} ` : ''
+  const also = isShown && failures.isDetected ? `${failures.detail} ` : ''
   return {
-    isAsItShould: isShown,
+    isDetected: isShown,
     detail: isShown
       ? `${also}Observed as expected: ${detail}.`
       : `Expected but not observed: ${detail}.`,

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { MODES, type Mode } from './evidence.ts'
-import { hasPlan, type Scenario } from './scenario.ts'
+import type { CatalogueEntry } from './scenario.ts'
 
 /** The raw command-line flags. */
 export interface RunFlags {
@@ -11,7 +11,8 @@ export interface RunFlags {
   readonly seeds?: string
   readonly json?: boolean
   readonly verbose?: boolean
-  readonly twins?: boolean
+  readonly negativeControls?: boolean
+  readonly junit?: string
   readonly out?: string
   readonly bootstrapServer?: string
   readonly records?: string
@@ -26,7 +27,8 @@ export interface RunOptions {
   readonly isJittered: boolean
   readonly isJson: boolean
   readonly isVerbose: boolean
-  readonly wantsTwins: boolean
+  readonly wantsNegativeControls: boolean
+  readonly junitFile: string | null
   readonly outDirectory: string | null
   readonly bootstrapServers: string | null
   /** The value of `--records`, or null to run the scenario's regular plan. */
@@ -37,15 +39,12 @@ const MAX_RECORDS = 100_000_000
 const RANGE = /^(\d+)\.\.(\d+)$/
 
 /** Throws `ConfigError` for an invalid value or combination of flags. */
-export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
+export function runOptions(scenario: CatalogueEntry, flags: RunFlags): RunOptions {
   const mode = modeOf(scenario, flags)
   const range = flags.seeds === undefined ? null : rangeOf(flags.seeds)
   const seed = flags.seed === undefined ? 1 : seedOf(flags.seed)
   if (range !== null && flags.seed !== undefined) {
     throw new ConfigError('--seed and --seeds cannot be combined')
-  }
-  if (!hasPlan(scenario) && (flags.seed ?? flags.seeds) !== undefined) {
-    throw new ConfigError(`scenario "${scenario.name}" has no random choices, so it takes no seed`)
   }
   if (flags.bootstrapServer !== undefined && mode !== 'kafka') {
     throw new ConfigError(`--bootstrap-server requires --mode kafka, not ${mode}`)
@@ -56,15 +55,16 @@ export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
     isJittered: range !== null,
     isJson: flags.json ?? false,
     isVerbose: flags.verbose ?? false,
-    wantsTwins: flags.twins ?? false,
+    wantsNegativeControls: flags.negativeControls ?? false,
+    junitFile: flags.junit ?? null,
     outDirectory: flags.out ?? null,
     bootstrapServers: flags.bootstrapServer ?? null,
     records: flags.records === undefined ? null : recordsOf(scenario, mode, flags.records),
   }
 }
 
-function recordsOf(scenario: Scenario, mode: Mode, text: string): number {
-  if (scenario.bulk === null) {
+function recordsOf(scenario: CatalogueEntry, mode: Mode, text: string): number {
+  if (!('plan' in scenario) || scenario.bulkProgram === undefined) {
     throw new ConfigError(`scenario "${scenario.name}" does not support --records`)
   }
   if (mode !== 'real') throw new ConfigError(`--records requires --mode real, not ${mode}`)
@@ -73,7 +73,7 @@ function recordsOf(scenario: Scenario, mode: Mode, text: string): number {
   throw new ConfigError(`--records must be an integer from 1 to ${MAX_RECORDS}, not "${text}"`)
 }
 
-function modeOf(scenario: Scenario, flags: RunFlags): Mode {
+function modeOf(scenario: CatalogueEntry, flags: RunFlags): Mode {
   if (flags.mode === undefined) {
     return flags.bootstrapServer === undefined ? scenario.defaultMode : 'kafka'
   }

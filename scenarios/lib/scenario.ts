@@ -21,7 +21,8 @@
 //   the scenario must exercise; a simulated run fails if one of them had nothing to check.
 // - `twins` lists negative controls: variants with one unsafe setting or mutant that must fail.
 // - `plan` replaces `cluster`, `topics`, `workload`, `faults` and `chaos` if the schedule depends on
-//   the seed. `play`, `simPlay` and `bulk` replace the standard runner with a custom program.
+//   the seed.
+// - A scenario that a plan cannot express uses `defineScenario`; see scenarios/programs.ts.
 //
 // Faults and invariants are listed in docs/reference/faults.md and invariants.md.
 import type { Invariant } from '../../simulator/invariants.ts'
@@ -29,15 +30,13 @@ import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../simulator/plan/plan.ts'
 import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
-import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
-import { assert, present } from '../../src/base/assert.ts'
-import type { Check, Round, Tally } from './checks.ts'
+import { assert } from '../../src/base/assert.ts'
+import type { RunReport, Scenario as ProgramScenario } from '../../chaos/index.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
-import type { LiveTimeline } from './live-timeline.ts'
 
 export const SECTIONS = {
   A: 'Replication and failover',
@@ -78,8 +77,6 @@ export interface NegativeControl {
   change?(plan: Plan): Plan
   /** The name of a mutant in campaigns/mutants. Mutants run only in the simulator. */
   readonly plant?: string
-  /** Loads the defective program of a `programScenario`. */
-  readonly load?: () => Promise<Play>
   /** The number of consecutive seeds to try until the control fails. Default: 1. */
   readonly seeds?: number
   /** Names of invariants, expectations or checks, at least one of which must fail. */
@@ -88,7 +85,9 @@ export interface NegativeControl {
   readonly mustShow?: readonly Expectation[]
 }
 
-export interface ScenarioDefinition {
+/** A scenario in the list. */
+export interface Listing {
+  readonly name: string
   readonly section: Section
   /** The sort order within the section. */
   readonly number: number
@@ -97,6 +96,10 @@ export interface ScenarioDefinition {
   /** The conclusion that ends the report. */
   readonly lesson: string
   readonly modes: readonly Mode[]
+  readonly defaultMode: Mode
+}
+
+export interface ScenarioDefinition extends Omit<Listing, 'name' | 'defaultMode'> {
   /** Default: the first of `modes`. */
   readonly defaultMode?: Mode
   readonly cluster?: ClusterPlan
@@ -115,9 +118,9 @@ export interface ScenarioDefinition {
   /** The partition that the timeline follows. Default: partition 0 of the first topic. */
   readonly watch?: { readonly topic: string; readonly partition: number }
   readonly twins?: readonly NegativeControl[]
-  readonly play?: Play
   readonly simPlay?: SimPlay | null
-  readonly bulk?: Bulk | null
+  readonly program?: Scenario['program']
+  readonly bulkProgram?: Scenario['bulkProgram']
 }
 
 /** A custom simulated run, such as one that repeats the plan for every crash point. */
@@ -127,45 +130,36 @@ export type SimPlay = (
   observer?: RunObserver,
 ) => RunResult
 
-/** A custom run on real processes, which writes its own timeline. */
-export type Play = (story: LiveTimeline, viewer?: RunViewer) => Promise<ScenarioResult>
-
-export interface Scenario {
-  readonly name: string
-  readonly section: Section
-  readonly number: number
-  readonly summary: string
-  readonly lesson: string
-  readonly modes: readonly Mode[]
-  readonly defaultMode: Mode
+export interface Scenario extends Listing {
   plan(seed: number): Plan
   readonly expect: readonly Expectation[]
   readonly invariants: readonly Invariant[]
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
   readonly twins: readonly NegativeControl[]
-  /** Replaces the plan in `real` mode. */
-  readonly play: Play | null
   /** Replaces the standard runner in `sim` mode. */
   readonly simPlay: SimPlay | null
-  /** Used in mode `real` with `--records`. */
-  readonly bulk: Bulk | null
+  /** Replaces the plan for a single run in `real` mode. */
+  readonly program?: () => Promise<Program>
+  /** Replaces the plan in `real` mode with `--records`. */
+  readonly bulkProgram?: (records: number) => Promise<Program>
 }
 
-/** A custom run on real processes with a configurable number of records. */
-export type Bulk = (
-  story: LiveTimeline,
-  records: number,
-  viewer?: RunViewer,
-) => Promise<ScenarioResult>
-
-/** The result of a `play` or `bulk` run. */
-export interface ScenarioResult {
-  readonly tally?: Tally
-  readonly rounds?: readonly Round[]
-  readonly figures?: Readonly<Record<string, number | string>>
-  readonly checks: readonly Check[]
+/** A scenario without a plan. */
+export interface ProgramEntry extends Listing {
+  readonly program: () => Promise<Program>
 }
+
+export type CatalogueEntry = Scenario | ProgramEntry
+
+/** A module that exports the result of `defineScenario`. */
+export interface Program {
+  readonly default: ProgramScenario
+  /** Returns the results for the JSON output, if they have other names there. */
+  readonly toJson?: (run: RunReport) => ProgramJson
+}
+
+export type ProgramJson = Pick<RunReport, 'checks'> & Readonly<Record<string, unknown>>
 
 const CHAOS = '12s'
 const HEAL_LIMIT = '30s'
@@ -197,40 +191,10 @@ export function scenario(name: string, definition: ScenarioDefinition): Scenario
     figures,
     watch: definition.watch ?? { topic: topic?.name ?? 't', partition: 0 },
     twins,
-    play: definition.play ?? null,
     simPlay: definition.simPlay ?? null,
-    bulk: definition.bulk ?? null,
+    program: definition.program,
+    bulkProgram: definition.bulkProgram,
   }
-}
-
-/** A scenario that is only a program, because a plan cannot express it. It runs in `real` mode. */
-export function programScenario(
-  name: string,
-  definition: Pick<ScenarioDefinition, 'section' | 'number' | 'summary' | 'lesson' | 'twins'> & {
-    readonly load: () => Promise<Play>
-  },
-): Scenario {
-  const { load, twins = [], ...listed } = definition
-  return {
-    ...listed,
-    name,
-    modes: ['real'],
-    defaultMode: 'real',
-    plan: () => present<Plan>(null, `the plan of ${name}`),
-    expect: [],
-    invariants: [],
-    figures: [],
-    watch: { topic: '', partition: 0 },
-    twins,
-    play: async (story, viewer) => (await load())(story, viewer),
-    simPlay: null,
-    bulk: null,
-  }
-}
-
-/** False for a `programScenario`. A plan always has an expectation. */
-export function hasPlan({ expect }: Scenario): boolean {
-  return expect.length > 0
 }
 
 function planOf(name: string, definition: ScenarioDefinition): (seed: number) => Plan {

@@ -1,67 +1,111 @@
-import { linkClusters, type ClusterLink } from '../../fixture/index.ts'
-import type { Play } from '../lib/scenario.ts'
-import { judgeActiveActive, type ActiveSite } from './mirror-checks.ts'
-import { lagOf, OrderSite, TIMEOUT, TOPIC } from './order-site.ts'
+import { defineScenario, type CustomFault } from '../../chaos/index.ts'
+import type { ClusterLink, LinkOptions } from '../../fixture/index.ts'
+import { judgedBy } from '../lib/program-checks.ts'
+import {
+  ACTIVE_ACTIVE_CHECKS,
+  activeActiveFigures,
+  CHECKS,
+  type ActiveSite,
+} from './mirror-checks.ts'
+import { lagOf, OrderSite, SITE, TIMEOUT, TOPIC, TOPICS } from './order-site.ts'
 
 const GROUP = 'reports'
 const ORDERS_PER_PHASE = 150
 /** The local topic and its copies from any cluster. */
 const ALL_ORDERS = new RegExp(`${TOPIC}$`)
 
-/** A deliberate mistake, for a negative control. */
-type Defect = 'short-retention' | 'different-separators'
+const LINK: LinkOptions = {
+  flows: ['east->west', 'west->east'],
+  // The filter admits remote topics, so only cycle detection prevents a loop. It also ends a loop
+  // after one round.
+  topics: [`([a-z]+[._])?${TOPIC}`],
+}
 
-export function playActiveActive(defect?: Defect): Play {
-  return async (story, viewer) => {
-    story.feed = viewer?.begin('mirror-active-active').feed ?? null
-    await using east = await OrderSite.start('east')
-    await using west = await OrderSite.start('west')
-    await using _watch = await viewer?.watchCluster(east.k, story)
-    await using link = await linkClusters(
-      { east: east.k, west: west.k },
-      {
-        flows: ['east->west', 'west->east'],
-        // The filter admits remote topics, so only cycle detection prevents a loop. It also ends a
-        // loop after one round.
-        topics: [`([a-z]+[._])?${TOPIC}`],
-        properties:
-          defect === 'different-separators'
-            ? { 'west->east.replication.policy.separator': '_' }
-            : {},
-      },
-    )
-    await link.caughtUp(TIMEOUT)
-    story.log(`Clusters east and west mirror ${TOPIC} to each other, and both receive orders`)
-    const sendToBoth = (): Promise<unknown> =>
-      Promise.all([east.send(ORDERS_PER_PHASE), west.send(ORDERS_PER_PHASE)])
-    await sendToBoth()
+interface State {
+  readonly east: OrderSite
+  readonly west: OrderSite
+  /** The lag of the flows into east and west at the end of the outage. */
+  lags: readonly [number, number]
+  evidence?: readonly ActiveSite[]
+}
 
-    link.cut()
-    story.log('The link is cut in both directions', 'fault')
-    await sendToBoth()
-    const [eastLag, westLag] = await Promise.all([
-      lagOf(link, 'west->east'),
-      lagOf(link, 'east->west'),
+export default defineScenario({
+  alias: 'east',
+  cluster: SITE,
+  topics: TOPICS,
+  clusters: { west: { ...SITE, topics: TOPICS } },
+  links: [LINK],
+  setup: (_, run): State => ({
+    east: new OrderSite(run, 'east'),
+    west: new OrderSite(run, 'west'),
+    lags: [0, 0],
+  }),
+  ready: async (_, { state, link, log }) => {
+    await link().caughtUp(TIMEOUT)
+    log(`Clusters east and west mirror ${TOPIC} to each other, and both receive orders`)
+    await sendToBoth(state)
+  },
+  faults: [outage({ expiresOrders: false })],
+  settle: async (_, { state, link, log }) => {
+    const { east, west, lags } = state
+    await sendToBoth(state)
+    await link().caughtUp(TIMEOUT)
+    log('Both flows have caught up')
+    state.evidence = await Promise.all([
+      inspect(link(), east, west, lags[0]),
+      inspect(link(), west, east, lags[1]),
     ])
-    story.log(`Cluster east lacks ${eastLag} orders of west, and west lacks ${westLag} of east`)
-    if (defect === 'short-retention') await east.expireOrders()
-
-    link.heal()
-    story.log('The link is restored')
-    await sendToBoth()
-    await link.caughtUp(TIMEOUT)
-    story.log('Both flows have caught up')
-    const sites = await Promise.all([
-      inspect(link, east, west, eastLag),
-      inspect(link, west, east, westLag),
-    ])
-    for (const { alias, consumed } of sites) {
-      story.log(
+    for (const { alias, consumed } of state.evidence) {
+      log(
         `A consumer of the local and remote topics on ${alias} received ${consumed.length} orders`,
       )
     }
-    return judgeActiveActive(sites)
+  },
+  ...judgedBy(ACTIVE_ACTIVE_CHECKS, activeActiveFigures),
+  teardown: (_, { state }) => {
+    for (const { app } of [state.east, state.west]) app.kill()
+  },
+  negativeControls: [
+    {
+      name: 'short retention',
+      description: 'Retention deletes records during the outage, before they are mirrored.',
+      change: { faults: [outage({ expiresOrders: true })] },
+      mustFail: [CHECKS.noGap],
+    },
+    {
+      name: 'different separators',
+      description:
+        "The flows use different separators, so neither recognizes the other's remote topics.",
+      change: {
+        links: [{ ...LINK, properties: { 'west->east.replication.policy.separator': '_' } }],
+      },
+      mustFail: [CHECKS.noLoop],
+    },
+  ],
+})
+
+function outage({ expiresOrders }: { readonly expiresOrders: boolean }): CustomFault<State> {
+  return {
+    name: 'The link is cut in both directions',
+    for: 0,
+    fault: async (_, { state, link, log }) => {
+      link().cut()
+      await sendToBoth(state)
+      state.lags = await Promise.all([lagOf(link(), 'west->east'), lagOf(link(), 'east->west')])
+      log(
+        `Cluster east lacks ${state.lags[0]} orders of west, and west lacks ${state.lags[1]} of east`,
+      )
+      if (expiresOrders) await state.east.expireOrders()
+      return () => {
+        link().heal()
+        log('The link is restored')
+      }
+    },
   }
+}
+
+function sendToBoth({ east, west }: State): Promise<unknown> {
+  return Promise.all([east.send(ORDERS_PER_PHASE), west.send(ORDERS_PER_PHASE)])
 }
 
 async function inspect(

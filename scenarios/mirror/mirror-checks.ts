@@ -1,7 +1,8 @@
 // Judges the mirroring scenarios. Every order has a unique value, which identifies its copies.
-import type { Check } from '../lib/checks.ts'
+import type { Figures } from '../../chaos/index.ts'
+import { compareRecords, type RecordComparison } from '../../src/base/compare-records.ts'
 import { listOf } from '../lib/outcome.ts'
-import type { ScenarioResult } from '../lib/scenario.ts'
+import { verify, verifyNone, type EvidenceChecks } from '../lib/program-checks.ts'
 
 export const CHECKS = {
   failoverHasStakes: 'the primary is lost with both unmirrored and unprocessed orders',
@@ -41,48 +42,63 @@ export interface FailoverEvidence {
   readonly processedOnBackup: readonly string[]
 }
 
-export function judgeFailover(evidence: FailoverEvidence): ScenarioResult {
-  const { remote, lag, checkpoints } = evidence
-  const before = new Set(evidence.processedOnPrimary)
-  const after = new Set(evidence.processedOnBackup)
-  const unmirrored = missingFrom(remote)
-  const pending = [...new Set(valuesOf(remote.copies))].filter((value) => !before.has(value))
-  const skipped = pending.filter((value) => !after.has(value))
-  const reprocessed = remote.originals.filter(({ value }) => before.has(value) && after.has(value))
-  const tooOld = reprocessed.filter((order) =>
-    checkpoints.some(
-      ({ partition, upstreamOffset }) =>
-        partition === order.partition && order.offset < upstreamOffset,
-    ),
-  )
-  const deviation = firstDeviation(remote)
+export const FAILOVER_CHECKS: EvidenceChecks<FailoverEvidence> = {
+  [CHECKS.failoverHasStakes]: (evidence) => {
+    const [unmirrored, pending] = [compare(evidence.remote).missing, pendingOf(evidence)]
+    return verify(
+      unmirrored.length > 0 && pending.length > 0,
+      `${unmirrored.length} not mirrored, ${pending.length} mirrored but not processed`,
+    )
+  },
+  [CHECKS.prefix]: ({ remote }) => {
+    const deviation = firstDeviation(remote)
+    return verify(deviation === null, deviation ?? `${remote.copies.length} records`)
+  },
+  [CHECKS.lagPredictsLoss]: ({ remote, lag }) => {
+    const { length } = compare(remote).missing
+    return verify(lag === length, `a lag of ${lag}, ${length} lost`)
+  },
+  [CHECKS.noSkip]: (evidence) => {
+    const pending = pendingOf(evidence)
+    const skipped = compareRecords(pending, evidence.processedOnBackup).missing
+    return verifyNone(skipped, `${pending.length} were processed only on the backup`)
+  },
+  [CHECKS.boundedReplay]: (evidence) => {
+    const reprocessed = reprocessedOf(evidence)
+    const tooOld = reprocessed.filter((order) =>
+      evidence.checkpoints.some(
+        ({ partition, upstreamOffset }) =>
+          partition === order.partition && order.offset < upstreamOffset,
+      ),
+    )
+    return verifyNone(valuesOf(tooOld), `${reprocessed.length} reprocessed`)
+  },
+}
+
+export function failoverFigures(evidence: FailoverEvidence): Figures {
+  const { remote, processedOnPrimary, processedOnBackup } = evidence
+  const processed = [...processedOnPrimary, ...processedOnBackup]
   return {
-    figures: {
-      'acknowledged on the primary': remote.originals.length,
-      'not yet mirrored': unmirrored.length,
-      'processed on the primary': before.size,
-      'processed on the backup': after.size,
-      reprocessed: reprocessed.length,
-      'never processed': remote.originals.filter(
-        ({ value }) => !before.has(value) && !after.has(value),
-      ).length,
-    },
-    checks: [
-      check(
-        CHECKS.failoverHasStakes,
-        unmirrored.length > 0 && pending.length > 0,
-        `${unmirrored.length} not mirrored, ${pending.length} mirrored but not processed`,
-      ),
-      check(CHECKS.prefix, deviation === null, deviation ?? `${remote.copies.length} records`),
-      check(
-        CHECKS.lagPredictsLoss,
-        lag === unmirrored.length,
-        `a lag of ${lag}, ${unmirrored.length} lost`,
-      ),
-      checkNone(CHECKS.noSkip, skipped, `${pending.length} were processed only on the backup`),
-      checkNone(CHECKS.boundedReplay, valuesOf(tooOld), `${reprocessed.length} reprocessed`),
-    ],
+    'acknowledged on the primary': remote.originals.length,
+    'not yet mirrored': compare(remote).missing.length,
+    'processed on the primary': new Set(processedOnPrimary).size,
+    'processed on the backup': new Set(processedOnBackup).size,
+    reprocessed: reprocessedOf(evidence).length,
+    'never processed': compareRecords(valuesOf(remote.originals), processed).missing.length,
   }
+}
+
+/** The orders that were mirrored, but not processed on the primary. */
+function pendingOf({ remote, processedOnPrimary }: FailoverEvidence): readonly string[] {
+  return compareRecords([...new Set(valuesOf(remote.copies))], processedOnPrimary).missing
+}
+
+function reprocessedOf(evidence: FailoverEvidence): readonly Order[] {
+  const [before, after] = [
+    new Set(evidence.processedOnPrimary),
+    new Set(evidence.processedOnBackup),
+  ]
+  return evidence.remote.originals.filter(({ value }) => before.has(value) && after.has(value))
 }
 
 export interface ActiveSite {
@@ -97,38 +113,36 @@ export interface ActiveSite {
   readonly consumed: readonly string[]
 }
 
-export function judgeActiveActive(sites: readonly ActiveSite[]): ScenarioResult {
-  const all = sites.flatMap(({ remote }) => valuesOf(remote.originals))
-  const hasAllOnce = ({ consumed }: ActiveSite): boolean =>
-    consumed.toSorted().join() === all.toSorted().join()
-  const looped = sites.flatMap(({ alias, loopedTopics }) =>
-    loopedTopics.map((topic) => `${topic} on ${alias}`),
-  )
-  return {
-    figures: Object.fromEntries(
-      sites.flatMap(({ alias, remote, consumed }) => [
-        [`expected in ${remote.name}`, remote.originals.length],
-        [`found in ${remote.name}`, remote.copies.length],
-        [`consumed on ${alias}`, consumed.length],
-      ]),
+export const ACTIVE_ACTIVE_CHECKS: EvidenceChecks<readonly ActiveSite[]> = {
+  [CHECKS.bothLag]: (sites) =>
+    verify(
+      sites.every(({ lag }) => lag > 0),
+      sites.map(({ remote, lag }) => `${remote.name} by ${lag} records`).join(', '),
     ),
-    checks: [
-      check(
-        CHECKS.bothLag,
-        sites.every(({ lag }) => lag > 0),
-        sites.map(({ remote, lag }) => `${remote.name} by ${lag} records`).join(', '),
-      ),
-      checkNoGap(sites.map(({ remote }) => remote)),
-      checkNone(CHECKS.noLoop, looped, ''),
-      check(
-        CHECKS.equalCounts,
-        sites.every(hasAllOnce),
-        sites
-          .map(({ alias, consumed }) => `${consumed.length} of ${all.length} on ${alias}`)
-          .join(', '),
-      ),
-    ],
-  }
+  [CHECKS.noGap]: verifyNoGap,
+  [CHECKS.noLoop]: (sites) =>
+    verifyNone(
+      sites.flatMap(({ alias, loopedTopics }) => loopedTopics.map((name) => `${name} on ${alias}`)),
+    ),
+  [CHECKS.equalCounts]: (sites) => {
+    const all = sites.flatMap(({ remote }) => valuesOf(remote.originals))
+    const hasAllOnce = ({ consumed }: ActiveSite): boolean =>
+      consumed.length === all.length && compareRecords(all, consumed).missing.length === 0
+    const counts = sites.map(
+      ({ alias, consumed }) => `${consumed.length} of ${all.length} on ${alias}`,
+    )
+    return verify(sites.every(hasAllOnce), counts.join(', '))
+  },
+}
+
+export function activeActiveFigures(sites: readonly ActiveSite[]): Figures {
+  return Object.fromEntries(
+    sites.flatMap(({ alias, remote, consumed }) => [
+      [`expected in ${remote.name}`, remote.originals.length],
+      [`found in ${remote.name}`, remote.copies.length],
+      [`consumed on ${alias}`, consumed.length],
+    ]),
+  )
 }
 
 export interface InterruptedFlow {
@@ -139,73 +153,56 @@ export interface InterruptedFlow {
   readonly aborted: number
 }
 
-export function judgeWorkerLoss(
-  atLeastOnce: InterruptedFlow,
-  exactlyOnce: InterruptedFlow,
-): ScenarioResult {
-  const { remote, aborted } = exactlyOnce
-  const duplicates = duplicatesIn(remote)
+export type InterruptedFlows = readonly [atLeastOnce: InterruptedFlow, exactlyOnce: InterruptedFlow]
+
+export const WORKER_LOSS_CHECKS: EvidenceChecks<InterruptedFlows> = {
+  [CHECKS.takeover]: (flows) =>
+    verify(
+      flows.every(({ takenOver }) => takenOver > 0),
+      `they mirrored ${flows.map(({ takenOver }) => takenOver).join(' and ')} records`,
+    ),
+  [CHECKS.noGap]: verifyNoGap,
+  [CHECKS.noDuplicates]: ([, { remote }]) =>
+    verifyNone(valuesOf(compare(remote).duplicated), `${remote.copies.length} records`),
+}
+
+export function workerLossFigures([atLeastOnce, { remote, aborted }]: InterruptedFlows): Figures {
   return {
-    figures: {
-      acknowledged: remote.originals.length,
-      'duplicates with at-least-once': duplicatesIn(atLeastOnce.remote).length,
-      'duplicates with exactly-once': duplicates.length,
-      'aborted records with exactly-once': aborted,
-    },
-    checks: [
-      check(
-        CHECKS.takeover,
-        atLeastOnce.takenOver > 0 && exactlyOnce.takenOver > 0,
-        `they mirrored ${atLeastOnce.takenOver} and ${exactlyOnce.takenOver} records`,
-      ),
-      checkNoGap([atLeastOnce.remote, remote]),
-      checkNone(CHECKS.noDuplicates, duplicates, `${remote.copies.length} records`),
-    ],
+    acknowledged: remote.originals.length,
+    'duplicates with at-least-once': compare(atLeastOnce.remote).duplicated.length,
+    'duplicates with exactly-once': compare(remote).duplicated.length,
+    'aborted records with exactly-once': aborted,
   }
 }
 
-function checkNoGap(remotes: readonly RemoteTopic[]): Check {
-  const problems = remotes.flatMap((remote) => {
-    const missing = valuesOf(missingFrom(remote))
+function verifyNoGap(flows: readonly { readonly remote: RemoteTopic }[]): string {
+  const problems = flows.flatMap(({ remote }) => {
+    const missing = valuesOf(compare(remote).missing)
     return missing.length > 0
       ? `${remote.name} lacks ${listOf(missing)}`
       : (firstDeviation(remote) ?? [])
   })
-  return check(CHECKS.noGap, problems.length === 0, problems.join('; '))
+  return verify(problems.length === 0, problems.join('; '))
 }
 
 /** Null if each partition, without its duplicates, is a prefix of the source partition. */
 function firstDeviation({ name, originals, copies }: RemoteTopic): string | null {
   const sources = Map.groupBy(originals, ({ partition }) => partition)
   for (const [partition, records] of Map.groupBy(copies, (copy) => copy.partition)) {
-    const expected = valuesOf(sources.get(partition) ?? [])
-    const found = [...new Set(valuesOf(records))]
-    const index = found.findIndex((value, at) => value !== expected[at])
-    if (index < 0) continue
-    return `partition ${partition} of ${name} has ${found[index]} instead of ${expected[index] ?? 'its end'}`
+    const found = valuesOf(records)
+    const prefix = valuesOf(sources.get(partition) ?? []).slice(0, new Set(found).size)
+    const { unexpected, reordered } = compareRecords(prefix, found)
+    const misplaced = unexpected[0] ?? reordered[0]?.record
+    if (misplaced !== undefined)
+      return `${misplaced} is out of place in partition ${partition} of ${name}`
   }
   return null
 }
 
-function missingFrom({ originals, copies }: RemoteTopic): readonly Order[] {
-  const copied = new Set(valuesOf(copies))
-  return originals.filter(({ value }) => !copied.has(value))
-}
-
-/** The second and later copies of each order. */
-function duplicatesIn({ copies }: RemoteTopic): readonly string[] {
-  const byValue = Map.groupBy(valuesOf(copies), (value) => value)
-  return [...byValue.values()].flatMap((equal) => equal.slice(1))
+function compare({ originals, copies }: RemoteTopic): RecordComparison<Order> {
+  return compareRecords(originals, copies, { by: ({ value }) => value })
 }
 
 function valuesOf(orders: readonly Order[]): readonly string[] {
   return orders.map(({ value }) => value)
-}
-
-function checkNone(name: string, offenders: readonly string[], detail: string): Check {
-  return check(name, offenders.length === 0, offenders.length === 0 ? detail : listOf(offenders))
-}
-
-function check(name: string, passed: boolean, detail: string): Check {
-  return { name, passed, detail }
 }

@@ -1,74 +1,109 @@
-import { linkClusters, type ClusterLink, type MirrorWorker } from '../../fixture/index.ts'
-import type { LiveTimeline } from '../lib/live-timeline.ts'
-import type { Play } from '../lib/scenario.ts'
+import {
+  defineScenario,
+  type CustomFault,
+  type RunContext,
+  type Scenario,
+} from '../../chaos/index.ts'
+import type { ClusterLink, LinkOptions, MirrorWorker } from '../../fixture/index.ts'
 import { until } from '../../src/real/until.ts'
-import { judgeWorkerLoss, type InterruptedFlow } from './mirror-checks.ts'
-import { OrderSite, TIMEOUT, TOPIC } from './order-site.ts'
+import { judgedBy } from '../lib/program-checks.ts'
+import { CHECKS, WORKER_LOSS_CHECKS, workerLossFigures } from './mirror-checks.ts'
+import type { InterruptedFlow, InterruptedFlows } from './mirror-checks.ts'
+import { OrderSite, SITE, TIMEOUT, TOPIC, TOPICS } from './order-site.ts'
 
 const SOURCE_CONNECTOR = 'MirrorSourceConnector'
 const OFFSETS_TOPIC = 'mm2-offsets.primary.internal'
 /** Mirrored between an offset commit and the kill, and again after the takeover. */
 const MORE_RECORDS = 30
 
+/** The targets of the two links. */
+const TARGETS = ['backup', 'archive'] as const
+
+type Target = (typeof TARGETS)[number]
+
+interface State {
+  readonly primary: OrderSite
+  evidence?: InterruptedFlows
+}
+
 interface Flow {
   readonly target: OrderSite
   readonly link: ClusterLink
-  readonly isExactlyOnce: boolean
 }
 
 /** Mirrors the same orders to two clusters, so that one run compares the two guarantees. */
-export function playWorkerLoss({ exactlyOnce = true } = {}): Play {
-  return async (story, viewer) => {
-    story.feed = viewer?.begin('mirror-worker-loss').feed ?? null
-    await using primary = await OrderSite.start('primary')
-    await using backup = await OrderSite.start('backup', { isStandby: true })
-    await using archive = await OrderSite.start('archive', { isStandby: true })
-    await using _watch = await viewer?.watchCluster(backup.k, story)
-    await using toBackup = await linkTo(primary, backup, false)
-    await using toArchive = await linkTo(primary, archive, exactlyOnce)
-    story.log(`Two workers mirror ${TOPIC} to backup, and two others to archive`)
-    story.log(`The flow to archive is ${exactlyOnce ? 'exactly-once' : 'at-least-once'}`)
-    const plain = { target: backup, link: toBackup, isExactlyOnce: false }
-    const transactional = { target: archive, link: toArchive, isExactlyOnce: exactlyOnce }
-    await primary.sendDuring(() =>
-      Promise.all([loseWorker(plain, story), loseWorker(transactional, story)]),
-    )
-    await Promise.all([toBackup.caughtUp(TIMEOUT), toArchive.caughtUp(TIMEOUT)])
-    story.log(`Both flows have caught up with ${primary.orders.length} orders`)
-    return judgeWorkerLoss(await inspect(primary, plain), await inspect(primary, transactional))
+export default defineScenario({
+  alias: 'backup',
+  cluster: SITE,
+  clusters: { primary: { ...SITE, topics: TOPICS }, archive: SITE },
+  setup: (_, run): State => ({ primary: new OrderSite(run, 'primary') }),
+  app: ({ signal }, { state }) => state.primary.sendUntil(() => signal.aborted),
+  ...linksAndFaults({ exactlyOnce: true }),
+  settle: async (_, run) => {
+    const { state, log } = run
+    const [backup, archive] = [flowTo(run, 'backup'), flowTo(run, 'archive')]
+    await Promise.all([backup.link.caughtUp(TIMEOUT), archive.link.caughtUp(TIMEOUT)])
+    log(`Both flows have caught up with ${state.primary.orders.length} orders`)
+    state.evidence = [await inspect(state.primary, backup), await inspect(state.primary, archive)]
+  },
+  ...judgedBy(WORKER_LOSS_CHECKS, workerLossFigures),
+  teardown: (_, { state }) => state.primary.app.kill(),
+  negativeControls: [
+    {
+      name: 'exactly-once disabled',
+      description: 'Both flows commit their source offsets periodically, outside a transaction.',
+      change: linksAndFaults({ exactlyOnce: false }),
+      mustFail: [CHECKS.noDuplicates],
+    },
+  ],
+})
+
+/** The flow to the backup is always at-least-once. */
+function linksAndFaults(archive: {
+  readonly exactlyOnce: boolean
+}): Pick<Scenario, 'links' | 'faults'> {
+  const isExactlyOnce = (target: Target): boolean => target === 'archive' && archive.exactlyOnce
+  return {
+    links: TARGETS.map((target) => linkTo(target, isExactlyOnce(target))),
+    faults: TARGETS.map((target) => loseWorker(target, isExactlyOnce(target))),
   }
 }
 
-function linkTo(primary: OrderSite, target: OrderSite, exactlyOnce: boolean): Promise<ClusterLink> {
+function linkTo(target: Target, exactlyOnce: boolean): LinkOptions {
   const properties = {
     'tasks.max': 1,
-    [`${target.alias}.session.timeout.ms`]: 1500,
-    [`${target.alias}.heartbeat.interval.ms`]: 150,
+    [`${target}.session.timeout.ms`]: 1500,
+    [`${target}.heartbeat.interval.ms`]: 150,
   }
-  return linkClusters(
-    { primary: primary.k, [target.alias]: target.k },
-    { topics: [TOPIC], workers: 2, exactlyOnce, properties },
-  )
+  return { flows: [`primary->${target}`], topics: [TOPIC], workers: 2, exactlyOnce, properties }
+}
+
+function flowTo(run: RunContext, target: Target): Flow {
+  return { target: new OrderSite(run, target), link: run.link(TARGETS.indexOf(target)) }
 }
 
 /** Kills the worker of the source task between two offset commits, and waits for the takeover. */
-async function loseWorker(flow: Flow, story: LiveTimeline): Promise<void> {
-  const { target, link } = flow
-  await target.k.read(OFFSETS_TOPIC, {
-    until: ({ key }) => key?.includes(TOPIC) === true,
-    ...TIMEOUT,
-  })
-  await mirrorMore(flow)
-  const victim = await sourceWorker(link)
-  if (flow.isExactlyOnce) await stallCommit(target)
-  await victim.kill()
-  story.log(
-    `Flow to ${target.alias}: worker ${victim.number}, which runs the source task, is killed`,
-    'fault',
-  )
-  const survivor = await sourceWorker(link)
-  story.log(`Flow to ${target.alias}: worker ${survivor.number} took over the source task`)
-  await mirrorMore(flow)
+function loseWorker(target: Target, isExactlyOnce: boolean): CustomFault {
+  const guarantee = isExactlyOnce ? 'exactly-once' : 'at-least-once'
+  return {
+    name: `The ${guarantee} flow to ${target} is about to lose one of its two workers`,
+    at: 0,
+    fault: async (_, run) => {
+      const flow = flowTo(run, target)
+      await flow.target.k.read(OFFSETS_TOPIC, {
+        until: ({ key }) => key?.includes(TOPIC) === true,
+        ...TIMEOUT,
+      })
+      await mirrorMore(flow)
+      const victim = await sourceWorker(flow.link)
+      if (isExactlyOnce) await stallCommit(flow.target)
+      await victim.kill()
+      run.log(`Flow to ${target}: worker ${victim.number}, which runs the source task, is killed`)
+      const survivor = await sourceWorker(flow.link)
+      run.log(`Flow to ${target}: worker ${survivor.number} took over the source task`)
+      await mirrorMore(flow)
+    },
+  }
 }
 
 /** Drops the next EndTxn request, so that the worker dies with an open transaction. */

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Producer } from 'kafkajs'
-import { startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
+import type { ClusterOptions, RunContext } from '../../chaos/index.ts'
+import type { Cluster, ClusterLink } from '../../fixture/index.ts'
 import { OffsetSpec } from '../../src/client/index.ts'
 import { AppClient } from '../../launch/app-client.ts'
 import type { Order, RemoteTopic } from './mirror-checks.ts'
@@ -10,8 +11,18 @@ export const TIMEOUT = { timeoutMs: 30_000 }
 const PARTITIONS = [0, 1, 2]
 const SEND_INTERVAL_MS = 5
 
+export const TOPICS = { [TOPIC]: { partitions: PARTITIONS.length } }
+export const SITE: ClusterOptions = {
+  brokers: 1,
+  properties: {
+    'auto.create.topics.enable': false,
+    // Allows the short session timeout of the workers in mirror-worker-loss.
+    'group.min.session.timeout.ms': 1000,
+  },
+}
+
 /** A cluster with the topic `orders`, and the kafkajs application that runs beside it. */
-export class OrderSite implements AsyncDisposable {
+export class OrderSite {
   readonly alias: string
   readonly k: Cluster
   readonly app: AppClient
@@ -19,34 +30,16 @@ export class OrderSite implements AsyncDisposable {
   readonly orders: Order[] = []
   #producer: Promise<Producer> | null = null
 
-  private constructor(alias: string, k: Cluster) {
+  constructor(run: RunContext, alias: string) {
     this.alias = alias
-    this.k = k
-    this.app = new AppClient(k, `${alias}-app`)
-  }
-
-  /** A standby cluster receives only mirrored orders, so it has no topic of its own. */
-  static async start(alias: string, { isStandby = false } = {}): Promise<OrderSite> {
-    const topics = isStandby ? undefined : { [TOPIC]: { partitions: PARTITIONS.length } }
-    // Allows the short session timeout of the workers in mirror-worker-loss.
-    const properties = { 'group.min.session.timeout.ms': 1000 }
-    return new OrderSite(alias, await startCluster({ topics, properties, leaks: 'ignore' }))
+    this.k = run.cluster(alias)
+    this.app = new AppClient(this.k, `${alias}-app`)
   }
 
   /** Sends one order to each partition at a time, until `count` more are acknowledged. */
   send(count: number): Promise<void> {
     const total = this.orders.length + count
-    return this.#sendUntil(() => this.orders.length >= total)
-  }
-
-  /** Keeps sending orders while `work` runs. */
-  async sendDuring<T>(work: () => Promise<T>): Promise<T> {
-    let isDone = false
-    const [result] = await Promise.all([
-      work().finally(() => (isDone = true)),
-      this.#sendUntil(() => isDone),
-    ])
-    return result
+    return this.sendUntil(() => this.orders.length >= total)
   }
 
   /** Deletes the records of `orders`, as retention would. */
@@ -77,12 +70,7 @@ export class OrderSite implements AsyncDisposable {
     return { name: `${topic} on ${this.alias}`, originals: source.orders, copies }
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.app.kill()
-    await this.k.stop()
-  }
-
-  async #sendUntil(isDone: () => boolean): Promise<void> {
+  async sendUntil(isDone: () => boolean): Promise<void> {
     const producer = await (this.#producer ??= this.app.producer({ idempotent: true }))
     while (!isDone()) {
       const first = this.orders.length + 1

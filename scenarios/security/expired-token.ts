@@ -1,51 +1,68 @@
-import type { Play } from '../lib/scenario.ts'
-import { onSecuredStage } from './secured-stage.ts'
+import { defineScenario } from '../../chaos/index.ts'
+import { verify } from '../lib/program-checks.ts'
+import { SecuredClients, TOPIC, TOPICS, verifyTopicHas } from './secured-clients.ts'
 
-const options = {
-  clock: 'virtual',
-  security: { mechanisms: ['OAUTHBEARER'] },
-} as const
-
-export const playExpiredToken: Play = onSecuredStage('expired-token', options, async (stage) => {
-  const { k, story } = stage
-  const newToken = (user: string): string => k.token(user, { expiresIn: '5m' })
-  const connect = (user: string, token: () => string) =>
-    stage.producer(user, {
-      sasl: { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: token() }) },
-    })
-  const cached = newToken('caching')
-  const caching = await connect('caching', () => cached)
-  const refreshing = await connect('refreshing', () => newToken('refreshing'))
-  await stage.send(caching, 'caching 1')
-  await stage.send(refreshing, 'refreshing 1')
-  story.log('Two producers logged in with tokens for 5 minutes, and each produced a record')
-
-  await k.clock.advance('6m')
-  story.log("The brokers' clock advances by 6 minutes", 'fault')
-  const staleError = await stage.send(caching, 'caching 2')
-  story.log(`The producer that reuses its token failed: ${staleError}`)
-  const freshError = await stage.send(refreshing, 'refreshing 2')
-  story.log(
-    `The producer that gets a new token ${freshError === null ? 'logged in again' : 'failed'}`,
-  )
-
-  const expired = new Set(
-    k.events({ kind: 'connection.session-expired' }).map(({ fields }) => fields.user),
-  )
-  stage.check(
-    'the brokers close both expired sessions',
-    expired.size === 2,
-    [...expired].join(', '),
-  )
-  // kafkajs does not read the broker's rejection, so its own error names only the SASL state.
-  const reasons = k.events({ kind: 'authentication.failed' }).map(({ fields }) => fields.reason)
-  const reason = reasons.find((each) => /expir/i.test(each))
-  stage.check(
-    'the expired token is rejected',
-    staleError !== null && reason !== undefined,
-    reason ?? reasons.join(', '),
-  )
-  stage.check('a new token is accepted', freshError === null, freshError ?? 'acknowledged')
-  const written = ['caching 1', 'refreshing 1', 'refreshing 2']
-  await stage.checkTopicHas('nothing is written in an expired session', written)
+export default defineScenario({
+  cluster: { clock: 'virtual', security: { mechanisms: ['OAUTHBEARER'] } },
+  topics: TOPICS,
+  setup: (k) => ({ clients: new SecuredClients(k), errors: new Map<string, string | null>() }),
+  app: async ({ cluster }, { state: { clients }, log }) => {
+    const newToken = (user: string): string => cluster.token(user, { expiresIn: '5m' })
+    const cached = newToken('caching')
+    const tokens = { caching: () => cached, refreshing: () => newToken('refreshing') }
+    for (const [user, token] of Object.entries(tokens)) {
+      const oauthBearerProvider = async (): Promise<{ value: string }> => ({ value: token() })
+      await clients.connectProducer(user, {
+        sasl: { mechanism: 'oauthbearer', oauthBearerProvider },
+      })
+      await clients.send(user, `${user} 1`)
+    }
+    log('Two producers logged in with tokens for 5 minutes, and each produced a record')
+  },
+  ready: (k) => k.read(TOPIC, { count: 2, timeoutMs: 30_000 }),
+  faults: [
+    {
+      name: "The brokers' clock advances by 6 minutes",
+      fault: async (k, { state: { clients, errors }, log }) => {
+        await k.clock.advance('6m')
+        const uses = { caching: 'reuses its token', refreshing: 'gets a new token' }
+        for (const [user, use] of Object.entries(uses)) {
+          const error = await clients.send(user, `${user} 2`)
+          errors.set(user, error)
+          log(`The producer that ${use} ${error === null ? 'logged in again' : `failed: ${error}`}`)
+        }
+      },
+    },
+  ],
+  expect: [
+    {
+      name: 'the brokers close both expired sessions',
+      check: (k) => {
+        const events = k.events({ kind: 'connection.session-expired' })
+        const users = new Set(events.map(({ fields }) => fields.user))
+        return verify(users.size === 2, [...users].join(', '))
+      },
+    },
+    {
+      name: 'the expired token is rejected',
+      check: (k, { state: { errors } }) => {
+        // kafkajs does not read the broker's rejection, so its own error names only the SASL state.
+        const failures = k.events({ kind: 'authentication.failed' })
+        const reasons = failures.map(({ fields }) => fields.reason)
+        const reason = reasons.find((each) => /expir/i.test(each))
+        const isRejected = typeof errors.get('caching') === 'string' && reason !== undefined
+        return verify(isRejected, reason ?? reasons.join(', '))
+      },
+    },
+    {
+      name: 'a new token is accepted',
+      check: (_, { state: { errors } }) =>
+        verify(errors.get('refreshing') === null, errors.get('refreshing') ?? 'acknowledged'),
+    },
+    {
+      name: 'nothing is written in an expired session',
+      check: (k) => verifyTopicHas(k, ['caching 1', 'refreshing 1', 'refreshing 2']),
+    },
+  ],
+  teardown: (_, { state }) => state.clients.disconnect(),
 })

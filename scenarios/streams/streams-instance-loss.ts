@@ -1,12 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { KafkaStreams, StreamsBuilder, TimeWindows, type Topology } from '../../streams/index.ts'
-import type { LiveTimeline } from '../lib/live-timeline.ts'
-import type { Play, ScenarioResult } from '../lib/scenario.ts'
+import { defineScenario, type Cluster, type Hook } from '../../chaos/index.ts'
 import { until } from '../../src/real/until.ts'
-import { judgeInstanceLoss } from './window-count-checks.ts'
+import { KafkaStreams, StreamsBuilder, TimeWindows, type Topology } from '../../streams/index.ts'
+import { judgedBy } from '../lib/program-checks.ts'
+import { CHECKS, INSTANCE_LOSS_CHECKS, instanceLossFigures } from './window-count-checks.ts'
+import type { InstanceLossEvidence } from './window-count-checks.ts'
 
 const APPLICATION_ID = 'click-count'
 const INPUT = 'clicks'
@@ -27,52 +27,54 @@ const FAILURE_DETECTION = {
 
 type Defect = 'at-least-once' | 'no-changelog'
 
-/** Two instances count clicks per page and minute, and one of them is killed in the second minute. */
-export function playInstanceLoss(defect?: Defect): Play {
-  return async (story, viewer) => {
-    story.feed = viewer?.begin('streams-instance-loss').feed ?? null
-    const topic = { partitions: PARTITIONS }
-    await using k = await startCluster({
-      topics: { [INPUT]: topic, [OUTPUT]: topic },
-      leaks: 'ignore',
-    })
-    await using _watch = await viewer?.watchCluster(k, story)
-    await using run = new InstanceLoss(k, story, await mkdtemp(join(tmpdir(), 'kafkette-')), defect)
-    return await run.play()
-  }
-}
-
-class InstanceLoss implements AsyncDisposable {
+class ClickCounters {
+  evidence?: InstanceLossEvidence
   readonly #k: Cluster
-  readonly #story: LiveTimeline
+  readonly #log: (text: string) => void
   readonly #directory: string
   readonly #isExactlyOnce: boolean
   readonly #victim: KafkaStreams
   readonly #survivor: KafkaStreams
-  readonly #expected = new Map<string, number>()
+  readonly #sent: string[] = []
   /** Event time starts three windows ago, so that no timestamp is in the future. */
   readonly #originMs = (Math.floor(Date.now() / WINDOW_MS) - 3) * WINDOW_MS
+  #uncommittedResults = 0
   #restoredRecords = 0
 
-  constructor(k: Cluster, story: LiveTimeline, directory: string, defect?: Defect) {
+  constructor(k: Cluster, log: (text: string) => void, directory: string, defect?: Defect) {
     this.#k = k
-    this.#story = story
+    this.#log = log
     this.#directory = directory
     this.#isExactlyOnce = defect !== 'at-least-once'
     this.#victim = this.#createInstance('A', defect)
     this.#survivor = this.#createInstance('B', defect)
   }
 
-  async play(): Promise<ScenarioResult> {
-    await this.#start()
+  async start(): Promise<void> {
+    await Promise.all([this.#victim.start(), this.#survivor.start()])
+  }
+
+  async openWindow(): Promise<void> {
+    await until({ what: 'the instances to share the tasks', ...TIMEOUT }, () =>
+      [this.#victim, this.#survivor].every((instance) => isRunning(instance, PARTITIONS / 2)),
+    )
+    const guarantee = this.#isExactlyOnce ? 'exactly_once_v2' : 'at_least_once'
+    this.#log(`Two instances count clicks per page and minute with ${guarantee}`)
+    this.#log(`A runs ${tasksOf(this.#victim)}, and B runs ${tasksOf(this.#survivor)}`)
     await this.#click(0, 80)
     await this.#k.until.lag(APPLICATION_ID, 0, TIMEOUT)
-    this.#story.log('The clicks up to 1:20 are counted and committed; window 1:00-2:00 is open')
-    const uncommittedResults = await this.#killDuringCommit()
+    this.#log('The clicks up to 1:20 are counted and committed; window 1:00-2:00 is open')
+  }
+
+  async loseInstance(): Promise<void> {
+    this.#uncommittedResults = await this.#killDuringCommit()
     await this.#takeOver()
+  }
+
+  async finish(): Promise<void> {
     await this.#click(90, 180)
     await this.#k.until.lag(APPLICATION_ID, 0, TIMEOUT)
-    this.#story.log('Instance B has counted the clicks up to 3:00')
+    this.#log('Instance B has counted the clicks up to 3:00')
     await this.#survivor.close()
     // The coordinator writes the markers of the last transaction after it responds to EndTxn.
     await until({ what: 'the transactions to complete', ...TIMEOUT }, async () => {
@@ -80,23 +82,24 @@ class InstanceLoss implements AsyncDisposable {
       return transactions.every(({ state }) => !/^(Ongoing|Prepare)/.test(state))
     })
     const committed = await this.#k.read(OUTPUT, TIMEOUT)
-    return judgeInstanceLoss({
-      expected: this.#expected,
-      counted: new Map(committed.map(({ key, value }) => [String(key), Number(value)])),
-      uncommittedResults,
+    const counts = new Map(committed.map(({ key, value }) => [String(key), Number(value)]))
+    this.evidence = {
+      sent: this.#sent,
+      counted: [...counts].flatMap(([name, length]) => Array.from({ length }, () => name)),
+      uncommittedResults: this.#uncommittedResults,
       abortedResults: (await this.#countWritten()) - committed.length,
       restoredRecords: this.#restoredRecords,
-    })
+    }
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  async kill(): Promise<void> {
     this.#victim.kill()
     this.#survivor.kill()
     await rm(this.#directory, { recursive: true, force: true })
   }
 
   #createInstance(name: string, defect?: Defect): KafkaStreams {
-    const log = (message: string): void => this.#story.log(`Instance ${name}: ${message}`)
+    const log = (message: string): void => this.#log(`Instance ${name}: ${message}`)
     return new KafkaStreams(this.#topology(defect !== 'no-changelog'), {
       applicationId: APPLICATION_ID,
       bootstrapServers: this.#k.bootstrapServers,
@@ -126,17 +129,6 @@ class InstanceLoss implements AsyncDisposable {
     return `${page}@${Math.floor((timestampMs - this.#originMs) / WINDOW_MS)}:00`
   }
 
-  async #start(): Promise<void> {
-    const instances = [this.#victim, this.#survivor]
-    await Promise.all(instances.map((instance) => instance.start()))
-    await until({ what: 'the instances to share the tasks', ...TIMEOUT }, () =>
-      instances.every((instance) => isRunning(instance, PARTITIONS / 2)),
-    )
-    const guarantee = this.#isExactlyOnce ? 'exactly_once_v2' : 'at_least_once'
-    this.#story.log(`Two instances count clicks per page and minute with ${guarantee}`)
-    this.#story.log(`A runs ${tasksOf(this.#victim)}, and B runs ${tasksOf(this.#survivor)}`)
-  }
-
   /** Sends one click per page for each second of event time. */
   async #click(fromSeconds: number, toSeconds: number): Promise<void> {
     const clicks = []
@@ -144,8 +136,7 @@ class InstanceLoss implements AsyncDisposable {
       const timestampMs = this.#originMs + second * 1000
       for (const { key, partition } of PAGES) {
         clicks.push({ key, value: 'click', partition, timestampMs })
-        const name = this.#nameOfCount(key, timestampMs)
-        this.#expected.set(name, (this.#expected.get(name) ?? 0) + 1)
+        this.#sent.push(this.#nameOfCount(key, timestampMs))
       }
     }
     await this.#k.produce(INPUT, clicks)
@@ -169,19 +160,19 @@ class InstanceLoss implements AsyncDisposable {
     await this.#click(80, 90)
     await until({ what: 'instance A to commit', ...TIMEOUT }, () => fault.hits > 0)
     this.#victim.kill()
-    this.#story.log(`Instance A is killed at 1:30, before its ${api} request arrives`, 'fault')
+    this.#log(`Instance A is killed at 1:30, before its ${api} request arrives`)
     return (await this.#countWritten(isFromVictim)) - before
   }
 
   async #takeOver(): Promise<void> {
     this.#survivor.on('restored', ({ taskId, records }) => {
       this.#restoredRecords += records
-      this.#story.log(`Instance B restored task ${taskId} from ${records} changelog records`)
+      this.#log(`Instance B restored task ${taskId} from ${records} changelog records`)
     })
     await until({ what: 'instance B to take over', ...TIMEOUT }, () =>
       isRunning(this.#survivor, PARTITIONS),
     )
-    this.#story.log(`Instance B runs ${tasksOf(this.#survivor)}`)
+    this.#log(`Instance B runs ${tasksOf(this.#survivor)}`)
   }
 
   /** Includes the results of open and aborted transactions. */
@@ -189,6 +180,42 @@ class InstanceLoss implements AsyncDisposable {
     const records = await this.#k.read(OUTPUT, { isolation: 'read_uncommitted', ...TIMEOUT })
     return records.filter(({ key }) => hasKey(key)).length
   }
+}
+
+/** Two instances count clicks per page and minute, and one of them is killed in the second minute. */
+export default defineScenario({
+  cluster: { brokers: 1 },
+  topics: { [INPUT]: { partitions: PARTITIONS }, [OUTPUT]: { partitions: PARTITIONS } },
+  setup: setupWith(),
+  app: (_, { state }) => state.start(),
+  ready: (_, { state }) => state.openWindow(),
+  faults: [
+    { name: 'The next commit of instance A stalls', fault: (_, { state }) => state.loseInstance() },
+  ],
+  settle: (_, { state }) => state.finish(),
+  ...judgedBy(INSTANCE_LOSS_CHECKS, instanceLossFigures),
+  teardown: (_, { state }) => state.kill(),
+  negativeControls: [
+    {
+      name: 'at-least-once',
+      description:
+        'The changelog already includes the uncommitted clicks, so they are counted twice.',
+      change: { setup: setupWith('at-least-once') },
+      mustFail: [CHECKS.noOvercount],
+    },
+    {
+      name: 'no changelog',
+      description:
+        'The window store has no changelog, so the survivor starts its new tasks from zero.',
+      change: { setup: setupWith('no-changelog') },
+      mustFail: [CHECKS.noUndercount],
+    },
+  ],
+})
+
+function setupWith(defect?: Defect): Hook<undefined, Promise<ClickCounters>> {
+  return async (k, { log }) =>
+    new ClickCounters(k, log, await mkdtemp(join(tmpdir(), 'kafkette-')), defect)
 }
 
 function isRunning(instance: KafkaStreams, taskCount: number): boolean {

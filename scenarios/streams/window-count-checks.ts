@@ -1,6 +1,7 @@
 // Judges a windowed count that lost an instance. A count's name is its key and its window.
-import { listOf } from '../lib/outcome.ts'
-import type { ScenarioResult } from '../lib/scenario.ts'
+import type { Figures } from '../../chaos/index.ts'
+import { compareRecords } from '../../src/base/compare-records.ts'
+import { verify, verifyNone, type EvidenceChecks } from '../lib/program-checks.ts'
 
 export const CHECKS = {
   uncommittedWork: 'the instance is killed with uncommitted results',
@@ -10,56 +11,42 @@ export const CHECKS = {
 } as const
 
 export interface InstanceLossEvidence {
-  /** The number of acknowledged clicks, by the name of the count. */
-  readonly expected: ReadonlyMap<string, number>
-  /** The last value that a `read_committed` consumer receives, by the name of the count. */
-  readonly counted: ReadonlyMap<string, number>
+  /** The name of the count of each acknowledged click. */
+  readonly sent: readonly string[]
+  /** The name of each count, as often as its last committed value says. */
+  readonly counted: readonly string[]
   /** The results that the killed instance wrote after its last commit. */
   readonly uncommittedResults: number
   readonly abortedResults: number
   readonly restoredRecords: number
 }
 
-export function judgeInstanceLoss(evidence: InstanceLossEvidence): ScenarioResult {
-  const { expected, counted, uncommittedResults, abortedResults, restoredRecords } = evidence
-  const tooLow: string[] = []
-  const tooHigh: string[] = []
-  for (const name of new Set([...expected.keys(), ...counted.keys()])) {
-    const wanted = expected.get(name) ?? 0
-    const found = counted.get(name) ?? 0
-    if (found === wanted) continue
-    const wrong = found < wanted ? tooLow : tooHigh
-    wrong.push(`${name} is ${found} instead of ${wanted}`)
-  }
-  const checkCounts = (name: string, wrong: readonly string[]) => ({
-    name,
-    passed: wrong.length === 0,
-    detail: wrong.length === 0 ? `${expected.size} counts checked` : listOf(wrong),
-  })
+export const INSTANCE_LOSS_CHECKS: EvidenceChecks<InstanceLossEvidence> = {
+  [CHECKS.uncommittedWork]: ({ uncommittedResults: count }) =>
+    verify(count > 0, `${count} results`),
+  [CHECKS.restoration]: ({ restoredRecords: count }) => verify(count > 0, `${count} records`),
+  [CHECKS.noUndercount]: (evidence) => verifyCounts(evidence, (found, sent) => found < sent),
+  [CHECKS.noOvercount]: (evidence) => verifyCounts(evidence, (found, sent) => found > sent),
+}
+
+export function instanceLossFigures(evidence: InstanceLossEvidence): Figures {
   return {
-    figures: {
-      'clicks sent': sum(expected),
-      'clicks counted': sum(counted),
-      'aborted results': abortedResults,
-      'changelog records restored': restoredRecords,
-    },
-    checks: [
-      {
-        name: CHECKS.uncommittedWork,
-        passed: uncommittedResults > 0,
-        detail: `${uncommittedResults} results`,
-      },
-      {
-        name: CHECKS.restoration,
-        passed: restoredRecords > 0,
-        detail: `${restoredRecords} records`,
-      },
-      checkCounts(CHECKS.noUndercount, tooLow),
-      checkCounts(CHECKS.noOvercount, tooHigh),
-    ],
+    'clicks sent': evidence.sent.length,
+    'clicks counted': evidence.counted.length,
+    'aborted results': evidence.abortedResults,
+    'changelog records restored': evidence.restoredRecords,
   }
 }
 
-function sum(counts: ReadonlyMap<string, number>): number {
-  return [...counts.values()].reduce((total, count) => total + count, 0)
+function verifyCounts(
+  { sent, counted }: InstanceLossEvidence,
+  isWrong: (found: number, sent: number) => boolean,
+): string {
+  const { groups } = compareRecords(sent, counted)
+  const wrong = groups
+    .filter(({ expected, found }) => isWrong(found.length, expected.length))
+    .map(
+      ({ id, expected, found }) => `${String(id)} is ${found.length} instead of ${expected.length}`,
+    )
+  return verifyNone(wrong, `${groups.length} counts checked`)
 }

@@ -2,7 +2,6 @@ import { sometimes } from '../lib/expectation.ts'
 import { at, c3, coordinatorOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { copier, txnCoordinatorOf } from '../lib/transaction-builders.ts'
-import { transfer } from '../lib/transfer/transfer.ts'
 import { commitsAtLeast, copiedExactlyOnce } from '../lib/transaction-outcome.ts'
 
 const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
@@ -64,7 +63,7 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
     'acknowledged-writes-survive',
     'transactions-end',
   ],
-  bulk: transfer,
+  bulkProgram: async (records) => (await import('./transfer/transfer.ts')).transfer(records),
   twins: [
     {
       name: 'offsets that do not wait',

@@ -101,9 +101,10 @@ describe.concurrent('kafkette scenario', { timeout: 120_000 }, () => {
     [[write('none.mjs', 'export const a = 1')], 'expected "export default defineScenario'],
     [[write('throws.mjs', '\nthrow new Error("oops")')], /Error: oops\n +at .*throws\.mjs:2/],
     [[write('invalid.ts', 'export default { faults: [] }')], 'missing field "expect"'],
-    [['./a.ts', '--twins'], '--twins applies only to a built-in scenario'],
+    [['./a.ts', '--seeds', '1..2'], '--seeds applies only to a built-in scenario'],
     [['./a.ts', '--mode', 'sim'], 'runs only in mode real'],
-    [['failover', '--junit', 'a.xml'], '--junit applies only to a scenario file'],
+    [['failover', '--runs', '2'], '--runs applies only to a scenario file'],
+    [['failover', '--junit', join(directory, 'absent/a.xml')], '--junit: ENOENT'],
   ] as const)('exits with 2 for arguments %#', async ([args, message], { expect }) => {
     const { code, stderr } = await kafkette('scenario', ...args).end()
     expect(stderr).toMatch(message)

@@ -32,7 +32,7 @@ it('runs the built-in scenarios in the simulator and on processes', async ({ exp
   expect(await project.run('kafkette scenario failover')).toMatch(/^verdict: pass$/m)
   // This starts the copier program. So few records can be copied before the first kill, which fails.
   const transfer = 'kafkette scenario exactly-once-transfer --mode real --records 200 || true'
-  expect(await project.run(transfer)).toMatch(/^ok +Nothing was lost: 0 of 200 are missing$/m)
+  expect(await project.run(transfer)).toMatch(/^ +ok +nothing was lost: 0 of 200 are missing$/m)
   // This scenario also loads kafkajs into the simulator.
   const args = 'scenario kafkajs-in-the-box --mode sim --seed 2 --json'
   const [installed, source] = await Promise.all(
@@ -47,7 +47,10 @@ it('runs the built-in scenarios in the simulator and on processes', async ({ exp
 it('runs a copy of the failover scenario', async ({ expect }) => {
   const project = await UserProject.shared()
   const source = readFileSync(join(ROOT, 'scenarios/replication/failover.scenario.ts'), 'utf8')
-  project.write('my.scenario.ts', source.replaceAll("'../index.ts'", "'kafkette/scenario'"))
+  project.write(
+    'my.scenario.ts',
+    source.replaceAll("'../../chaos/index.ts'", "'kafkette/scenario'"),
+  )
   expect(await project.run('kafkette scenario ./my.scenario.ts')).toMatch(/^verdict: pass$/m)
 })
 

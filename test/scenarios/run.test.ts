@@ -177,6 +177,31 @@ describe('a scenario in simulation', () => {
   })
 })
 
+it.for([
+  [['min-isr-block', '--mode', 'sim'], ['seed 1']],
+  [['failover', '--mode', 'sim', '--negative-controls'], ['negative control acks=1']],
+  [['revoked-acl', '--seed', '4294967299'], ['seed 4294967299']],
+  [
+    ['expired-token', '--seeds', '7..8'],
+    ['seed 7', 'seed 8'],
+  ],
+])(
+  'writes JUnit XML for %j',
+  { timeout: LIMIT_MS, concurrent: true },
+  async ([words, names], { expect: check, onTestFinished }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'kafkette-junit-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const file = join(directory, 'report.xml')
+    const { code, stdout } = await scenario([...words!, '--junit', file])
+    check([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'verdict: pass'])
+    const xml = readFileSync(file, 'utf8')
+    check([...xml.matchAll(/<testcase [^>]* name="([^"]*)"/g)].map(([, name]) => name)).toEqual(
+      names,
+    )
+    check(xml).toContain('failures="0" errors="0"')
+  },
+)
+
 it('runs over processes, sockets and files', { timeout: LIMIT_MS }, async () => {
   const { code, stdout } = await scenario(['zombie-leader', '--mode', 'real', '--json'])
   const report = JSON.parse(stdout) as { broken: string | null; timeline: { text: string }[] }

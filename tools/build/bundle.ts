@@ -13,7 +13,7 @@ const PROGRAMS = [
   'connect/main/connector-thread',
   'connectors/snowflake/driver-thread',
   'connectors/index',
-  'scenarios/lib/transfer/copy-main',
+  'scenarios/transactions/transfer/copy-main',
   'bench/load/generator-process',
   'bench/load/pacer-thread',
   'bench/cluster/embedded-startup-process',

@@ -9,8 +9,8 @@ for (const { scenario, twin } of TWINS) {
   // A mutant runs in its own process, so these tests can run concurrently.
   const options = { concurrent: twin.plant !== undefined }
   it(`${scenario.name} fails with the twin "${twin.name}"`, options, async () => {
-    const { isAsItShould, detail } = await runNegativeControl(scenario, twin, CHOICE)
-    expect([isAsItShould, detail]).toEqual([true, detail])
+    const { isDetected, detail } = await runNegativeControl(scenario, twin, CHOICE)
+    expect([isDetected, detail]).toEqual([true, detail])
   })
 }
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
+import { PLANS } from '../../../../scenarios/catalogue.ts'
 import { capitalize, displayName, failureLabel } from '../../../../scenarios/lib/display-names.ts'
 
 it('shows a description instead of the name of each expected probe', () => {
-  const names = SCENARIOS.flatMap((scenario) => scenario.expect.map(({ name }) => name))
+  const names = PLANS.flatMap((scenario) => scenario.expect.map(({ name }) => name))
   expect(names.map(displayName).filter((text) => text.startsWith('sometimes '))).toEqual([])
 })
 

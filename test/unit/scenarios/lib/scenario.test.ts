@@ -4,7 +4,7 @@ import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 import type { SendOperation } from '../../../../simulator/history/operation.ts'
 import { validatePlan } from '../../../../simulator/plan/validate-plan.ts'
 import { PROBES } from '../../../../simulator/probes/index.ts'
-import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
+import { PLANS } from '../../../../scenarios/catalogue.ts'
 import type { Evidence, ObservedEvent } from '../../../../scenarios/lib/evidence.ts'
 import {
   ackedBy,
@@ -17,7 +17,7 @@ import {
 import { STANDARD_FIGURES } from '../../../../scenarios/lib/figures.ts'
 import { jittered } from '../../../../scenarios/lib/jitter.ts'
 import { at, c3, leaderOf, producers, topic } from '../../../../scenarios/lib/plan-builders.ts'
-import { hasPlan, scenario } from '../../../../scenarios/lib/scenario.ts'
+import { scenario } from '../../../../scenarios/lib/scenario.ts'
 import { timelineOf } from '../../../../scenarios/lib/timeline.ts'
 
 const fault = at('2s', 'kill', leaderOf('t', 0), { until: '6s' })
@@ -75,16 +75,14 @@ function evidence(given: Partial<Evidence>): Evidence {
 describe('a scenario definition', () => {
   it('rejects a scenario that cannot fail', () => {
     const definition = { ...example, cluster: c3(), topics: [topic('t')], workload: [producers(1)] }
-    expect(() =>
-      scenario('x', { ...definition, expect: [], figures: [], play: undefined }),
-    ).toThrow('needs at least one expectation')
-    const twins = [{ name: 'any', says: '' }]
-    expect(() => scenario('x', { ...definition, twins, play: undefined })).toThrow(
-      'needs mustFail or mustShow',
+    expect(() => scenario('x', { ...definition, expect: [], figures: [] })).toThrow(
+      'needs at least one expectation',
     )
+    const twins = [{ name: 'any', says: '' }]
+    expect(() => scenario('x', { ...definition, twins })).toThrow('needs mustFail or mustShow')
   })
 
-  it.each(SCENARIOS.filter(hasPlan).map((each) => [each.name, each] as const))(
+  it.each(PLANS.map((each) => [each.name, each] as const))(
     '%s has a plan that can be carried out, and asks for probes that exist',
     (name, each) => {
       expect(() => validatePlan(each.plan(1))).not.toThrow()

@@ -1,11 +1,13 @@
-// Every check can fail. test/sim/catalogue/mirror.test.ts runs the scenarios and their controls.
+// Every check can fail. test/sim/catalogue/programs.test.ts runs the scenarios and their controls.
 import { describe, expect, it } from 'vitest'
-import type { ScenarioResult } from '../../../../scenarios/lib/scenario.ts'
+import type { EvidenceChecks } from '../../../../scenarios/lib/program-checks.ts'
 import {
+  ACTIVE_ACTIVE_CHECKS,
   CHECKS,
-  judgeActiveActive,
-  judgeFailover,
-  judgeWorkerLoss,
+  FAILOVER_CHECKS,
+  failoverFigures,
+  WORKER_LOSS_CHECKS,
+  workerLossFigures,
   type ActiveSite,
   type FailoverEvidence,
   type InterruptedFlow,
@@ -19,8 +21,17 @@ const remote = (originals: string, copies: string) => ({
   originals: log(originals, 10),
   copies: log(copies),
 })
-const failures = ({ checks }: ScenarioResult) =>
-  checks.filter(({ passed }) => !passed).map(({ name }) => name)
+
+function failures<Evidence>(checks: EvidenceChecks<Evidence>, evidence: Evidence) {
+  return Object.entries(checks).flatMap(([name, check]) => {
+    try {
+      check(evidence)
+      return []
+    } catch {
+      return name
+    }
+  })
+}
 
 describe('failover', () => {
   const evidence: FailoverEvidence = {
@@ -32,8 +43,8 @@ describe('failover', () => {
   }
 
   it('counts the lost and the reprocessed orders', () => {
-    expect(failures(judgeFailover(evidence))).toEqual([])
-    expect(judgeFailover(evidence).figures).toMatchObject({
+    expect(failures(FAILOVER_CHECKS, evidence)).toEqual([])
+    expect(failoverFigures(evidence)).toMatchObject({
       'not yet mirrored': 2,
       reprocessed: 1,
       'never processed': 2,
@@ -41,7 +52,7 @@ describe('failover', () => {
   })
 
   it('does not count an unmirrored order as unprocessed if the primary processed it', () => {
-    const { figures } = judgeFailover({ ...evidence, processedOnPrimary: 'abcdef'.split('') })
+    const figures = failoverFigures({ ...evidence, processedOnPrimary: 'abcdef'.split('') })
     expect(figures).toMatchObject({ 'not yet mirrored': 2, reprocessed: 3, 'never processed': 1 })
   })
 
@@ -54,7 +65,7 @@ describe('failover', () => {
     [CHECKS.noSkip, { processedOnBackup: ['e'] }],
     [CHECKS.boundedReplay, { processedOnBackup: 'bcde'.split('') }],
   ])('fails "%s"', (name, change) => {
-    expect(failures(judgeFailover({ ...evidence, ...change }))).toEqual([name])
+    expect(failures(FAILOVER_CHECKS, { ...evidence, ...change })).toEqual([name])
   })
 })
 
@@ -64,7 +75,7 @@ describe('active/active', () => {
   const west: ActiveSite = { ...site, alias: 'west', remote: remote('abc', 'abc') }
 
   it('passes if each cluster has every order once', () => {
-    expect(failures(judgeActiveActive([east, west]))).toEqual([])
+    expect(failures(ACTIVE_ACTIVE_CHECKS, [east, west])).toEqual([])
   })
 
   it.each<[string, Partial<ActiveSite>]>([
@@ -77,7 +88,7 @@ describe('active/active', () => {
     [CHECKS.equalCounts, { consumed: 'abcxyzz'.split('') }],
     [CHECKS.equalCounts, { consumed: 'abcxyy'.split('') }],
   ])('fails "%s"', (name, change) => {
-    expect(failures(judgeActiveActive([east, { ...west, ...change }]))).toEqual([name])
+    expect(failures(ACTIVE_ACTIVE_CHECKS, [east, { ...west, ...change }])).toEqual([name])
   })
 })
 
@@ -86,9 +97,8 @@ describe('worker loss', () => {
   const exact: InterruptedFlow = { remote: remote('abcd', 'abcd'), takenOver: 2, aborted: 1 }
 
   it('reports the duplicates of at-least-once without failing', () => {
-    const result = judgeWorkerLoss(plain, exact)
-    expect(failures(result)).toEqual([])
-    expect(result.figures).toMatchObject({
+    expect(failures(WORKER_LOSS_CHECKS, [plain, exact])).toEqual([])
+    expect(workerLossFigures([plain, exact])).toMatchObject({
       'duplicates with at-least-once': 2,
       'duplicates with exactly-once': 0,
     })
@@ -101,7 +111,10 @@ describe('worker loss', () => {
     [CHECKS.noGap, {}, { remote: remote('abcd', 'abd') }],
     [CHECKS.noDuplicates, {}, { remote: remote('abcd', 'abccd') }],
   ])('fails "%s"', (name, ofPlain, ofExact) => {
-    const result = judgeWorkerLoss({ ...plain, ...ofPlain }, { ...exact, ...ofExact })
-    expect(failures(result)).toEqual([name])
+    const flows = [
+      { ...plain, ...ofPlain },
+      { ...exact, ...ofExact },
+    ] as const
+    expect(failures(WORKER_LOSS_CHECKS, flows)).toEqual([name])
   })
 })

@@ -19,8 +19,6 @@ export class CopyProcess {
   readonly #onExit: (stderr: string) => void
   #child: LaunchedProcess
   #isStopped = false
-  /** The number of times that the copier has been started. */
-  starts = 0
 
   /** `onExit` is called when the copier exits without being killed. */
   constructor(task: CopyTask, onExit: (stderr: string) => void) {
@@ -44,7 +42,6 @@ export class CopyProcess {
   }
 
   #start(): LaunchedProcess {
-    this.starts += 1
     const child = new LaunchedProcess([process.execPath, MAIN, JSON.stringify(this.task)])
     void child.exited.then(({ code, stderr }) => {
       if (this.#isStopped) return

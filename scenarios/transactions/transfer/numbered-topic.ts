@@ -1,15 +1,10 @@
+import { CopyCounter } from '../../../src/base/compare-records.ts'
 import type { Client } from '../../../src/client/index.ts'
 
 const BURST = 5000
 
 /** The result of reading a numbered topic to its end. */
-export interface NumbersFound {
-  readonly records: number
-  readonly missing: number
-  readonly twice: number
-  /** The count of numbers that followed a greater number in their partition. */
-  readonly outOfOrder: number
-}
+export type NumbersFound = Readonly<CopyCounter['counts']> & { readonly records: number }
 
 export interface NumberedTopicOptions {
   readonly client: Client
@@ -53,9 +48,8 @@ export async function readNumbers(options: NumberedTopicOptions): Promise<Number
   })
   consumer.assign(places)
   const ends = await consumer.endOffsets(places)
-  const seen = new Uint8Array(count)
-  const last = new Float64Array(partitions).fill(-1)
-  const found = { records: 0, twice: 0, outOfOrder: 0 }
+  const counter = new CopyCounter(count)
+  let records = 0
   const isAtEnd = (): boolean =>
     places.every((place) => {
       const end = ends.get(`${name}-${place.partition}`) ?? 0
@@ -63,15 +57,11 @@ export async function readNumbers(options: NumberedTopicOptions): Promise<Number
     })
   while (!isAtEnd()) {
     for (const { partition, value } of await consumer.poll(500)) {
-      const number = Number(value)
-      found.records += 1
-      if (seen[number] === 1) found.twice += 1
-      if (number < (last[partition] ?? -1)) found.outOfOrder += 1
-      seen[number] = 1
-      last[partition] = number
+      counter.add(Number(value ?? NaN), partition)
+      records += 1
     }
-    onProgress(found.records)
+    onProgress(records)
   }
   await consumer.close()
-  return { ...found, missing: seen.reduce((sum, each) => sum + (1 - each), 0) }
+  return { ...counter.counts, records }
 }
