@@ -159,6 +159,7 @@ export const ERROR_CODES = {
     LESSON_ENDED: ['A step was interrupted, because its lesson ended.', HANDLED],
     LOAD: ['The load generator failed, or fetched no record.', 'Fix the cause in the message, or use a longer `--duration`.'],
     MISSING_REQUIREMENT: ['Apache Kafka cannot run on this machine.', 'Install the program that the message names, such as Java 17.'],
+    NO_DOCS: ['`kafkette docs` cannot find the manual in the package.', 'Reinstall the package.'],
     OPTION: ["A tool's command line cannot be parsed.", 'Run the tool with `--help`.'],
     OUTPUT: ['The `--html` report cannot be written.', 'Check the path and its permissions.'],
     PROCESS: ['A child process or an application function could not start, exited, threw an error or did not stop.', 'Read its output in the message.'],
