@@ -33,7 +33,7 @@ it('examples/mocha-kafkajs passes', async () => {
 })
 
 it('examples/nestjs passes', async () => {
-  const project = await UserProject.empty()
+  const project = await UserProject.install()
   project.copy('examples/nestjs')
   await project.run(`npm install --save-dev '${tarball()}'`)
   expect(await project.run('npx jest')).toMatch(/^Tests: +1 passed/m)
