@@ -31,12 +31,6 @@ function timeOf({ record, timeline }: Violation, endMs: number): number {
   return (record === null ? undefined : timeline.at(-1)?.atMs) ?? endMs
 }
 
-/** One line about a check for a replay. `passed` is null if the check did not run. */
-export function describeCheck({
-  name,
-  passed,
-  detail,
-}: Pick<CheckReport, 'name' | 'detail'> & { readonly passed: boolean | null }): string {
-  const result = passed === null ? 'Not checked' : passed ? 'Passed' : 'Failed'
-  return `${result}: ${name}${detail === '' ? '' : ` (${detail})`}`
+function describeCheck({ name, passed, detail }: CheckReport): string {
+  return `${passed ? 'Passed' : 'Failed'}: ${name}${detail === '' ? '' : ` (${detail})`}`
 }

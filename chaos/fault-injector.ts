@@ -4,7 +4,12 @@ import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { describePosition } from './delivery.ts'
 import type { InputFeed } from './input-feed.ts'
 import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
-import { hasCaughtUp, hasUnreplicatedTail, readReplicaSizes } from './replica-sizes.ts'
+import {
+  hasCaughtUp,
+  hasUnreplicatedTail,
+  readReplicaSizes,
+  restoreLeaderships,
+} from './replica-sizes.ts'
 import type { FaultStep } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
 import type {
@@ -254,6 +259,11 @@ export class FaultInjector {
   ): Promise<readonly Fault[]> {
     const read = (): ReturnType<typeof readReplicaSizes> =>
       readReplicaSizes(this.#cluster, broker.id)
+    // A broker that leads nothing would have no records to lose.
+    // Another fault may prevent the move, which must not end the run.
+    if (held === null && this.#busy.size === 1) {
+      await restoreLeaderships(this.#cluster, broker.id).catch(() => undefined)
+    }
     for (let attempt = 1; ; attempt += 1) {
       log('replication-blocked', 'can no longer replicate')
       const blocks = await this.#blockReplication(broker)

@@ -1,4 +1,5 @@
-// Compares a leader's logs with its followers', to tell what killing it would lose.
+// Prepares an `unreplicated` kill, and compares the leader's logs with its followers' to find out
+// what that kill would lose.
 import type { Cluster } from '../fixture/index.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
 
@@ -6,6 +7,17 @@ import { topicPartitionKey } from '../src/base/topic-partition.ts'
 export interface ReplicaSizes {
   readonly leader: number
   readonly followers: readonly number[]
+}
+
+/** Gives a broker back the non-internal partitions that it lost in an earlier failover. */
+export async function restoreLeaderships(cluster: Cluster, id: number): Promise<void> {
+  const names = (await cluster.admin.listTopics()).map(({ name }) => name)
+  for (const { name, partitions } of await cluster.admin.topics.describeByMetadata(names)) {
+    for (const { partition, leader, replicas, isr } of partitions) {
+      if (replicas[0] !== id || leader === id || !isr.includes(id)) continue
+      await cluster.moveLeader(name, partition, id)
+    }
+  }
 }
 
 /** Covers the non-internal partitions that a broker leads, if they have a responsive follower. */

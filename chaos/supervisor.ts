@@ -1,3 +1,4 @@
+import { exponentialBackoffMs } from '../src/base/backoff.ts'
 import { KafketteError } from '../src/base/errors.ts'
 import { CommandApp, FunctionApp, type App } from './app.ts'
 import type { RunClock } from './run-clock.ts'
@@ -107,7 +108,7 @@ export class Supervisor {
 
   async #recover(): Promise<void> {
     const { stage, clock, timeoutMs } = this.#options
-    await clock.sleep(FIRST_BACKOFF_MS * 2 ** (this.#crashesInARow - 1))
+    await clock.sleep(exponentialBackoffMs(this.#crashesInARow - 1, FIRST_BACKOFF_MS))
     await clock.until(timeoutMs, () => stage.expireSessions())
     this.start()
   }

@@ -105,6 +105,20 @@ it.concurrent('reports progress as typed events', async ({ expect }) => {
   expect(firedMs! <= undoneMs! && undoneMs! <= endedMs!).toBe(true)
 })
 
+it.concurrent('loses records in each unreplicated kill of one broker', async ({ expect }) => {
+  const kill: ScheduledFault = { fault: 'kill', target: 'replica(orders-0,0)', unreplicated: true }
+  const { figures } = await run({
+    cluster: {},
+    faults: [kill, kill],
+    figures: (k) => ({
+      truncations: k
+        .events({ kind: 'replica.truncated' })
+        .filter(({ fields }) => fields.topic === 'orders' && fields.to < fields.from).length,
+    }),
+  })
+  expect(figures?.['truncations']).toBeGreaterThanOrEqual(2)
+})
+
 describe.concurrent('negative controls', () => {
   const scenario = defineScenario<unknown>({
     ...BASE,
