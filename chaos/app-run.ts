@@ -16,7 +16,7 @@ import { formatMs, RunClock } from './run-clock.ts'
 import type { Hook, Input, RunContext, Scenario } from './scenario.ts'
 import { createRedactor, redactFindings } from './scenario-secrets.ts'
 import { emptyReport, Schedule, type NumberedFault } from './schedule.ts'
-import { AppStage } from './stage.ts'
+import { RunEnvironment } from './environment.ts'
 import { AppFailure, Supervisor } from './supervisor.ts'
 import { Traffic } from './traffic.ts'
 import {
@@ -64,7 +64,7 @@ class AppRun {
   readonly #judge = new Judge(() => this.#evidence())
   /** The faults whose first action has been logged. */
   readonly #logged = new Set<number>()
-  readonly #stage: AppStage
+  readonly #environment: RunEnvironment
   readonly #listeners: ((event: RecordedEvent) => void)[] = []
   /** Gets its state from `setup`. */
   #run: RunContext
@@ -81,15 +81,15 @@ class AppRun {
     this.#redactor = createRedactor(options.scenario)
     this.#timeoutMs = parseDurationMs(options.scenario.timeout ?? DEFAULT_TIMEOUT)
     this.#faults = options.faults.map(emptyReport)
-    const stage = new AppStage(options.scenario)
-    this.#stage = stage
+    const environment = new RunEnvironment(options.scenario)
+    this.#environment = environment
     this.#run = {
       seed: options.seed,
       state: undefined,
       faults: this.#faults,
-      cluster: (alias) => stage.clusterNamed(alias),
-      link: (index = 0) => stage.linkAt(index),
-      findBroker: (target) => stage.findBroker(target),
+      cluster: (alias) => environment.clusterNamed(alias),
+      link: (index = 0) => environment.linkAt(index),
+      findBroker: (target) => environment.findBroker(target),
       nowMs: () => this.#clock.nowMs(),
       log: (text) => this.#log(String(text), { kind: 'log' }),
       onEvent: (listener) => void this.#listeners.push(listener),
@@ -100,12 +100,12 @@ class AppRun {
     const { seed, signal, viewer } = this.#options
     let error: string | null = null
     try {
-      await this.#stage.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
-      this.#watch = await viewer?.watchCluster(this.#stage.cluster, {
+      await this.#environment.start(seed, this.#clock.signal, (event) => this.#onEvent(event))
+      this.#watch = await viewer?.watchCluster(this.#environment.cluster, {
         nowMs: () => this.#clock.nowMs(),
         listFaults: (ofCluster) => this.#listFaults(ofCluster),
       })
-      await this.#clock.unlessAborted(this.#test(this.#stage))
+      await this.#clock.unlessAborted(this.#test(this.#environment))
       error = this.#findMissedFault()
     } catch (thrown) {
       const reason: unknown = this.#clock.signal.aborted ? this.#clock.signal.reason : thrown
@@ -135,11 +135,11 @@ class AppRun {
     return outcome
   }
 
-  async #test(stage: AppStage): Promise<void> {
+  async #test(environment: RunEnvironment): Promise<void> {
     const { scenario, faults } = this.#options
-    const common = { stage, clock: this.#clock, timeoutMs: this.#timeoutMs }
-    await this.#prepare(stage)
-    const supervisor = await this.#startApp(stage)
+    const common = { environment, clock: this.#clock, timeoutMs: this.#timeoutMs }
+    await this.#prepare(environment)
+    const supervisor = await this.#startApp(environment)
     const input = inputOf(scenario)
     const expectations = deliveriesOf(scenario)
     const outputs = expectations.map(({ output }) => output)
@@ -151,7 +151,7 @@ class AppRun {
       expectations,
       isSingleStage,
     })
-    if (input !== null) await this.#startFeed(stage, supervisor, input)
+    if (input !== null) await this.#startFeed(environment, supervisor, input)
     const silence = await watch.awaitFirstOutput()
     if (silence !== null) throw new KafketteError('APPLICATION', supervisor.withOutput(silence))
     await this.#call('ready')
@@ -167,10 +167,11 @@ class AppRun {
     }).run(faults, this.#faults)
     if (this.#judge.violation !== null) return
     // A scenario with several clusters may lose its first one for good.
-    const isLost = stage.clusters.size > 1 && !stage.cluster.brokers.some((each) => each.isRunning)
-    if (!isLost && !(await this.#clock.until(this.#timeoutMs, () => stage.isStable()))) {
+    const isLost =
+      environment.clusters.size > 1 && !environment.cluster.brokers.some((each) => each.isRunning)
+    if (!isLost && !(await this.#clock.until(this.#timeoutMs, () => environment.isStable()))) {
       // This throws an error that describes the state of the cluster.
-      await stage.cluster.until.quiet({ timeoutMs: 1 })
+      await environment.cluster.until.quiet({ timeoutMs: 1 })
     }
     const health = isLost ? 'The faults have ended' : 'The cluster is healthy'
     this.#progress(`${health}; checking the results`, { kind: 'checking' })
@@ -178,7 +179,7 @@ class AppRun {
     else await this.#drain(this.#feed, watch, supervisor)
     await this.#call('settle')
     for (const each of expectationsOf(scenario)) {
-      if ('check' in each) await this.#judge.checkCustom(each, stage.cluster, this.#run)
+      if ('check' in each) await this.#judge.checkCustom(each, environment.cluster, this.#run)
     }
     if (scenario.figures !== undefined)
       this.#figures = checkFigures(await this.#call('figures'), this.#redactor)
@@ -190,7 +191,7 @@ class AppRun {
     clock = this.#clock,
   ): Promise<unknown> {
     const hook: Hook | undefined = this.#options.scenario[name]
-    const called = Promise.resolve(hook?.(this.#stage.cluster, this.#run))
+    const called = Promise.resolve(hook?.(this.#environment.cluster, this.#run))
     const result = await clock.within(this.#timeoutMs, Promise.all([called]))
     if (result !== undefined) return result[0]
     const text = `"${name}" did not resolve within ${formatMs(this.#timeoutMs)}`
@@ -207,9 +208,9 @@ class AppRun {
   }
 
   /** Starts everything between the clusters and the application. */
-  async #prepare(stage: AppStage): Promise<void> {
+  async #prepare(environment: RunEnvironment): Promise<void> {
     const { scenario, faults } = this.#options
-    const { cluster, clusters } = stage
+    const { cluster, clusters } = environment
     for (const [alias, { brokers, bootstrapServers }] of clusters) {
       const size = `${brokers.length} broker${brokers.length === 1 ? '' : 's'}`
       const text = `Started ${clusters.size > 1 ? `cluster ${alias} with ` : ''}${size}`
@@ -224,17 +225,17 @@ class AppRun {
     this.#isSetUp = true
     if (isInline(scenario)) {
       const triggers = faults.flatMap(({ fault }) => requestsOf(fault))
-      this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), stage.appIds)
+      this.#traffic.watch(cluster, new Set([...EVIDENCE_APIS, ...triggers]), environment.appIds)
     }
-    await stage.startLinks()
+    await environment.startLinks()
     await Promise.all((scenario.connectors ?? []).map((settings) => cluster.connect.run(settings)))
   }
 
-  async #startApp(stage: AppStage): Promise<Supervisor> {
+  async #startApp(environment: RunEnvironment): Promise<Supervisor> {
     const { scenario, onOutput } = this.#options
     const supervisor = new Supervisor({
       scenario,
-      stage,
+      environment,
       run: this.#run,
       onOutput,
       clock: this.#clock,
@@ -244,7 +245,7 @@ class AppRun {
     })
     this.#supervisor = supervisor
     supervisor.start()
-    if (!(await this.#clock.until(this.#timeoutMs, () => stage.hasConnected()))) {
+    if (!(await this.#clock.until(this.#timeoutMs, () => environment.hasConnected()))) {
       const text =
         `the application did not connect within ${formatMs(this.#timeoutMs)}; ` +
         'it must take its brokers from KAFKA_BOOTSTRAP_SERVERS or cluster.bootstrapServers'
@@ -254,12 +255,16 @@ class AppRun {
   }
 
   /** The feed waits for the application's fetches, because it may start at the latest offset. */
-  async #startFeed(stage: AppStage, supervisor: Supervisor, input: Input): Promise<void> {
-    const { cluster } = stage
+  async #startFeed(
+    environment: RunEnvironment,
+    supervisor: Supervisor,
+    input: Input,
+  ): Promise<void> {
+    const { cluster } = environment
     const { topic } = input
     const clock = this.#clock
     const hasFetched = async (partition?: number): Promise<boolean> =>
-      (await stage.countRequests({ api: 'Fetch', topic, partition })) > 0
+      (await environment.countRequests({ api: 'Fetch', topic, partition })) > 0
     if (!(await clock.until(this.#timeoutMs, hasFetched))) {
       const text = `the application did not fetch from ${quote(topic)} within ${formatMs(this.#timeoutMs)}`
       throw new KafketteError('APPLICATION', supervisor.withOutput(text))
@@ -315,7 +320,7 @@ class AppRun {
     await this.#supervisor?.stop(FINAL_GRACE_MS).catch(note)
     // The run's clock has been aborted.
     if (this.#isSetUp) await this.#call('teardown', new RunClock()).catch(note)
-    await this.#stage.stop(note)
+    await this.#environment.stop(note)
     return problems[0] ?? null
   }
 

@@ -22,7 +22,7 @@ import type {
   RunContext,
   ScheduledFault,
 } from './scenario.ts'
-import type { AppStage } from './stage.ts'
+import type { RunEnvironment } from './environment.ts'
 import type { Supervisor } from './supervisor.ts'
 import type { HeldRequest, Traffic } from './traffic.ts'
 
@@ -38,7 +38,7 @@ const DEFAULT_MS = 1000
 const DISK_HIT_MS = 10_000
 
 export interface InjectorOptions {
-  readonly stage: AppStage
+  readonly environment: RunEnvironment
   readonly run: RunContext
   readonly clock: RunClock
   readonly traffic: Traffic
@@ -69,7 +69,7 @@ export class FaultInjector {
   constructor(options: InjectorOptions) {
     this.#options = options
     this.#clock = options.clock
-    this.#cluster = options.stage.cluster
+    this.#cluster = options.environment.cluster
   }
 
   /** Resolves when the fault has ended, with null or with the reason why it did not apply. */
@@ -87,7 +87,7 @@ export class FaultInjector {
       case 'delay':
         return this.#onRequest(fault, firing)
       case 'rebalance':
-        if ((await this.#options.stage.evictMembers()) === 0) return 'no group had members'
+        if ((await this.#options.environment.evictMembers()) === 0) return 'no group had members'
         firing.log('injected', "The application's consumers are removed from their group")
         await this.#awaitRejoin(firing.held)
         return null
@@ -127,7 +127,7 @@ export class FaultInjector {
   }
 
   async #onApp(fault: ProcessFault, { held, log }: Firing): Promise<string | null> {
-    const { supervisor, stage, traffic, timeoutMs } = this.#options
+    const { supervisor, environment, traffic, timeoutMs } = this.#options
     const app = supervisor.process
     if (app === null) return 'the application was not running'
     if (fault.fault === 'pause') {
@@ -136,7 +136,7 @@ export class FaultInjector {
         'injected',
         `The application is paused${fault.evict === true ? ', and its session expires' : ''}`,
       )
-      const evicted = fault.evict === true ? await stage.evictMembers() : 0
+      const evicted = fault.evict === true ? await environment.evictMembers() : 0
       await this.#clock.sleep(durationMs(fault, DEFAULT_MS))
       log('undone', 'The application resumes')
       app.signal('SIGCONT')
@@ -150,7 +150,7 @@ export class FaultInjector {
     if (fault.fault === 'stop') held?.release()
     await app.stop(fault.fault === 'kill' ? 0 : timeoutMs)
     traffic.dropHeld()
-    await this.#clock.until(timeoutMs, () => stage.expireSessions())
+    await this.#clock.until(timeoutMs, () => environment.expireSessions())
     await this.#clock.sleep(durationMs(fault, 0))
     log('undone', 'The application restarts')
     await supervisor.restart()
@@ -161,9 +161,9 @@ export class FaultInjector {
     fault: ProcessFault | NetworkFault | MachineFault,
     firing: Firing,
   ): Promise<string | null> {
-    const { stage, timeoutMs } = this.#options
+    const { environment, timeoutMs } = this.#options
     const target = fault.target ?? firing.held?.broker ?? -1
-    const broker = await stage.findBroker(target)
+    const broker = await environment.findBroker(target)
     if (broker === undefined) return `no broker matched ${JSON.stringify(target)}`
     if (this.#busy.has(broker) || !broker.isResponsive) {
       return `another fault was affecting broker ${broker.id}`
@@ -177,7 +177,7 @@ export class FaultInjector {
     else await this.#takeDown(fault, broker, firing.held, log)
     this.#busy.delete(broker)
     // The next fault must not hit a cluster that is still short of a replica.
-    if (this.#busy.size === 0) await this.#clock.until(timeoutMs, () => stage.isStable())
+    if (this.#busy.size === 0) await this.#clock.until(timeoutMs, () => environment.isStable())
     return missed
   }
 
@@ -246,7 +246,7 @@ export class FaultInjector {
       else held?.drop()
     }
     if (fault.for !== undefined) await this.#clock.sleep(parseDurationMs(fault.for))
-    else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.stage.isStable())
+    else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.environment.isStable())
     log('undone', fault.fault === 'pause' ? 'resumes' : 'restarts')
     await (fault.fault === 'pause' ? broker.resume() : broker.start())
   }
@@ -328,9 +328,9 @@ export class FaultInjector {
 
   /** The next fault would otherwise miss a consumer that has not noticed its eviction yet. */
   async #awaitRejoin(held: HeldRequest | null): Promise<void> {
-    const { stage, timeoutMs } = this.#options
+    const { environment, timeoutMs } = this.#options
     held?.release()
-    await this.#clock.until(timeoutMs, async () => (await stage.members()).length > 0)
+    await this.#clock.until(timeoutMs, async () => (await environment.members()).length > 0)
   }
 }
 

@@ -10,7 +10,7 @@ import { describeMatch, quote } from './record-id.ts'
 import type { RecordPosition } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
 import type { DeliveryExpectation } from './scenario.ts'
-import type { AppStage } from './stage.ts'
+import type { RunEnvironment } from './environment.ts'
 
 const POLL_MS = 100
 /** How long a complete output must stay unchanged, in case a duplicate is still on its way. */
@@ -19,7 +19,7 @@ const COMPLETE_MS = 300
 const OVERDUE_MS = 2000
 
 export interface OutputWatchOptions {
-  readonly stage: AppStage
+  readonly environment: RunEnvironment
   readonly clock: RunClock
   readonly input: string
   readonly expectations: readonly DeliveryExpectation[]
@@ -37,11 +37,13 @@ export class OutputWatch {
   }
 
   async compare(): Promise<readonly Delivery[]> {
-    const { stage, input, expectations, timeoutMs } = this.#options
+    const { environment, input, expectations, timeoutMs } = this.#options
     if (expectations.length === 0) return []
-    const outputs = await Promise.all(expectations.map((each) => stage.readOutput(each, timeoutMs)))
+    const outputs = await Promise.all(
+      expectations.map((each) => environment.readOutput(each, timeoutMs)),
+    )
     // The input is read last, so that it has the source of every output record.
-    const inputs = await stage.cluster.read(input, { timeoutMs })
+    const inputs = await environment.cluster.read(input, { timeoutMs })
     return expectations.map((each, index) => compareDelivery(each, inputs, outputs[index] ?? []))
   }
 
@@ -50,10 +52,10 @@ export class OutputWatch {
    * although the application has committed past it.
    */
   async compareSoFar(mayBeLost: boolean): Promise<readonly Delivery[]> {
-    const { stage, clock, isSingleStage } = this.#options
+    const { environment, clock, isSingleStage } = this.#options
     let deliveries = await this.compare()
     const missing = mayBeLost && isSingleStage() ? missingIn(deliveries) : []
-    const uncommitted = new Set(await stage.findUncommitted(missing))
+    const uncommitted = new Set(await environment.findUncommitted(missing))
     const overdue = new Set(missing.filter((each) => !uncommitted.has(each)).map(describePosition))
     const deadlineMs = clock.nowMs() + OVERDUE_MS
     for (;;) {
@@ -101,13 +103,15 @@ export class OutputWatch {
   async drain(
     positions: readonly RecordPosition[],
   ): Promise<{ readonly deliveries: readonly Delivery[]; readonly isStalled: boolean }> {
-    const { stage, clock, timeoutMs, isSingleStage } = this.#options
+    const { environment, clock, timeoutMs, isSingleStage } = this.#options
     let progress = ''
     let progressMs = clock.nowMs()
     for (;;) {
       const deliveries = await this.compare()
       const missing = missingIn(deliveries)
-      const uncommitted = await stage.findUncommitted(deliveries.length > 0 ? missing : positions)
+      const uncommitted = await environment.findUncommitted(
+        deliveries.length > 0 ? missing : positions,
+      )
       // Further duplicates are not progress, or an application in a loop would never time out.
       const state = `${missing.length} ${uncommitted.length}`
       if (state !== progress) [progress, progressMs] = [state, clock.nowMs()]

@@ -64,7 +64,7 @@ export class Schedule {
   }
 
   async #runFault(fault: ScheduledFault, report: OpenReport, onFired: () => void): Promise<void> {
-    const { clock, stage, feed, supervisor, log, hasViolation } = this.#options
+    const { clock, environment, feed, supervisor, log, hasViolation } = this.#options
     if (this.#isCutShort) return
     feed?.advance()
     const triggered = await this.#awaitTrigger(fault)
@@ -90,7 +90,7 @@ export class Schedule {
     if (missed !== null) return
     report.endedMs = clock.nowMs()
     // Timed faults may overlap, and the output cannot be read while one of them is active.
-    const isHealthy = stage.cluster.brokers.every(({ isResponsive }) => isResponsive)
+    const isHealthy = environment.cluster.brokers.every(({ isResponsive }) => isResponsive)
     if (fault.at === undefined && isHealthy && (await hasViolation(fault))) this.#isCutShort = true
   }
 

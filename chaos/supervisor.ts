@@ -3,7 +3,7 @@ import { KafketteError } from '../src/base/errors.ts'
 import { CommandApp, FunctionApp, type App } from './app.ts'
 import type { RunClock } from './run-clock.ts'
 import type { RunContext, Scenario } from './scenario.ts'
-import type { AppStage } from './stage.ts'
+import type { RunEnvironment } from './environment.ts'
 import { commandOf, inputOf } from './scenario-fields.ts'
 
 const MAX_CRASHES_IN_A_ROW = 5
@@ -20,7 +20,7 @@ export class AppFailure extends KafketteError {
 
 export interface SupervisorOptions {
   readonly scenario: Scenario
-  readonly stage: AppStage
+  readonly environment: RunEnvironment
   readonly clock: RunClock
   readonly run: RunContext
   readonly timeoutMs: number
@@ -42,9 +42,9 @@ export class Supervisor {
   #isStopped = false
 
   constructor(options: SupervisorOptions) {
-    const { scenario, stage, run, onOutput } = options
+    const { scenario, environment, run, onOutput } = options
     const command = commandOf(scenario)
-    const common = { cluster: stage.cluster, run, onOutput, onExit: this.#onExit.bind(this) }
+    const common = { cluster: environment.cluster, run, onOutput, onExit: this.#onExit.bind(this) }
     this.#options = options
     if (command !== null) this.#app = new CommandApp(command, common)
     else
@@ -65,11 +65,11 @@ export class Supervisor {
 
   /** Waits for the application to consume or, without an input, to send any request. */
   async restart(): Promise<void> {
-    const { scenario, stage, clock, timeoutMs } = this.#options
+    const { scenario, environment, clock, timeoutMs } = this.#options
     const filter = scenario.input === undefined ? {} : ({ api: 'Fetch' } as const)
-    const before = await stage.countRequests(filter)
+    const before = await environment.countRequests(filter)
     this.start()
-    await clock.until(timeoutMs, async () => (await stage.countRequests(filter)) > before)
+    await clock.until(timeoutMs, async () => (await environment.countRequests(filter)) > before)
   }
 
   /** A function gets the scenario's timeout instead of `graceMs`, because it cannot be killed. */
@@ -107,9 +107,9 @@ export class Supervisor {
   }
 
   async #recover(): Promise<void> {
-    const { stage, clock, timeoutMs } = this.#options
+    const { environment, clock, timeoutMs } = this.#options
     await clock.sleep(exponentialBackoffMs(this.#crashesInARow - 1, FIRST_BACKOFF_MS))
-    await clock.until(timeoutMs, () => stage.expireSessions())
+    await clock.until(timeoutMs, () => environment.expireSessions())
     this.start()
   }
 

@@ -25,7 +25,7 @@ const CONNECT_IDS = 'connect(or)?($|-)'
 const MIRROR_IDS = '.*->|.*-mm2($|-)'
 
 /** The clusters of one run, and the application as those clusters see it. */
-export class AppStage {
+export class RunEnvironment {
   /** By alias, starting with the scenario's `cluster`. */
   readonly clusters = new Map<string, Cluster>()
   /** Matches the IDs that belong to the application; undefined if all do. */
