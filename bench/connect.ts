@@ -12,6 +12,7 @@ import type { SourceConnectorPlugin } from '../connect/index.ts'
 import { ConfigDef } from '../src/base/config-def.ts'
 import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
+import { poll } from '../src/real/until.ts'
 import type { Distribution } from '../launch/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
 import { median, printFigures, rounded, type Figures } from './support/figures.ts'
@@ -24,7 +25,7 @@ const STARTS = 3
 const LINES = 300_000
 const LINE = `${'x'.repeat(99)}\n`
 const IDLE_MS = 3000
-const POLL_MS = 10
+const POLLING = { timeoutMs: Infinity, everyMs: 10 }
 const CONNECTORS = 100
 const TASKS = 5
 const WORKERS = 3
@@ -95,7 +96,7 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
     const partition = { topic, partition: 0 }
     const end = async (): Promise<number> =>
       [...(await consumer.endOffsets([partition])).values()][0] ?? 0
-    while ((await end()) < lines) await pause(POLL_MS)
+    await poll(POLLING, async () => (await end()) >= lines)
   })
   showProgress(`${contender.name}: ${lines} lines from a topic to a file`)
   const sinkMs = await timed(async () => {
@@ -104,7 +105,7 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
       file: to,
       topics: topic,
     })
-    while (sizeOf(to) < lines * LINE.length) await pause(POLL_MS)
+    await poll(POLLING, () => sizeOf(to) >= lines * LINE.length)
   })
   const usedCpuMs = cpuMs(worker.pid) - cpuFromMs
   const memoryMib = residentMib(worker.pid)
@@ -168,10 +169,7 @@ async function measureGroup(): Promise<Record<string, Record<string, number>>> {
 }
 
 async function untilBalanced(k: Cluster): Promise<void> {
-  for (;;) {
-    if (running.size === CONNECTORS * TASKS && (await isBalanced(k))) return
-    await pause(POLL_MS)
-  }
+  await poll(POLLING, () => running.size === CONNECTORS * TASKS && isBalanced(k))
 }
 
 /** Whether all tasks are running and the workers' task counts differ by at most one. */

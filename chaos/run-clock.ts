@@ -1,4 +1,5 @@
-import { clearTimeout, monotonicMs, setTimeout } from '../src/real/system-timers.ts'
+import { monotonicMs } from '../src/real/system-timers.ts'
+import { poll, within } from '../src/real/until.ts'
 
 const POLL_MS = 25
 
@@ -29,19 +30,8 @@ export class RunClock {
   }
 
   /** Settles like `promise`, or resolves with undefined after `limitMs`. */
-  async within<T>(limitMs: number, promise: Promise<T>): Promise<T | undefined> {
-    const signal = this.#signal
-    const { promise: limit, resolve, reject } = Promise.withResolvers<undefined>()
-    const timer = limitMs === Infinity ? undefined : setTimeout(() => resolve(undefined), limitMs)
-    const onAbort = (): void => reject(signal.reason)
-    if (signal.aborted) onAbort()
-    signal.addEventListener('abort', onAbort)
-    try {
-      return await Promise.race([limit, promise])
-    } finally {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', onAbort)
-    }
+  within<T>(limitMs: number, promise: Promise<T>): Promise<T | undefined> {
+    return within({ timeoutMs: limitMs, signal: this.#signal }, promise)
   }
 
   unlessAborted<T>(promise: Promise<T>): Promise<T> {
@@ -49,18 +39,18 @@ export class RunClock {
   }
 
   async sleep(delayMs: number): Promise<void> {
-    await this.within(Math.max(0, delayMs), new Promise(() => undefined))
+    await this.within(delayMs, new Promise(() => undefined))
   }
 
   /** Polls a condition, and returns false after `limitMs`. A rejection counts as not met. */
   async until(limitMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    const deadlineMs = this.nowMs() + limitMs
-    for (;;) {
-      const attempt = Promise.resolve(isMet()).catch(() => false)
-      if ((await this.within(Math.max(0, deadlineMs - this.nowMs()), attempt)) === true) return true
-      if (this.nowMs() >= deadlineMs) return false
-      await this.sleep(POLL_MS)
+    const options = {
+      timeoutMs: limitMs,
+      everyMs: POLL_MS,
+      signal: this.#signal,
+      abandonsProbe: true,
     }
+    return (await poll(options, () => Promise.resolve(isMet()).catch(() => false))) !== null
   }
 }
 

@@ -6,6 +6,7 @@ import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { LocalCluster, type LocalClusterOptions } from '../../launch/process/local-cluster.ts'
 import { KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import { Admin, type NewTopic, type Properties } from '../../src/client/index.ts'
+import { poll } from '../../src/real/until.ts'
 import { CLIENT_ID, RETRY_BACKOFF_MS } from '../load/client.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
 import { realPorts } from '../../launch/real-ports.ts'
@@ -14,7 +15,6 @@ import { realPorts } from '../../launch/real-ports.ts'
 const PATIENT_MS = 600_000
 const CONNECT_TIMEOUT_MS = 10_000
 const DELETE_TIMEOUT_MS = 30_000
-const POLL_MS = 20
 /** A cluster is quiet when each broker uses at most this much CPU time in one window. */
 const QUIET = { windowMs: 200, cpuMs: 20, timeoutMs: 5000 }
 
@@ -143,14 +143,13 @@ export class Target {
     isDone: () => boolean | Promise<boolean>,
     timeoutMs = PATIENT_MS,
   ): Promise<void> {
-    const deadlineMs = performance.now() + timeoutMs
-    while (!(await isDone())) {
+    const isMet = await poll({ timeoutMs, signal: this.#hooks.signal }, async () => {
+      if (await isDone()) return true
       if (this.#crash !== null) throw this.#crash
-      if (performance.now() > deadlineMs) {
-        throw new TimeoutError(`${this.name} did not ${goal} within ${timeoutMs} ms`)
-      }
-      await sleep(POLL_MS, null, { signal: this.#hooks.signal })
-    }
+      return false
+    })
+    if (isMet === null)
+      throw new TimeoutError(`${this.name} did not ${goal} within ${timeoutMs} ms`)
   }
 
   /** Signals a broker of a local cluster, and resolves when it has exited. */

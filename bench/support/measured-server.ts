@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { poll } from '../../src/real/until.ts'
 import type { Distribution } from '../../launch/process/distribution.ts'
 import { LocalCluster } from '../../launch/process/local-cluster.ts'
 import { Admin, OffsetSpec } from '../../src/client/index.ts'
@@ -66,7 +66,9 @@ export async function untilServed(
 ): Promise<void> {
   await using admin = adminOf(server)
   const served = async (): Promise<void> => {
-    while ((await admin.describeCluster()).brokers.length === 0) await sleep(POLL_MS)
+    const hasBroker = async (): Promise<boolean> =>
+      (await admin.describeCluster()).brokers.length > 0
+    await poll({ timeoutMs: Infinity, everyMs: POLL_MS }, hasBroker)
     await endOffsets(admin, topics)
   }
   const node = server.process()

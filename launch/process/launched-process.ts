@@ -1,6 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { KafketteError, TimeoutError } from '../../src/base/errors.ts'
+import { poll } from '../../src/real/until.ts'
 
 const DEFAULT_OUTPUT_CHARS = 8192
 const OUTPUT_POLL_MS = 5
@@ -112,17 +112,15 @@ export class LaunchedProcess implements AsyncDisposable {
     isDone: () => boolean | Promise<boolean>,
     { intervalMs, timeoutMs }: { readonly intervalMs: number; readonly timeoutMs: number },
   ): Promise<void> {
-    const deadlineMs = performance.now() + timeoutMs
-    for (;;) {
+    const isMet = await poll({ timeoutMs, everyMs: intervalMs }, async () => {
       // Read first, so that the last check sees all of the output.
       const wasClosed = this.#isClosed
-      if (await isDone()) return
+      if (await isDone()) return true
       if (wasClosed) throw this.exitError(goal)
-      if (performance.now() > deadlineMs) {
-        throw new TimeoutError(`${this.#name} did not ${goal} in ${timeoutMs} ms: ${this.output}`)
-      }
-      await sleep(intervalMs)
-    }
+      return false
+    })
+    if (isMet !== null) return
+    throw new TimeoutError(`${this.#name} did not ${goal} in ${timeoutMs} ms: ${this.output}`)
   }
 
   /** Resolves with the first match of `pattern`. Rejects like `waitUntil`. */

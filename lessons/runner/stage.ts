@@ -108,10 +108,7 @@ export class Stage {
   /** Polls until `probe` returns neither null nor false. The runner's timeout ends the wait. */
   until<T>(what: string, probe: () => Promise<T | null | false> | T | null | false): Promise<T> {
     return this.during(what, () =>
-      until({ what, timeoutMs: Infinity, everyMs: POLL_MS }, () => {
-        this.signal.throwIfAborted()
-        return probe()
-      }),
+      until({ what, timeoutMs: Infinity, everyMs: POLL_MS, signal: this.signal }, probe),
     )
   }
 

@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf, TimeoutError } from '../../src/base/errors.ts'
+import { poll } from '../../src/real/until.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -110,22 +110,26 @@ export class ProcessBackend implements Stage {
   async prepare(topics: readonly TopicPlan[]): Promise<void> {
     await this.admin.createTopics(topics)
     this.#isPrepared = true
-    const deadlineMs = performance.now() + PREPARE_LIMIT_MS
     const isInMetadata = ({ name, partitions }: TopicPlan): boolean =>
       Array.from({ length: partitions }, (_, index) => `${name}-${index}`).every((key) =>
         this.#watch.snapshot.partitions.has(key),
       )
-    for (;;) {
-      const missing = topics.find((topic) => !isInMetadata(topic))
-      const reason =
-        missing === undefined
-          ? unhealthyReason(this.#watch.snapshot, this.nodes)
-          : `topic ${missing.name} is not in the metadata`
-      if (reason === null || this.#failure !== null) return
-      if (performance.now() > deadlineMs)
-        throw new TimeoutError(`The cluster was not ready after ${PREPARE_LIMIT_MS} ms: ${reason}`)
-      await pause(FRESH_SNAPSHOT_MS / 10)
-    }
+    let reason: string | null = null
+    const isOver = await poll(
+      { timeoutMs: PREPARE_LIMIT_MS, everyMs: FRESH_SNAPSHOT_MS / 10 },
+      () => {
+        const missing = topics.find((topic) => !isInMetadata(topic))
+        reason =
+          missing === undefined
+            ? unhealthyReason(this.#watch.snapshot, this.nodes)
+            : `topic ${missing.name} is not in the metadata`
+        return reason === null || this.#failure !== null
+      },
+    )
+    if (isOver === null)
+      throw new TimeoutError(
+        `The cluster was not ready after ${PREPARE_LIMIT_MS} ms: ${String(reason)}`,
+      )
   }
 
   nowMs(): number {

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { poll } from '../../src/real/until.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
@@ -20,7 +21,6 @@ import { FinalReader, finalReadersOf } from '../../simulator/workload/consumer/f
 import { VerificationProduce } from '../../simulator/workload/producer/verification-produce.ts'
 import type { ProcessBackend } from './process-backend.ts'
 
-const POLL_MS = 20
 const WARM_UP_LIMIT_MS = 20_000
 /** Longer than the client timeouts that bound the requests in flight. */
 const STOP_LIMIT_MS = 20_000
@@ -124,7 +124,7 @@ class ProcessRun {
     this.#chaosAtMs = this.#backend.nowMs()
     const endMs = this.#chaosAtMs + this.#plan.chaosMs
     this.#schedule.begin(this.#plan.faults)
-    while (this.#backend.nowMs() < endMs && this.#backend.failure === null) await pause(POLL_MS)
+    await this.#until(Infinity, () => (this.#backend.nowMs() < endMs ? endMs : null))
     this.#endFaults()
   }
 
@@ -254,13 +254,12 @@ class ProcessRun {
 
   /** Polls until nothing is pending or a node has failed. On timeout, returns the pending item. */
   async #until<T>(limitMs: number, pending: () => T | null): Promise<T | null> {
-    const deadlineMs = performance.now() + limitMs
-    for (;;) {
-      const reason = pending()
-      if (reason === null || this.#backend.failure !== null) return null
-      if (performance.now() > deadlineMs) return reason
-      await pause(POLL_MS)
-    }
+    let reason: T | null = null
+    const isOver = await poll({ timeoutMs: limitMs }, () => {
+      reason = pending()
+      return reason === null || this.#backend.failure !== null
+    })
+    return isOver === null ? reason : null
   }
 
   #result(
