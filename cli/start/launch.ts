@@ -1,8 +1,13 @@
-import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/cluster-options.ts'
+import {
+  CONTAINER_PORT,
+  HOST,
+  type ClockKind,
+  type Isolation,
+  type StartClusterOptions,
+} from '../../fixture/cluster-options.ts'
 import type { Cluster } from '../../fixture/cluster.ts'
 import type { ControlServer } from '../../fixture/control/control-server.ts'
 import type { HttpOptions } from '../../fixture/http-options.ts'
-import { CONTAINER_PORT, HOST } from '../../fixture/node/node-plan.ts'
 import { startCluster } from '../../fixture/start-cluster.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { LogFlags } from '../log-flags.ts'
