@@ -5,7 +5,7 @@ import {
   LOG_LEVELS,
   type LogFormat,
   type LogLevel,
-} from '../fixture/logging/log-options.ts'
+} from '../fixture/options/log-options.ts'
 
 export interface LogFlags {
   readonly logLevel?: LogLevel

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { Metric } from '../../connect/index.ts'
-import type { ControlServer } from '../../fixture/control/control-server.ts'
+import type { ControlServer } from '../../fixture/base/control-server.ts'
 import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import { toMetricsOptions, type MetricsFlags } from '../metrics-flags.ts'
 

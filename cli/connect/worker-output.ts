@@ -1,5 +1,5 @@
 import type { WorkerEvent } from '../../connect/index.ts'
-import { LOG_LEVELS, toLoggerLevel } from '../../fixture/logging/log-options.ts'
+import { LOG_LEVELS, toLoggerLevel } from '../../fixture/options/log-options.ts'
 import { LogWriter } from '../../fixture/logging/log-writer.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

@@ -5,7 +5,7 @@ import {
   LOG_LEVELS_SETTING,
   toLoggerLevel,
   type LogLevel,
-} from '../../fixture/logging/log-options.ts'
+} from '../../fixture/options/log-options.ts'
 import { parseLogLevel } from '../log-flags.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>

@@ -4,9 +4,9 @@ import {
   type ClockKind,
   type Isolation,
   type StartClusterOptions,
-} from '../../fixture/cluster-options.ts'
-import type { Cluster } from '../../fixture/cluster.ts'
-import type { ControlServer } from '../../fixture/control/control-server.ts'
+} from '../../fixture/options/cluster-options.ts'
+import type { Cluster } from '../../fixture/cluster/cluster.ts'
+import type { ControlServer } from '../../fixture/base/control-server.ts'
 import type { HttpOptions } from '../../fixture/http-options.ts'
 import { startCluster } from '../../fixture/start-cluster.ts'
 import { ConfigError } from '../../src/base/errors.ts'

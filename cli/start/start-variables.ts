@@ -5,8 +5,8 @@ import {
   MANAGED_BROKER_CONFIGS,
   clusterOptions,
   isBrokerSetting,
-} from '../../fixture/cluster-options.ts'
-import { checkSettings } from '../../fixture/cluster-settings.ts'
+} from '../../fixture/options/cluster-options.ts'
+import { checkSettings } from '../../fixture/cluster/cluster-settings.ts'
 import {
   settingsFromVariables,
   type Environment,

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../fixture/cluster.ts'
+import type { Cluster } from '../../fixture/cluster/cluster.ts'
 import type { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
 import type { FaultState } from '../../observer/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'

@@ -1,5 +1,5 @@
 import type { ReadRecord } from '../../fixture/client/text-record.ts'
-import type { Cluster } from '../../fixture/cluster.ts'
+import type { Cluster } from '../../fixture/cluster/cluster.ts'
 import type {
   MirrorRow,
   MirrorSide,

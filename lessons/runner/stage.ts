@@ -1,5 +1,5 @@
 import type { Message } from 'kafkajs'
-import type { Cluster } from '../../fixture/cluster.ts'
+import type { Cluster } from '../../fixture/cluster/cluster.ts'
 import type { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
 import type { LogState, PartitionState } from '../../observer/model/frame.ts'
 import type { MirrorState } from '../../observer/model/mirror-state.ts'
