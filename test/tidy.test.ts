@@ -43,6 +43,31 @@ const CONNECT_LAYERS = [
   ['testing', 'index.ts', 'plugin-api.ts'],
 ].map((row) => row.map((name) => `connect/${name}`))
 
+/** And for the fixture. */
+const FIXTURE_LAYERS = [
+  ['duration.ts', 'http-options.ts'],
+  ['base'],
+  ['security'],
+  ['options'],
+  ['watch', 'connect'],
+  ['faults', 'logging'],
+  ['node'],
+  ['brokers', 'server'],
+  ['waits'],
+  ['client'],
+  ['check', 'registry'],
+  ['cluster'],
+  ['control', 'mirror'],
+  ['dashboard', 'metrics'],
+  ['start-cluster.ts', 'deprecated-types.ts'],
+  ['runners', 'index.ts'],
+].map((row) => row.map((name) => `fixture/${name}`))
+
+const INNER_LAYERS: Readonly<Record<string, typeof LAYERS>> = {
+  connect: CONNECT_LAYERS,
+  fixture: FIXTURE_LAYERS,
+}
+
 const CORE = ['src/base', 'src/ports', 'src/wire']
 const CONNECTION = 'src/client/network/connection.ts'
 const BROKER_SERVICES = [
@@ -302,22 +327,21 @@ describe('tidy', () => {
   it('puts every file in a layer', () => {
     const unplaced = files.filter(
       (file) =>
-        file.includes('/') &&
-        layerOf(file, file.startsWith('connect/') ? CONNECT_LAYERS : LAYERS) === null,
+        file.includes('/') && layerOf(file, INNER_LAYERS[file.split('/')[0]!] ?? LAYERS) === null,
     )
     expect(unplaced).toEqual([])
   })
 
-  it.each([
-    ['top-level', LAYERS],
-    ['Connect', CONNECT_LAYERS],
-  ])('imports only from lower %s layers', (_, layers) => {
-    const wrong = fileImports.filter(([file, target]) => {
-      const [from, to] = [layerOf(file, layers), layerOf(target, layers)]
-      return from !== null && to !== null && from.folder !== to.folder && to.row >= from.row
-    })
-    expect(wrong).toEqual([])
-  })
+  it.each(Object.entries({ 'top-level': LAYERS, ...INNER_LAYERS }))(
+    'imports only from lower %s layers',
+    (_, layers) => {
+      const wrong = fileImports.filter(([file, target]) => {
+        const [from, to] = [layerOf(file, layers), layerOf(target, layers)]
+        return from !== null && to !== null && from.folder !== to.folder && to.row >= from.row
+      })
+      expect(wrong).toEqual([])
+    },
+  )
 
   it("follows each folder's import rule", () => {
     const wrong = fileImports.filter(([file, target]) => {
