@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { newClusterId } from '../../fixture/node/cluster-file.ts'
+import { newClusterId } from '../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import type { Distribution } from './distribution.ts'

@@ -1,4 +1,4 @@
-import { newClusterId } from '../../fixture/node/cluster-file.ts'
+import { newClusterId } from '../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { ProcessBackend } from './process-backend.ts'

@@ -1,5 +1,6 @@
 import { randomBytes, randomFillSync } from 'node:crypto'
 import { uniformBelow } from '../base/uniform-below.ts'
+import { randomUuid, type Uuid } from '../base/uuid.ts'
 import type { Random } from '../ports/random.ts'
 
 const POOL_WORDS = 1024
@@ -28,4 +29,8 @@ export class NodeRandom implements Random {
   fork(_label: string): Random {
     return new NodeRandom()
   }
+}
+
+export function newClusterId(): Uuid {
+  return randomUuid(randomBytes)
 }

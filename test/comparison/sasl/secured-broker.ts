@@ -7,7 +7,7 @@ import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 import type { Distribution } from '../../../launch/process/distribution.ts'
 import { KafkaServer } from '../../../launch/process/kafka-server.ts'
 import { HOST, serverProperties, type Properties } from '../../../launch/process/properties.ts'
-import { newClusterId } from '../../../fixture/node/cluster-file.ts'
+import { newClusterId, NodeRandom } from '../../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
 import { generateCertificates, type Certificates } from '../../../fixture/security/certificates.ts'
 import { jaasLine } from '../../../fixture/security/client-access.ts'
@@ -16,7 +16,6 @@ import { Admin } from '../../../src/client/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
 import {
   AUDIENCE,
   ISSUER,

@@ -5,7 +5,7 @@ import { formatIfNew } from '../../../cli/server/auto-format.ts'
 import { loggingFromVariables, settingsFromVariables } from '../../../cli/server/kafka-variables.ts'
 import { loadServerProperties } from '../../../cli/server/server-properties.ts'
 import { readStartVariables } from '../../../cli/start/start-variables.ts'
-import { parseServerProperties } from '../../../fixture/server/server-node.ts'
+import { parseServerProperties } from '../../../fixture/server/server-properties.ts'
 import { ServerFolder } from '../../support/process/server-files.ts'
 
 let warnings: string[] = []
