@@ -6,7 +6,7 @@
 import { Command } from 'commander'
 import { installServers } from '../launch/servers/server-software.ts'
 import { startCluster } from '../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { CAPTURED_DATABASES } from './connectors/captured-databases.ts'
 import { captureMemory, compareCapture } from './connectors/change-capture.ts'
 import { ConnectorBench } from './connectors/connector-bench.ts'

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Acl } from '../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage } from './support/contenders.ts'
 import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'

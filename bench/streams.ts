@@ -3,7 +3,7 @@
 //
 //   npm run bench streams -- [--only NAMES] [--quick] [--records N] [--pairs N] [--keys N]
 import { ApacheKafka } from '../launch/apache-kafka/apache-kafka.ts'
-import { removeDirectory, temporaryDirectory } from '../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { compileJava, compileKafkette } from './streams/applications.ts'
 import { firstResultTimes } from './streams/first-result.ts'
 import { measureHeap } from './streams/heap.ts'

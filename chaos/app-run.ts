@@ -1,6 +1,6 @@
 import type { FaultState } from '../observer/model/frame.ts'
 import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
-import { parseDurationMs } from '../fixture/duration.ts'
+import { parseDurationMs } from '../src/base/duration.ts'
 import type { RecordedEvent } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'

@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../fixture/duration.ts'
+import { parseDurationMs } from '../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from './run-clock.ts'
 import type { FaultTiming, ScheduledFault } from './scenario.ts'

@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../fixture/duration.ts'
+import { parseDurationMs } from '../src/base/duration.ts'
 import type { Broker, Cluster, Fault } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { describePosition } from './delivery.ts'

@@ -9,7 +9,7 @@ import {
   object,
 } from '../simulator/plan/schema.ts'
 import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
-import { parseDurationMs, type Duration } from '../fixture/duration.ts'
+import { parseDurationMs, type Duration } from '../src/base/duration.ts'
 import { ConfigError, KafketteError } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'
 import { runApp, type RunOutcome } from './app-run.ts'

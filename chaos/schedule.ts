@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../fixture/duration.ts'
+import { parseDurationMs } from '../src/base/duration.ts'
 import { describeFault, describeTrigger } from './describe-fault.ts'
 import { FaultInjector, type InjectorOptions } from './fault-injector.ts'
 import type { FaultReport, ScenarioStep } from './report.ts'

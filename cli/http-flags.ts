@@ -1,6 +1,6 @@
 // The options that the commands with an HTTP server share.
 import { InvalidArgumentError, Option } from 'commander'
-import { isHostName } from '../fixture/http-options.ts'
+import { isHostName } from '../src/base/http-options.ts'
 import { integer } from './option-values.ts'
 
 export const parsePort: (text: string) => number = integer(0, 65_535)

@@ -1,11 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { didYouMean } from '../src/base/nearest-name.ts'
-import {
-  LOG_FORMATS,
-  LOG_LEVELS,
-  type LogFormat,
-  type LogLevel,
-} from '../fixture/options/log-options.ts'
+import { LOG_FORMATS, LOG_LEVELS, type LogFormat, type LogLevel } from '../src/base/log-options.ts'
 
 export interface LogFlags {
   readonly logLevel?: LogLevel

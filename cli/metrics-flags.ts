@@ -1,5 +1,5 @@
 // The metrics options of the commands that run one node or one worker.
-import type { HttpOptions } from '../fixture/http-options.ts'
+import type { HttpOptions } from '../src/base/http-options.ts'
 import { ConfigError } from '../src/base/errors.ts'
 
 export interface MetricsFlags {

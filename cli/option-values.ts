@@ -1,7 +1,7 @@
 // Parsers for option values. They throw `InvalidArgumentError`.
 import { InvalidArgumentError } from 'commander'
 import { formatBytes } from '../bench/cluster/load-case.ts'
-import { parseDurationMs, type Duration } from '../fixture/duration.ts'
+import { parseDurationMs, type Duration } from '../src/base/duration.ts'
 
 type Parser<T> = (text: string) => T
 

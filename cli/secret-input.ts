@@ -1,7 +1,7 @@
 // Secrets from files and environment variables, which the process list does not show. No error
 // quotes their content.
 import { Option } from 'commander'
-import { checkToken, TOKEN_VARIABLE } from '../fixture/http-options.ts'
+import { checkToken, TOKEN_VARIABLE } from '../src/base/http-options.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { readInputFile } from './input-file.ts'
 import { printWarning } from './print-problem.ts'

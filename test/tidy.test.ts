@@ -45,7 +45,6 @@ const CONNECT_LAYERS = [
 
 /** And for the fixture. */
 const FIXTURE_LAYERS = [
-  ['duration.ts', 'http-options.ts'],
   ['base'],
   ['security'],
   ['options'],

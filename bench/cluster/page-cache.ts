@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { freemem } from 'node:os'
 import { join } from 'node:path'
-import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 
 const BALLOON_DRIVER = '/sys/bus/virtio/drivers/virtio_balloon'
 /** VIRTIO_BALLOON_F_REPORTING. */

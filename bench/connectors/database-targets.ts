@@ -7,7 +7,7 @@ import { startMysql, startPostgres } from '../../launch/servers/database-servers
 import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
 import { connectMysql } from '../../connectors/databases/mysql.ts'
 import { connectPostgres } from '../../connectors/databases/postgres.ts'
-import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { addressOf } from './captured-databases.ts'
 import type { Order, SinkTarget } from './orders.ts'
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander'
 import { KafketteError } from '../../src/base/errors.ts'
-import { LOG_FORMATS, LOG_LEVELS } from '../../fixture/options/log-options.ts'
+import { LOG_FORMATS, LOG_LEVELS } from '../../src/base/log-options.ts'
 import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
 import { VERSION } from '../environment.ts'
 import { explain, ToolCommand, type ToolIo } from '../kafka-tool.ts'

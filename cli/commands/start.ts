@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander'
-import { TOKEN_VARIABLE } from '../../fixture/http-options.ts'
+import { TOKEN_VARIABLE } from '../../src/base/http-options.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'

@@ -1,6 +1,6 @@
 import type { WorkerEvent } from '../../connect/index.ts'
-import { LOG_LEVELS, toLoggerLevel } from '../../fixture/options/log-options.ts'
-import { LogWriter } from '../../fixture/logging/log-writer.ts'
+import { LOG_LEVELS, toLoggerLevel } from '../../src/base/log-options.ts'
+import { LogWriter } from '../../src/real/log-writer.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
-import { checkHttpOption } from '../../fixture/http-options.ts'
+import { checkHttpOption } from '../../src/base/http-options.ts'
 import { formatEntry } from '../../chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../chaos/index.ts'
 import type { Scenario, ScenarioReport } from '../../chaos/index.ts'

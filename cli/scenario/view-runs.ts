@@ -1,6 +1,6 @@
 import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import type { RunServer } from '../../fixture/dashboard/replay/run-server.ts'
-import type { HttpOptions } from '../../fixture/http-options.ts'
+import type { HttpOptions } from '../../src/base/http-options.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readToken } from '../secret-input.ts'
 import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'

@@ -1,11 +1,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'
 import { isBrokerLogger } from '../../fixture/logging/event-levels.ts'
-import {
-  LOG_LEVELS_SETTING,
-  toLoggerLevel,
-  type LogLevel,
-} from '../../fixture/options/log-options.ts'
+import { LOG_LEVELS_SETTING, toLoggerLevel, type LogLevel } from '../../src/base/log-options.ts'
 import { parseLogLevel } from '../log-flags.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>

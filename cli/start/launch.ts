@@ -7,7 +7,7 @@ import {
 } from '../../fixture/options/cluster-options.ts'
 import type { Cluster } from '../../fixture/cluster/cluster.ts'
 import type { ControlServer } from '../../fixture/base/control-server.ts'
-import type { HttpOptions } from '../../fixture/http-options.ts'
+import type { HttpOptions } from '../../src/base/http-options.ts'
 import { startCluster } from '../../fixture/start-cluster.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { LogFlags } from '../log-flags.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { newClusterId } from '../../src/real/node-random.ts'
-import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import type { Distribution } from './distribution.ts'
 import { KafkaServer } from './kafka-server.ts'

@@ -1,4 +1,4 @@
-import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
+import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import {
   chaosBeginMs,
   completedSends,

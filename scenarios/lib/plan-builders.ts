@@ -14,7 +14,7 @@ import type {
   ReaderPlan,
   WorkloadPlan,
 } from '../../simulator/plan/workload-plan.ts'
-import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
+import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 
 export * from '../../simulator/plan/selectors.ts'
 

@@ -1,5 +1,5 @@
 import { newClusterId } from '../../src/real/node-random.ts'
-import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { KafketteNode } from './kafkette-node.ts'
 import { ProcessBackend } from './process-backend.ts'

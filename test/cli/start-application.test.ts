@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 
 describe('kafkette start -- command', () => {

@@ -4,7 +4,7 @@ import type { LaunchedProcess } from '../../../launch/process/launched-process.t
 import { launchMirrorMaker, SINGLE_REPLICA } from '../../../launch/process/mirror-maker-process.ts'
 import type { Properties } from '../../../launch/process/properties.ts'
 import { startCluster, type Acl, type Cluster } from '../../../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'
 import { ClusterProbe } from './cluster-probe.ts'
 import { numberedRecords, unusualRecords } from './records.ts'

@@ -6,7 +6,7 @@ import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { LocalCluster } from '../../../launch/process/local-cluster.ts'
 import type { Properties } from '../../../launch/process/properties.ts'
 import { startCluster } from '../../../fixture/index.ts'
-import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { KafkaStreams } from '../../../streams/index.ts'
 import { eventually } from '../../support/eventually.ts'

@@ -3,7 +3,7 @@
 //
 //   STREAMS_SEEDS=100 STREAMS_FIRST_SEED=2 npm run compare:streams -- -t differential
 import { beforeAll, describe, expect, it } from 'vitest'
-import { removeDirectory } from '../../../fixture/node/data-directory.ts'
+import { removeDirectory } from '../../../src/real/data-directory.ts'
 import { findKafka } from '../find-kafka.ts'
 import { CASES } from './cases.ts'
 import { drive, firstDifference } from './drive.ts'

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import type { Properties } from '../../../launch/process/properties.ts'
-import { removeDirectory, temporaryDirectory } from '../../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import type { ProducedTopics, Run, TopologySpec } from './topology-spec.ts'
 
 export const APPLICATION_ID = 'app'

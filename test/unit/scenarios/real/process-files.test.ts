@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { flipBit, loseTails, makeUnavailable } from '../../../../scenarios/real/process-files.ts'
-import { removeDirectory, temporaryDirectory } from '../../../../fixture/node/data-directory.ts'
+import { removeDirectory, temporaryDirectory } from '../../../../src/real/data-directory.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
 const BATCH_BYTES = 100
