@@ -1,5 +1,5 @@
 import type { FaultState } from '../observer/model/frame.ts'
-import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
+import type { RunViewer } from '../fixture/internal.ts'
 import { parseDurationMs } from '../src/base/duration.ts'
 import type { RecordedEvent } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'

@@ -7,8 +7,7 @@ import type {
   RequestFilter,
   StartClusterOptions,
 } from '../fixture/index.ts'
-import { findBrokerInstability } from '../fixture/waits/cluster-stability.ts'
-import { OWN_CLIENT_ID } from '../fixture/watch/request-log.ts'
+import { findBrokerInstability, OWN_CLIENT_ID } from '../fixture/internal.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
 import type { RecordPosition } from './report.ts'

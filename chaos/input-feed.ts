@@ -1,6 +1,5 @@
-import { producerRecords } from '../fixture/client/text-record.ts'
+import { OWN_CLIENT_ID, producerRecords } from '../fixture/internal.ts'
 import type { Cluster, RecordToProduce } from '../fixture/index.ts'
-import { OWN_CLIENT_ID } from '../fixture/watch/request-log.ts'
 import { Producer, type RecordMetadata } from '../src/client/index.ts'
 import type { RecordPosition } from './report.ts'
 import type { RunClock } from './run-clock.ts'

@@ -8,7 +8,7 @@ import {
   nonEmptyString,
   object,
 } from '../simulator/plan/schema.ts'
-import type { RunViewer } from '../fixture/dashboard/replay/run-viewer.ts'
+import { lazy, type RunViewer } from '../fixture/internal.ts'
 import { parseDurationMs, type Duration } from '../src/base/duration.ts'
 import { ConfigError, KafketteError } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'
@@ -113,7 +113,7 @@ export async function assertScenario<State = unknown>(
 }
 
 async function createViewer(path: string): Promise<RunViewer> {
-  const { RunViewer } = await import('../fixture/dashboard/replay/run-viewer.ts')
+  const { RunViewer } = await lazy.runViewer()
   return new RunViewer({ file: { path, option: 'options.html' } })
 }
 

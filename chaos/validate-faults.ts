@@ -1,7 +1,6 @@
 import * as v from 'valibot'
 import { parseDurationMs, type Duration } from '../src/base/duration.ts'
-import { checkEventFilter } from '../fixture/watch/event-log.ts'
-import { checkFilterValues } from '../fixture/watch/request-log.ts'
+import { checkEventFilter, checkFilterValues } from '../fixture/internal.ts'
 import { FAULTS_BY_NAME } from '../simulator/plan/fault.ts'
 import {
   array,

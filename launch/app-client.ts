@@ -8,7 +8,7 @@ import kafkajs, {
   type ProducerConfig,
   type ProducerRecord,
 } from 'kafkajs'
-import type { Cluster } from '../fixture/cluster/cluster.ts'
+import type { Cluster } from '../fixture/index.ts'
 import { messageOf } from '../src/base/errors.ts'
 
 export const SESSION_TIMEOUT_MS = 6000

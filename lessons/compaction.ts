@@ -1,4 +1,4 @@
-import type { ReadRecord } from '../fixture/client/text-record.ts'
+import type { ReadRecord } from '../fixture/index.ts'
 import type { Round } from './runner/lesson.ts'
 import { list } from './runner/phrases.ts'
 import { replicated } from './runner/replication.ts'

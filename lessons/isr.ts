@@ -1,5 +1,5 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
-import type { Fault } from '../fixture/faults/fault.ts'
+import type { Fault } from '../fixture/index.ts'
 import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'

@@ -59,7 +59,7 @@ const FIXTURE_LAYERS = [
   ['control', 'mirror'],
   ['dashboard', 'metrics'],
   ['start-cluster.ts', 'deprecated-types.ts'],
-  ['runners', 'index.ts'],
+  ['runners', 'index.ts', 'internal.ts'],
 ].map((row) => row.map((name) => `fixture/${name}`))
 
 const INNER_LAYERS: Readonly<Record<string, typeof LAYERS>> = {
@@ -84,6 +84,7 @@ const BROKER_SERVICES = [
 ]
 const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
+const FIXTURE_ENTRIES = new Set(['fixture/index.ts', 'fixture/internal.ts'])
 const SIMULATOR = [...CORE, 'src/client', 'src/sim', 'observer', 'simulator']
 
 /** Further limits on a folder's or file's external imports. The longest matching key applies. */
@@ -350,6 +351,16 @@ describe('tidy', () => {
       if (folder === undefined) return false
       return ![folder, ...MAY_IMPORT[folder]!].some((name) => isIn(target, name))
     })
+    expect(wrong).toEqual([])
+  })
+
+  it('imports the fixture only through its entry points', () => {
+    const wrong = fileImports.filter(
+      ([file, target]) =>
+        isIn(target, 'fixture') &&
+        !FIXTURE_ENTRIES.has(target) &&
+        !['fixture', 'tools', 'test'].some((folder) => isIn(file, folder)),
+    )
     expect(wrong).toEqual([])
   })
 

@@ -103,7 +103,8 @@ async function runOne(
   command: (observer?: RunObserver) => Promise<boolean>,
 ): Promise<number> {
   if (html === undefined) return (await command()) ? 0 : FAILED
-  const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
+  const { lazy } = await import('../../fixture/internal.ts')
+  const { RunViewer } = await lazy.runViewer()
   const { SimRecording } = await import('../../simulator/replay/sim-recording.ts')
   const viewer = new RunViewer({ file: { path: html, option: '--html' } })
   const hasPassed = await command(new SimRecording(viewer))

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { Metric } from '../../connect/index.ts'
-import type { ControlServer } from '../../fixture/base/control-server.ts'
+import type { ControlServer } from '../../fixture/index.ts'
 import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
 import { toMetricsOptions, type MetricsFlags } from '../metrics-flags.ts'
 
@@ -27,8 +27,9 @@ export class WorkerMetricsServer {
   async listen(flags: MetricsFlags): Promise<void> {
     const http = toMetricsOptions(flags)
     if (http === null) return
-    const { serveMetrics } = await import('../../fixture/metrics/metrics-server.ts')
-    const { addConnectSeries } = await import('../../fixture/metrics/connect-series.ts')
+    const { lazy } = await import('../../fixture/internal.ts')
+    const { serveMetrics } = await lazy.metricsServer()
+    const { addConnectSeries } = await lazy.connectSeries()
     this.#server = await serveMetrics(http, (scrape) => {
       addConnectSeries(scrape, this.#worker?.metrics() ?? [])
     })

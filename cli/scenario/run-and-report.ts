@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
+import type { RunViewer } from '../../fixture/internal.ts'
 import { checkHttpOption } from '../../src/base/http-options.ts'
 import { formatEntry } from '../../chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../chaos/index.ts'

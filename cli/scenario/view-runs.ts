@@ -1,5 +1,4 @@
-import type { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
-import type { RunServer } from '../../fixture/dashboard/replay/run-server.ts'
+import type { RunServer, RunViewer } from '../../fixture/internal.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { readToken } from '../secret-input.ts'
@@ -28,8 +27,9 @@ export async function viewRuns(flags: ViewFlags, context: ViewContext, runs: Run
         'add --dashboard-wait, or write the replay with --html',
     )
   }
-  const { RunViewer } = await import('../../fixture/dashboard/replay/run-viewer.ts')
-  const { RunServer } = await import('../../fixture/dashboard/replay/run-server.ts')
+  const { lazy } = await import('../../fixture/internal.ts')
+  const { RunViewer } = await lazy.runViewer()
+  const { RunServer } = await lazy.runServer()
   const server = http === null ? undefined : new RunServer(http)
   const file = html === undefined ? undefined : { path: html, option: '--html' }
   const viewer = new RunViewer({ file, server })

@@ -1,8 +1,11 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { formatStorage } from '../../fixture/server/format-storage.ts'
-import { inspectDirectory, logDirectoriesOf } from '../../fixture/node/log-directories.ts'
-import { needsInitialVoters } from '../../fixture/server/server-properties.ts'
+import {
+  formatStorage,
+  inspectDirectory,
+  logDirectoriesOf,
+  needsInitialVoters,
+} from '../../fixture/internal.ts'
 import { initialVoters } from '../storage/format-options.ts'
 
 /** The default of the apache/kafka image. A fixed ID lets the nodes of a Compose file agree. */

@@ -1,6 +1,6 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'
-import { isBrokerLogger } from '../../fixture/logging/event-levels.ts'
+import { isBrokerLogger } from '../../fixture/internal.ts'
 import { LOG_LEVELS_SETTING, toLoggerLevel, type LogLevel } from '../../src/base/log-options.ts'
 import { parseLogLevel } from '../log-flags.ts'
 

@@ -1,11 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
-import type { ControlServer } from '../../fixture/base/control-server.ts'
+import type { ControlServer } from '../../fixture/index.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
-import { EventLogger } from '../../fixture/logging/event-logger.ts'
+import { lazy, parseServerProperties, type ServerNode } from '../../fixture/internal.ts'
 import { initialLoggerLevels, LOG_LEVELS_SETTING } from '../../src/base/log-options.ts'
-import { parseServerProperties } from '../../fixture/server/server-properties.ts'
-import { ServerNode } from '../../fixture/server/server-node.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printError, printWarning } from '../print-problem.ts'
@@ -41,7 +39,7 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   try {
     // Listening first keeps a port in use from interrupting a node that has registered.
     if (options.metrics !== null) metrics = await startMetrics(options.metrics, () => server)
-    server = startServer(options)
+    server = await startServer(options)
   } catch (error) {
     await metrics?.close()
     stop.release()
@@ -80,7 +78,11 @@ async function becomesReady(server: ServerNode): Promise<boolean> {
   }
 }
 
-function startServer(options: RunServerOptions): ServerNode {
+async function startServer(options: RunServerOptions): Promise<ServerNode> {
+  const [{ EventLogger }, { ServerNode }] = await Promise.all([
+    lazy.eventLogger(),
+    lazy.serverNode(),
+  ])
   const { file, overrides, logFormat = 'text' } = options
   const { env } = process
   const logging = loggingFromVariables(env, options.logLevel, printWarning)
@@ -112,8 +114,8 @@ async function startMetrics(
   http: HttpOptions,
   server: () => ServerNode | null,
 ): Promise<ControlServer> {
-  const { serveMetrics } = await import('../../fixture/metrics/metrics-server.ts')
-  const { addServerSeries } = await import('../../fixture/metrics/server-series.ts')
+  const { serveMetrics } = await lazy.metricsServer()
+  const { addServerSeries } = await lazy.serverSeries()
   return serveMetrics(http, (scrape) => {
     const node = server()?.metrics() ?? null
     if (node !== null) addServerSeries(scrape, node)

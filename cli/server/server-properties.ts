@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { resolveBrokerSettings, settingWarnings } from '../../fixture/node/broker-settings.ts'
-import { rejectZooKeeperMode } from '../../fixture/server/server-properties.ts'
+import {
+  rejectZooKeeperMode,
+  resolveBrokerSettings,
+  settingWarnings,
+} from '../../fixture/internal.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import {
   settingsFromVariables,

@@ -1,4 +1,5 @@
-import { toBindings, type Acl } from '../../fixture/security/acl-notation.ts'
+import { toBindings } from '../../fixture/internal.ts'
+import type { Acl } from '../../fixture/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { readInputFile } from '../input-file.ts'
 

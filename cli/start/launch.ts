@@ -1,14 +1,13 @@
+import { CONTAINER_PORT, HOST } from '../../fixture/internal.ts'
 import {
-  CONTAINER_PORT,
-  HOST,
+  startCluster,
   type ClockKind,
+  type Cluster,
+  type ControlServer,
   type Isolation,
   type StartClusterOptions,
-} from '../../fixture/options/cluster-options.ts'
-import type { Cluster } from '../../fixture/cluster/cluster.ts'
-import type { ControlServer } from '../../fixture/base/control-server.ts'
+} from '../../fixture/index.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
-import { startCluster } from '../../fixture/start-cluster.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'

@@ -2,11 +2,11 @@ import { isSecuritySetting, referencesIn } from '../../src/base/config-reference
 import { ConfigError } from '../../src/base/errors.ts'
 import { isUuid } from '../../src/base/uuid.ts'
 import {
-  MANAGED_BROKER_CONFIGS,
+  checkSettings,
   clusterOptions,
   isBrokerSetting,
-} from '../../fixture/options/cluster-options.ts'
-import { checkSettings } from '../../fixture/cluster/cluster-settings.ts'
+  MANAGED_BROKER_CONFIGS,
+} from '../../fixture/internal.ts'
 import {
   settingsFromVariables,
   type Environment,

@@ -1,13 +1,13 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { isUuid, randomUuid } from '../../src/base/uuid.ts'
-import type { FirstVoter } from '../../fixture/server/format-storage.ts'
 import {
   DEFAULT_FEATURES,
   FINALIZED_RELEASE,
   highestLevelOf,
   KNOWN_FEATURES,
-} from '../../fixture/server/format-storage.ts'
+  type FirstVoter,
+} from '../../fixture/internal.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import type { ScramFlags } from '../secret-input.ts'
 

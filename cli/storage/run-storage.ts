@@ -42,7 +42,7 @@ export async function runFeatureDependencies(features: readonly string[]): Promi
 
 export async function runFormat(flags: FormatFlags): Promise<void> {
   await reportErrors(async () => {
-    const { formatStorage } = await import('../../fixture/server/format-storage.ts')
+    const { formatStorage } = await import('../../fixture/internal.ts')
     const { chosenFeatures, initialVoters } = await import('./format-options.ts')
     const { scramCredential } = await import('./scram-argument.ts')
     const config = await readServerConfig(flags.config)
@@ -60,8 +60,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
 }
 
 async function readServerConfig(file: string): Promise<Config> {
-  const { resolveBrokerSettings } = await import('../../fixture/node/broker-settings.ts')
-  const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
+  const { parseServerProperties, resolveBrokerSettings } = await import('../../fixture/internal.ts')
   return parseServerProperties(resolveBrokerSettings(readPropertiesFile(file), printWarning))
 }
 

@@ -8,7 +8,7 @@ import {
   scramKeysOf,
   type ScramMechanism,
 } from '../../src/base/scram.ts'
-import type { ScramCredential } from '../../fixture/server/format-storage.ts'
+import type { ScramCredential } from '../../fixture/internal.ts'
 import { HIDDEN } from '../../src/base/redaction.ts'
 
 const SALT_BYTES = 20

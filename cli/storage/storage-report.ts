@@ -1,6 +1,9 @@
 import type { Config } from '../../src/base/config-def.ts'
-import { inspectDirectory, logDirectoriesOf } from '../../fixture/node/log-directories.ts'
-import type { DirectoryContent } from '../../fixture/node/log-directories.ts'
+import {
+  inspectDirectory,
+  logDirectoriesOf,
+  type DirectoryContent,
+} from '../../fixture/internal.ts'
 
 /** The output of `storage info`, in Kafka's format. */
 export interface StorageReport {

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../fixture/cluster/cluster.ts'
+import type { Cluster } from '../../fixture/index.ts'
 import { hasErrorCode } from '../../src/base/errors.ts'
 import type { Stage } from './stage.ts'
 

@@ -1,5 +1,4 @@
-import { route, type Route } from '../../fixture/control/route.ts'
-import { NUMBER, STRING } from '../../fixture/control/schema.ts'
+import { NUMBER, route, STRING, type Route } from '../../fixture/internal.ts'
 import type { LessonRunner } from './lesson-runner.ts'
 
 /** Every route under `/lessons` responds with the `LessonState`. */

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../fixture/cluster/cluster.ts'
-import type { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
+import type { Cluster } from '../../fixture/index.ts'
+import type { ClusterSource } from '../../fixture/internal.ts'
 import type { FaultState } from '../../observer/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
 import type { MirrorState } from '../../observer/model/mirror-state.ts'

@@ -1,12 +1,10 @@
-import type { ReadRecord } from '../../fixture/client/text-record.ts'
-import type { Cluster } from '../../fixture/cluster/cluster.ts'
+import type { Cluster, ClusterLink, ReadRecord } from '../../fixture/index.ts'
 import type {
   MirrorRow,
   MirrorSide,
   MirrorState,
   RecordPlace,
 } from '../../observer/model/mirror-state.ts'
-import type { ClusterLink } from '../../fixture/index.ts'
 import { OffsetSpec } from '../../src/client/index.ts'
 
 const SHOWN_ROWS = 20

@@ -1,4 +1,4 @@
-import type { Fault } from '../../fixture/faults/fault.ts'
+import type { Fault } from '../../fixture/index.ts'
 import type { LedPartition, Stage } from './stage.ts'
 
 /** Withholds the leader's Fetch responses from its in-sync followers, until the fault is removed. */

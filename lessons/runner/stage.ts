@@ -1,6 +1,6 @@
 import type { Message } from 'kafkajs'
-import type { Cluster } from '../../fixture/cluster/cluster.ts'
-import type { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
+import type { Cluster } from '../../fixture/index.ts'
+import type { ClusterSource } from '../../fixture/internal.ts'
 import type { LogState, PartitionState } from '../../observer/model/frame.ts'
 import type { MirrorState } from '../../observer/model/mirror-state.ts'
 import type { WindowRun } from '../../observer/model/windows-state.ts'

@@ -1,5 +1,5 @@
-import { serveClusterDashboard } from '../../fixture/dashboard/cluster-dashboard.ts'
-import { startCluster } from '../../fixture/start-cluster.ts'
+import { lazy } from '../../fixture/internal.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { LESSONS } from '../catalogue.ts'
 import { lessonRoutes } from './lesson-routes.ts'
 import { LessonRunner } from './lesson-runner.ts'
@@ -45,6 +45,7 @@ export async function startDemo({ port, token, lesson }: DemoOptions): Promise<D
     await k.stop()
   }
   try {
+    const { serveClusterDashboard } = await lazy.clusterDashboard()
     const { url } = await serveClusterDashboard(k, {
       http: { port, token },
       title: 'Demo',

@@ -1,3 +1,4 @@
+import { lazy } from '../../fixture/internal.ts'
 import { newClusterId } from '../../src/real/node-random.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
@@ -10,12 +11,14 @@ const START_TIMEOUT_MS = 120_000
 
 /** Starts the plan's cluster as Kafkette processes, with real sockets and disks. */
 export async function startKafketteBackend(plan: Plan): Promise<ProcessBackend> {
+  const { ProcessBroker } = await lazy.processBroker()
   const directory = temporaryDirectory()
   const layouts = await layOut(plan, directory)
   const clusterId = newClusterId()
   const nodes = layouts.map(
     (layout) =>
       new KafketteNode({
+        runner: ProcessBroker,
         layout,
         clusterId,
         properties: propertiesOf(plan, layout, layouts),

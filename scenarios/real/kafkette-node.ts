@@ -1,12 +1,13 @@
 import type { NodeStatus } from '../../broker/index.ts'
-import { Broker } from '../../fixture/brokers/broker-handle.ts'
-import { ProcessBroker } from '../../fixture/brokers/process-broker.ts'
+import { Broker, type ProcessBroker } from '../../fixture/internal.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { NodeDisks } from './node-disks.ts'
 import type { NodeLayout } from './node-layout.ts'
 import type { NodeAddresses, ProcessNode } from './process-node.ts'
 
 export interface KafketteNodeOptions {
+  /** The class, which is loaded lazily. */
+  readonly runner: typeof ProcessBroker
   readonly layout: NodeLayout
   readonly clusterId: string
   readonly properties: Readonly<Record<string, string>>
@@ -30,7 +31,7 @@ export class KafketteNode implements ProcessNode {
   #isPaused = false
   #hasDiskFailure = false
 
-  constructor({ layout, ...options }: KafketteNodeOptions) {
+  constructor({ layout, runner: Runner, ...options }: KafketteNodeOptions) {
     this.id = layout.id
     this.name = layout.name
     this.isVoter = layout.isVoter
@@ -50,7 +51,7 @@ export class KafketteNode implements ProcessNode {
       startTimeoutMs: options.startTimeoutMs,
       describeQuorum: () => 'check the other nodes of the cluster',
       run: () =>
-        new ProcessBroker({
+        new Runner({
           id: layout.id,
           spec,
           disks: this.disks,

@@ -1,4 +1,5 @@
-import { DiskFaultRegistry, type DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
+import { DiskFaultRegistry } from '../../fixture/internal.ts'
+import type { DiskFaultOptions } from '../../fixture/index.ts'
 import type { Undo } from './link-table.ts'
 
 /** Injects disk faults into one node, and tracks whether they justify its shutdown. */

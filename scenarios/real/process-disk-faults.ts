@@ -1,4 +1,4 @@
-import type { DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
+import type { DiskFaultOptions } from '../../fixture/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { FAULT_DEFAULTS } from '../../simulator/plan/fault-table.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { coordinatorOf, leaderOf, type Cluster, type RunContext } from '../../../chaos/index.ts'
-import { findBrokerInstability } from '../../../fixture/waits/cluster-stability.ts'
+import { findBrokerInstability } from '../../../fixture/internal.ts'
 import { until } from '../../../src/real/until.ts'
 import { txnCoordinatorOf } from '../../lib/transaction-builders.ts'
 import type { CopyProcess } from './copy-process.ts'
