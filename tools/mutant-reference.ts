@@ -1,23 +1,23 @@
 import { INVARIANTS } from '../simulator/invariants.ts'
-import { readHuntRecord, type RecordedKill } from '../campaigns/mutants/hunt-record.ts'
+import { readMutationRecord, type RecordedKill } from '../campaigns/mutants/mutation-record.ts'
 import { MUTANTS } from '../campaigns/mutants/mutants.ts'
 
 const NAMES_PER_CELL = 3
 
 /** Returns the text of `docs/reference/mutants.md`. */
 export function mutantReference(): string {
-  const record = readHuntRecord()
-  const runs = new Map(record.hunts.map((run) => [run.name, run]))
+  const record = readMutationRecord()
+  const runs = new Map(record.results.map((run) => [run.name, run]))
   const mutants = MUTANTS.map(({ name, says, file }) => {
     const run = runs.get(name)
     return `| ${name} | ${says} | \`${file}\` | ${killedBy(run)} | ${run?.seeds ?? ''} |`
   })
-  const killed = record.hunts.filter(({ ending }) => ending === 'killed')
+  const killed = record.results.filter(({ ending }) => ending === 'killed')
   const seeds = killed.map((run) => run.seeds).toSorted((a, b) => a - b)
   const median = seeds[Math.floor((seeds.length - 1) / 2)] ?? 0
   const invariants = Object.keys(INVARIANTS).map((detector) => {
     const first = killed.filter(({ invariant }) => invariant === detector).map(({ name }) => name)
-    const later = record.goingOn
+    const later = record.keepGoingResults
       .filter(({ name, foundBy }) => foundBy[detector] !== undefined && !first.includes(name))
       .map(({ name }) => name)
     return `| \`${detector}\` | ${abbreviate(first)} | ${abbreviate(later)} |`

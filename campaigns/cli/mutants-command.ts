@@ -3,9 +3,9 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { currentCommit } from '../campaign/current-commit.ts'
 import { createProgress } from '../campaign/progress.ts'
-import { readHuntRecord, withHunt, writeHuntRecord } from '../mutants/hunt-record.ts'
-import { areAllKilled, huntLine, huntSummary } from '../mutants/hunt-report.ts'
-import { huntMutants, plantedWorker, type Hunt } from '../mutants/hunt.ts'
+import { readMutationRecord, withResult, writeMutationRecord } from '../mutants/mutation-record.ts'
+import { areAllKilled, resultLine, summaryLines } from '../mutants/mutation-report.ts'
+import { runMutants, mutantWorker, type MutationResult } from '../mutants/mutation-run.ts'
 import type { Mutant } from '../mutants/mutant.ts'
 import { MUTANTS } from '../mutants/mutants.ts'
 import type { SimOptions } from './options.ts'
@@ -19,7 +19,7 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
   const keepGoing = options.keepGoing === true
   const recorded = options.record === true ? { commit: currentCommit(), keepGoing } : null
   let ended = 0
-  const hunts = await huntMutants({
+  const results = await runMutants({
     mutants,
     workers: options.workers,
     maxSeeds: options.maxSeeds ?? MAX_SEEDS,
@@ -27,20 +27,20 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
     signal,
     keepGoing,
     createWorker: (mutant) =>
-      plantedWorker(mutant, { wallLimitMs: options.wallLimit * 1000, keepGoing }),
+      mutantWorker(mutant, { wallLimitMs: options.wallLimit * 1000, keepGoing }),
     onSeed: (mutant, seeds) => progress.show(ended, `${mutant.name}: ${seeds} seeds`),
-    onHunt: (hunt) => {
+    onResult: (result) => {
       ended += 1
-      if (recorded !== null) writeHuntRecord(withHunt(readHuntRecord(), hunt, recorded))
-      progress.print(huntLine(hunt))
-      progress.show(ended, hunt.mutant.name)
+      if (recorded !== null) writeMutationRecord(withResult(readMutationRecord(), result, recorded))
+      progress.print(resultLine(result))
+      progress.show(ended, result.mutant.name)
     },
   })
   progress.end()
   if (options.json === true)
-    process.stdout.write(`${JSON.stringify(hunts.map(asData), withInvariantCodes, 2)}\n`)
-  else process.stdout.write(`${huntSummary(hunts, mutants.length).join('\n')}\n`)
-  return areAllKilled(hunts, mutants.length)
+    process.stdout.write(`${JSON.stringify(results.map(asData), withInvariantCodes, 2)}\n`)
+  else process.stdout.write(`${summaryLines(results, mutants.length).join('\n')}\n`)
+  return areAllKilled(results, mutants.length)
 }
 
 export function listMutantsCommand({ json }: SimOptions): void {
@@ -67,6 +67,6 @@ function chosen(names: readonly string[] | undefined): readonly Mutant[] {
   return names === undefined ? MUTANTS : MUTANTS.filter(({ name }) => names.includes(name))
 }
 
-function asData({ mutant, ...hunt }: Hunt): Readonly<Record<string, unknown>> {
-  return { name: mutant.name, expected: mutant.invariants, ...hunt }
+function asData({ mutant, ...result }: MutationResult): Readonly<Record<string, unknown>> {
+  return { name: mutant.name, expected: mutant.invariants, ...result }
 }

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
-import { PLANT_VARIABLE } from '../mutants/planted-process.ts'
+import { MUTANT_VARIABLE } from '../mutants/mutant-process.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import { selectedModes, DETAILS, MODES, type SimOptions } from './options.ts'
 
@@ -65,7 +65,7 @@ async function dispatch(
   if (html !== undefined && seed === undefined && replay === undefined) {
     throw new ConfigError('--html requires --seed or --replay')
   }
-  if (options.mutant !== undefined && process.env[PLANT_VARIABLE] !== options.mutant) {
+  if (options.mutant !== undefined && process.env[MUTANT_VARIABLE] !== options.mutant) {
     const { runWithMutant } = await import('./run-with-mutant.ts')
     return await runWithMutant(options.mutant, process.argv)
   }

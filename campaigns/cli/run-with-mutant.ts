@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { MUTANTS } from '../mutants/mutants.ts'
-import { plantedStart } from '../mutants/planted-process.ts'
+import { mutantLaunchOptions } from '../mutants/mutant-process.ts'
 
 /** Reruns the command line in a process with the mutant applied. Returns its exit code. */
 export async function runWithMutant(name: string, argv: readonly string[]): Promise<number> {
@@ -11,7 +11,7 @@ export async function runWithMutant(name: string, argv: readonly string[]): Prom
   if (!names.includes(name)) {
     throw new ConfigError(`unknown mutant "${name}"${didYouMean(name, names)}`)
   }
-  const { execArgv, env } = plantedStart(name)
+  const { execArgv, env } = mutantLaunchOptions(name)
   const [, main = '', ...rest] = argv
   const child = spawn(process.execPath, [...process.execArgv, ...execArgv, main, ...rest], {
     env,

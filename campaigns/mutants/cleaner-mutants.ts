@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Planted bugs of compaction. */
+/** Bugs in log compaction. */
 export const CLEANER_MUTANTS: readonly Mutant[] = [
   {
     name: 'compaction-takes-the-newest',

@@ -130,7 +130,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
         if (state === 'FAILED') {
           const lifecycles = [...this.#tasks.values()].map((each) => each.managed.lifecycle)
           for (const each of lifecycles) each.setTarget('PAUSED')
-          clock.after(4000, 'planted', () => {
+          clock.after(4000, 'mutant', () => {
             for (const each of lifecycles) each.setTarget('STARTED')
           })
         }`,

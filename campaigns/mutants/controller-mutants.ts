@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of the active controller: elections of partition leaders, ISR changes, registrations, answers. */
+/** Bugs in the active controller: leader elections, ISR changes, registrations and responses. */
 export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'unclean-election-by-default',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of followers: what they take from a leader, and where they cut. */
+/** Bugs in followers: appending fetched records and truncating. */
 export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'one-step-truncation',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of leaders: whom they wait for, what they answer and what they show. */
+/** Bugs in partition leaders: the high watermark, ISR changes and responses. */
 export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'strict-min-isr-off',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of the log of one partition, and of what it knows of producers. */
+/** Bugs in a partition's log and producer state. */
 export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'next-offset-is-the-last',

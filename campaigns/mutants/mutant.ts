@@ -22,7 +22,7 @@ export interface Mutant {
 }
 
 /** Returns the patched source. Throws unless each text to replace occurs exactly once. */
-export function plantedSource(mutant: Mutant, source: string): string {
+export function mutateSource(mutant: Mutant, source: string): string {
   const changes = mutant.also === undefined ? [mutant] : [mutant, mutant.also]
   return changes.reduce((text, { find, replace }) => {
     const [before, after, ...more] = text.split(find)

@@ -12,7 +12,7 @@ import { SHARE_MUTANTS } from './share-mutants.ts'
 import { STORAGE_MUTANTS } from './storage-mutants.ts'
 import { TRANSACTION_MUTANTS } from './transaction-mutants.ts'
 
-/** Every planted bug; a checker that none of them wakes is not trusted. */
+/** Every invariant check must detect at least one of these. */
 export const MUTANTS: readonly Mutant[] = [
   ...REPLICATION_MUTANTS,
   ...LEADER_MUTANTS,

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of the metadata quorum, and of what keeps the lives of a node apart. */
+/** Bugs in the metadata quorum, and in the isolation of node incarnations. */
 export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'vote-not-persisted-before-reply',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of partitions: leaders, followers, in-sync sets, acknowledgements. */
+/** Bugs in replication: leaders, followers, the ISR and acknowledgements. */
 export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'truncate-to-high-watermark',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs of logs: damaged bytes, and what is derived from batches. */
+/** Bugs in storage: corrupt data, and state that is derived from batches. */
 export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'crc-skipped-in-replication',

@@ -1,7 +1,7 @@
 import { withInvariantNames } from '../../simulator/invariants.ts'
 import type { NegativeControlReport } from '../../chaos/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type * as Planting from '../../campaigns/mutants/planted-process.ts'
+import type * as Planting from '../../campaigns/mutants/mutant-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
@@ -9,7 +9,7 @@ import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from '
 import type { NegativeControl, Scenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
-const PLANTING = new URL('../../campaigns/mutants/planted-process.ts', import.meta.url).href
+const PLANTING = new URL('../../campaigns/mutants/mutant-process.ts', import.meta.url).href
 const IS_CLONE = import.meta.url.endsWith('.ts')
 
 export interface ControlResult extends NegativeControlReport {
@@ -117,7 +117,7 @@ async function runWithMutant(
   plant: string,
   seed: number,
 ): Promise<ChildReport | string> {
-  const { execArgv, env } = ((await import(PLANTING)) as typeof Planting).plantedStart(plant)
+  const { execArgv, env } = ((await import(PLANTING)) as typeof Planting).mutantLaunchOptions(plant)
   const args = [
     ...execArgv,
     MAIN,

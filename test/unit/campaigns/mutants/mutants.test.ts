@@ -4,7 +4,7 @@ import { stripTypeScriptTypes } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
-import { plantedSource } from '../../../../campaigns/mutants/mutant.ts'
+import { mutateSource } from '../../../../campaigns/mutants/mutant.ts'
 import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
@@ -12,9 +12,9 @@ const sourceOf = (file: string): string => readFileSync(`${ROOT}/${file}`, 'utf8
 
 describe('the catalogue of mutants', () => {
   it.each(MUTANTS)('$name changes one place of its file, and what comes out compiles', (mutant) => {
-    const planted = plantedSource(mutant, sourceOf(mutant.file))
-    expect(planted).not.toBe(sourceOf(mutant.file))
-    expect(() => stripTypeScriptTypes(planted)).not.toThrow()
+    const mutated = mutateSource(mutant, sourceOf(mutant.file))
+    expect(mutated).not.toBe(sourceOf(mutant.file))
+    expect(() => stripTypeScriptTypes(mutated)).not.toThrow()
   })
 
   it('has a name of its own and a known invariant for each', () => {
@@ -28,8 +28,8 @@ describe('the catalogue of mutants', () => {
 
   it('refuses a patch whose place is gone, or no longer the only one', () => {
     const mutant = { ...MUTANTS[0]!, find: 'b', replace: 'x' }
-    expect(plantedSource(mutant, 'abc')).toBe('axc')
-    expect(() => plantedSource(mutant, 'aac')).toThrow(/occurs 0 times/)
-    expect(() => plantedSource(mutant, 'bab')).toThrow(/occurs 2 times/)
+    expect(mutateSource(mutant, 'abc')).toBe('axc')
+    expect(() => mutateSource(mutant, 'aac')).toThrow(/occurs 0 times/)
+    expect(() => mutateSource(mutant, 'bab')).toThrow(/occurs 2 times/)
   })
 })

@@ -2,17 +2,17 @@ import { harnessError, type SeedOutcome } from '../campaign/seed-outcome.ts'
 import { WorkerProcess, type SeedWorker } from '../campaign/worker-process.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Mutant } from './mutant.ts'
-import { plantedStart } from './planted-process.ts'
+import { mutantLaunchOptions } from './mutant-process.ts'
 
 /** More consecutive failures than this indicate a broken harness. */
 const MAX_HARNESS_ERRORS = 3
 
-export type HuntEnding = 'killed' | 'survived' | 'broken' | 'interrupted'
+export type MutationEnding = 'killed' | 'survived' | 'broken' | 'interrupted'
 
 /** The result of testing one mutant. */
-export interface Hunt {
+export interface MutationResult {
   readonly mutant: Mutant
-  readonly ending: HuntEnding
+  readonly ending: MutationEnding
   /** The number of seeds that were run. */
   readonly seeds: number
   /** The seed that killed it; null when none did. */
@@ -26,7 +26,7 @@ export interface Hunt {
   readonly wallMs: number
 }
 
-export interface HuntOptions {
+export interface MutationOptions {
   readonly mutants: readonly Mutant[]
   readonly workers: number
   /** The maximum number of seeds per mutant. */
@@ -37,36 +37,43 @@ export interface HuntOptions {
   /** Starts a worker with this mutant, or with none for null. */
   readonly createWorker: (mutant: Mutant | null) => SeedWorker
   readonly onSeed: (mutant: Mutant, seeds: number) => void
-  readonly onHunt: (hunt: Hunt) => void
+  readonly onResult: (result: MutationResult) => void
   readonly signal: AbortSignal
 }
 
 /** Tests each mutant in its own process until a seed fails that passes without the mutant. */
-export async function huntMutants(options: HuntOptions): Promise<readonly Hunt[]> {
+export async function runMutants(options: MutationOptions): Promise<readonly MutationResult[]> {
   const left = [...options.mutants]
-  const hunts = new Map<string, Hunt>()
+  const results = new Map<string, MutationResult>()
   const lane = async (): Promise<void> => {
     const plain = new SeedRun(null, options)
     for (let mutant = left.shift(); mutant !== undefined; mutant = left.shift()) {
       if (options.signal.aborted) break
-      const hunt = await huntOne(mutant, plain, options)
-      hunts.set(mutant.name, hunt)
-      options.onHunt(hunt)
+      const result = await runMutant(mutant, plain, options)
+      results.set(mutant.name, result)
+      options.onResult(result)
     }
     plain.close()
   }
   await Promise.all(Array.from({ length: options.workers }, lane))
-  return options.mutants.flatMap(({ name }) => hunts.get(name) ?? [])
+  return options.mutants.flatMap(({ name }) => results.get(name) ?? [])
 }
 
-export function plantedWorker(
+export function mutantWorker(
   mutant: Mutant | null,
   options: { readonly wallLimitMs: number; readonly keepGoing: boolean },
 ): WorkerProcess {
-  return new WorkerProcess({ ...options, ...(mutant === null ? {} : plantedStart(mutant.name)) })
+  return new WorkerProcess({
+    ...options,
+    ...(mutant === null ? {} : mutantLaunchOptions(mutant.name)),
+  })
 }
 
-async function huntOne(mutant: Mutant, plain: SeedRun, options: HuntOptions): Promise<Hunt> {
+async function runMutant(
+  mutant: Mutant,
+  plain: SeedRun,
+  options: MutationOptions,
+): Promise<MutationResult> {
   const fromMs = performance.now()
   const most = Math.min(options.maxSeeds, mutant.maxSeeds)
   const run = new SeedRun(mutant, options)
@@ -74,10 +81,10 @@ async function huntOne(mutant: Mutant, plain: SeedRun, options: HuntOptions): Pr
   let seeds = 0
   let errors = 0
   let lastReason: string | null = null
-  const ended = (ending: HuntEnding): Hunt => ({
+  const ended = (ending: MutationEnding): MutationResult => ({
     mutant,
     ending: kills.first === null ? ending : 'killed',
-    ...kills.told(),
+    ...kills.summary(),
     seeds: kills.first?.seeds ?? seeds,
     reason: kills.first === null && ending === 'survived' ? null : lastReason,
     wallMs: performance.now() - fromMs,
@@ -132,7 +139,7 @@ class Kills {
     }
   }
 
-  told(): Pick<Hunt, 'seed' | 'invariant' | 'foundBy' | 'isAsExpected'> {
+  summary(): Pick<MutationResult, 'seed' | 'invariant' | 'foundBy' | 'isAsExpected'> {
     const { seed, invariant } = this.first?.outcome ?? { seed: null, invariant: null }
     return {
       seed,
@@ -150,10 +157,10 @@ function isFailure({ verdict }: SeedOutcome): boolean {
 /** Replaces the worker whenever it exits. */
 class SeedRun {
   readonly #mutant: Mutant | null
-  readonly #options: HuntOptions
+  readonly #options: MutationOptions
   #worker: SeedWorker | null = null
 
-  constructor(mutant: Mutant | null, options: HuntOptions) {
+  constructor(mutant: Mutant | null, options: MutationOptions) {
     this.#mutant = mutant
     this.#options = options
     options.signal.addEventListener('abort', () => this.close(), { once: true })

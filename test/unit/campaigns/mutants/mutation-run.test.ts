@@ -1,36 +1,40 @@
 // The first failing seed kills a mutant. A harness error does not count as a kill.
 import { describe, expect, it } from 'vitest'
 import type { SeedOutcome } from '../../../../campaigns/campaign/seed-outcome.ts'
-import { areAllKilled, huntLine, huntSummary } from '../../../../campaigns/mutants/hunt-report.ts'
-import { huntMutants, type Hunt } from '../../../../campaigns/mutants/hunt.ts'
+import {
+  areAllKilled,
+  resultLine,
+  summaryLines,
+} from '../../../../campaigns/mutants/mutation-report.ts'
+import { runMutants, type MutationResult } from '../../../../campaigns/mutants/mutation-run.ts'
 import type { Mutant } from '../../../../campaigns/mutants/mutant.ts'
 import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
 const mutant = { ...MUTANTS[0]!, name: 'm', invariants: ['safe-truncation'] as const, maxSeeds: 50 }
 
-interface HuntChanges {
+interface MutationChanges {
   readonly keepGoing?: boolean
   readonly invariants?: Mutant['invariants']
 }
 
-async function hunt(
+async function mutate(
   outcomeOf: (seed: number) => SeedOutcome,
   plainOutcomeOf: (seed: number) => SeedOutcome = (seed) => outcome(seed),
-  { keepGoing = false, invariants = mutant.invariants }: HuntChanges = {},
-): Promise<Hunt> {
-  const [found] = await huntMutants({
+  { keepGoing = false, invariants = mutant.invariants }: MutationChanges = {},
+): Promise<MutationResult> {
+  const [found] = await runMutants({
     mutants: [{ ...mutant, invariants }],
     workers: 2,
     maxSeeds: 10,
     fromSeed: 1,
     keepGoing,
-    createWorker: (planted) => ({
-      run: async (seed) => (planted === null ? plainOutcomeOf : outcomeOf)(seed),
+    createWorker: (applied) => ({
+      run: async (seed) => (applied === null ? plainOutcomeOf : outcomeOf)(seed),
       close: () => undefined,
     }),
     onSeed: () => undefined,
-    onHunt: () => undefined,
+    onResult: () => undefined,
     signal: new AbortController().signal,
   })
   return found!
@@ -43,34 +47,37 @@ const failing = (invariant: string) => (seed: number) =>
 
 describe('huntMutants', () => {
   it('ends with the seed that fails and says whether it was the expected invariant', async () => {
-    const killed = await hunt(failing('safe-truncation'))
+    const killed = await mutate(failing('safe-truncation'))
     expect(killed).toMatchObject({ ending: 'killed', seeds: 4, seed: 4, isAsExpected: true })
-    expect(huntLine(killed)).toMatch(
+    expect(resultLine(killed)).toMatch(
       /^m +killed by safe-truncation after 4 seeds \(seed 4, \d+\.\d s\): b1 cut/,
     )
-    const odd = await hunt(failing('acknowledged-writes-survive'))
+    const odd = await mutate(failing('acknowledged-writes-survive'))
     expect(odd).toMatchObject({ ending: 'killed', isAsExpected: false })
-    expect(huntLine(odd)).toMatch(
+    expect(resultLine(odd)).toMatch(
       /killed by acknowledged-writes-survive .*expected safe-truncation/,
     )
   })
 
   it('lets a mutant survive when all seeds pass', async () => {
-    const survived = await hunt((seed) => outcome(seed))
+    const survived = await mutate((seed) => outcome(seed))
     expect(survived).toMatchObject({ ending: 'survived', seeds: 10, invariant: null })
-    expect(huntSummary([survived], 1)).toEqual(['0 of 1 mutants killed'])
+    expect(summaryLines([survived], 1)).toEqual(['0 of 1 mutants killed'])
     expect(areAllKilled([survived], 1)).toBe(false)
   })
 
   it('counts no seed that fails without the bug as well', async () => {
     const stuckAtTwo = (seed: number): SeedOutcome =>
       outcome(seed, seed === 2 ? { verdict: 'stuck' } : {})
-    const killed = await hunt(
+    const killed = await mutate(
       (seed) => (seed === 2 ? stuckAtTwo(seed) : failing('safe-truncation')(seed)),
       stuckAtTwo,
     )
     expect(killed).toMatchObject({ ending: 'killed', seed: 4, isAsExpected: true })
-    const survived = await hunt(failing('safe-truncation'), failing('acknowledged-writes-survive'))
+    const survived = await mutate(
+      failing('safe-truncation'),
+      failing('acknowledged-writes-survive'),
+    )
     expect(survived).toMatchObject({ ending: 'survived', seeds: 10 })
   })
 
@@ -89,14 +96,14 @@ describe('huntMutants', () => {
       keepGoing: true,
       invariants: ['acknowledged-writes-survive', 'leader-completeness', 'CRASH'] as const,
     }
-    const killed = await hunt(bad, undefined, named)
+    const killed = await mutate(bad, undefined, named)
     expect(killed).toMatchObject({
       ending: 'killed',
       seeds: 3,
       foundBy: { 'acknowledged-writes-survive': 3, 'leader-completeness': 5 },
     })
-    expect(huntLine(killed)).toContain('also detected by leader-completeness')
-    const never = await hunt(bad, undefined, {
+    expect(resultLine(killed)).toContain('also detected by leader-completeness')
+    const never = await mutate(bad, undefined, {
       ...named,
       invariants: ['acknowledged-writes-survive', 'metadata-log-matching'],
     })
@@ -105,22 +112,22 @@ describe('huntMutants', () => {
       seeds: 3,
       foundBy: { 'acknowledged-writes-survive': 3, 'leader-completeness': 5 },
     })
-    expect((await hunt(bad)).foundBy).toEqual({ 'acknowledged-writes-survive': 3 })
+    expect((await mutate(bad)).foundBy).toEqual({ 'acknowledged-writes-survive': 3 })
   })
 
   it('takes a harness that fails again and again for broken, not for a kill', async () => {
-    const broken = await hunt((seed) =>
+    const broken = await mutate((seed) =>
       outcome(seed, { verdict: 'harness-error', reason: 'no world' }),
     )
     expect(broken).toMatchObject({ ending: 'broken', seeds: 3 })
-    const unavailable = await hunt((seed) => outcome(seed, { verdict: 'unavailable' }))
+    const unavailable = await mutate((seed) => outcome(seed, { verdict: 'unavailable' }))
     expect(unavailable.ending).toBe('survived')
   })
 
   it('counts the killed and gives their median', async () => {
-    const killed = await hunt(failing('safe-truncation'))
+    const killed = await mutate(failing('safe-truncation'))
     const sooner = { ...killed, seeds: 2 }
-    expect(huntSummary([killed, sooner], 2)).toEqual([
+    expect(summaryLines([killed, sooner], 2)).toEqual([
       'median: 2 seeds per kill',
       '2 of 2 mutants killed',
     ])

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { withInvariantCodes, withInvariantNames } from '../../simulator/invariants.ts'
-import type { Hunt } from './hunt.ts'
+import type { MutationResult } from './mutation-run.ts'
 import { MUTANTS } from './mutants.ts'
 
 const FILE = new URL('../../docs/reference/mutants.json', import.meta.url)
@@ -10,35 +10,35 @@ interface Entry {
   readonly commit: string
 }
 
-export type RecordedKill = Entry & Pick<Hunt, 'ending' | 'seeds' | 'seed' | 'invariant'>
+export type RecordedKill = Entry & Pick<MutationResult, 'ending' | 'seeds' | 'seed' | 'invariant'>
 
 /** The latest result for each mutant, from which `docs/reference/mutants.md` is generated. */
-export interface HuntRecord {
-  readonly hunts: readonly RecordedKill[]
+export interface MutationRecord {
+  readonly results: readonly RecordedKill[]
   /** The results of runs with `--keep-going`. */
-  readonly goingOn: readonly (Entry & Pick<Hunt, 'foundBy'>)[]
+  readonly keepGoingResults: readonly (Entry & Pick<MutationResult, 'foundBy'>)[]
 }
 
-export function readHuntRecord(): HuntRecord {
-  return JSON.parse(readFileSync(FILE, 'utf8'), withInvariantNames) as HuntRecord
+export function readMutationRecord(): MutationRecord {
+  return JSON.parse(readFileSync(FILE, 'utf8'), withInvariantNames) as MutationRecord
 }
 
-export function writeHuntRecord(record: HuntRecord): void {
+export function writeMutationRecord(record: MutationRecord): void {
   writeFileSync(FILE, `${JSON.stringify(record, withInvariantCodes, 2)}\n`)
 }
 
 /** Replaces the mutant's previous result, unless this run was interrupted. */
-export function withHunt(
-  record: HuntRecord,
-  { mutant: { name }, ending, seeds, seed, invariant, foundBy }: Hunt,
+export function withResult(
+  record: MutationRecord,
+  { mutant: { name }, ending, seeds, seed, invariant, foundBy }: MutationResult,
   { commit, keepGoing }: { readonly commit: string; readonly keepGoing: boolean },
-): HuntRecord {
+): MutationRecord {
   if (ending === 'interrupted') return record
   return keepGoing
-    ? { ...record, goingOn: replacing(record.goingOn, { name, commit, foundBy }) }
+    ? { ...record, keepGoingResults: replacing(record.keepGoingResults, { name, commit, foundBy }) }
     : {
         ...record,
-        hunts: replacing(record.hunts, { name, commit, ending, seeds, seed, invariant }),
+        results: replacing(record.results, { name, commit, ending, seeds, seed, invariant }),
       }
 }
 
