@@ -1,7 +1,7 @@
 import type { HistoryEntry } from '../history/history.ts'
 import type { PollOperation, SendOperation } from '../history/operation.ts'
 import { batchAt, type Batch } from './batch.ts'
-import type { PartitionGhost } from './ghosts.ts'
+import type { PartitionModel } from './partition-model.ts'
 import type { HighWatermarkCheck } from './high-watermark.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -11,7 +11,7 @@ const SEQUENCES = 0x8000_0000
 /**
  * Compares client responses with the cluster state. Records and high watermarks that a consumer
  * receives must be committed. An acknowledged offset must have been committed with at least
- * min.insync.replicas, and must hold that producer's batch. A re-created topic has several ghosts,
+ * min.insync.replicas, and must hold that producer's batch. A re-created topic has several models,
  * one of which must match.
  */
 export class AcknowledgementsCheck implements StateCheck {
@@ -36,18 +36,18 @@ export class AcknowledgementsCheck implements StateCheck {
 
   #onAck(send: SendOperation): void {
     const { offset = -1 } = send
-    const ghosts = this.#ghostsOf(send)
-    if (ghosts.length === 0 || offset < 0) return
+    const models = this.#modelsOf(send)
+    if (models.length === 0 || offset < 0) return
     const { report } = this.#watch
     const where = `"${send.value}" was acknowledged at offset ${offset} of ${send.topic}-${send.partition}`
     report.evaluated('acks-all-waits')
-    const committing = ghosts.filter((ghost) => ghost.trueHighWatermark > offset)
+    const committing = models.filter((model) => model.trueHighWatermark > offset)
     if (committing.length === 0) {
-      const most = Math.max(...ghosts.map((ghost) => ghost.trueHighWatermark))
+      const most = Math.max(...models.map((model) => model.trueHighWatermark))
       report.violated('acks-all-waits', `${where}, but the committed end offset is ${most}`)
       return
     }
-    const weak = committing.map((ghost) => this.#highWatermarks.weakCommitOf(ghost, offset))
+    const weak = committing.map((model) => this.#highWatermarks.weakCommitOf(model, offset))
     const inSync = weak[0]
     if (typeof inSync === 'number' && weak.every((count) => count !== null)) {
       report.violated(
@@ -61,12 +61,12 @@ export class AcknowledgementsCheck implements StateCheck {
   #checkPlace(
     send: SendOperation,
     offset: number,
-    ghosts: readonly PartitionGhost[],
+    models: readonly PartitionModel[],
     where: string,
   ): void {
     // After permitted data loss, the offset may have been assigned again.
-    if (!this.#watch.state.budget.holdsDurability || ghosts.some((ghost) => ghost.isUnclean)) return
-    const batches = ghosts.map((ghost) => batchAt(ghost.committed, offset))
+    if (!this.#watch.state.budget.holdsDurability || models.some((model) => model.isUnclean)) return
+    const batches = models.map((model) => batchAt(model.committed, offset))
     if (batches.some((batch) => batch === null)) return
     this.#watch.report.evaluated('acknowledged-offset-correct')
     if (batches.some((batch) => batch !== null && isOf(batch, send, offset))) return
@@ -79,12 +79,12 @@ export class AcknowledgementsCheck implements StateCheck {
   }
 
   #onPoll(poll: PollOperation): void {
-    const ghosts = this.#ghostsOf(poll)
+    const models = this.#modelsOf(poll)
     const last = poll.records?.at(-1)
-    if (ghosts.length === 0 || last === undefined) return
+    if (models.length === 0 || last === undefined) return
     const { report } = this.#watch
     report.evaluated('reads-are-stable')
-    const committed = Math.max(...ghosts.map((ghost) => ghost.trueHighWatermark))
+    const committed = Math.max(...models.map((model) => model.trueHighWatermark))
     const where = `${poll.topic}-${poll.partition}`
     if (last.offset >= committed) {
       const what = `"${last.value}" was read at ${last.offset} of ${where}`
@@ -96,8 +96,8 @@ export class AcknowledgementsCheck implements StateCheck {
     }
   }
 
-  #ghostsOf(at: { readonly topic: string; readonly partition: number }): readonly PartitionGhost[] {
-    return this.#watch.ghostsByKey.get(`${at.topic}-${at.partition}`) ?? []
+  #modelsOf(at: { readonly topic: string; readonly partition: number }): readonly PartitionModel[] {
+    return this.#watch.modelsByKey.get(`${at.topic}-${at.partition}`) ?? []
   }
 }
 

@@ -17,17 +17,17 @@ export class CommittedPrefixCheck implements StateCheck {
   atBarrier(): void {
     const { state, report } = this.#watch
     if (!state.budget.holdsDurability) return
-    for (const ghost of this.#watch.ghosts.values()) {
-      if (ghost.isUnclean) continue
-      const end = ghost.committed.at(-1)?.end ?? 0
-      for (const nodeId of ghost.replicas.keys()) {
-        const replica = this.#watch.live(ghost, nodeId)
+    for (const model of this.#watch.models.values()) {
+      if (model.isUnclean) continue
+      const end = model.committed.at(-1)?.end ?? 0
+      for (const nodeId of model.replicas.keys()) {
+        const replica = this.#watch.live(model, nodeId)
         if (replica === null) continue
         const { log } = replica.partition
         const last = Math.min(log.highWatermark, end, replica.log.endOffset) - 1
         if (last < log.logStartOffset || !replica.log.isRooted) continue
         const own = batchAt(replica.log.batches, last)
-        const committed = batchAt(ghost.committed, last)
+        const committed = batchAt(model.committed, last)
         if (own === null || committed === null) continue
         report.evaluated('replicas-agree')
         if (own === committed) continue

@@ -23,11 +23,11 @@ export class ControllerResponsesCheck implements StateCheck {
     if (!ISR_EVENTS.has(event.kind) || !this.#watch.state.budget.holdsQuorum) return
     const replica = this.#watch.replicaOfEvent(event)
     if (replica === null) return
-    const { partition, name, nodeId, ghost } = replica
+    const { partition, name, nodeId, model } = replica
     const node = this.#watch.state.nodes.get(nodeId)
     // A node may commit metadata and act on it in one step, before the watch has seen it.
     if (node !== undefined) this.#metadata.afterNode(node)
-    const committed = this.#metadata.partition(ghost)
+    const committed = this.#metadata.partition(model)
     if (committed === null || committed.leaderEpoch !== partition.leaderEpoch) return
     const { report } = this.#watch
     report.evaluated('deposed-controller-fenced')

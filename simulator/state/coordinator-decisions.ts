@@ -1,6 +1,6 @@
 import type { TransactionLogValue } from '../../src/wire/records/transaction-coordinator.ts'
 import type { Batch } from './batch.ts'
-import type { PartitionGhost, ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 import {
@@ -65,7 +65,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   #now = 0
   /** When each batch was first appended, and when the transaction log was committed. */
   readonly #appended = new Map<Batch, number>()
-  readonly #committed = new Map<PartitionGhost, { readonly end: number; readonly at: number }[]>()
+  readonly #committed = new Map<PartitionModel, { readonly end: number; readonly at: number }[]>()
   /** Keyed by `topic-partition producer epoch`. Protocol 1 and retries can repeat a key. */
   readonly #markers = new Map<string, Marker[]>()
   /** The last append of each producer in each epoch. */
@@ -73,37 +73,37 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   readonly #fences: { readonly producerId: number; readonly epoch: number; readonly at: number }[] =
     []
   readonly #known = new Map<string, Known>()
-  readonly #next = new Map<PartitionGhost, number>()
+  readonly #next = new Map<PartitionModel, number>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
     watch.observe(this)
   }
 
-  onAppended(replica: ReplicaGhost, fromIndex: number): void {
-    const { log, ghost } = replica
-    const isLog = ghost.topic === TRANSACTIONS_TOPIC
+  onAppended(replica: ReplicaModel, fromIndex: number): void {
+    const { log, model } = replica
+    const isLog = model.topic === TRANSACTIONS_TOPIC
     for (let index = fromIndex; index < log.batches.length; index += 1) {
       const batch = log.batches[index]
       if (batch === undefined || (!isLog && !batch.isTransactional)) continue
       if (this.#appended.has(batch)) continue
       this.#now += 1
       this.#appended.set(batch, this.#now)
-      if (batch.isCommit !== null) this.#noteMarker(ghost, log.batches, index)
+      if (batch.isCommit !== null) this.#noteMarker(model, log.batches, index)
     }
   }
 
-  onCommitted(ghost: PartitionGhost): void {
-    if (ghost.topic !== TRANSACTIONS_TOPIC) return this.#noteWrites(ghost)
+  onCommitted(model: PartitionModel): void {
+    if (model.topic !== TRANSACTIONS_TOPIC) return this.#noteWrites(model)
     this.#now += 1
-    const seen = this.#committed.get(ghost) ?? []
-    seen.push({ end: ghost.committed.at(-1)?.end ?? 0, at: this.#now })
-    this.#committed.set(ghost, seen)
+    const seen = this.#committed.get(model) ?? []
+    seen.push({ end: model.committed.at(-1)?.end ?? 0, at: this.#now })
+    this.#committed.set(model, seen)
   }
 
   atBarrier(): void {
     if (!this.#watch.state.budget.holdsDurability) return
-    for (const ghost of this.#committed.keys()) this.#read(ghost)
+    for (const model of this.#committed.keys()) this.#read(model)
     this.#checkFences()
   }
 
@@ -111,22 +111,22 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     this.atBarrier()
   }
 
-  #noteMarker(ghost: PartitionGhost, batches: readonly Batch[], index: number): void {
+  #noteMarker(model: PartitionModel, batches: readonly Batch[], index: number): void {
     const marker = batches[index]
     if (marker === undefined || marker.isCommit === null) return
     const { producerId, producerEpoch, isCommit } = marker
-    const key = `${ghost.key} ${producerId} ${producerEpoch}`
+    const key = `${model.key} ${producerId} ${producerEpoch}`
     const markers = this.#markers.get(key) ?? []
     this.#markers.set(key, markers)
     markers.push({ at: this.#now, isCommit, dataEpoch: lastEpochBefore(batches, index) })
   }
 
   /** Only committed writes count, because a stale leader may accept a fenced producer. */
-  #noteWrites(ghost: PartitionGhost): void {
-    const from = this.#next.get(ghost) ?? 0
-    this.#next.set(ghost, ghost.committed.at(-1)?.end ?? from)
-    for (let index = ghost.committed.length - 1; index >= 0; index -= 1) {
-      const batch = ghost.committed[index]
+  #noteWrites(model: PartitionModel): void {
+    const from = this.#next.get(model) ?? 0
+    this.#next.set(model, model.committed.at(-1)?.end ?? from)
+    for (let index = model.committed.length - 1; index >= 0; index -= 1) {
+      const batch = model.committed[index]
       if (batch === undefined || batch.base < from) return
       if (batch.isTransactional && batch.isCommit === null) this.#noteWrite(batch)
     }
@@ -140,29 +140,29 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     writes.set(epoch, Math.max(at, writes.get(epoch) ?? 0))
   }
 
-  #read(ghost: PartitionGhost): void {
-    if (ghost.isUnclean) return
-    const from = this.#next.get(ghost) ?? 0
-    const end = ghost.committed.at(-1)?.end ?? 0
-    const steps = end > from ? stepsFrom(this.#watch, ghost, from) : []
+  #read(model: PartitionModel): void {
+    if (model.isUnclean) return
+    const from = this.#next.get(model) ?? 0
+    const end = model.committed.at(-1)?.end ?? 0
+    const steps = end > from ? stepsFrom(this.#watch, model, from) : []
     if (steps === null) return
-    this.#next.set(ghost, end)
-    for (const step of steps) this.#take(ghost, step)
+    this.#next.set(model, end)
+    for (const step of steps) this.#take(model, step)
   }
 
-  #take(ghost: PartitionGhost, { transactionalId, offset, value }: TransactionStep): void {
+  #take(model: PartitionModel, { transactionalId, offset, value }: TransactionStep): void {
     const before = this.#known.get(transactionalId) ?? null
     if (value === null) {
       this.#known.delete(transactionalId)
       return
     }
     const { report } = this.#watch
-    const at = this.#committed.get(ghost)?.find(({ end }) => end > offset)?.at ?? this.#now
+    const at = this.#committed.get(model)?.find(({ end }) => end > offset)?.at ?? this.#now
     this.#known.set(transactionalId, { value, at })
     // Compaction removes intermediate states, so transitions below it cannot be checked.
-    if (offset < ghost.compactedTo) return
+    if (offset < model.compactedTo) return
     const state = value.transactionStatus
-    const where = `${ghost.key} at ${offset}: ${transactionalId}`
+    const where = `${model.key} at ${offset}: ${transactionalId}`
     report.evaluated('transaction-log-valid')
     const from = before?.value.transactionStatus ?? -1
     if (BEFORE[state]?.includes(from) !== true) {
@@ -176,13 +176,13 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     if (state === EMPTY) this.#fences.push({ producerId, epoch, at })
     const isPrepare = state === PREPARE_COMMIT || state === PREPARE_ABORT
     if (isPrepare && clientTransactionVersion >= BUMPING) this.#checkDecision(where, value, at)
-    const appendedAt = this.#appendedAt(ghost, offset)
+    const appendedAt = this.#appendedAt(model, offset)
     if (state >= COMPLETE_COMMIT && before !== null && appendedAt !== null) {
       this.#checkCompletion(where, before, appendedAt)
     }
   }
 
-  #appendedAt({ committed }: PartitionGhost, offset: number): number | null {
+  #appendedAt({ committed }: PartitionModel, offset: number): number | null {
     const batch = committed.findLast(({ base, end }) => base <= offset && offset < end)
     return batch === undefined ? null : (this.#appended.get(batch) ?? null)
   }
@@ -205,7 +205,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     const isCommit = value.transactionStatus === PREPARE_COMMIT
     for (const key of partitionsOf(value)) {
       // A deleted or re-created topic needs no marker.
-      if (this.#watch.ghostsByKey.get(key)?.length !== 1) continue
+      if (this.#watch.modelsByKey.get(key)?.length !== 1) continue
       const markers = this.#markers.get(`${key} ${producerId} ${producerEpoch}`) ?? []
       const marker = markers.find((each) => each.at > at && each.at < appendedAt)
       report.evaluated('transactions-isolated')

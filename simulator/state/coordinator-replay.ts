@@ -92,8 +92,8 @@ export class CoordinatorReplayCheck implements StateCheck {
     if (!shard.isActive) return
     const { invariant, topic, dumpOfReplay: replay } = this.#coordinator
     const hosted = node.partition(`${topic}-${shard.partition}`)
-    const ghost = this.#watch.ghosts.get(`${hosted?.topicId}-${shard.partition}`)
-    const replica = ghost === undefined ? null : this.#watch.live(ghost, node.nodeId)
+    const model = this.#watch.models.get(`${hosted?.topicId}-${shard.partition}`)
+    const replica = model === undefined ? null : this.#watch.live(model, node.nodeId)
     if (replica === null) return
     const { logStartOffset: start, logEndOffset: end } = replica.partition.log
     if (end === start) return

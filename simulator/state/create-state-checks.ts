@@ -50,7 +50,7 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
   return [
     elections,
     metadata,
-    // Precedes the replica watch, so that the ghost still has the previous high watermark.
+    // Precedes the replica watch, so that the model still has the previous high watermark.
     highWatermarks,
     replicas,
     new QuorumCommitsCheck(metadata, elections),

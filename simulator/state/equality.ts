@@ -2,7 +2,7 @@ import { readRecords } from '../../src/wire/record-batch.ts'
 import type { HistoryEntry } from '../history/history.ts'
 import type { SendOperation } from '../history/operation.ts'
 import type { Batch } from './batch.ts'
-import type { PartitionGhost, ReplicaGhost } from './ghosts.ts'
+import type { PartitionModel, ReplicaModel } from './partition-model.ts'
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -36,24 +36,24 @@ export class EqualityCheck implements StateCheck {
   }
 
   atEnd(): void {
-    for (const ghost of this.#watch.ghosts.values()) {
-      const state = this.#metadata.partition(ghost)
+    for (const model of this.#watch.models.values()) {
+      const state = this.#metadata.partition(model)
       if (state === null) continue
-      const replicas = state.replicas.flatMap((id) => this.#watch.live(ghost, id) ?? [])
+      const replicas = state.replicas.flatMap((id) => this.#watch.live(model, id) ?? [])
       const [first, ...others] = replicas
       if (first === undefined) continue
       for (const replica of replicas) this.#checkEpochs(replica)
       for (const other of others) this.#compare(first, other)
       const leader = replicas.find(({ partition }) => partition.isLeader)
-      if (leader !== undefined) this.#checkValues(ghost, leader)
+      if (leader !== undefined) this.#checkValues(model, leader)
     }
   }
 
-  #compare(first: ReplicaGhost, other: ReplicaGhost): void {
+  #compare(first: ReplicaModel, other: ReplicaModel): void {
     const { report } = this.#watch
     report.evaluated('replicas-converge')
     const [a, b] = [first.partition.log, other.partition.log]
-    const where = `${first.ghost.key} differs between idle nodes ${first.nodeId} and ${other.nodeId}`
+    const where = `${first.model.key} differs between idle nodes ${first.nodeId} and ${other.nodeId}`
     if (a.logEndOffset !== b.logEndOffset) {
       report.violated(
         'replicas-converge',
@@ -71,7 +71,7 @@ export class EqualityCheck implements StateCheck {
   }
 
   /** Every epoch in the cache starts at its first batch. */
-  #checkEpochs({ log, partition, name }: ReplicaGhost): void {
+  #checkEpochs({ log, partition, name }: ReplicaModel): void {
     const start = partition.log.logStartOffset
     const kept = new Map(partition.log.epochEntries.map((at) => [at.epoch, at.startOffset]))
     let epoch = -1
@@ -92,12 +92,12 @@ export class EqualityCheck implements StateCheck {
     return !batches.some((batch) => batch.base >= start && batch.end <= first.base)
   }
 
-  #checkValues(ghost: PartitionGhost, leader: ReplicaGhost): void {
-    const sends = this.#acknowledged.get(ghost.key) ?? []
+  #checkValues(model: PartitionModel, leader: ReplicaModel): void {
+    const sends = this.#acknowledged.get(model.key) ?? []
     const isSure =
       this.#watch.state.budget.holdsDurability &&
-      !ghost.isUnclean &&
-      this.#watch.ghostsByKey.get(ghost.key)?.length === 1
+      !model.isUnclean &&
+      this.#watch.modelsByKey.get(model.key)?.length === 1
     if (!isSure) return
     const step = Math.max(1, Math.floor(sends.length / SAMPLES))
     for (let index = 0; index < sends.length; index += step) {
@@ -106,11 +106,11 @@ export class EqualityCheck implements StateCheck {
     }
   }
 
-  #checkValue(send: SendOperation, { partition, name, ghost }: ReplicaGhost): void {
+  #checkValue(send: SendOperation, { partition, name, model }: ReplicaModel): void {
     const { log } = partition
     const { offset = -1, value } = send
     // Compaction may have removed the record. The final read checks whether that was valid.
-    if (offset < ghost.compactedTo) return
+    if (offset < model.compactedTo) return
     if (offset < log.logStartOffset || offset >= log.highWatermark) return
     const request = { offset, maxBytes: 1, minOneBatch: true, endOffset: log.logEndOffset }
     const { records } = log.read(request)

@@ -1,7 +1,7 @@
 import type { Partition } from '../../broker/replica/partition.ts'
 import type { LeaderRole } from '../../broker/replica/leader-role.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
-import type { PartitionGhost, ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -28,7 +28,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
   ] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
-  readonly #weak = new Map<PartitionGhost, WeakCommit[]>()
+  readonly #weak = new Map<PartitionModel, WeakCommit[]>()
 
   constructor(watch: ReplicaWatch, metadata: MetadataWatch) {
     this.#watch = watch
@@ -37,8 +37,8 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
   }
 
   /** The ISR size if `offset` was committed below min.insync.replicas, otherwise null. */
-  weakCommitOf(ghost: PartitionGhost, offset: number): number | null {
-    const commits = this.#weak.get(ghost) ?? []
+  weakCommitOf(model: PartitionModel, offset: number): number | null {
+    const commits = this.#weak.get(model) ?? []
     const found = commits.find(({ from, to }) => from <= offset && offset < to)
     return found?.inSync ?? null
   }
@@ -52,21 +52,21 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     // A node may commit metadata and act on it in one step, before the watch has seen it.
     if (node !== undefined) this.#metadata.afterNode(node)
     const now = replica.partition.log.highWatermark
-    const { ghost } = replica
-    this.#checkMinIsr(replica, role, ghost.trueHighWatermark, now)
-    this.#watch.raise(ghost, now)
+    const { model } = replica
+    this.#checkMinIsr(replica, role, model.trueHighWatermark, now)
+    this.#watch.raise(model, now)
     this.#checkMembers(replica, role, now)
     this.#checkControllerIsr(replica, role)
   }
 
-  onInSync(replica: ReplicaGhost): void {
+  onInSync(replica: ReplicaModel): void {
     const role = replica.partition.leaderRole
     if (role !== null) this.#checkControllerIsr(replica, role)
   }
 
-  onHighWatermark(replica: ReplicaGhost, before: number, now: number): void {
+  onHighWatermark(replica: ReplicaModel, before: number, now: number): void {
     const { report } = this.#watch
-    const { partition, ghost, name } = replica
+    const { partition, model, name } = replica
     const { log } = partition
     report.evaluated('high-watermark-bounded')
     if (now > log.logEndOffset || now < log.logStartOffset) {
@@ -77,8 +77,8 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
       )
     }
     if (!partition.isLeader) {
-      if (now > ghost.trueHighWatermark) {
-        const most = ghost.trueHighWatermark
+      if (now > model.trueHighWatermark) {
+        const most = model.trueHighWatermark
         report.violated(
           'high-watermark-bounded',
           `${name} has high watermark ${now} as a follower, but no leader has exceeded ${most}`,
@@ -96,21 +96,21 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     }
   }
 
-  #checkMinIsr(replica: ReplicaGhost, role: LeaderRole, from: number, to: number): void {
-    const { partition, ghost, name } = replica
+  #checkMinIsr(replica: ReplicaModel, role: LeaderRole, from: number, to: number): void {
+    const { partition, model, name } = replica
     const inSync = role.inSync.committed.size
     const wanted = partition.effectiveMinInsyncReplicas
     if (inSync >= wanted) return
-    const commits = this.#weak.get(ghost) ?? []
+    const commits = this.#weak.get(model) ?? []
     commits.push({ from, to, inSync })
-    this.#weak.set(ghost, commits)
+    this.#weak.set(model, commits)
     this.#watch.report.violated(
       'high-watermark-bounded',
       `${name} moved its high watermark to ${to} with an ISR of ${inSync}, but min.insync.replicas is ${wanted}`,
     )
   }
 
-  #checkMembers(replica: ReplicaGhost, role: LeaderRole, now: number): void {
+  #checkMembers(replica: ReplicaModel, role: LeaderRole, now: number): void {
     const { report } = this.#watch
     for (const id of role.inSync.maximal) {
       if (id === replica.nodeId) continue
@@ -127,20 +127,20 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
   }
 
   /** Returns null if the member lost data in a restart that the leader has not seen. */
-  #memberOf(replica: ReplicaGhost, role: LeaderRole, id: number): Partition | null {
+  #memberOf(replica: ReplicaModel, role: LeaderRole, id: number): Partition | null {
     const node = this.#watch.state.nodes.get(id)
-    const member = node?.partition(replica.ghost.key) ?? null
+    const member = node?.partition(replica.model.key) ?? null
     if (node === undefined || member === null) return null
-    if (member.topicId !== replica.ghost.topicId) return null
+    if (member.topicId !== replica.model.topicId) return null
     const heard = role.followers.get(id)?.brokerEpoch ?? null
     const isSameIncarnation = heard === null || heard === -1 || heard === node.brokerEpoch
-    const isIntact = isSameIncarnation || this.#watch.live(replica.ghost, id)?.hasLostPast === false
+    const isIntact = isSameIncarnation || this.#watch.live(replica.model, id)?.hasLostPast === false
     return isIntact ? member : null
   }
 
-  #checkControllerIsr(replica: ReplicaGhost, role: LeaderRole): void {
-    const { partition, ghost, name } = replica
-    const state = this.#metadata.partition(ghost)
+  #checkControllerIsr(replica: ReplicaModel, role: LeaderRole): void {
+    const { partition, model, name } = replica
+    const state = this.#metadata.partition(model)
     if (state === null || state.leaderEpoch !== partition.leaderEpoch) return
     const { report } = this.#watch
     report.evaluated('leader-waits-for-isr')

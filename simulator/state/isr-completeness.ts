@@ -1,6 +1,6 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { PartitionState } from '../../broker/metadata/image.ts'
-import type { PartitionGhost } from './ghosts.ts'
+import type { PartitionModel } from './partition-model.ts'
 import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -22,32 +22,32 @@ export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
   }
 
   onPartition(_before: PartitionState | null, now: PartitionState): void {
-    const ghost = this.#watch.ghosts.get(`${now.topicId}-${now.partition}`)
-    if (ghost !== undefined) this.#check(ghost, now)
+    const model = this.#watch.models.get(`${now.topicId}-${now.partition}`)
+    if (model !== undefined) this.#check(model, now)
   }
 
   atBarrier(): void {
-    for (const ghost of this.#watch.ghosts.values()) {
-      const state = this.#metadata.partition(ghost)
-      if (state !== null) this.#check(ghost, state)
+    for (const model of this.#watch.models.values()) {
+      const state = this.#metadata.partition(model)
+      if (state !== null) this.#check(model, state)
     }
   }
 
-  #check(ghost: PartitionGhost, { isr, elr }: PartitionState): void {
+  #check(model: PartitionModel, { isr, elr }: PartitionState): void {
     const { state, report } = this.#watch
-    const committed = ghost.trueHighWatermark
-    if (!state.budget.holdsDurability || ghost.isUnclean || committed === 0) return
+    const committed = model.trueHighWatermark
+    if (!state.budget.holdsDurability || model.isUnclean || committed === 0) return
     for (const id of [...isr, ...elr]) {
       const node = state.nodes.get(id)
-      const replica = node?.partition(ghost.key) ?? null
-      if (node === undefined || replica === null || replica.topicId !== ghost.topicId) continue
+      const replica = node?.partition(model.key) ?? null
+      if (node === undefined || replica === null || replica.topicId !== model.topicId) continue
       if (!this.#isElectable(node)) continue
       report.evaluated('isr-completeness')
       const end = replica.log.logEndOffset
       if (end >= committed) continue
       report.violated(
         'isr-completeness',
-        `${ghost.key}: replica ${id} in ISR [${isr.join()}] or ELR [${elr.join()}] ends at ${end}, but the committed end offset is ${committed}`,
+        `${model.key}: replica ${id} in ISR [${isr.join()}] or ELR [${elr.join()}] ends at ${end}, but the committed end offset is ${committed}`,
       )
     }
   }

@@ -3,7 +3,7 @@ import { assignedDirectory } from '../../broker/metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../../broker/metadata/image.ts'
 import { LeaderRecoveryState, NO_LEADER } from '../../broker/metadata/partition-state.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
-import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
@@ -31,8 +31,8 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     watch.observe(this)
   }
 
-  onReplica({ ghost }: ReplicaGhost): void {
-    if (this.#unclean.has(`${ghost.topicId}-${ghost.index}`)) ghost.isUnclean = true
+  onReplica({ model }: ReplicaModel): void {
+    if (this.#unclean.has(`${model.topicId}-${model.index}`)) model.isUnclean = true
   }
 
   onPartition(before: PartitionState | null, now: PartitionState): void {
@@ -121,8 +121,8 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     }
     const id = `${now.topicId}-${now.partition}`
     this.#unclean.add(id)
-    const ghost = this.#watch.ghosts.get(id)
-    if (ghost !== undefined) ghost.isUnclean = true
+    const model = this.#watch.models.get(id)
+    if (model !== undefined) model.isUnclean = true
   }
 
   #checkMembers(state: PartitionState, image: MetadataImage): void {

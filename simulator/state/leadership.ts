@@ -1,7 +1,7 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { batchAt } from './batch.ts'
-import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -17,7 +17,7 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     'leader-completeness',
   ] as const
   readonly #watch: ReplicaWatch
-  readonly #committedAtStart = new Map<ReplicaGhost, number>()
+  readonly #committedAtStart = new Map<ReplicaModel, number>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
@@ -27,37 +27,37 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
   onEvent(event: NodeEvent): void {
     if (event.kind !== 'partition.leader-changed' || event.fields['role'] !== 'leader') return
     const replica = this.#watch.replicaOfEvent(event)
-    if (replica !== null) this.#committedAtStart.set(replica, replica.ghost.trueHighWatermark)
+    if (replica !== null) this.#committedAtStart.set(replica, replica.model.trueHighWatermark)
   }
 
-  onRole(replica: ReplicaGhost, node: NodeView): void {
-    const { ghost, partition } = replica
+  onRole(replica: ReplicaModel, node: NodeView): void {
+    const { model, partition } = replica
     const { leaderEpoch } = partition
     this.#checkEpoch(replica, leaderEpoch)
-    const committedEnd = this.#committedAtStart.get(replica) ?? ghost.trueHighWatermark
+    const committedEnd = this.#committedAtStart.get(replica) ?? model.trueHighWatermark
     this.#committedAtStart.delete(replica)
     if (!partition.isLeader) return
     const { report } = this.#watch
-    const known = ghost.leaders.get(leaderEpoch)
+    const known = model.leaders.get(leaderEpoch)
     report.evaluated('one-leader-per-epoch')
     if (known !== undefined && known !== node.nodeId) {
       const leaders = `${known} and ${node.nodeId}`
       report.violated(
         'one-leader-per-epoch',
-        `${ghost.key} has two leaders in epoch ${leaderEpoch}: ${leaders}`,
+        `${model.key} has two leaders in epoch ${leaderEpoch}: ${leaders}`,
       )
     }
     if (known === undefined) {
-      ghost.leaders.set(leaderEpoch, node.nodeId)
+      model.leaders.set(leaderEpoch, node.nodeId)
       this.#checkComplete(replica, committedEnd)
     }
   }
 
-  #checkEpoch({ ghost, nodeId, name }: ReplicaGhost, epoch: number): void {
+  #checkEpoch({ model, nodeId, name }: ReplicaModel, epoch: number): void {
     const { state, report } = this.#watch
     // Leader epochs restart if the metadata is lost.
     if (!state.budget.holdsQuorum || epoch === -1) return
-    const seen = ghost.epochSeen.get(nodeId)
+    const seen = model.epochSeen.get(nodeId)
     if (seen !== undefined) {
       report.evaluated('leader-epoch-monotonic')
       if (epoch < seen)
@@ -66,13 +66,13 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
           `${name} went from leader epoch ${seen} to ${epoch}`,
         )
     }
-    ghost.epochSeen.set(nodeId, Math.max(seen ?? epoch, epoch))
+    model.epochSeen.set(nodeId, Math.max(seen ?? epoch, epoch))
   }
 
-  #checkComplete(replica: ReplicaGhost, committedEnd: number): void {
+  #checkComplete(replica: ReplicaModel, committedEnd: number): void {
     const { state, report } = this.#watch
-    const { ghost, partition, name } = replica
-    if (ghost.isUnclean || !state.budget.holdsDurability || committedEnd === 0) return
+    const { model, partition, name } = replica
+    if (model.isUnclean || !state.budget.holdsDurability || committedEnd === 0) return
     report.evaluated('leader-completeness')
     const start = partition.leaderRole?.epochStartOffset ?? partition.log.logEndOffset
     const where = `${name} leads epoch ${partition.leaderEpoch}`
@@ -83,8 +83,8 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
       )
       return
     }
-    const last = ghost.committed.at(-1)
-    const keptFrom = Math.max(partition.log.logStartOffset, ghost.compactedTo)
+    const last = model.committed.at(-1)
+    const keptFrom = Math.max(partition.log.logStartOffset, model.compactedTo)
     if (last === undefined || last.base < keptFrom) return
     if (!replica.log.isRooted || replica.log.endOffset < last.end) return
     const own = batchAt(replica.log.batches, last.base)

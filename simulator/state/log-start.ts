@@ -1,4 +1,4 @@
-import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -15,7 +15,7 @@ export class LogStartCheck implements StateCheck, ReplicaObserver {
     watch.observe(this)
   }
 
-  onLogStart(replica: ReplicaGhost, before: number, now: number): void {
+  onLogStart(replica: ReplicaModel, before: number, now: number): void {
     const { report } = this.#watch
     const { log } = replica.partition
     report.evaluated('log-start-bounded')

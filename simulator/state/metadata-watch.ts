@@ -6,28 +6,28 @@ import { decodeMetadataRecord } from '../../src/wire/metadata-record.ts'
 import { readRecords } from '../../src/wire/record-batch.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { batchSizeBytes, hasBatch, indexAt, type Batch } from './batch.ts'
-import type { PartitionGhost } from './ghosts.ts'
-import { LogGhost, type LogProblem } from './log-ghost.ts'
+import type { PartitionModel } from './partition-model.ts'
+import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
 const METADATA_TOPIC = '__cluster_metadata'
 
 /** A node's quorum state after its last event. */
-export interface QuorumGhost {
+export interface QuorumModel {
   readonly nodeId: number
   readonly isVoter: boolean
-  readonly log: LogGhost
+  readonly log: LogModel
   highWatermark: number
 }
 
 export interface MetadataObserver {
   /** New batches of a node, `quorum.log.batches` from this index on. */
-  onMetadataAppended?(quorum: QuorumGhost, node: NodeView, fromIndex: number): void
-  /** Called before the ghost's batches are removed. */
-  onMetadataTruncating?(quorum: QuorumGhost, to: number): void
+  onMetadataAppended?(quorum: QuorumModel, node: NodeView, fromIndex: number): void
+  /** Called before the model's batches are removed. */
+  onMetadataTruncating?(quorum: QuorumModel, to: number): void
   /** A node's high watermark moved. The batches below it are already in `committed`. */
-  onMetadataCommitted?(quorum: QuorumGhost, node: NodeView, before: number): void
+  onMetadataCommitted?(quorum: QuorumModel, node: NodeView, before: number): void
   /** A committed record, before it is applied to the image. */
   onRecord?(record: MetadataRecord, offset: number, image: MetadataImage): void
   onPartition?(before: PartitionState | null, now: PartitionState, image: MetadataImage): void
@@ -51,7 +51,7 @@ export class MetadataWatch implements StateCheck {
   readonly report: StateReport
   readonly image = new MetadataImage()
   readonly committed: Batch[] = []
-  readonly nodes = new Map<number, QuorumGhost>()
+  readonly nodes = new Map<number, QuorumModel>()
   readonly #known = new Map<number, Batch>()
   readonly #bytes = new Map<Batch, Buffer>()
   readonly #states = new Map<string, PartitionState>()
@@ -88,14 +88,14 @@ export class MetadataWatch implements StateCheck {
   }
 
   /** The committed state of a partition, or null if its topic is deleted or unknown. */
-  partition(ghost: PartitionGhost): PartitionState | null {
+  partition(model: PartitionModel): PartitionState | null {
     if (this.#isLost) return null
-    const state = this.image.partition(ghost.topic, ghost.index)
-    return state !== null && state.topicId === ghost.topicId ? state : null
+    const state = this.image.partition(model.topic, model.index)
+    return state !== null && state.topicId === model.topicId ? state : null
   }
 
   onStart(node: NodeView): void {
-    this.nodes.set(node.nodeId, this.#ghostOf(node))
+    this.nodes.set(node.nodeId, this.#modelOf(node))
     this.afterNode(node)
   }
 
@@ -122,7 +122,7 @@ export class MetadataWatch implements StateCheck {
     const quorum = nodeId === null ? undefined : this.nodes.get(nodeId)
     const to = event.fields['to']
     if (quorum === undefined || typeof to !== 'number') return
-    // While a log is being opened, the ghost still belongs to the previous incarnation.
+    // While a log is being opened, the model still belongs to the previous incarnation.
     if (!this.state.nodes.has(quorum.nodeId)) return
     for (const observer of this.#observers) observer.onMetadataTruncating?.(quorum, to)
     quorum.log.truncated(to)
@@ -130,9 +130,9 @@ export class MetadataWatch implements StateCheck {
     if (to === quorum.log.log.logStartOffset) quorum.log.lose(to)
   }
 
-  #ghostOf(node: NodeView): QuorumGhost {
+  #modelOf(node: NodeView): QuorumModel {
     const { nodeId, quorum } = node
-    const log = new LogGhost({
+    const log = new LogModel({
       nodeId,
       name: 'the metadata log',
       log: quorum.log,
@@ -154,21 +154,21 @@ export class MetadataWatch implements StateCheck {
   }
 
   /** A snapshot represents the committed batches before its end offset. */
-  #rootOnSnapshot(log: LogGhost, { quorum }: NodeView): void {
+  #rootOnSnapshot(log: LogModel, { quorum }: NodeView): void {
     const snapshot = quorum.snapshots.find(({ endOffset }) => endOffset >= log.endOffset)
     if (snapshot === undefined) return
     const batches = this.committed.slice(0, indexAt(this.committed, snapshot.endOffset))
     if (batches.at(-1)?.end === snapshot.endOffset) log.rootOn(batches)
   }
 
-  #readNew(quorum: QuorumGhost, node: NodeView): void {
+  #readNew(quorum: QuorumModel, node: NodeView): void {
     const fromIndex = quorum.log.refresh()
     for (const observer of this.#observers) {
       observer.onMetadataAppended?.(quorum, node, fromIndex)
     }
   }
 
-  #commit({ log, highWatermark }: QuorumGhost): void {
+  #commit({ log, highWatermark }: QuorumModel): void {
     const { batches } = log
     const last = this.committed.at(-1)
     if (last !== undefined && !hasBatch(batches, last)) {

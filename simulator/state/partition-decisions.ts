@@ -1,7 +1,7 @@
 import type { HistoryEntry } from '../history/history.ts'
 import type { PollOperation } from '../history/operation.ts'
 import { indexAt, type Batch } from './batch.ts'
-import type { PartitionGhost, ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import { PartitionTransactions } from './partition-transactions.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -22,36 +22,36 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     'reads-are-stable',
   ] as const
   readonly #watch: ReplicaWatch
-  readonly #transactions = new Map<PartitionGhost, PartitionTransactions>()
-  readonly #stable = new Map<ReplicaGhost, { readonly epoch: number; readonly offset: number }>()
+  readonly #transactions = new Map<PartitionModel, PartitionTransactions>()
+  readonly #stable = new Map<ReplicaModel, { readonly epoch: number; readonly offset: number }>()
   /** The number of finished transactions at each replica's last comparison. */
-  readonly #compared = new Map<ReplicaGhost, number>()
+  readonly #compared = new Map<ReplicaModel, number>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
     watch.observe(this)
   }
 
-  onCommitted(ghost: PartitionGhost, fromIndex: number): void {
-    if (ghost.isUnclean || !this.#watch.state.budget.holdsDurability) return
-    let known = this.#transactions.get(ghost)
-    for (let index = fromIndex; index < ghost.committed.length; index += 1) {
-      const batch = ghost.committed[index]
+  onCommitted(model: PartitionModel, fromIndex: number): void {
+    if (model.isUnclean || !this.#watch.state.budget.holdsDurability) return
+    let known = this.#transactions.get(model)
+    for (let index = fromIndex; index < model.committed.length; index += 1) {
+      const batch = model.committed[index]
       if (batch === undefined || (known === undefined && !batch.isTransactional)) continue
-      if (known === undefined) this.#transactions.set(ghost, (known = new PartitionTransactions()))
-      if (batch.isTransactional) this.#checkBatch(ghost, known, batch)
+      if (known === undefined) this.#transactions.set(model, (known = new PartitionTransactions()))
+      if (batch.isTransactional) this.#checkBatch(model, known, batch)
       known.take(batch)
     }
-    if (known !== undefined) this.#checkStable(ghost, known)
+    if (known !== undefined) this.#checkStable(model, known)
   }
 
   onHistory({ kind, operation }: HistoryEntry): void {
     if (kind !== 'ok' || operation.op !== 'poll' || operation.isolation !== 'read_committed') return
-    const ghosts = this.#watch.ghostsByKey.get(`${operation.topic}-${operation.partition}`) ?? []
-    const [ghost] = ghosts
-    const known = ghost === undefined ? undefined : this.#transactions.get(ghost)
-    if (ghost !== undefined && ghosts.length === 1 && known !== undefined) {
-      this.#checkPoll(operation, ghost, known)
+    const models = this.#watch.modelsByKey.get(`${operation.topic}-${operation.partition}`) ?? []
+    const [model] = models
+    const known = model === undefined ? undefined : this.#transactions.get(model)
+    if (model !== undefined && models.length === 1 && known !== undefined) {
+      this.#checkPoll(operation, model, known)
     }
   }
 
@@ -63,11 +63,11 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     this.#compareLists()
   }
 
-  #checkBatch(ghost: PartitionGhost, known: PartitionTransactions, batch: Batch): void {
+  #checkBatch(model: PartitionModel, known: PartitionTransactions, batch: Batch): void {
     const { producerId, producerEpoch: epoch, base, isControl } = batch
     const { report } = this.#watch
     report.evaluated('transactions-isolated')
-    const where = `${ghost.key} at ${base}`
+    const where = `${model.key} at ${base}`
     const marked = known.markers.get(producerId) ?? -1
     if (!isControl && epoch < marked) {
       const late = `a record of producer ${producerId} in epoch ${epoch}`
@@ -85,9 +85,9 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     )
   }
 
-  #checkStable(ghost: PartitionGhost, known: PartitionTransactions): void {
-    for (const nodeId of ghost.replicas.keys()) {
-      const replica = this.#watch.live(ghost, nodeId)
+  #checkStable(model: PartitionModel, known: PartitionTransactions): void {
+    for (const nodeId of model.replicas.keys()) {
+      const replica = this.#watch.live(model, nodeId)
       if (replica === null || !replica.partition.isLeader) continue
       const { log, leaderEpoch: epoch } = replica.partition
       if (log.highWatermark !== known.endOffset) continue
@@ -115,9 +115,9 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
 
   /** Queries the aborted transactions from the offsets at which the result changes. */
   #compareLists(): void {
-    for (const [ghost, known] of this.#transactions) {
-      for (const nodeId of ghost.replicas.keys()) {
-        const replica = this.#watch.live(ghost, nodeId)
+    for (const [model, known] of this.#transactions) {
+      for (const nodeId of model.replicas.keys()) {
+        const replica = this.#watch.live(model, nodeId)
         if (replica === null || this.#compared.get(replica) === known.ended.length) continue
         this.#compared.set(replica, known.ended.length)
         const newest = known.abortedIn(0, Infinity).slice(-3)
@@ -127,16 +127,16 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     }
   }
 
-  #compareList(replica: ReplicaGhost, known: PartitionTransactions, wanted: number): void {
+  #compareList(replica: ReplicaModel, known: PartitionTransactions, wanted: number): void {
     const { log } = replica.partition
-    const from = Math.max(wanted, log.logStartOffset, replica.ghost.compactedTo)
+    const from = Math.max(wanted, log.logStartOffset, replica.model.compactedTo)
     // Consumers cannot read above the replica's high watermark.
     const to = Math.min(log.highWatermark, known.endOffset)
     if (from >= to) return
     const { report } = this.#watch
     report.evaluated('aborted-index-matches-log')
     const words = (transaction: ListedTransaction): readonly string[] => {
-      const firstOffset = firstMet(replica.ghost, transaction, from)
+      const firstOffset = firstMet(replica.model, transaction, from)
       if (firstOffset === null || transaction.lastOffset >= to) return []
       return [wordsOf({ ...transaction, firstOffset })]
     }
@@ -152,7 +152,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
 
   #checkPoll(
     { records = [], topic, partition, highWatermark = 0 }: PollOperation,
-    { committed }: PartitionGhost,
+    { committed }: PartitionModel,
     known: PartitionTransactions,
   ): void {
     if (records.length === 0) return
@@ -183,7 +183,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
  * does not know the earlier offsets.
  */
 function firstMet(
-  { committed }: PartitionGhost,
+  { committed }: PartitionModel,
   { producerId, firstOffset, lastOffset }: ListedTransaction,
   from: number,
 ): number | null {

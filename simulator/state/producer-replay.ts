@@ -1,4 +1,4 @@
-import type { ReplicaGhost } from './ghosts.ts'
+import type { ReplicaModel } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -18,22 +18,22 @@ export class ProducerReplayCheck implements StateCheck {
   readonly invariants = ['producer-state-matches-log'] as const
   readonly #watch: ReplicaWatch
   /** Each replica's log end at its last comparison, to skip unchanged logs. */
-  readonly #compared = new Map<ReplicaGhost, number>()
+  readonly #compared = new Map<ReplicaModel, number>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
   }
 
   atBarrier(): void {
-    for (const ghost of this.#watch.ghosts.values()) {
-      for (const nodeId of ghost.replicas.keys()) {
-        const replica = this.#watch.live(ghost, nodeId)
+    for (const model of this.#watch.models.values()) {
+      for (const nodeId of model.replicas.keys()) {
+        const replica = this.#watch.live(model, nodeId)
         if (replica?.partition.isLeader === true) this.#compare(replica)
       }
     }
   }
 
-  #compare(replica: ReplicaGhost): void {
+  #compare(replica: ReplicaModel): void {
     const { log } = replica.partition
     const isKnown = replica.log.isRooted && replica.log.endOffset === log.logEndOffset
     if (!isKnown || log.config.producerIdExpirationMs < EXPIRATION_MIN_MS) return
@@ -47,7 +47,7 @@ export class ProducerReplayCheck implements StateCheck {
       const expected = replayed.get(entry.producerId)
       seen.add(entry.producerId)
       if (expected === undefined) {
-        if (log.logStartOffset > 0 || replica.ghost.compactedTo > 0) continue
+        if (log.logStartOffset > 0 || replica.model.compactedTo > 0) continue
         report.violated(
           'producer-state-matches-log',
           `${replica.name} has state for producer ${entry.producerId}, which is not in its log`,
@@ -70,7 +70,7 @@ export class ProducerReplayCheck implements StateCheck {
   }
 
   /** Null when there are control batches. */
-  #replay({ log, partition }: ReplicaGhost): Map<number, Replayed> | null {
+  #replay({ log, partition }: ReplicaModel): Map<number, Replayed> | null {
     const producers = new Map<number, Replayed>()
     const start = partition.log.logStartOffset
     for (const batch of log.batches) {

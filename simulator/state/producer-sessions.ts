@@ -1,5 +1,5 @@
 import type { Batch } from './batch.ts'
-import type { PartitionGhost, ReplicaObserver } from './ghosts.ts'
+import type { PartitionModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -25,42 +25,42 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     'old-producer-epoch-rejected',
   ] as const
   readonly #watch: ReplicaWatch
-  readonly #sessions = new Map<PartitionGhost, Map<number, Session>>()
+  readonly #sessions = new Map<PartitionModel, Map<number, Session>>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
     watch.observe(this)
   }
 
-  onCommitted(ghost: PartitionGhost, fromIndex: number): void {
-    if (ghost.isUnclean || !this.#watch.state.budget.holdsDurability) return
+  onCommitted(model: PartitionModel, fromIndex: number): void {
+    if (model.isUnclean || !this.#watch.state.budget.holdsDurability) return
     // The coordinator writes every transactional offset batch with sequence 0.
-    if (ghost.topic === OFFSETS_TOPIC) return
-    const sessions = this.#sessions.get(ghost) ?? new Map<number, Session>()
-    this.#sessions.set(ghost, sessions)
-    for (let index = fromIndex; index < ghost.committed.length; index += 1) {
-      const batch = ghost.committed[index]
+    if (model.topic === OFFSETS_TOPIC) return
+    const sessions = this.#sessions.get(model) ?? new Map<number, Session>()
+    this.#sessions.set(model, sessions)
+    for (let index = fromIndex; index < model.committed.length; index += 1) {
+      const batch = model.committed[index]
       if (batch === undefined || batch.producerId < 0 || batch.isControl) continue
-      this.#take(ghost, sessions, batch)
+      this.#take(model, sessions, batch)
     }
   }
 
-  #take(ghost: PartitionGhost, sessions: Map<number, Session>, batch: Batch): void {
+  #take(model: PartitionModel, sessions: Map<number, Session>, batch: Batch): void {
     const session = sessions.get(batch.producerId)
     if (session === undefined) {
       const { producerEpoch: epoch, lastSequence } = batch
       sessions.set(batch.producerId, { epoch, lastSequence })
       return
     }
-    if (!this.#forgets(ghost)) this.#check(ghost, session, batch)
+    if (!this.#forgets(model)) this.#check(model, session, batch)
     session.epoch = batch.producerEpoch
     session.lastSequence = batch.lastSequence
   }
 
-  #check(ghost: PartitionGhost, session: Session, batch: Batch): void {
+  #check(model: PartitionModel, session: Session, batch: Batch): void {
     const { report } = this.#watch
     const { producerEpoch, firstSequence } = batch
-    const where = `${ghost.key} at ${batch.base}: producer ${batch.producerId}, epoch ${producerEpoch}`
+    const where = `${model.key} at ${batch.base}: producer ${batch.producerId}, epoch ${producerEpoch}`
     if (producerEpoch !== session.epoch) {
       report.evaluated('old-producer-epoch-rejected')
       if (producerEpoch < session.epoch) {
@@ -83,8 +83,8 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     report.violated(isAhead ? 'sequence-gaps-rejected' : 'no-duplicates', message)
   }
 
-  #forgets(ghost: PartitionGhost): boolean {
-    for (const { partition } of ghost.replicas.values()) {
+  #forgets(model: PartitionModel): boolean {
+    for (const { partition } of model.replicas.values()) {
       return partition.log.config.producerIdExpirationMs < EXPIRATION_MIN_MS
     }
     return true

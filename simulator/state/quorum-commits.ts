@@ -1,7 +1,7 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { hasBatch, indexAt, batchAt } from './batch.ts'
-import type { MetadataObserver, MetadataWatch, QuorumGhost } from './metadata-watch.ts'
+import type { MetadataObserver, MetadataWatch, QuorumModel } from './metadata-watch.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { QuorumElectionsCheck } from './quorum-elections.ts'
 import type { StateCheck } from './state-check.ts'
@@ -64,7 +64,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (quorum.durableEndOffset > known) this.#durable.set(nodeId, quorum.durableEndOffset)
   }
 
-  onMetadataAppended(quorum: QuorumGhost, _node: NodeView, fromIndex: number): void {
+  onMetadataAppended(quorum: QuorumModel, _node: NodeView, fromIndex: number): void {
     const { batches } = quorum.log
     for (let index = fromIndex; index < batches.length; index += 1) {
       const epoch = batches[index]?.epoch ?? -1
@@ -81,7 +81,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
   }
 
-  onMetadataTruncating(quorum: QuorumGhost, to: number): void {
+  onMetadataTruncating(quorum: QuorumModel, to: number): void {
     const { batches } = quorum.log
     const from = indexAt(batches, to)
     const durable = this.#durable.get(quorum.nodeId) ?? 0
@@ -103,7 +103,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
   }
 
-  onMetadataCommitted(quorum: QuorumGhost, _node: NodeView, before: number): void {
+  onMetadataCommitted(quorum: QuorumModel, _node: NodeView, before: number): void {
     const { report, committed, committedEnd } = this.#metadata
     if (!this.#metadata.isWithinBudget) return
     const { highWatermark, nodeId, log } = quorum
@@ -204,7 +204,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
   }
 
   /** A voter's durable end offset, or its last log end if it is down. */
-  #endOf({ nodeId, log }: QuorumGhost): number {
+  #endOf({ nodeId, log }: QuorumModel): number {
     const quorum = this.#metadata.state.nodes.get(nodeId)?.quorum
     if (quorum === undefined) return log.endOffset
     const durable = Math.max(quorum.durableEndOffset, this.#durable.get(nodeId) ?? 0)

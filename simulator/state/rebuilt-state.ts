@@ -15,9 +15,9 @@ export class RebuiltStateCheck implements StateCheck {
 
   atEnd(): void {
     const { report } = this.#watch
-    for (const ghost of this.#watch.ghosts.values()) {
-      for (const nodeId of ghost.replicas.keys()) {
-        const replica = this.#watch.live(ghost, nodeId)
+    for (const model of this.#watch.models.values()) {
+      for (const nodeId of model.replicas.keys()) {
+        const replica = this.#watch.live(model, nodeId)
         if (replica === null || replica.log.batches.length === 0) continue
         const { log } = replica.partition
         // Expired producers are still in the files.

@@ -2,8 +2,8 @@ import type { NodeView } from '../../broker/index.ts'
 import type { Partition } from '../../broker/replica/partition.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { indexAt } from './batch.ts'
-import { PartitionGhost, ReplicaGhost, type ReplicaObserver } from './ghosts.ts'
-import { LogGhost, type LogProblem } from './log-ghost.ts'
+import { PartitionModel, ReplicaModel, type ReplicaObserver } from './partition-model.ts'
+import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
@@ -16,11 +16,11 @@ const PROBLEMS = {
 interface Looked {
   /** The node returns a new array whenever its set of partitions changes. */
   readonly partitions: readonly Partition[]
-  readonly replicas: readonly ReplicaGhost[]
+  readonly replicas: readonly ReplicaModel[]
 }
 
 /**
- * Compares each replica with its ghost after every event of its node, and notifies observers of
+ * Compares each replica with its model after every event of its node, and notifies observers of
  * changes. It reads each new batch once, and checks its CRC, its order in the log, and that its
  * chained checksum matches the other replicas.
  */
@@ -29,11 +29,11 @@ export class ReplicaWatch implements StateCheck {
   readonly state: ClusterState
   readonly report: StateReport
   /** By topic ID and partition, including deleted topics. */
-  readonly ghosts = new Map<string, PartitionGhost>()
+  readonly models = new Map<string, PartitionModel>()
   /** By `topic-partition`. A re-created topic has several, with the newest last. */
-  readonly ghostsByKey = new Map<string, PartitionGhost[]>()
+  readonly modelsByKey = new Map<string, PartitionModel[]>()
   readonly #observers: ReplicaObserver[] = []
-  readonly #replicas = new Map<number, Map<Partition, ReplicaGhost>>()
+  readonly #replicas = new Map<number, Map<Partition, ReplicaModel>>()
   readonly #lostPast = new Set<number>()
   readonly #looked = new Map<number, Looked>()
 
@@ -80,7 +80,7 @@ export class ReplicaWatch implements StateCheck {
   }
 
   /** The live replica that the event refers to, or null. */
-  replicaOfEvent(event: NodeEvent): ReplicaGhost | null {
+  replicaOfEvent(event: NodeEvent): ReplicaModel | null {
     const nodeId = nodeIdOf(event.node)
     const { topic, partition } = event.fields
     if (nodeId === null || typeof topic !== 'string' || typeof partition !== 'number') return null
@@ -90,29 +90,29 @@ export class ReplicaWatch implements StateCheck {
   }
 
   /** Returns null if the node is down or no longer hosts this replica. */
-  live(ghost: PartitionGhost, nodeId: number): ReplicaGhost | null {
-    const replica = ghost.replicas.get(nodeId)
+  live(model: PartitionModel, nodeId: number): ReplicaModel | null {
+    const replica = model.replicas.get(nodeId)
     if (replica === undefined) return null
-    const hosted = this.state.nodes.get(nodeId)?.partition(ghost.key)
+    const hosted = this.state.nodes.get(nodeId)?.partition(model.key)
     return hosted === replica.partition ? replica : null
   }
 
-  raise(ghost: PartitionGhost, highWatermark: number): void {
-    if (highWatermark > ghost.trueHighWatermark) ghost.trueHighWatermark = highWatermark
+  raise(model: PartitionModel, highWatermark: number): void {
+    if (highWatermark > model.trueHighWatermark) model.trueHighWatermark = highWatermark
   }
 
   #onCompacted(event: NodeEvent): void {
     const replica = this.replicaOfEvent(event)
     if (replica === null) return
-    const { ghost, partition, log } = replica
-    ghost.compactedTo = Math.max(ghost.compactedTo, partition.log.compactedTo)
+    const { model, partition, log } = replica
+    model.compactedTo = Math.max(model.compactedTo, partition.log.compactedTo)
     log.compacted()
   }
 
-  #replicasOf(nodeId: number): Map<Partition, ReplicaGhost> {
+  #replicasOf(nodeId: number): Map<Partition, ReplicaModel> {
     const known = this.#replicas.get(nodeId)
     if (known !== undefined) return known
-    const added = new Map<Partition, ReplicaGhost>()
+    const added = new Map<Partition, ReplicaModel>()
     this.#replicas.set(nodeId, added)
     return added
   }
@@ -120,18 +120,18 @@ export class ReplicaWatch implements StateCheck {
   #begin(
     node: NodeView,
     partition: Partition,
-    replicas: Map<Partition, ReplicaGhost>,
-  ): ReplicaGhost {
-    const ghost = this.#ghostOf(partition)
+    replicas: Map<Partition, ReplicaModel>,
+  ): ReplicaModel {
+    const model = this.#modelOf(partition)
     const { nodeId } = node
-    ghost.compactedTo = Math.max(ghost.compactedTo, partition.log.compactedTo)
-    const log = new LogGhost({
+    model.compactedTo = Math.max(model.compactedTo, partition.log.compactedTo)
+    const log = new LogModel({
       nodeId,
-      name: ghost.key,
+      name: model.key,
       log: partition.log,
       state: this.state,
-      known: ghost.known,
-      compactedTo: () => ghost.compactedTo,
+      known: model.known,
+      compactedTo: () => model.compactedTo,
       onProblem: (problem, message) => {
         // A controller that lost its metadata reuses leader epochs.
         if (problem === 'match' && this.report.isMetadataLost) return
@@ -145,9 +145,9 @@ export class ReplicaWatch implements StateCheck {
       },
     })
     const hasLostPast = this.#lostPast.has(nodeId)
-    const replica = new ReplicaGhost({ nodeId, partition, ghost, log, hasLostPast })
+    const replica = new ReplicaModel({ nodeId, partition, model, log, hasLostPast })
     replicas.set(partition, replica)
-    ghost.replicas.set(nodeId, replica)
+    model.replicas.set(nodeId, replica)
     const fromIndex = log.refresh()
     replica.highWatermark = partition.log.highWatermark
     replica.logStartOffset = partition.log.logStartOffset
@@ -158,19 +158,19 @@ export class ReplicaWatch implements StateCheck {
     return replica
   }
 
-  #ghostOf({ topic, partition, topicId }: Partition): PartitionGhost {
+  #modelOf({ topic, partition, topicId }: Partition): PartitionModel {
     const id = `${topicId}-${partition}`
-    const known = this.ghosts.get(id)
+    const known = this.models.get(id)
     if (known !== undefined) return known
-    const ghost = new PartitionGhost(topic, partition, topicId)
-    this.ghosts.set(id, ghost)
-    const namesakes = this.ghostsByKey.get(ghost.key)
-    if (namesakes === undefined) this.ghostsByKey.set(ghost.key, [ghost])
-    else namesakes.push(ghost)
-    return ghost
+    const model = new PartitionModel(topic, partition, topicId)
+    this.models.set(id, model)
+    const namesakes = this.modelsByKey.get(model.key)
+    if (namesakes === undefined) this.modelsByKey.set(model.key, [model])
+    else namesakes.push(model)
+    return model
   }
 
-  #look(replica: ReplicaGhost, node: NodeView): void {
+  #look(replica: ReplicaModel, node: NodeView): void {
     const { partition, log } = replica
     const { leaderEpoch, isLeader } = partition
     if (leaderEpoch !== replica.leaderEpoch || isLeader !== replica.isLeader) {
@@ -193,7 +193,7 @@ export class ReplicaWatch implements StateCheck {
     }
     const before = replica.highWatermark
     if (highWatermark !== before) {
-      if (isLeader) this.raise(replica.ghost, highWatermark)
+      if (isLeader) this.raise(replica.model, highWatermark)
       for (const observer of this.#observers) {
         observer.onHighWatermark?.(replica, before, highWatermark)
       }
@@ -202,21 +202,21 @@ export class ReplicaWatch implements StateCheck {
     }
   }
 
-  #readNew(replica: ReplicaGhost): void {
-    const { log, ghost } = replica
+  #readNew(replica: ReplicaModel): void {
+    const { log, model } = replica
     const end = replica.partition.log.logEndOffset
     if (end < log.endOffset) {
       for (const observer of this.#observers) observer.onTruncating?.(replica, end)
     }
     const fromIndex = log.refresh()
-    if (replica.hasLostPast && log.endOffset >= ghost.trueHighWatermark) replica.hasLostPast = false
+    if (replica.hasLostPast && log.endOffset >= model.trueHighWatermark) replica.hasLostPast = false
     for (const observer of this.#observers) observer.onAppended?.(replica, fromIndex)
   }
 
   /** Marks the batches below a leader's high watermark as committed. */
-  #commit({ isLeader, log, ghost, partition }: ReplicaGhost): void {
+  #commit({ isLeader, log, model, partition }: ReplicaModel): void {
     if (!isLeader || !log.isRooted) return
-    const { committed } = ghost
+    const { committed } = model
     const limit = partition.log.highWatermark
     const end = committed.at(-1)?.end ?? 0
     if (limit <= end) return
@@ -228,6 +228,6 @@ export class ReplicaWatch implements StateCheck {
       committed.push(batch)
     }
     if (committed.length === fromIndex) return
-    for (const observer of this.#observers) observer.onCommitted?.(ghost, fromIndex)
+    for (const observer of this.#observers) observer.onCommitted?.(model, fromIndex)
   }
 }

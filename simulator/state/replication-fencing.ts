@@ -1,5 +1,5 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
-import type { ReplicaGhost } from './ghosts.ts'
+import type { ReplicaModel } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -22,25 +22,25 @@ export class ReplicationFencingCheck implements StateCheck {
   }
 
   atBarrier(): void {
-    for (const ghost of this.#watch.ghosts.values()) {
-      for (const nodeId of ghost.replicas.keys()) {
-        const replica = this.#watch.live(ghost, nodeId)
+    for (const model of this.#watch.models.values()) {
+      for (const nodeId of model.replicas.keys()) {
+        const replica = this.#watch.live(model, nodeId)
         if (replica !== null) this.#check(replica)
       }
     }
   }
 
-  #check(leader: ReplicaGhost): void {
+  #check(leader: ReplicaModel): void {
     const role = leader.partition.leaderRole
     if (role === null) return
     const { state, report } = this.#watch
     for (const follower of role.followers.values()) {
       if (follower.logEndOffset <= 0) continue
       const node = state.nodes.get(follower.brokerId)
-      const replica = node?.partition(leader.ghost.key) ?? null
+      const replica = node?.partition(leader.model.key) ?? null
       if (node === undefined || replica === null) continue
       const isSame =
-        replica.topicId === leader.ghost.topicId &&
+        replica.topicId === leader.model.topicId &&
         replica.leaderEpoch === role.leaderEpoch &&
         (follower.brokerEpoch === -1 || follower.brokerEpoch === node.brokerEpoch)
       if (!isSame) continue

@@ -12,7 +12,7 @@ import {
   type TransactionLogValue,
 } from '../../src/wire/records/transaction-coordinator.ts'
 import { hasBatch } from './batch.ts'
-import type { PartitionGhost } from './ghosts.ts'
+import type { PartitionModel } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 
 export const TRANSACTIONS_TOPIC = '__transaction_state'
@@ -34,14 +34,14 @@ export function partitionsOf({ transactionPartitions }: TransactionLogValue): re
 /** Reads the committed records from any live replica, or returns null if none has them. */
 export function stepsFrom(
   watch: ReplicaWatch,
-  ghost: PartitionGhost,
+  model: PartitionModel,
   from: number,
 ): readonly TransactionStep[] | null {
-  const last = ghost.committed.at(-1)
+  const last = model.committed.at(-1)
   if (last === undefined) return []
   const { end } = last
-  for (const nodeId of ghost.replicas.keys()) {
-    const replica = watch.live(ghost, nodeId)
+  for (const nodeId of model.replicas.keys()) {
+    const replica = watch.live(model, nodeId)
     // A stale leader may still have divergent records at the same offsets.
     if (replica === null || !replica.log.isRooted || !hasBatch(replica.log.batches, last)) continue
     const steps: TransactionStep[] = []

@@ -1,5 +1,5 @@
 import { hasBatch, indexAt } from './batch.ts'
-import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -16,13 +16,13 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
     watch.observe(this)
   }
 
-  onTruncating(replica: ReplicaGhost, to: number): void {
+  onTruncating(replica: ReplicaModel, to: number): void {
     const { batches } = replica.log
     const from = indexAt(batches, to)
     if (from === batches.length) return
     const { report, state } = this.#watch
     report.evaluated('safe-truncation')
-    const { ghost, partition, name } = replica
+    const { model, partition, name } = replica
     if (partition.isLeader) {
       report.violated(
         'safe-truncation',
@@ -30,13 +30,13 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
       )
     }
     const leader = this.#leaderOf(replica)
-    const isCommittedSafe = state.budget.holdsDurability && !ghost.isUnclean
+    const isCommittedSafe = state.budget.holdsDurability && !model.isUnclean
     const leaderStart = leader?.partition.log.logStartOffset ?? 0
     for (let index = from; index < batches.length; index += 1) {
       const batch = batches[index]
       if (batch === undefined || batch.end <= leaderStart) continue
-      if (isCommittedSafe && hasBatch(ghost.committed, batch)) {
-        const committed = ghost.trueHighWatermark
+      if (isCommittedSafe && hasBatch(model.committed, batch)) {
+        const committed = model.trueHighWatermark
         report.violated(
           'safe-truncation',
           `${name} truncated its log to ${to}, but offset ${batch.base} is committed (high watermark ${committed})`,
@@ -55,8 +55,8 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
   }
 
   /** The leader of the epoch that the follower is in, when it is up and still leads it. */
-  #leaderOf({ ghost, partition }: ReplicaGhost): ReplicaGhost | null {
-    const leader = this.#watch.live(ghost, partition.leaderId)
+  #leaderOf({ model, partition }: ReplicaModel): ReplicaModel | null {
+    const leader = this.#watch.live(model, partition.leaderId)
     const isCurrent =
       leader !== null &&
       leader.partition.isLeader &&

@@ -1,10 +1,10 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { Partition } from '../../broker/replica/partition.ts'
 import type { Batch } from './batch.ts'
-import type { LogGhost } from './log-ghost.ts'
+import type { LogModel } from './log-model.ts'
 
-/** The checker's model ("ghost") of a partition, combined from all of its replicas. */
-export class PartitionGhost {
+/** The checker's model of a partition, combined from all of its replicas. */
+export class PartitionModel {
   readonly key: string
   readonly topic: string
   readonly index: number
@@ -19,7 +19,7 @@ export class PartitionGhost {
   readonly leaders = new Map<number, number>()
   /** The newest leader epoch that each broker has acted on. */
   readonly epochSeen = new Map<number, number>()
-  readonly replicas = new Map<number, ReplicaGhost>()
+  readonly replicas = new Map<number, ReplicaModel>()
   /** Replicas may differ below this offset because of compaction. */
   compactedTo = 0
   /** An unclean election took place, so committed records may be lost. */
@@ -34,11 +34,11 @@ export class PartitionGhost {
 }
 
 /** The state of a replica after its node's last event, within one incarnation of the node. */
-export class ReplicaGhost {
+export class ReplicaModel {
   readonly nodeId: number
   readonly partition: Partition
-  readonly ghost: PartitionGhost
-  readonly log: LogGhost
+  readonly model: PartitionModel
+  readonly log: LogModel
   /** The disk lost data before this incarnation started. */
   hasLostPast: boolean
   highWatermark = -1
@@ -50,36 +50,36 @@ export class ReplicaGhost {
   constructor(options: {
     readonly nodeId: number
     readonly partition: Partition
-    readonly ghost: PartitionGhost
-    readonly log: LogGhost
+    readonly model: PartitionModel
+    readonly log: LogModel
     readonly hasLostPast: boolean
   }) {
     this.nodeId = options.nodeId
     this.partition = options.partition
-    this.ghost = options.ghost
+    this.model = options.model
     this.log = options.log
     this.hasLostPast = options.hasLostPast
   }
 
   get name(): string {
-    return `${this.ghost.key} on node ${this.nodeId}`
+    return `${this.model.key} on node ${this.nodeId}`
   }
 }
 
-/** Observes replica changes. The ghost still has the old state, and the partition the new one. */
+/** Observes replica changes. The model still has the old state, and the partition the new one. */
 export interface ReplicaObserver {
   /** The replica was seen for the first time in this incarnation. */
-  onReplica?(replica: ReplicaGhost, node: NodeView): void
+  onReplica?(replica: ReplicaModel, node: NodeView): void
   /** A new leader epoch or another role. */
-  onRole?(replica: ReplicaGhost, node: NodeView): void
+  onRole?(replica: ReplicaModel, node: NodeView): void
   /** The leader's maximal ISR changed. */
-  onInSync?(replica: ReplicaGhost): void
+  onInSync?(replica: ReplicaModel): void
   /** `replica.log.batches` from this index on are new. */
-  onAppended?(replica: ReplicaGhost, fromIndex: number): void
+  onAppended?(replica: ReplicaModel, fromIndex: number): void
   /** The broker truncated its log to `to`. `replica.log` still has the removed batches. */
-  onTruncating?(replica: ReplicaGhost, to: number): void
-  onHighWatermark?(replica: ReplicaGhost, before: number, now: number): void
-  onLogStart?(replica: ReplicaGhost, before: number, now: number): void
-  /** `ghost.committed` has new batches from `fromIndex` on. */
-  onCommitted?(ghost: PartitionGhost, fromIndex: number): void
+  onTruncating?(replica: ReplicaModel, to: number): void
+  onHighWatermark?(replica: ReplicaModel, before: number, now: number): void
+  onLogStart?(replica: ReplicaModel, before: number, now: number): void
+  /** `model.committed` has new batches from `fromIndex` on. */
+  onCommitted?(model: PartitionModel, fromIndex: number): void
 }

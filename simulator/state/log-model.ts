@@ -12,7 +12,7 @@ import type { ClusterState } from './state-check.ts'
 
 export type LogProblem = 'order' | 'match' | 'checksum'
 
-export interface LogGhostOptions {
+export interface LogModelOptions {
   readonly nodeId: number
   readonly name: string
   readonly log: PartitionLog
@@ -31,12 +31,12 @@ const NOWHERE = -1
 const EMPTY = Buffer.alloc(0)
 
 /** A model of one replica's log, updated by reading only newly appended bytes. */
-export class LogGhost {
+export class LogModel {
   readonly nodeId: number
   readonly log: PartitionLog
   readonly batches: Batch[] = []
   endOffset: number
-  readonly #options: LogGhostOptions
+  readonly #options: LogModelOptions
   /** If false, the next batch must be one that was already seen on another replica. */
   #isRooted: boolean
   #segmentBase = NOWHERE
@@ -46,7 +46,7 @@ export class LogGhost {
   /** True after the first read. Later reads see only freshly written data. */
   #isWatching = false
 
-  constructor(options: LogGhostOptions) {
+  constructor(options: LogModelOptions) {
     this.#options = options
     this.nodeId = options.nodeId
     this.log = options.log
