@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/fault.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 import { aClient, aController, aPartition, followerOf, type FaultScope } from './fault-target.ts'
 
 /** Two or three related faults, timed from the start of their round. */
@@ -9,7 +9,7 @@ export interface FaultCombination {
   readonly kinds: readonly Fault['kind'][]
   /** Whether a replica may lose unsynced data. */
   readonly losesData: boolean
-  draw(draw: Draw, field: FaultScope, lengthMs: number): readonly Fault[]
+  generate(sampler: Sampler, field: FaultScope, lengthMs: number): readonly Fault[]
 }
 
 /** Combinations that found real bugs in other systems. */
@@ -18,8 +18,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a zombie leader: paused, deposed, awake again',
     kinds: ['pause', 'reset'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
       const target = `leader(${key})`
       return [
         { atMs: 0, kind: 'pause', target, untilMs: lengthMs },
@@ -31,12 +31,12 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'pause and kill',
     kinds: ['pause', 'crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key, topic } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key, topic } = aPartition(sampler, field)
       return [
-        { atMs: 0, kind: 'pause', target: followerOf(draw, key, topic), untilMs: lengthMs },
+        { atMs: 0, kind: 'pause', target: followerOf(sampler, key, topic), untilMs: lengthMs },
         {
-          atMs: draw.between('gap', 0, 1500),
+          atMs: sampler.between('gap', 0, 1500),
           kind: 'crash',
           target: `leader(${key})`,
           untilMs: lengthMs,
@@ -48,12 +48,17 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a follower is back while the leadership moves, far behind and out of the in-sync set',
     kinds: ['pause', 'crash'],
     losesData: false,
-    draw: (draw, field) => {
-      const { key, topic } = aPartition(draw, field)
-      const awayMs = draw.pick('away', [1500, 3500])
-      const gapMs = draw.between('gap', 0, 1200)
+    generate: (sampler, field) => {
+      const { key, topic } = aPartition(sampler, field)
+      const awayMs = sampler.pick('away', [1500, 3500])
+      const gapMs = sampler.between('gap', 0, 1200)
       return [
-        { atMs: 0, kind: 'pause', target: followerOf(draw, key, topic), untilMs: awayMs + gapMs },
+        {
+          atMs: 0,
+          kind: 'pause',
+          target: followerOf(sampler, key, topic),
+          untilMs: awayMs + gapMs,
+        },
         { atMs: awayMs, kind: 'crash', target: `leader(${key})`, untilMs: awayMs + 4000 },
       ]
     },
@@ -62,15 +67,15 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a leader dies with the news of what is committed, and a follower that had left is back',
     kinds: ['crash', 'cut'],
     losesData: false,
-    draw: (draw, field) => {
-      const { key, topic } = aPartition(draw, field)
-      const fencedMs = draw.pick('fenced', [1500, 2500])
+    generate: (sampler, field) => {
+      const { key, topic } = aPartition(sampler, field)
+      const fencedMs = sampler.pick('fenced', [1500, 2500])
       return [
         {
           atMs: 0,
           kind: 'cut',
-          target: followerOf(draw, key, topic),
-          untilMs: fencedMs + draw.between('back', 200, 1000),
+          target: followerOf(sampler, key, topic),
+          untilMs: fencedMs + sampler.between('back', 200, 1000),
           params: { direction: 'both', peers: 'controller' },
         },
         {
@@ -78,7 +83,7 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
           kind: 'crash',
           target: `leader(${key})`,
           untilMs: fencedMs + 4000,
-          atProbe: { name: 'leader.committed', hit: draw.pick('hit', [1, 1, 2]) },
+          atProbe: { name: 'leader.committed', hit: sampler.pick('hit', [1, 1, 2]) },
         },
       ]
     },
@@ -87,15 +92,15 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a leader asks for a larger in-sync set and hears neither the answer nor the news',
     kinds: ['cut'],
     losesData: false,
-    draw: (draw, field) => {
-      const { key, topic } = aPartition(draw, field)
+    generate: (sampler, field) => {
+      const { key, topic } = aPartition(sampler, field)
       const leader = `leader(${key})`
-      const droppedMs = draw.pick('dropped', [1400, 2500])
+      const droppedMs = sampler.pick('dropped', [1400, 2500])
       return [
         {
           atMs: 0,
           kind: 'cut',
-          target: followerOf(draw, key, topic),
+          target: followerOf(sampler, key, topic),
           untilMs: droppedMs,
           params: { direction: 'both', peers: leader },
         },
@@ -113,20 +118,21 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the leadership goes to a replica that lags and cannot be followed, and comes back when it dies',
     kinds: ['crash', 'cut', 'elect-preferred'],
     losesData: false,
-    draw: (draw, field) => reignOfOneThatLags(draw, aPartition(draw, field).key, 200).rows,
+    generate: (sampler, field) =>
+      electLaggingReplica(sampler, aPartition(sampler, field).key, 200).rows,
   },
   {
     name: 'two leaders in a row keep what they wrote to themselves, and the first one leads again',
     kinds: ['crash', 'cut', 'elect-preferred', 'shutdown'],
     losesData: false,
-    draw: (draw, field) => {
-      const { key } = aPartition(draw, field)
-      const { rows, wholeMs, diesMs } = reignOfOneThatLags(draw, key, 250)
+    generate: (sampler, field) => {
+      const { key } = aPartition(sampler, field)
+      const { rows, caughtUpMs, killMs } = electLaggingReplica(sampler, key, 250)
       const leaves: Fault = {
-        atMs: wholeMs + 10,
+        atMs: caughtUpMs + 10,
         kind: 'shutdown',
         target: `leader(${key})`,
-        untilMs: diesMs + 1500,
+        untilMs: killMs + 1500,
       }
       return [...rows, leaves].toSorted((a, b) => a.atMs - b.atMs)
     },
@@ -135,13 +141,13 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a request of a past life arrives when the new life is registered',
     kinds: ['crash', 'cut'],
     losesData: false,
-    draw: (draw, field) => {
-      const { key, topic } = aPartition(draw, field)
-      const target = followerOf(draw, key, topic)
+    generate: (sampler, field) => {
+      const { key, topic } = aPartition(sampler, field)
+      const target = followerOf(sampler, key, topic)
       const slow = { direction: 'out', peers: `leader(${key})` } as const
       return [
         { atMs: 0, kind: 'cut', target, untilMs: 1300, params: slow },
-        { atMs: draw.between('dies', 100, 450), kind: 'crash', target, untilMs: 500 },
+        { atMs: sampler.between('dies', 100, 450), kind: 'crash', target, untilMs: 500 },
       ]
     },
   },
@@ -149,13 +155,13 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a bit flips in what a follower has not fetched yet',
     kinds: ['bit-flip', 'pause'],
     losesData: true,
-    draw: (draw, field) => {
-      const { key, topic } = aPartition(draw, field)
+    generate: (sampler, field) => {
+      const { key, topic } = aPartition(sampler, field)
       const partition = Number(key.slice(topic.name.length + 1))
       const where = { where: 'tail', topic: topic.name, partition } as const
-      const awayMs = draw.pick('away', [400, 1200])
+      const awayMs = sampler.pick('away', [400, 1200])
       return [
-        { atMs: 0, kind: 'pause', target: followerOf(draw, key, topic), untilMs: awayMs },
+        { atMs: 0, kind: 'pause', target: followerOf(sampler, key, topic), untilMs: awayMs },
         { atMs: awayMs - 50, kind: 'bit-flip', target: `leader(${key})`, params: where },
       ]
     },
@@ -164,10 +170,10 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an fsync fails once, later ones succeed, and then the power goes',
     kinds: ['fsync-error', 'power-cut'],
     losesData: true,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
       const target = `replica(${key},0)`
-      const cutMs = draw.between('cut', 500, 2000)
+      const cutMs = sampler.between('cut', 500, 2000)
       return [
         { atMs: 0, kind: 'fsync-error', target },
         { atMs: cutMs, kind: 'power-cut', target, untilMs: Math.max(lengthMs, cutMs + 300) },
@@ -178,10 +184,10 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the disk falls behind by some segments, and then the power goes',
     kinds: ['power-cut', 'slow-disk'],
     losesData: true,
-    draw: (draw, field, lengthMs) => {
-      const { key, topic } = aPartition(draw, field)
-      const target = draw.pick('target', [`leader(${key})`, followerOf(draw, key, topic)])
-      const cutMs = draw.between('cut', 800, 2000)
+    generate: (sampler, field, lengthMs) => {
+      const { key, topic } = aPartition(sampler, field)
+      const target = sampler.pick('target', [`leader(${key})`, followerOf(sampler, key, topic)])
+      const cutMs = sampler.between('cut', 800, 2000)
       const params = { stallMs: 5000 }
       const untilMs = Math.max(lengthMs, cutMs + 300)
       return [
@@ -194,14 +200,14 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an election over links that take as long as its time-outs',
     kinds: ['crash', 'latency'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
+    generate: (sampler, field, lengthMs) => {
       const untilMs = Math.max(lengthMs, 3000)
       const slow = (target: string): Fault => ({
         atMs: 0,
         kind: 'latency',
         target,
         untilMs,
-        params: { factor: draw.pick(`factor of ${target}`, [50, 200]) },
+        params: { factor: sampler.pick(`factor of ${target}`, [50, 200]) },
       })
       const others = Array.from(
         { length: Math.max(0, field.cluster.controllers - 1) },
@@ -209,7 +215,7 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
       )
       return [
         ...others,
-        { atMs: draw.between('dies', 100, 800), kind: 'crash', target: 'controller', untilMs },
+        { atMs: sampler.between('dies', 100, 800), kind: 'crash', target: 'controller', untilMs },
       ]
     },
   },
@@ -217,13 +223,13 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a follower without news still follows the old epoch when the leader leads again',
     kinds: ['crash', 'cut'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key, topic } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key, topic } = aPartition(sampler, field)
       const news = { direction: 'both', peers: 'controller' } as const
       const untilMs = Math.max(lengthMs, 6000)
-      const backMs = draw.pick('back', [300, 1200])
+      const backMs = sampler.pick('back', [300, 1200])
       return [
-        { atMs: 0, kind: 'cut', target: followerOf(draw, key, topic), untilMs, params: news },
+        { atMs: 0, kind: 'cut', target: followerOf(sampler, key, topic), untilMs, params: news },
         { atMs: 50, kind: 'crash', target: `leader(${key})`, untilMs: backMs },
         { atMs: backMs + 1500, kind: 'crash', target: `leader(${key})`, untilMs: backMs + 3500 },
       ]
@@ -233,11 +239,11 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a second crash during the recovery from the first',
     kinds: ['crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key, topic } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key, topic } = aPartition(sampler, field)
       const target = topic.replicationFactor === 1 ? `leader(${key})` : `replica(${key},0)`
       const backMs = Math.floor(lengthMs / 3)
-      const againMs = backMs + draw.pick('again', [1, 20, 150, 600])
+      const againMs = backMs + sampler.pick('again', [1, 20, 150, 600])
       return [
         { atMs: 0, kind: 'crash', target, untilMs: backMs },
         { atMs: againMs, kind: 'crash', target, untilMs: Math.max(lengthMs, againMs + 100) },
@@ -248,9 +254,9 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'leaders in quick succession: each new one is killed too',
     kinds: ['crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
-      const gapMs = draw.pick('gap', [1200, 2000, 3500])
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
+      const gapMs = sampler.pick('gap', [1200, 2000, 3500])
       return [0, 1, 2].map((index) => ({
         atMs: index * gapMs,
         kind: 'crash' as const,
@@ -263,11 +269,11 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an isolated leader with its clients still attached, then a crash of it',
     kinds: ['cut', 'crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
       const params = {
         direction: 'both',
-        peers: draw.pick('peers', ['brokers', 'controllers']),
+        peers: sampler.pick('peers', ['brokers', 'controllers']),
       } as const
       const target = `leader(${key})`
       return [
@@ -280,12 +286,12 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the controller is lost while the leader of a partition is',
     kinds: ['crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
       return [
         { atMs: 0, kind: 'crash', target: `leader(${key})`, untilMs: lengthMs },
         {
-          atMs: draw.between('gap', 0, 1200),
+          atMs: sampler.between('gap', 0, 1200),
           kind: 'crash',
           target: 'controller',
           untilMs: lengthMs,
@@ -297,13 +303,13 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'old requests arrive after the retry: held while new connections are free',
     kinds: ['hold', 'pause'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
       const target = `leader(${key})`
       return [
         { atMs: 0, kind: 'hold', target, untilMs: lengthMs },
         {
-          atMs: draw.between('gap', 10, 500),
+          atMs: sampler.between('gap', 10, 500),
           kind: 'pause',
           target,
           untilMs: Math.floor(lengthMs / 2) + 500,
@@ -315,19 +321,19 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'elections in the quorum while a voter comes back',
     kinds: ['crash', 'cut'],
     losesData: false,
-    draw: (draw, field, lengthMs) => [
+    generate: (sampler, field, lengthMs) => [
       {
         atMs: 0,
         kind: 'crash',
-        target: aController(draw, field),
+        target: aController(sampler, field),
         untilMs: Math.floor(lengthMs / 2),
       },
       {
-        atMs: draw.between('gap', 100, 1500),
+        atMs: sampler.between('gap', 100, 1500),
         kind: 'cut',
         target: 'controller',
         untilMs: lengthMs,
-        params: { direction: draw.pick('direction', ['both', 'in', 'out']) },
+        params: { direction: sampler.pick('direction', ['both', 'in', 'out']) },
       },
     ],
   },
@@ -335,15 +341,15 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a client dies while what it sent is not answered',
     kinds: ['pause', 'client-crash'],
     losesData: false,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
-      const gapMs = draw.between('gap', 200, 1500)
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
+      const gapMs = sampler.between('gap', 200, 1500)
       return [
         { atMs: 0, kind: 'pause', target: `leader(${key})`, untilMs: lengthMs },
         {
           atMs: Math.min(gapMs, lengthMs),
           kind: 'client-crash',
-          target: aClient(draw, field),
+          target: aClient(sampler, field),
           untilMs: lengthMs,
         },
       ]
@@ -353,9 +359,9 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an fsync that lies, and then the power goes',
     kinds: ['lying-fsync', 'power-cut'],
     losesData: true,
-    draw: (draw, field, lengthMs) => {
-      const { key } = aPartition(draw, field)
-      const target = draw.pick('target', [`leader(${key})`, `replica(${key},0)`])
+    generate: (sampler, field, lengthMs) => {
+      const { key } = aPartition(sampler, field)
+      const target = sampler.pick('target', [`leader(${key})`, `replica(${key},0)`])
       return [
         { atMs: 0, kind: 'lying-fsync', target, untilMs: Math.floor(lengthMs / 2) },
         { atMs: Math.floor(lengthMs / 3), kind: 'power-cut', target, untilMs: lengthMs },
@@ -368,21 +374,21 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
  * The preferred leader recovers, is cut off for at least `leastLagMs`, is elected anyway, and dies
  * before any follower has fetched from it.
  */
-function reignOfOneThatLags(
-  draw: Draw,
+function electLaggingReplica(
+  sampler: Sampler,
   key: string,
   leastLagMs: number,
-): { readonly rows: readonly Fault[]; readonly wholeMs: number; readonly diesMs: number } {
+): { readonly rows: readonly Fault[]; readonly caughtUpMs: number; readonly killMs: number } {
   const preferred = `replica(${key},0)`
-  const wholeMs = draw.pick('whole', [1800, 3000])
-  const electMs = wholeMs + draw.between('lag', leastLagMs, 450)
-  const diesMs = electMs + draw.between('reign', 50, 250)
+  const caughtUpMs = sampler.pick('whole', [1800, 3000])
+  const electMs = caughtUpMs + sampler.between('lag', leastLagMs, 450)
+  const killMs = electMs + sampler.between('reign', 50, 250)
   const alone = { direction: 'both', peers: 'brokers' } as const
   const rows: readonly Fault[] = [
     { atMs: 0, kind: 'crash', target: preferred, untilMs: 400 },
-    { atMs: wholeMs, kind: 'cut', target: preferred, untilMs: diesMs + 1000, params: alone },
+    { atMs: caughtUpMs, kind: 'cut', target: preferred, untilMs: killMs + 1000, params: alone },
     { atMs: electMs, kind: 'elect-preferred', target: 'controller' },
-    { atMs: diesMs, kind: 'crash', target: preferred, untilMs: diesMs + 2000 },
+    { atMs: killMs, kind: 'crash', target: preferred, untilMs: killMs + 2000 },
   ]
-  return { rows, wholeMs, diesMs }
+  return { rows, caughtUpMs, killMs }
 }

@@ -1,6 +1,6 @@
 import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../plan/fault.ts'
 import type { ClusterPlan } from '../plan/plan.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 import { FAULT_COMBINATIONS, type FaultCombination } from './fault-combinations.ts'
 import { FAULT_GENERATORS } from './fault-kinds.ts'
 import { aBroker, type FaultScope } from './fault-target.ts'
@@ -23,12 +23,12 @@ const MOVER_WEIGHT = 3
 const PAIR_PERMILLE = 400
 /** The cluster is healthy in the first round, which most pairs assume. */
 const FIRST_PAIR_PERMILLE = 700
-const DAMAGE_PERMILLE = 350
+const DATA_LOSS_PERMILLE = 350
 const AT_PROBE_PERMILLE = 120
 /** A node that is down for the rest of the chaos leaves less to test. */
 const FOR_GOOD_PERMILLE = 80
 /** Long enough for all ISRs to be full before a disk loses data. */
-const CALM_AROUND_DAMAGE_MS = 2500
+const CALM_AROUND_DATA_LOSS_MS = 2500
 const LAST_ROUND_MS = 1500
 const LEAST_MS = 100
 
@@ -69,7 +69,7 @@ export interface FaultOptions {
 
 /** Each seed enables only some kinds, which finds more bugs than always enabling all. */
 export function enabledKinds(
-  draw: Draw,
+  sampler: Sampler,
   { recreatedPermille }: { readonly recreatedPermille: number },
   { properties }: ClusterPlan,
 ): ReadonlySet<FaultKind> {
@@ -79,7 +79,7 @@ export function enabledKinds(
     if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
     return MOVERS.has(kind) ? MOVER_ENABLED_PERMILLE : ENABLED_PERMILLE
   }
-  return new Set(FAULT_KINDS.filter((kind) => draw.chance(kind, permilleOf(kind))))
+  return new Set(FAULT_KINDS.filter((kind) => sampler.chance(kind, permilleOf(kind))))
 }
 
 /**
@@ -87,86 +87,86 @@ export function enabledKinds(
  * always down tests nothing.
  */
 export function faultsOfSeed(
-  draw: Draw,
+  sampler: Sampler,
   field: FaultScope,
-  wishes: FaultOptions,
+  options: FaultOptions,
 ): readonly Fault[] {
   const faults: Fault[] = []
-  const intensity = draw.pick('intensity', [1, 2, 3, 5])
-  let beginMs = draw.between('first', 0, wishes.firstRoundMs)
+  const intensity = sampler.pick('intensity', [1, 2, 3, 5])
+  let beginMs = sampler.between('first', 0, options.firstRoundMs)
   // A node that stays down, or a fault that waits for a probe, may overlap any later round.
   let isHealthy = true
-  for (let round = 0; beginMs < wishes.chaosMs - LAST_ROUND_MS; round += 1) {
-    const part = draw.part(`round ${round}`)
-    const restMs = wishes.chaosMs - beginMs
-    const lengthMs = Math.min(restMs, part.pick('length', [800, 2000, 4000]))
-    const calmMs = part.pick('calm', [100, 500, 2000])
-    const beforeMs = wishes.isOverBudget ? 0 : CALM_AROUND_DAMAGE_MS
-    const mayDamage = (isHealthy || wishes.isOverBudget) && beforeMs + lengthMs <= restMs
-    const damage =
-      mayDamage && part.chance('damage', DAMAGE_PERMILLE)
-        ? dataLossRound(part.part('of damage'), field, wishes, lengthMs)
+  for (let round = 0; beginMs < options.chaosMs - LAST_ROUND_MS; round += 1) {
+    const forked = sampler.fork(`round ${round}`)
+    const restMs = options.chaosMs - beginMs
+    const lengthMs = Math.min(restMs, forked.pick('length', [800, 2000, 4000]))
+    const calmMs = forked.pick('calm', [100, 500, 2000])
+    const beforeMs = options.isOverBudget ? 0 : CALM_AROUND_DATA_LOSS_MS
+    const mayLoseData = (isHealthy || options.isOverBudget) && beforeMs + lengthMs <= restMs
+    const dataLoss =
+      mayLoseData && forked.chance('damage', DATA_LOSS_PERMILLE)
+        ? dataLossRound(forked.fork('of damage'), field, options, lengthMs)
         : []
-    if (damage.length > 0) {
-      faults.push(...damage.map((fault) => later(fault, beginMs + beforeMs)))
+    if (dataLoss.length > 0) {
+      faults.push(...dataLoss.map((fault) => later(fault, beginMs + beforeMs)))
       beginMs += lengthMs + 2 * beforeMs + calmMs
       continue
     }
-    if (!part.chance('calm round', wishes.calmPermille)) {
+    if (!forked.chance('calm round', options.calmPermille)) {
       const pairPermille = round === 0 ? FIRST_PAIR_PERMILLE : PAIR_PERMILLE
-      const rows = plainRound(part, field, wishes, { lengthMs, intensity, pairPermille })
+      const rows = plainRound(forked, field, options, { lengthMs, intensity, pairPermille })
       isHealthy &&= rows.every((row) => row.atProbe === undefined && !staysDown(row))
       faults.push(...rows.map((fault) => later(fault, beginMs)))
     }
     beginMs += lengthMs + calmMs
   }
-  return faults.map((fault) => clipped(fault, wishes.chaosMs)).toSorted((a, b) => a.atMs - b.atMs)
+  return faults.map((fault) => clipped(fault, options.chaosMs)).toSorted((a, b) => a.atMs - b.atMs)
 }
 
 function plainRound(
-  draw: Draw,
+  sampler: Sampler,
   field: FaultScope,
-  wishes: FaultOptions,
+  options: FaultOptions,
   round: { readonly lengthMs: number; readonly intensity: number; readonly pairPermille: number },
 ): readonly Fault[] {
   const { lengthMs, intensity, pairPermille } = round
-  const pair = draw.chance('pair', pairPermille) ? aPair(draw, wishes, false) : null
-  if (pair !== null) return rowsOf(pair, draw, field, lengthMs)
-  const kinds = [...wishes.enabled].filter((kind) => isPlain(kind, wishes))
+  const pair = sampler.chance('pair', pairPermille) ? aPair(sampler, options, false) : null
+  if (pair !== null) return rowsOf(pair, sampler, field, lengthMs)
+  const kinds = [...options.enabled].filter((kind) => isPlain(kind, options))
   if (kinds.length === 0) return []
-  const count = draw.between('count', 1, intensity)
+  const count = sampler.between('count', 1, intensity)
   const weighted = kinds.map((kind) => [kind, MOVERS.has(kind) ? MOVER_WEIGHT : 1] as const)
   return Array.from({ length: count }, (_, index) => {
-    const part = draw.part(`fault ${index}`)
-    return oneFault(part, field, { wishes, lengthMs, kind: part.weighted('kind', weighted) })
+    const forked = sampler.fork(`fault ${index}`)
+    return oneFault(forked, field, { options, lengthMs, kind: forked.weighted('kind', weighted) })
   })
 }
 
 /** Returns one data-destroying fault or pair, or nothing if the budget does not allow it. */
 function dataLossRound(
-  draw: Draw,
+  sampler: Sampler,
   field: FaultScope,
-  wishes: FaultOptions,
+  options: FaultOptions,
   lengthMs: number,
 ): readonly Fault[] {
-  const pair = draw.chance('pair', PAIR_PERMILLE) ? aPair(draw, wishes, true) : null
-  const kinds = [...wishes.enabled].filter(
-    (kind) => DATA_LOSS_KINDS.has(kind) && (wishes.isOverBudget || isSafeFor(kind, field)),
+  const pair = sampler.chance('pair', PAIR_PERMILLE) ? aPair(sampler, options, true) : null
+  const kinds = [...options.enabled].filter(
+    (kind) => DATA_LOSS_KINDS.has(kind) && (options.isOverBudget || isSafeFor(kind, field)),
   )
-  if (pair !== null && (wishes.isOverBudget || isSafeFor('lying-fsync', field))) {
-    return rowsOf(pair, draw, field, lengthMs)
+  if (pair !== null && (options.isOverBudget || isSafeFor('lying-fsync', field))) {
+    return rowsOf(pair, sampler, field, lengthMs)
   }
   if (kinds.length === 0) return []
-  const kind = draw.pick('kind', kinds)
-  const fault = oneFault(draw.part(kind), field, { wishes, lengthMs, kind })
+  const kind = sampler.pick('kind', kinds)
+  const fault = oneFault(sampler.fork(kind), field, { options, lengthMs, kind })
   // A voter's disk also holds votes, so within the budget only brokers lose theirs.
-  const target = wishes.isOverBudget ? fault.target : aBroker(draw.part('broker'), field)
+  const target = options.isOverBudget ? fault.target : aBroker(sampler.fork('broker'), field)
   const { atProbe: _, ...row } = fault
   return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
 }
 
-function isPlain(kind: FaultKind, wishes: FaultOptions): boolean {
-  if (wishes.isOverBudget) return true
+function isPlain(kind: FaultKind, options: FaultOptions): boolean {
+  if (options.isOverBudget) return true
   return !DATA_LOSS_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
 }
 
@@ -175,46 +175,55 @@ function isSafeFor(kind: FaultKind, { cluster }: FaultScope): boolean {
   return kind === 'power-cut' || cluster.layout === 'separate'
 }
 
-function aPair(draw: Draw, { enabled }: FaultOptions, losesData: boolean): FaultCombination | null {
+function aPair(
+  sampler: Sampler,
+  { enabled }: FaultOptions,
+  losesData: boolean,
+): FaultCombination | null {
   const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
   // Data-loss rounds are rare, so one enabled kind is enough to allow a pair.
   const possible = FAULT_COMBINATIONS.filter((pair) => pair.losesData === losesData).filter(
     ({ kinds }) => (losesData ? kinds.some(isEnabled) : kinds.every(isEnabled)),
   )
-  return possible.length === 0 ? null : draw.pick('which pair', possible)
+  return possible.length === 0 ? null : sampler.pick('which pair', possible)
 }
 
 /** Gaps are chosen regardless of the round's length, so each fault gets a minimum duration. */
 function rowsOf(
   pair: FaultCombination,
-  draw: Draw,
+  sampler: Sampler,
   field: FaultScope,
   lengthMs: number,
 ): readonly Fault[] {
-  return pair.draw(draw.part(pair.name), field, lengthMs).map((row) => {
+  return pair.generate(sampler.fork(pair.name), field, lengthMs).map((row) => {
     if (row.untilMs === undefined) return row
     return { ...row, untilMs: Math.max(row.untilMs, row.atMs + LEAST_MS) }
   })
 }
 
 function oneFault(
-  draw: Draw,
+  sampler: Sampler,
   field: FaultScope,
-  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly wishes: FaultOptions },
+  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly options: FaultOptions },
 ): Fault {
-  const { kind, lengthMs, wishes } = of
-  const atMs = draw.between('at', 0, Math.floor(lengthMs / 2))
-  const lastsMs = Math.max(50, draw.pick('lasts', [50, 400, 1500, lengthMs]))
-  const isForGood = kind === 'crash' && draw.chance('for good', FOR_GOOD_PERMILLE)
+  const { kind, lengthMs, options } = of
+  const atMs = sampler.between('at', 0, Math.floor(lengthMs / 2))
+  const lastsMs = Math.max(50, sampler.pick('lasts', [50, 400, 1500, lengthMs]))
+  const isForGood = kind === 'crash' && sampler.chance('for good', FOR_GOOD_PERMILLE)
   const isAtProbe =
-    wishes.probes.length > 0 && !ADMIN_KINDS.has(kind) && draw.chance('at probe', AT_PROBE_PERMILLE)
+    options.probes.length > 0 &&
+    !ADMIN_KINDS.has(kind) &&
+    sampler.chance('at probe', AT_PROBE_PERMILLE)
   return {
     atMs,
     kind,
-    ...FAULT_GENERATORS[kind](draw.part(kind), field),
+    ...FAULT_GENERATORS[kind](sampler.fork(kind), field),
     ...(FAULTS[kind].lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
     ...(isAtProbe && {
-      atProbe: { name: draw.pick('probe', wishes.probes), hit: draw.pick('hit', [1, 1, 2, 5]) },
+      atProbe: {
+        name: sampler.pick('probe', options.probes),
+        hit: sampler.pick('hit', [1, 1, 2, 5]),
+      },
     }),
   } as Fault
 }

@@ -3,18 +3,18 @@ import type { Fault } from '../plan/fault.ts'
 import { budgetOf } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
 import { BYTES_BETWEEN_SNAPSHOTS, clusterOfSeed, withCleaner } from './cluster-of-seed.ts'
-import { Draw } from './draw.ts'
+import { Sampler } from './sampler.ts'
 import {
   BOUNDARY_PROBES,
   SNAPSHOT_BOUNDARY_PROBES,
   TRANSACTION_BOUNDARY_PROBES,
 } from './boundary-probes.ts'
-import { withTaskFailureOnly } from './failure-of-a-task.ts'
+import { withTaskFailureOnly } from './task-failure.ts'
 import { DATA_LOSS_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
 import { withLateEndsOnly } from './late-ends.ts'
-import { withRoomForFollowers } from './room-for-followers.ts'
+import { withFollowerFetchLimits } from './follower-fetch-limits.ts'
 import { profileOf, type Swarm } from './swarm-profile.ts'
-import { withRestartsOnly } from './restarts-of-members.ts'
+import { withRestartsOnly } from './member-restarts.ts'
 import { SIZE_RULES } from './swarm-size.ts'
 import { withoutLateRequests } from './late-requests.ts'
 import { topicsOfSeed } from './topics-of-seed.ts'
@@ -34,24 +34,24 @@ const HEAL_LIMIT_MS = 60_000
  */
 export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const rule = SIZE_RULES[swarm.size]
-  const draw = Draw.ofSeed(seed).part('swarm')
+  const sampler = Sampler.ofSeed(seed).fork('swarm')
   const isIsolationSeed =
     seed % TASK_ISOLATION_EVERY === 0 && ['all', 'connect'].includes(swarm.profile)
-  const profile = isIsolationSeed ? 'connect' : profileOf(swarm.profile, draw)
-  const isOverBudget = draw.chance('over budget', OVER_BUDGET_PERMILLE)
-  const drawn = clusterOfSeed(draw.part('cluster'), profile, rule)
-  const enabled = enabledKinds(draw.part('kinds'), rule, drawn)
-  const topics = topicsOfSeed(draw.part('topics'), drawn, {
+  const profile = isIsolationSeed ? 'connect' : profileOf(swarm.profile, sampler)
+  const isOverBudget = sampler.chance('over budget', OVER_BUDGET_PERMILLE)
+  const sampled = clusterOfSeed(sampler.fork('cluster'), profile, rule)
+  const enabled = enabledKinds(sampler.fork('kinds'), rule, sampled)
+  const topics = topicsOfSeed(sampler.fork('topics'), sampled, {
     hasRecreated: enabled.has('recreate-topic'),
     mayBeUnclean: isOverBudget,
     hasCopies: profile === 'transactions',
     hasDeadLetters: profile === 'connect',
   })
-  const workload = workloadOfSeed(draw.part('workload'), profile, topics, rule)
-  const cluster = withRoomForFollowers(withCleaner(drawn, topics), workload)
-  const chaosMs = draw.weighted('chaos', rule.chaosMs)
+  const workload = workloadOfSeed(sampler.fork('workload'), profile, topics, rule)
+  const cluster = withFollowerFetchLimits(withCleaner(sampled, topics), workload)
+  const chaosMs = sampler.weighted('chaos', rule.chaosMs)
   const faults = faultsOfSeed(
-    draw.part('faults'),
+    sampler.fork('faults'),
     { cluster, topics, workload },
     {
       isOverBudget,
@@ -73,24 +73,24 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
     cluster,
     topics,
     workload: withKafkajsTransactions(
-      draw.part('kafkajs'),
+      sampler.fork('kafkajs'),
       withoutLateRequests(workload, faults, cluster),
     ),
     faults,
     chaosMs,
     healLimitMs: HEAL_LIMIT_MS,
   }
-  const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
-  if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
+  const isCalm = profile === 'groups' && sampler.chance('restarts only', RESTARTS_ONLY_PERMILLE)
+  if (isCalm) return withRestartsOnly(sampler.fork('restarts'), plan)
   const allowed = isOverBudget ? plan : withinBudget(plan)
-  if (isIsolationSeed) return withTaskFailureOnly(draw.part('task failure'), allowed)
+  if (isIsolationSeed) return withTaskFailureOnly(sampler.fork('task failure'), allowed)
   if (swarm.size === 'small') return allowed
-  if (profile === 'transactions' && draw.chance('late ends only', LATE_ENDS_ONLY_PERMILLE)) {
-    return withLateEndsOnly(draw.part('late ends'), allowed)
+  if (profile === 'transactions' && sampler.chance('late ends only', LATE_ENDS_ONLY_PERMILLE)) {
+    return withLateEndsOnly(sampler.fork('late ends'), allowed)
   }
   const isOfOneTask =
-    profile === 'connect' && draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
-  return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
+    profile === 'connect' && sampler.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  return isOfOneTask ? withTaskFailureOnly(sampler.fork('task failure'), allowed) : allowed
 }
 
 /** Removes data-destroying faults, last first, until the plan is within the budget. */

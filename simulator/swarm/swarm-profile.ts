@@ -1,5 +1,5 @@
 import type { Profile } from '../plan/plan.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 import type { SwarmSize } from './swarm-size.ts'
 
 export const SWARM_PROFILES = [
@@ -36,6 +36,6 @@ export function swarmFlags({ profile, size }: Swarm): readonly string[] {
   return [`--profile ${profile}`, ...(size === 'full' ? [] : [`--size ${size}`])]
 }
 
-export function profileOf(asked: SwarmProfile, draw: Draw): Profile {
-  return asked === 'all' ? draw.weighted('profile', ALL) : asked
+export function profileOf(requested: SwarmProfile, sampler: Sampler): Profile {
+  return requested === 'all' ? sampler.weighted('profile', ALL) : requested
 }

@@ -1,6 +1,6 @@
 import type { ClusterPlan, TopicPlan } from '../plan/plan.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 
 /** The topic that most clients use, and the ones that only some plans have. */
 export const MAIN_TOPIC = 't'
@@ -32,26 +32,28 @@ export interface TopicOptions {
 
 /** The topics of a seed; the first is the main one. */
 export function topicsOfSeed(
-  draw: Draw,
+  sampler: Sampler,
   cluster: ClusterPlan,
-  wishes: TopicOptions,
+  options: TopicOptions,
 ): readonly TopicPlan[] {
-  const topics = [topicOf(draw.part(MAIN_TOPIC), MAIN_TOPIC, cluster, wishes.mayBeUnclean)]
-  if (draw.chance('second', SECOND_TOPIC_PERMILLE)) {
-    topics.push(withCleanup(draw, topicOf(draw.part(SECOND_TOPIC), SECOND_TOPIC, cluster, false)))
+  const topics = [topicOf(sampler.fork(MAIN_TOPIC), MAIN_TOPIC, cluster, options.mayBeUnclean)]
+  if (sampler.chance('second', SECOND_TOPIC_PERMILLE)) {
+    topics.push(
+      withCleanup(sampler, topicOf(sampler.fork(SECOND_TOPIC), SECOND_TOPIC, cluster, false)),
+    )
   }
-  if (wishes.hasRecreated) {
-    topics.push(topicOf(draw.part(RECREATED_TOPIC), RECREATED_TOPIC, cluster, false))
+  if (options.hasRecreated) {
+    topics.push(topicOf(sampler.fork(RECREATED_TOPIC), RECREATED_TOPIC, cluster, false))
   }
-  if (wishes.hasCopies) {
-    topics.push(topicOf(draw.part(COPY_TOPIC), COPY_TOPIC, cluster, false))
-    if (draw.chance(KEYED_TOPIC, KEYED_PERMILLE)) {
-      const topic = topicOf(draw.part(KEYED_TOPIC), KEYED_TOPIC, cluster, false)
+  if (options.hasCopies) {
+    topics.push(topicOf(sampler.fork(COPY_TOPIC), COPY_TOPIC, cluster, false))
+    if (sampler.chance(KEYED_TOPIC, KEYED_PERMILLE)) {
+      const topic = topicOf(sampler.fork(KEYED_TOPIC), KEYED_TOPIC, cluster, false)
       topics.push({ ...topic, partitions: 1, configs: { ...topic.configs, ...KEYED_CONFIGS } })
     }
   }
-  if (wishes.hasDeadLetters) {
-    const topic = topicOf(draw.part(DEAD_LETTERS), DEAD_LETTERS, cluster, false)
+  if (options.hasDeadLetters) {
+    const topic = topicOf(sampler.fork(DEAD_LETTERS), DEAD_LETTERS, cluster, false)
     topics.push({ ...topic, configs: { ...topic.configs, ...ROOM_FOR_CONTEXT } })
   }
   return topics
@@ -73,37 +75,42 @@ export function isCompacted({ configs }: TopicPlan): boolean {
 }
 
 /** Sometimes enables retention or compaction. */
-function withCleanup(draw: Draw, topic: TopicPlan): TopicPlan {
-  if (!draw.chance('retention', RETENTION_PERMILLE)) {
-    if (!draw.chance('compacted', COMPACTED_PERMILLE)) return topic
+function withCleanup(sampler: Sampler, topic: TopicPlan): TopicPlan {
+  if (!sampler.chance('retention', RETENTION_PERMILLE)) {
+    if (!sampler.chance('compacted', COMPACTED_PERMILLE)) return topic
     return { ...topic, configs: { ...topic.configs, 'cleanup.policy': 'compact' } }
   }
-  const bytes = draw.pick('retention bytes', [1, 3000, 20_000])
+  const bytes = sampler.pick('retention bytes', [1, 3000, 20_000])
   return { ...topic, configs: { ...topic.configs, 'retention.bytes': String(bytes) } }
 }
 
-function topicOf(draw: Draw, name: string, cluster: ClusterPlan, mayBeUnclean: boolean): TopicPlan {
+function topicOf(
+  sampler: Sampler,
+  name: string,
+  cluster: ClusterPlan,
+  mayBeUnclean: boolean,
+): TopicPlan {
   const most = Math.min(MAX_REPLICAS, cluster.brokers)
-  const replicationFactor = draw.weighted('replicas', [
+  const replicationFactor = sampler.weighted('replicas', [
     [most, 85],
     [Math.max(1, most - 1), 10],
     [1, 5],
   ])
   // The extremes are 1 and the replication factor; the usual choice is one less than the latter.
-  const minInsync = draw.weighted('min.isr', [
+  const minInsync = sampler.weighted('min.isr', [
     [Math.max(1, replicationFactor - 1), 60],
     [1, 15],
     [replicationFactor, 25],
   ])
-  const isUnclean = mayBeUnclean && draw.chance('unclean', UNCLEAN_PERMILLE)
+  const isUnclean = mayBeUnclean && sampler.chance('unclean', UNCLEAN_PERMILLE)
   return {
     name,
-    partitions: draw.between('partitions', 1, 4),
+    partitions: sampler.between('partitions', 1, 4),
     replicationFactor,
     configs: {
       'min.insync.replicas': String(minInsync),
-      'internal.segment.bytes': String(draw.pick('segment', [1024, 4096, 32_768, 1_048_576])),
-      ...(draw.chance('append time', 150) && { 'message.timestamp.type': 'LogAppendTime' }),
+      'internal.segment.bytes': String(sampler.pick('segment', [1024, 4096, 32_768, 1_048_576])),
+      ...(sampler.chance('append time', 150) && { 'message.timestamp.type': 'LogAppendTime' }),
       ...(isUnclean && { 'unclean.leader.election.enable': 'true' }),
     },
   }

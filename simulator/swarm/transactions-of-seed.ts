@@ -6,7 +6,7 @@ import type {
   TransactionalPlan,
   WorkloadPlan,
 } from '../plan/workload-plan.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 import type { SizeRule } from './swarm-size.ts'
 import { COPY_TOPIC, keepsRecords, KEYED_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
 
@@ -19,7 +19,7 @@ const REQUEST_TIMEOUTS_MS = [300, 800, 3000]
 
 /** Generates transactional producers, a copier and readers with both isolation levels. */
 export function transactionsOfSeed(
-  draw: Draw,
+  sampler: Sampler,
   topics: readonly TopicPlan[],
   rule: SizeRule,
 ): readonly WorkloadPlan[] {
@@ -29,74 +29,74 @@ export function transactionsOfSeed(
   )
   const main = present(kept[0], 'the main topic')
   const plans: WorkloadPlan[] = []
-  const count = draw.between('count', 1, Math.min(MOST_PRODUCERS, rule.maxProducers))
+  const count = sampler.between('count', 1, Math.min(MOST_PRODUCERS, rule.maxProducers))
   for (let index = 1; index <= count; index += 1) {
     const name = `txn-${index}`
-    const part = draw.part(name)
-    plans.push(transactionalOf(part, name, index === 1 ? main : part.pick('topic', kept), rule))
+    const forked = sampler.fork(name)
+    plans.push(transactionalOf(forked, name, index === 1 ? main : forked.pick('topic', kept), rule))
   }
-  plans.push(readerOf(draw.part('committed'), 'committed', main, 'read_committed', rule))
-  if (draw.chance('uncommitted', 500)) {
-    plans.push(readerOf(draw.part('uncommitted'), 'uncommitted', main, 'read_uncommitted', rule))
+  plans.push(readerOf(sampler.fork('committed'), 'committed', main, 'read_committed', rule))
+  if (sampler.chance('uncommitted', 500)) {
+    plans.push(readerOf(sampler.fork('uncommitted'), 'uncommitted', main, 'read_uncommitted', rule))
   }
   const copy = topics.find(({ name }) => name === COPY_TOPIC)
-  if (copy !== undefined && draw.chance('copier', COPIER_PERMILLE)) {
-    plans.push(copierOf(draw.part('copier'), main))
-    plans.push(readerOf(draw.part('copied'), 'copied', copy, 'read_committed', rule))
+  if (copy !== undefined && sampler.chance('copier', COPIER_PERMILLE)) {
+    plans.push(copierOf(sampler.fork('copier'), main))
+    plans.push(readerOf(sampler.fork('copied'), 'copied', copy, 'read_committed', rule))
   }
   const keyed = topics.find(({ name }) => name === KEYED_TOPIC)
-  if (keyed !== undefined) plans.push(...keyedOf(draw.part('keyed'), keyed, rule))
+  if (keyed !== undefined) plans.push(...keyedOf(sampler.fork('keyed'), keyed, rule))
   return plans
 }
 
 /** One producer commits while another holds long, often aborted transactions on the same keys. */
-function keyedOf(draw: Draw, topic: TopicPlan, rule: SizeRule): readonly TransactionalPlan[] {
+function keyedOf(sampler: Sampler, topic: TopicPlan, rule: SizeRule): readonly TransactionalPlan[] {
   const common = { transfers: false, keys: 20, valueBytes: 100, latePermille: 0, zombiePermille: 0 }
   return [
     {
-      ...transactionalOf(draw.part('commits'), 'keyed-1', topic, rule),
+      ...transactionalOf(sampler.fork('commits'), 'keyed-1', topic, rule),
       ...common,
       everyMs: 50,
       records: 5,
       abortPermille: 0,
     },
     {
-      ...transactionalOf(draw.part('waits'), 'keyed-2', topic, rule),
+      ...transactionalOf(sampler.fork('waits'), 'keyed-2', topic, rule),
       ...common,
       everyMs: 100,
       records: 12,
-      openMs: draw.pick('open', [300, 800]),
+      openMs: sampler.pick('open', [300, 800]),
       abortPermille: 600,
     },
   ]
 }
 
 function transactionalOf(
-  draw: Draw,
+  sampler: Sampler,
   name: string,
   topic: TopicPlan,
   { producerEveryMs }: SizeRule,
 ): TransactionalPlan {
-  const transfers = topic.partitions > 1 && draw.chance('transfers', 250)
+  const transfers = topic.partitions > 1 && sampler.chance('transfers', 250)
   return {
     kind: 'transactional',
     name,
     transactionalId: name,
     topic: topic.name,
     partitions: allPartitions(topic),
-    everyMs: draw.weighted('every', producerEveryMs),
-    records: draw.pick('records', [1, 2, 5, 12]),
-    valueBytes: draw.pick('value', [16, 16, 100]),
+    everyMs: sampler.weighted('every', producerEveryMs),
+    records: sampler.pick('records', [1, 2, 5, 12]),
+    valueBytes: sampler.pick('value', [16, 16, 100]),
     transfers,
-    openMs: draw.pick('open', [0, 0, 20, 150]),
-    abortPermille: draw.pick('aborts', [0, 150, 400]),
-    latePermille: draw.pick('late', [0, 0, 60]),
-    zombiePermille: draw.pick('zombies', [0, 50, 150]),
-    ...timesOf(draw),
+    openMs: sampler.pick('open', [0, 0, 20, 150]),
+    abortPermille: sampler.pick('aborts', [0, 150, 400]),
+    latePermille: sampler.pick('late', [0, 0, 60]),
+    zombiePermille: sampler.pick('zombies', [0, 50, 150]),
+    ...timesOf(sampler),
   }
 }
 
-function copierOf(draw: Draw, topic: TopicPlan): CopierPlan {
+function copierOf(sampler: Sampler, topic: TopicPlan): CopierPlan {
   return {
     kind: 'copier',
     name: 'copier',
@@ -105,26 +105,26 @@ function copierOf(draw: Draw, topic: TopicPlan): CopierPlan {
     topic: topic.name,
     partitions: allPartitions(topic),
     into: COPY_TOPIC,
-    everyMs: draw.pick('every', [50, 200]),
+    everyMs: sampler.pick('every', [50, 200]),
     valueBytes: 16,
-    abortPermille: draw.pick('aborts', [0, 150]),
-    rereadPermille: draw.pick('reread', [0, 150, 600]),
-    ...timesOf(draw),
+    abortPermille: sampler.pick('aborts', [0, 150]),
+    rereadPermille: sampler.pick('reread', [0, 150, 600]),
+    ...timesOf(sampler),
   }
 }
 
 function timesOf(
-  draw: Draw,
+  sampler: Sampler,
 ): Pick<TransactionalPlan, 'timeoutMs' | 'requestTimeoutMs' | 'protocol'> {
   return {
-    timeoutMs: draw.pick('transaction timeout', TIMEOUTS_MS),
-    requestTimeoutMs: draw.pick('timeout', REQUEST_TIMEOUTS_MS),
-    protocol: draw.chance('protocol 1', PROTOCOL_1_PERMILLE) ? 1 : 2,
+    timeoutMs: sampler.pick('transaction timeout', TIMEOUTS_MS),
+    requestTimeoutMs: sampler.pick('timeout', REQUEST_TIMEOUTS_MS),
+    protocol: sampler.chance('protocol 1', PROTOCOL_1_PERMILLE) ? 1 : 2,
   }
 }
 
 function readerOf(
-  draw: Draw,
+  sampler: Sampler,
   name: string,
   topic: TopicPlan,
   isolation: ReaderPlan['isolation'],
@@ -136,7 +136,7 @@ function readerOf(
     topic: topic.name,
     partitions: allPartitions(topic),
     isolation,
-    everyMs: draw.weighted('every', readerEveryMs),
+    everyMs: sampler.weighted('every', readerEveryMs),
   }
 }
 

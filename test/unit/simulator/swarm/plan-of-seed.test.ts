@@ -105,11 +105,11 @@ describe('planOfSeed', () => {
     const within = plans.filter(isWithin)
     expect(within.length).toBeGreaterThan(plans.length * 0.8)
     expect(within.length).toBeLessThan(plans.length * 0.97)
-    const damaged = within.filter(({ faults }) =>
+    const withDataLoss = within.filter(({ faults }) =>
       faults.some(({ kind }) => DATA_LOSS_KINDS.has(kind)),
     )
-    expect(damaged.length).toBeGreaterThan(plans.length / 10)
-    const kinds = new Set(damaged.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
+    expect(withDataLoss.length).toBeGreaterThan(plans.length / 10)
+    const kinds = new Set(withDataLoss.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
     for (const kind of DATA_LOSS_KINDS) expect(kinds).toContain(kind)
   })
 
@@ -146,8 +146,8 @@ describe('planOfSeed', () => {
 
   it('has the first transaction protocol only where no request comes late', () => {
     const swarm: Swarm = { profile: 'transactions', size: 'small' }
-    const drawn = SEEDS.map((seed) => planOfSeed(seed, swarm))
-    const old = drawn.filter(({ workload }) =>
+    const sampled = SEEDS.map((seed) => planOfSeed(seed, swarm))
+    const old = sampled.filter(({ workload }) =>
       workload.some(
         (client) => client.kind === 'kafkajs' || ('protocol' in client && client.protocol === 1),
       ),

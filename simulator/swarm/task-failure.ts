@@ -1,5 +1,5 @@
 import type { Plan } from '../plan/plan.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 
 const EVERY_MS = 100
 /** About 5 s into the task's run. The check observes the sink, whose group can take 4 s to form. */
@@ -11,9 +11,9 @@ const CHAOS_MS = 12_000
  * Replaces the faults with the failure of one Connect task that shares its worker with others.
  * task-isolation is only checked without other faults, which rarely happens by chance.
  */
-export function withTaskFailureOnly(draw: Draw, plan: Plan): Plan {
-  const workers = draw.between('workers', 2, 3)
-  const misfortune = { line: draw.between('line', ...FAILING_LINES), how: 'throw' } as const
+export function withTaskFailureOnly(sampler: Sampler, plan: Plan): Plan {
+  const workers = sampler.between('workers', 2, 3)
+  const misfortune = { line: sampler.between('line', ...FAILING_LINES), how: 'throw' } as const
   const group = {
     kind: 'connect-group',
     workers,

@@ -5,20 +5,20 @@ import { SimRandom } from '../../src/sim/sim-random.ts'
  * The source of random choices for a plan. Each choice has its own labelled stream, so adding a
  * choice leaves every other choice of the seed unchanged.
  */
-export class Draw {
+export class Sampler {
   readonly #random: SimRandom
 
   constructor(random: SimRandom) {
     this.#random = random
   }
 
-  static ofSeed(seed: number): Draw {
-    return new Draw(SimRandom.ofSeed(seed))
+  static ofSeed(seed: number): Sampler {
+    return new Sampler(SimRandom.ofSeed(seed))
   }
 
   /** Returns a nested namespace of labels. */
-  part(label: string): Draw {
-    return new Draw(this.#random.fork(label))
+  fork(label: string): Sampler {
+    return new Sampler(this.#random.fork(label))
   }
 
   /** Returns true with a probability of `permille` / 1000. */

@@ -14,7 +14,7 @@ const LOAD_PERMILLE = 400
  * Raises the fetch limits if followers could not keep up with the producers over the plan's links.
  * Otherwise nothing would ever be committed, even without faults.
  */
-export function withRoomForFollowers(
+export function withFollowerFetchLimits(
   cluster: ClusterPlan,
   workload: readonly WorkloadPlan[],
 ): ClusterPlan {

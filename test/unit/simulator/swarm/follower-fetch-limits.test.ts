@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterPlan } from '../../../../simulator/plan/plan.ts'
 import type { ProducerPlan } from '../../../../simulator/plan/workload-plan.ts'
-import { withRoomForFollowers } from '../../../../simulator/swarm/room-for-followers.ts'
+import { withFollowerFetchLimits } from '../../../../simulator/swarm/follower-fetch-limits.ts'
 
 const CLUSTER: ClusterPlan = {
   layout: 'separate',
@@ -32,9 +32,9 @@ const PRODUCER: ProducerPlan = {
   requestTimeoutMs: 800,
 }
 
-describe('withRoomForFollowers', () => {
+describe('withFollowerFetchLimits', () => {
   it('lifts the limits of followers that a batch a fetch leaves behind for ever', () => {
-    const { properties } = withRoomForFollowers(CLUSTER, [PRODUCER, PRODUCER])
+    const { properties } = withFollowerFetchLimits(CLUSTER, [PRODUCER, PRODUCER])
     expect(properties).toEqual({
       'replica.fetch.max.bytes': '1048576',
       'replica.fetch.response.max.bytes': '1048576',
@@ -59,10 +59,10 @@ describe('withRoomForFollowers', () => {
     ],
     ['there are no followers', { ...CLUSTER, brokers: 1 }, PRODUCER],
   ])('leaves all as it was drawn when %s', (_, cluster, producer) => {
-    expect(withRoomForFollowers(cluster, [producer])).toBe(cluster)
+    expect(withFollowerFetchLimits(cluster, [producer])).toBe(cluster)
   })
 
   it('leaves all as it was drawn without producers', () => {
-    expect(withRoomForFollowers(CLUSTER, [])).toBe(CLUSTER)
+    expect(withFollowerFetchLimits(CLUSTER, [])).toBe(CLUSTER)
   })
 })

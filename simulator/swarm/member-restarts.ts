@@ -1,6 +1,6 @@
 import type { Plan } from '../plan/plan.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
-import type { Draw } from './draw.ts'
+import type { Sampler } from './sampler.ts'
 
 const SESSION_MS = 3000
 /** By then the group has formed. */
@@ -10,16 +10,16 @@ const FIRST_MS = 2500
  * Replaces the faults with restarts of static members. static-membership is only checked without
  * other faults, which rarely happens by chance.
  */
-export function withRestartsOnly(draw: Draw, plan: Plan): Plan {
-  const group = plan.workload.find((part): part is GroupPlan => part.kind === 'group')
+export function withRestartsOnly(sampler: Sampler, plan: Plan): Plan {
+  const group = plan.workload.find((client): client is GroupPlan => client.kind === 'group')
   if (group === undefined) return plan
   const { groupProtocol: _protocol, late: _late, ...classic } = group
   const restarted = { ...classic, isStatic: true, churnEveryMs: 0, sessionTimeoutMs: SESSION_MS }
-  const member = draw.between('member', 1, group.members)
-  const awayMs = draw.pick('away', [50, 300, 900])
+  const member = sampler.between('member', 1, group.members)
+  const awayMs = sampler.pick('away', [50, 300, 900])
   return {
     ...plan,
-    workload: plan.workload.map((part) => (part === group ? restarted : part)),
+    workload: plan.workload.map((client) => (client === group ? restarted : client)),
     faults: [
       {
         atMs: FIRST_MS,

@@ -1,0 +1,43 @@
+import { describe, expect, it } from 'vitest'
+import { Sampler } from '../../../../simulator/swarm/sampler.ts'
+
+describe('Sampler', () => {
+  it('answers a question the same, whatever was asked before', () => {
+    const requested = Sampler.ofSeed(5)
+    requested.between('first', 0, 1000)
+    requested.fork('other').pick('second', [1, 2, 3])
+    expect(requested.between('third', 0, 1_000_000)).toBe(
+      Sampler.ofSeed(5).between('third', 0, 1_000_000),
+    )
+  })
+
+  it('gives questions of the same label in other parts, and of other seeds, other answers', () => {
+    const samples = [1, 2, 3].flatMap((seed) =>
+      ['a', 'b', 'c'].map((forked) =>
+        Sampler.ofSeed(seed).fork(forked).between('x', 0, 1_000_000_000),
+      ),
+    )
+    expect(new Set(samples).size).toBe(samples.length)
+  })
+
+  it('weighs values, and never gives one of weight 0', () => {
+    const samples = Array.from({ length: 2000 }, (_, seed) =>
+      Sampler.ofSeed(seed).weighted('w', [
+        ['often', 9],
+        ['seldom', 1],
+        ['never', 0],
+      ]),
+    )
+    const seldom = samples.filter((value) => value === 'seldom').length
+    expect(samples).not.toContain('never')
+    expect(seldom).toBeGreaterThan(120)
+    expect(seldom).toBeLessThan(300)
+  })
+
+  it('takes some values in their order, at most as many as there are', () => {
+    expect(Sampler.ofSeed(1).some('s', [1, 2, 3], 9)).toEqual([1, 2, 3])
+    const two = Sampler.ofSeed(1).some('s', [1, 2, 3, 4, 5], 2)
+    expect(two).toEqual(two.toSorted((a, b) => a - b))
+    expect(two).toHaveLength(2)
+  })
+})
