@@ -9,7 +9,7 @@ import { faultName, FAULTS, type Fault } from '../../simulator/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import { problemOf, type Problem } from '../../simulator/run/problem.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
-import type { Stage } from '../../simulator/run/stage.ts'
+import type { Backend } from '../../simulator/run/stage.ts'
 import { ClientHost } from './client-host.ts'
 import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
 import { resolveOnProcesses } from './fault-targets.ts'
@@ -42,7 +42,7 @@ export interface ProcessBackendOptions {
  * process, so links can be partitioned, held and delayed without root. Nodes are killed and paused
  * with signals.
  */
-export class ProcessBackend implements Stage {
+export class ProcessBackend implements Backend {
   readonly mode: 'real' | 'kafka'
   readonly bootstrap: readonly Address[]
   readonly fired: FiredFault[] = []

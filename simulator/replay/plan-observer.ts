@@ -5,11 +5,11 @@ import type { RunFeed } from '../../observer/run-feed.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
-import type { Stage } from '../run/stage.ts'
+import type { Backend } from '../run/stage.ts'
 
 /** Builds the frames and the feed of a plan's run, on any stage. */
 export class PlanObserver {
-  readonly #stage: Stage
+  readonly #backend: Backend
   readonly #feed: RunFeed
   readonly #observer: ClusterObserver
   readonly #nodeIds: ReadonlyMap<string, number>
@@ -18,8 +18,8 @@ export class PlanObserver {
   #reported = 0
 
   /** `nodeIds` has the ID for each name of a node. */
-  constructor(stage: Stage, feed: RunFeed, nodeIds: ReadonlyMap<string, number>) {
-    this.#stage = stage
+  constructor(backend: Backend, feed: RunFeed, nodeIds: ReadonlyMap<string, number>) {
+    this.#backend = backend
     this.#feed = feed
     this.#observer = new ClusterObserver(feed)
     this.#nodeIds = nodeIds
@@ -30,19 +30,19 @@ export class PlanObserver {
     // The feed uses the fixture's names. Of the clients, it shows only Connect workers.
     const id = this.#nodeIds.get(event.node)
     const node = id === undefined ? `connect-${event.node}` : `broker-${id}`
-    this.#observer.onEvent({ ...event, node }, this.#stage.nowMs())
+    this.#observer.onEvent({ ...event, node }, this.#backend.nowMs())
   }
 
   /** Adds the faults that began or ended since the last check to the feed. */
   checkFaults(): void {
-    const { fired, isHealed } = this.#stage
+    const { fired, isHealed } = this.#backend
     for (; this.#reported < fired.length; this.#reported += 1) {
       const fault = fired[this.#reported] as FiredFault
       if (fault.isIdle) this.#feed.note(fault.atMs, 'run', ['info', describeFired(fault)])
       else this.#feed.noteFault(fault.atMs, describeFired(fault))
       if (!fault.isIdle && FAULTS[fault.row.kind].lasts === true) this.#active.add(this.#reported)
     }
-    const nowMs = this.#stage.nowMs()
+    const nowMs = this.#backend.nowMs()
     for (const index of this.#active) {
       const fault = fired[index] as FiredFault
       const endMs = fault.atMs + (fault.row.untilMs ?? Infinity) - fault.row.atMs
@@ -58,11 +58,11 @@ export class PlanObserver {
     this.checkFaults()
     const faults = [...this.#active].map((index): FaultState => ({
       id: String(index),
-      text: describeFired(this.#stage.fired[index] as FiredFault),
+      text: describeFired(this.#backend.fired[index] as FiredFault),
       hits: null,
       undo: null,
     }))
-    const atMs = this.#stage.nowMs()
+    const atMs = this.#backend.nowMs()
     return this.#observer.buildFrame({ atMs, wallMs: null, nodes, workers: [], faults })
   }
 }

@@ -27,16 +27,16 @@ export class SimRecording implements RunObserver {
     this.#viewer = viewer
   }
 
-  onStart({ plan, world, stage }: SimRun): void {
-    const { cluster } = stage
+  onStart({ plan, world, backend }: SimRun): void {
+    const { cluster } = backend
     const recorder = this.#viewer.begin(`${plan.name} (mode sim, seed ${plan.seed})`)
     const nodeIds = new Map(cluster.nodes.map(({ name, nodeId }) => [name, nodeId]))
-    const observer = new PlanObserver(stage, recorder.feed, nodeIds)
+    const observer = new PlanObserver(backend, recorder.feed, nodeIds)
     this.#sample = () => recorder.add(observer.buildFrame(sampleNodes(cluster)))
     world.onEvent((event) => observer.onEvent(event))
     world.afterStep(() => {
       observer.checkFaults()
-      if (recorder.isDue(stage.nowMs())) this.#sample()
+      if (recorder.isDue(backend.nowMs())) this.#sample()
     })
   }
 

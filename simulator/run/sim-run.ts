@@ -10,7 +10,7 @@ import { budgetOf, type FaultBudget } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
 import type { EventProbe } from '../probes/index.ts'
-import { SimStage } from '../cluster/sim-stage.ts'
+import { SimBackend } from '../cluster/sim-backend.ts'
 import { createStateChecks } from '../state/create-state-checks.ts'
 import type { ClusterState } from '../state/state-check.ts'
 import { createActors } from '../workload/create-actors.ts'
@@ -67,7 +67,7 @@ export interface SimRunOptions {
 /** One simulated run of a plan. The caller advances the simulation as `steps` requests. */
 export class SimRun {
   readonly world: SimWorld
-  readonly stage: SimStage
+  readonly backend: SimBackend
   readonly history: History
   readonly plan: Plan
   readonly #options: SimRunOptions
@@ -90,13 +90,13 @@ export class SimRun {
     const { world } = this
     const nowMs = (): number => world.scheduler.nowMs
     this.history = new History(nowMs)
-    this.stage = new SimStage(plan, world, this.history)
+    this.backend = new SimBackend(plan, world, this.history)
     this.#watch = new StateWatch(nowMs)
-    this.#probes = new ProbeCounter(options.probes, (name) => this.stage.schedule.onProbe(name))
+    this.#probes = new ProbeCounter(options.probes, (name) => this.backend.schedule.onProbe(name))
     this.#progress = new ClientProgress(plan.workload)
     this.#context = {
       history: this.history,
-      bootstrap: this.stage.bootstrap,
+      bootstrap: this.backend.bootstrap,
       random: world.random('workload'),
     }
     this.#connect()
@@ -134,7 +134,7 @@ export class SimRun {
     outcomes: readonly CheckOutcome[],
   ): RunResult {
     this.#trace('run.ended', { verdict, invariant: invariant && invariantCode(invariant) })
-    const { world, stage, history } = this
+    const { world, backend, history } = this
     return {
       plan: this.plan,
       verdict,
@@ -148,14 +148,14 @@ export class SimRun {
       outcomes,
       evaluated: this.#evaluated(outcomes),
       probes: this.#probes.counts(),
-      fired: stage.fired,
+      fired: backend.fired,
       history: history.entries,
     }
   }
 
   #connect(): void {
-    const { world, stage, history } = this
-    const { cluster } = stage
+    const { world, backend, history } = this
+    const { cluster } = backend
     const watch = this.#watch
     const keepsSynced = this.plan.faults.every(
       ({ kind }) => kind !== 'lying-fsync' && kind !== 'wipe-disk',
@@ -211,13 +211,13 @@ export class SimRun {
   }
 
   *#setUp(): Steps<Ending | null> {
-    const { stage } = this
-    stage.cluster.start()
-    const notUp = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
+    const { backend } = this
+    backend.cluster.start()
+    const notUp = yield* this.#settled(SETUP_LIMIT_MS, 0, () => backend.pending())
     if (notUp !== null) return this.#stuck(notUp, 'the cluster did not start: ')
     let missing = this.plan.topics.length
     for (const topic of this.plan.topics) {
-      stage.admin.ensureTopic(topic, () => {
+      backend.admin.ensureTopic(topic, () => {
         missing -= 1
       })
     }
@@ -227,13 +227,13 @@ export class SimRun {
         invariant: 'requests-complete',
         reason: 'the topics could not be created',
       })
-    const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
+    const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => backend.pending())
     if (unhealthy !== null) return this.#stuck(unhealthy, 'the topics did not become ready: ')
     for (const plan of this.plan.workload) {
       for (const actor of this.#actorsOf(plan)) {
         this.#clients.push({ plan, actor })
         if (usesPromises(plan)) this.world.node(actor.name).mayAwait = true
-        stage.startClient(actor)
+        backend.startClient(actor)
       }
     }
     return null
@@ -248,23 +248,23 @@ export class SimRun {
 
   *#chaos(): Steps<Ending | null> {
     this.#chaosAtMs = this.#nowMs()
-    this.stage.begin(this.plan.faults)
+    this.backend.begin(this.plan.faults)
     yield* this.#wait(() => false, this.plan.chaosMs)
     return null
   }
 
   *#heal(): Steps<Ending | null> {
-    const { stage } = this
-    stage.heal()
+    const { backend } = this
+    backend.heal()
     for (const { actor } of this.#clients) actor.calm?.()
-    const reason = yield* this.#settled(this.plan.healLimitMs, STABLE_MS, () => stage.pending())
+    const reason = yield* this.#settled(this.plan.healLimitMs, STABLE_MS, () => backend.pending())
     this.#healedAtMs = this.#nowMs()
     return reason === null ? null : this.#stuck(reason)
   }
 
   /** Stops the writers, then lets readers and groups catch up. */
   *#quiesce(): Steps<Ending | null> {
-    const { stage } = this
+    const { backend } = this
     const notStopped = (yield* this.#stop(isSource)) ?? (yield* this.#stop(isCopier))
     if (notStopped !== null) return this.#stuck(notStopped)
     // A send with acks=0 completes before it arrives, so wait before reading the log ends.
@@ -274,7 +274,7 @@ export class SimRun {
     yield* this.#wait(() => !isInFlight(), STOP_LIMIT_MS)
     const topics = new Set(this.plan.topics.map(({ name }) => name))
     const restless = yield* this.#settled(this.plan.healLimitMs, 0, () =>
-      stage.convergenceProblem((topic) => topics.has(topic)),
+      backend.convergenceProblem((topic) => topics.has(topic)),
     )
     if (restless !== null) return this.#stuck(restless)
     const ends = this.#ends()
@@ -315,7 +315,7 @@ export class SimRun {
     verification.stop()
     this.#watch.evaluated('requests-complete')
     if (missing !== null) return this.#stuck(missing)
-    const restless = yield* this.#settled(healLimitMs, 0, () => this.stage.convergenceProblem())
+    const restless = yield* this.#settled(healLimitMs, 0, () => this.backend.convergenceProblem())
     return restless === null ? null : this.#stuck(restless)
   }
 
@@ -337,7 +337,7 @@ export class SimRun {
     const before = scheduler.eventsRun
     yield* this.#wait(() => false, IDLE_MS)
     const perSecond = ((scheduler.eventsRun - before) * 1000) / IDLE_MS
-    const limit = STORM_EVENTS_PER_SECOND * this.stage.cluster.nodes.length
+    const limit = STORM_EVENTS_PER_SECOND * this.backend.cluster.nodes.length
     this.#watch.evaluated('cluster-goes-idle')
     if (perSecond > limit) {
       this.#watch.violated(
@@ -346,7 +346,7 @@ export class SimRun {
       )
     }
     const restless = yield* this.#settled(this.plan.healLimitMs, 0, () =>
-      this.stage.convergenceProblem(),
+      this.backend.convergenceProblem(),
     )
     if (restless !== null) return this.#stuck(restless)
     for (const invariant of [
@@ -393,7 +393,7 @@ export class SimRun {
   /** Returns the high watermark of each partition's leader. */
   #ends(): ReadonlyMap<string, { readonly topic: string; readonly end: number }> {
     const ends = new Map<string, { readonly topic: string; readonly end: number }>()
-    for (const view of this.stage.cluster.views.values()) {
+    for (const view of this.backend.cluster.views.values()) {
       for (const { isLeader, key, topic, log } of view.partitions()) {
         if (isLeader) ends.set(key, { topic, end: log.highWatermark })
       }
@@ -435,7 +435,7 @@ export class SimRun {
 
   #stuck({ invariant, reason, needsRecords }: Problem, where = ''): Ending {
     const { holdsDurability, holdsQuorum } = this.#budget
-    const { unrecoverable, lostTopics } = this.stage
+    const { unrecoverable, lostTopics } = this.backend
     // A cluster cannot recover topics whose metadata the voters have lost.
     const isGone = this.#watch.isMetadataLost || lostTopics.length > 0
     const isByDesign =

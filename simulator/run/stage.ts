@@ -9,10 +9,10 @@ import type { FiredFault } from './run-result.ts'
  * The backend that runs a plan: the simulation, real Kafkette processes or Apache Kafka. The
  * workload, history and history checks are the same for all of them.
  */
-export interface Stage {
+export interface Backend {
   readonly mode: 'sim' | 'real' | 'kafka'
   readonly bootstrap: readonly Address[]
-  /** Milliseconds since the stage was created. */
+  /** Milliseconds since the backend was created. */
   nowMs(): number
   /** Returns the ports for a new incarnation of the client, ending any previous one. */
   clientPorts(name: string): NodePorts

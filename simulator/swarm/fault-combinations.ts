@@ -9,7 +9,7 @@ export interface FaultCombination {
   readonly kinds: readonly Fault['kind'][]
   /** Whether a replica may lose unsynced data. */
   readonly losesData: boolean
-  generate(sampler: Sampler, field: FaultScope, lengthMs: number): readonly Fault[]
+  generate(sampler: Sampler, scope: FaultScope, lengthMs: number): readonly Fault[]
 }
 
 /** Combinations that found real bugs in other systems. */
@@ -18,8 +18,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a zombie leader: paused, deposed, awake again',
     kinds: ['pause', 'reset'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const target = `leader(${key})`
       return [
         { atMs: 0, kind: 'pause', target, untilMs: lengthMs },
@@ -31,8 +31,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'pause and kill',
     kinds: ['pause', 'crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key, topic } = aPartition(sampler, scope)
       return [
         { atMs: 0, kind: 'pause', target: followerOf(sampler, key, topic), untilMs: lengthMs },
         {
@@ -48,8 +48,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a follower is back while the leadership moves, far behind and out of the in-sync set',
     kinds: ['pause', 'crash'],
     losesData: false,
-    generate: (sampler, field) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key, topic } = aPartition(sampler, scope)
       const awayMs = sampler.pick('away', [1500, 3500])
       const gapMs = sampler.between('gap', 0, 1200)
       return [
@@ -67,8 +67,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a leader dies with the news of what is committed, and a follower that had left is back',
     kinds: ['crash', 'cut'],
     losesData: false,
-    generate: (sampler, field) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key, topic } = aPartition(sampler, scope)
       const fencedMs = sampler.pick('fenced', [1500, 2500])
       return [
         {
@@ -92,8 +92,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a leader asks for a larger in-sync set and hears neither the answer nor the news',
     kinds: ['cut'],
     losesData: false,
-    generate: (sampler, field) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key, topic } = aPartition(sampler, scope)
       const leader = `leader(${key})`
       const droppedMs = sampler.pick('dropped', [1400, 2500])
       return [
@@ -118,15 +118,15 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the leadership goes to a replica that lags and cannot be followed, and comes back when it dies',
     kinds: ['crash', 'cut', 'elect-preferred'],
     losesData: false,
-    generate: (sampler, field) =>
-      electLaggingReplica(sampler, aPartition(sampler, field).key, 200).rows,
+    generate: (sampler, scope) =>
+      electLaggingReplica(sampler, aPartition(sampler, scope).key, 200).rows,
   },
   {
     name: 'two leaders in a row keep what they wrote to themselves, and the first one leads again',
     kinds: ['crash', 'cut', 'elect-preferred', 'shutdown'],
     losesData: false,
-    generate: (sampler, field) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key } = aPartition(sampler, scope)
       const { rows, caughtUpMs, killMs } = electLaggingReplica(sampler, key, 250)
       const leaves: Fault = {
         atMs: caughtUpMs + 10,
@@ -141,8 +141,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a request of a past life arrives when the new life is registered',
     kinds: ['crash', 'cut'],
     losesData: false,
-    generate: (sampler, field) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key, topic } = aPartition(sampler, scope)
       const target = followerOf(sampler, key, topic)
       const slow = { direction: 'out', peers: `leader(${key})` } as const
       return [
@@ -155,8 +155,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a bit flips in what a follower has not fetched yet',
     kinds: ['bit-flip', 'pause'],
     losesData: true,
-    generate: (sampler, field) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope) => {
+      const { key, topic } = aPartition(sampler, scope)
       const partition = Number(key.slice(topic.name.length + 1))
       const where = { where: 'tail', topic: topic.name, partition } as const
       const awayMs = sampler.pick('away', [400, 1200])
@@ -170,8 +170,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an fsync fails once, later ones succeed, and then the power goes',
     kinds: ['fsync-error', 'power-cut'],
     losesData: true,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const target = `replica(${key},0)`
       const cutMs = sampler.between('cut', 500, 2000)
       return [
@@ -184,8 +184,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the disk falls behind by some segments, and then the power goes',
     kinds: ['power-cut', 'slow-disk'],
     losesData: true,
-    generate: (sampler, field, lengthMs) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key, topic } = aPartition(sampler, scope)
       const target = sampler.pick('target', [`leader(${key})`, followerOf(sampler, key, topic)])
       const cutMs = sampler.between('cut', 800, 2000)
       const params = { stallMs: 5000 }
@@ -200,7 +200,7 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an election over links that take as long as its time-outs',
     kinds: ['crash', 'latency'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
+    generate: (sampler, scope, lengthMs) => {
       const untilMs = Math.max(lengthMs, 3000)
       const slow = (target: string): Fault => ({
         atMs: 0,
@@ -210,7 +210,7 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
         params: { factor: sampler.pick(`factor of ${target}`, [50, 200]) },
       })
       const others = Array.from(
-        { length: Math.max(0, field.cluster.controllers - 1) },
+        { length: Math.max(0, scope.cluster.controllers - 1) },
         (_, index) => slow(`other-controller(${index})`),
       )
       return [
@@ -223,8 +223,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a follower without news still follows the old epoch when the leader leads again',
     kinds: ['crash', 'cut'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key, topic } = aPartition(sampler, scope)
       const news = { direction: 'both', peers: 'controller' } as const
       const untilMs = Math.max(lengthMs, 6000)
       const backMs = sampler.pick('back', [300, 1200])
@@ -239,8 +239,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a second crash during the recovery from the first',
     kinds: ['crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key, topic } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key, topic } = aPartition(sampler, scope)
       const target = topic.replicationFactor === 1 ? `leader(${key})` : `replica(${key},0)`
       const backMs = Math.floor(lengthMs / 3)
       const againMs = backMs + sampler.pick('again', [1, 20, 150, 600])
@@ -254,8 +254,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'leaders in quick succession: each new one is killed too',
     kinds: ['crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const gapMs = sampler.pick('gap', [1200, 2000, 3500])
       return [0, 1, 2].map((index) => ({
         atMs: index * gapMs,
@@ -269,8 +269,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an isolated leader with its clients still attached, then a crash of it',
     kinds: ['cut', 'crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const params = {
         direction: 'both',
         peers: sampler.pick('peers', ['brokers', 'controllers']),
@@ -286,8 +286,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'the controller is lost while the leader of a partition is',
     kinds: ['crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       return [
         { atMs: 0, kind: 'crash', target: `leader(${key})`, untilMs: lengthMs },
         {
@@ -303,8 +303,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'old requests arrive after the retry: held while new connections are free',
     kinds: ['hold', 'pause'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const target = `leader(${key})`
       return [
         { atMs: 0, kind: 'hold', target, untilMs: lengthMs },
@@ -321,11 +321,11 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'elections in the quorum while a voter comes back',
     kinds: ['crash', 'cut'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => [
+    generate: (sampler, scope, lengthMs) => [
       {
         atMs: 0,
         kind: 'crash',
-        target: aController(sampler, field),
+        target: aController(sampler, scope),
         untilMs: Math.floor(lengthMs / 2),
       },
       {
@@ -341,15 +341,15 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'a client dies while what it sent is not answered',
     kinds: ['pause', 'client-crash'],
     losesData: false,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const gapMs = sampler.between('gap', 200, 1500)
       return [
         { atMs: 0, kind: 'pause', target: `leader(${key})`, untilMs: lengthMs },
         {
           atMs: Math.min(gapMs, lengthMs),
           kind: 'client-crash',
-          target: aClient(sampler, field),
+          target: aClient(sampler, scope),
           untilMs: lengthMs,
         },
       ]
@@ -359,8 +359,8 @@ export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
     name: 'an fsync that lies, and then the power goes',
     kinds: ['lying-fsync', 'power-cut'],
     losesData: true,
-    generate: (sampler, field, lengthMs) => {
-      const { key } = aPartition(sampler, field)
+    generate: (sampler, scope, lengthMs) => {
+      const { key } = aPartition(sampler, scope)
       const target = sampler.pick('target', [`leader(${key})`, `replica(${key},0)`])
       return [
         { atMs: 0, kind: 'lying-fsync', target, untilMs: Math.floor(lengthMs / 2) },

@@ -6,30 +6,30 @@ import { MAIN_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
 /** The target and parameters of a generated fault. */
 type GeneratedFault<K extends FaultKind> = { readonly target: string } & WithParams<K>
 
-const node = (sampler: Sampler, field: FaultScope) => ({ target: anyNode(sampler, field) })
-const broker = (sampler: Sampler, field: FaultScope) => ({ target: aBroker(sampler, field) })
-const client = (sampler: Sampler, field: FaultScope) => ({ target: aClient(sampler, field) })
+const node = (sampler: Sampler, scope: FaultScope) => ({ target: anyNode(sampler, scope) })
+const broker = (sampler: Sampler, scope: FaultScope) => ({ target: aBroker(sampler, scope) })
+const client = (sampler: Sampler, scope: FaultScope) => ({ target: aClient(sampler, scope) })
 
 /** Chooses the target and parameters for each kind of fault. */
 export const FAULT_GENERATORS: {
-  readonly [K in FaultKind]: (sampler: Sampler, field: FaultScope) => GeneratedFault<K>
+  readonly [K in FaultKind]: (sampler: Sampler, scope: FaultScope) => GeneratedFault<K>
 } = {
   crash: node,
   'power-cut': node,
   'power-cut-all': () => ({ target: 'all' }),
   pause: node,
   shutdown: node,
-  'slow-node': (sampler, field) => ({
-    target: anyNode(sampler, field),
+  'slow-node': (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { factor: sampler.pick('factor', [5, 50, 400]) },
   }),
   'wipe-disk': broker,
-  'stale-disk': (sampler, field) => ({
-    target: aBroker(sampler, field),
+  'stale-disk': (sampler, scope) => ({
+    target: aBroker(sampler, scope),
     params: { ageMs: sampler.pick('age', [100, 1500, 8000]) },
   }),
-  'bit-flip': (sampler, field) => ({
-    target: aBroker(sampler, field),
+  'bit-flip': (sampler, scope) => ({
+    target: aBroker(sampler, scope),
     params: { where: sampler.pick('where', ['closed', 'tail', 'any']) },
   }),
   'lose-write': broker,
@@ -39,14 +39,14 @@ export const FAULT_GENERATORS: {
   'fsync-error': node,
   'lying-fsync': broker,
   'disk-full': node,
-  'slow-disk': (sampler, field) => ({
-    target: anyNode(sampler, field),
+  'slow-disk': (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { stallMs: sampler.pick('stall', [30, 300, 3000]) },
   }),
   'log-dir-failure': broker,
   'corrupt-index': broker,
-  latency: (sampler, field) => ({
-    target: anyNode(sampler, field),
+  latency: (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { factor: sampler.pick('factor', [5, 50, 500]) },
   }),
   cut: sampleCut,
@@ -57,16 +57,16 @@ export const FAULT_GENERATORS: {
     target: 'all',
     params: { count: sampler.between('count', 1, Math.max(1, cluster.brokers - 1)) },
   }),
-  'clock-skew': (sampler, field) => ({
-    target: anyNode(sampler, field),
+  'clock-skew': (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { ms: sampler.pick('ms', [-600_000, -5000, 5000, 600_000]) },
   }),
-  'clock-jump': (sampler, field) => ({
-    target: anyNode(sampler, field),
+  'clock-jump': (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { ms: sampler.pick('ms', [-60_000, -1000, 1000, 60_000]) },
   }),
-  'clock-drift': (sampler, field) => ({
-    target: anyNode(sampler, field),
+  'clock-drift': (sampler, scope) => ({
+    target: anyNode(sampler, scope),
     params: { permille: sampler.pick('permille', [900, 980, 1020, 1100]) },
   }),
   'elect-preferred': () => ({ target: 'controller' }),
@@ -97,8 +97,8 @@ export const FAULT_GENERATORS: {
 }
 
 /** Generates a full, one-way or role-specific network partition. */
-function sampleCut(sampler: Sampler, field: FaultScope): GeneratedFault<'cut'> {
-  const target = anyNode(sampler, field)
+function sampleCut(sampler: Sampler, scope: FaultScope): GeneratedFault<'cut'> {
+  const target = anyNode(sampler, scope)
   const direction = sampler.pick('direction', ['both', 'in', 'out'] as const)
   const peers = sampler.weighted('peers', [
     ['all', 40],

@@ -16,8 +16,8 @@ function groupIdsOf({ workload }: FaultScope): readonly string[] {
 }
 
 /** A node by the role it has when the fault fires. */
-export function anyNode(sampler: Sampler, field: FaultScope): string {
-  return sampler.chance('controller', 250) ? aController(sampler, field) : aBroker(sampler, field)
+export function anyNode(sampler: Sampler, scope: FaultScope): string {
+  return sampler.chance('controller', 250) ? aController(sampler, scope) : aBroker(sampler, scope)
 }
 
 export function aController(sampler: Sampler, { cluster }: FaultScope): string {
@@ -26,17 +26,17 @@ export function aController(sampler: Sampler, { cluster }: FaultScope): string {
   return sampler.chance('other', 400) ? `other-controller(${other})` : 'controller'
 }
 
-export function aBroker(sampler: Sampler, field: FaultScope): string {
-  const { key, topic } = aPartition(sampler, field)
-  const groupIds = groupIdsOf(field)
+export function aBroker(sampler: Sampler, scope: FaultScope): string {
+  const { key, topic } = aPartition(sampler, scope)
+  const groupIds = groupIdsOf(scope)
   const symbols: (readonly [string, number])[] = [
     [`leader(${key})`, 40],
     [followerOf(sampler, key, topic), 25],
     [`replica(${key},${sampler.between('replica', 0, topic.replicationFactor - 1)})`, 10],
-    [`any-broker(${sampler.between('any', 0, field.cluster.brokers - 1)})`, 15],
+    [`any-broker(${sampler.between('any', 0, scope.cluster.brokers - 1)})`, 15],
   ]
   if (groupIds.length > 0) symbols.push([`coordinator(${sampler.pick('group', groupIds)})`, 25])
-  const ids = transactionalIdsOf(field.workload)
+  const ids = transactionalIdsOf(scope.workload)
   if (ids.length > 0)
     symbols.push([`txn-coordinator(${sampler.pick('transactional id', ids)})`, 45])
   return sampler.weighted('broker', symbols)

@@ -88,7 +88,7 @@ export function enabledKinds(
  */
 export function faultsOfSeed(
   sampler: Sampler,
-  field: FaultScope,
+  scope: FaultScope,
   options: FaultOptions,
 ): readonly Fault[] {
   const faults: Fault[] = []
@@ -105,7 +105,7 @@ export function faultsOfSeed(
     const mayLoseData = (isHealthy || options.isOverBudget) && beforeMs + lengthMs <= restMs
     const dataLoss =
       mayLoseData && forked.chance('damage', DATA_LOSS_PERMILLE)
-        ? dataLossRound(forked.fork('of damage'), field, options, lengthMs)
+        ? dataLossRound(forked.fork('of damage'), scope, options, lengthMs)
         : []
     if (dataLoss.length > 0) {
       faults.push(...dataLoss.map((fault) => later(fault, beginMs + beforeMs)))
@@ -114,7 +114,7 @@ export function faultsOfSeed(
     }
     if (!forked.chance('calm round', options.calmPermille)) {
       const pairPermille = round === 0 ? FIRST_PAIR_PERMILLE : PAIR_PERMILLE
-      const rows = plainRound(forked, field, options, { lengthMs, intensity, pairPermille })
+      const rows = plainRound(forked, scope, options, { lengthMs, intensity, pairPermille })
       isHealthy &&= rows.every((row) => row.atProbe === undefined && !staysDown(row))
       faults.push(...rows.map((fault) => later(fault, beginMs)))
     }
@@ -125,42 +125,42 @@ export function faultsOfSeed(
 
 function plainRound(
   sampler: Sampler,
-  field: FaultScope,
+  scope: FaultScope,
   options: FaultOptions,
   round: { readonly lengthMs: number; readonly intensity: number; readonly pairPermille: number },
 ): readonly Fault[] {
   const { lengthMs, intensity, pairPermille } = round
   const pair = sampler.chance('pair', pairPermille) ? aPair(sampler, options, false) : null
-  if (pair !== null) return rowsOf(pair, sampler, field, lengthMs)
+  if (pair !== null) return rowsOf(pair, sampler, scope, lengthMs)
   const kinds = [...options.enabled].filter((kind) => isPlain(kind, options))
   if (kinds.length === 0) return []
   const count = sampler.between('count', 1, intensity)
   const weighted = kinds.map((kind) => [kind, MOVERS.has(kind) ? MOVER_WEIGHT : 1] as const)
   return Array.from({ length: count }, (_, index) => {
     const forked = sampler.fork(`fault ${index}`)
-    return oneFault(forked, field, { options, lengthMs, kind: forked.weighted('kind', weighted) })
+    return oneFault(forked, scope, { options, lengthMs, kind: forked.weighted('kind', weighted) })
   })
 }
 
 /** Returns one data-destroying fault or pair, or nothing if the budget does not allow it. */
 function dataLossRound(
   sampler: Sampler,
-  field: FaultScope,
+  scope: FaultScope,
   options: FaultOptions,
   lengthMs: number,
 ): readonly Fault[] {
   const pair = sampler.chance('pair', PAIR_PERMILLE) ? aPair(sampler, options, true) : null
   const kinds = [...options.enabled].filter(
-    (kind) => DATA_LOSS_KINDS.has(kind) && (options.isOverBudget || isSafeFor(kind, field)),
+    (kind) => DATA_LOSS_KINDS.has(kind) && (options.isOverBudget || isSafeFor(kind, scope)),
   )
-  if (pair !== null && (options.isOverBudget || isSafeFor('lying-fsync', field))) {
-    return rowsOf(pair, sampler, field, lengthMs)
+  if (pair !== null && (options.isOverBudget || isSafeFor('lying-fsync', scope))) {
+    return rowsOf(pair, sampler, scope, lengthMs)
   }
   if (kinds.length === 0) return []
   const kind = sampler.pick('kind', kinds)
-  const fault = oneFault(sampler.fork(kind), field, { options, lengthMs, kind })
+  const fault = oneFault(sampler.fork(kind), scope, { options, lengthMs, kind })
   // A voter's disk also holds votes, so within the budget only brokers lose theirs.
-  const target = options.isOverBudget ? fault.target : aBroker(sampler.fork('broker'), field)
+  const target = options.isOverBudget ? fault.target : aBroker(sampler.fork('broker'), scope)
   const { atProbe: _, ...row } = fault
   return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
 }
@@ -192,10 +192,10 @@ function aPair(
 function rowsOf(
   pair: FaultCombination,
   sampler: Sampler,
-  field: FaultScope,
+  scope: FaultScope,
   lengthMs: number,
 ): readonly Fault[] {
-  return pair.generate(sampler.fork(pair.name), field, lengthMs).map((row) => {
+  return pair.generate(sampler.fork(pair.name), scope, lengthMs).map((row) => {
     if (row.untilMs === undefined) return row
     return { ...row, untilMs: Math.max(row.untilMs, row.atMs + LEAST_MS) }
   })
@@ -203,7 +203,7 @@ function rowsOf(
 
 function oneFault(
   sampler: Sampler,
-  field: FaultScope,
+  scope: FaultScope,
   of: { readonly kind: FaultKind; readonly lengthMs: number; readonly options: FaultOptions },
 ): Fault {
   const { kind, lengthMs, options } = of
@@ -217,7 +217,7 @@ function oneFault(
   return {
     atMs,
     kind,
-    ...FAULT_GENERATORS[kind](sampler.fork(kind), field),
+    ...FAULT_GENERATORS[kind](sampler.fork(kind), scope),
     ...(FAULTS[kind].lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
     ...(isAtProbe && {
       atProbe: {

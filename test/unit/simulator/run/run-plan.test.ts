@@ -40,8 +40,8 @@ describe('a run', () => {
   })
 
   it('fails at once when a state check finds something', () => {
-    const result = runWith(({ stage }) => {
-      for (const view of stage.cluster.views.values()) {
+    const result = runWith(({ backend }) => {
+      for (const view of backend.cluster.views.values()) {
         const partition = view.partition('t-0')
         if (partition?.isLeader === true) partition.log.truncateTo(0)
       }
@@ -53,8 +53,8 @@ describe('a run', () => {
   })
 
   it('goes on to its end after a broken invariant, when it is to, and tells who else noticed', () => {
-    const cut = ({ stage }: SimRun): void => {
-      for (const view of stage.cluster.views.values()) view.partition('t-0')?.log.truncateTo(0)
+    const cut = ({ backend }: SimRun): void => {
+      for (const view of backend.cluster.views.values()) view.partition('t-0')?.log.truncateTo(0)
     }
     const first = runWith(cut)
     expect(first.broken).toEqual([first.invariant])
@@ -117,7 +117,10 @@ describe('a run', () => {
 
   it('is stuck when a topic is gone although no voter lost anything', () => {
     const plan = { ...chaosPlan({ chaosMs: 6000 }), healLimitMs: 5000 }
-    const { verdict, reason } = runWith(({ stage }) => stage.admin.deleteTopic('t', () => {}), plan)
+    const { verdict, reason } = runWith(
+      ({ backend }) => backend.admin.deleteTopic('t', () => {}),
+      plan,
+    )
     expect(reason).toBe('topic t is no longer in the metadata')
     expect(verdict).toBe('stuck')
   })

@@ -9,7 +9,7 @@ import type { Plan } from '../plan/plan.ts'
 import { FaultSchedule } from '../run/fault-schedule.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
 import type { FiredFault } from '../run/run-result.ts'
-import type { Actor, Stage } from '../run/stage.ts'
+import type { Actor, Backend } from '../run/stage.ts'
 import { ADMIN_FAULTS } from './admin-faults.ts'
 import { CLIENT_FAULTS } from './client-faults.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
@@ -45,7 +45,7 @@ const MACHINE_FAULTS: Injectors = {
 }
 
 /** Injects a plan's faults into a simulated cluster. */
-export class SimStage implements Stage {
+export class SimBackend implements Backend {
   readonly mode = 'sim'
   readonly world: SimWorld
   readonly cluster: SimCluster
