@@ -8,8 +8,8 @@ import { traceSeed } from './run-seed.ts'
 const STDOUT = 1
 
 const task = JSON.parse(present(process.argv[2], 'a task')) as DeterminismTask
-const answer = task.kind === 'hashes' ? await hashes(task) : await trace(task)
-let rest = Buffer.from(JSON.stringify(answer))
+const output = task.kind === 'hashes' ? await hashes(task) : await trace(task)
+let rest = Buffer.from(JSON.stringify(output))
 while (rest.length > 0) rest = rest.subarray(writeSync(STDOUT, rest))
 
 async function hashes({

@@ -51,7 +51,7 @@ export interface Difference {
   readonly seed: number
   /** How the second run differed from the first. */
   readonly where: string
-  readonly story: readonly string[]
+  readonly explanation: readonly string[]
 }
 
 export interface DeterminismOptions {
@@ -166,15 +166,15 @@ async function differencesIn(
   } catch (error) {
     if (options.signal.aborted) return []
     // A failed process proves nothing, so it must not count as equal.
-    const story = messageOf(error).split('\n').slice(0, LINES_OF_FAILURE)
-    return [{ seed: order[0] ?? -1, where: `the process of ${where.name}`, story }]
+    const explanation = messageOf(error).split('\n').slice(0, LINES_OF_FAILURE)
+    return [{ seed: order[0] ?? -1, where: `the process of ${where.name}`, explanation }]
   }
   for (const [index, { seed, hash }] of hashes.entries()) {
     const expected = reference.get(seed)
     if (expected === undefined) reference.set(seed, hash)
     else if (expected !== hash) {
-      const story = await explain(seed, order.slice(0, index), where, options)
-      found.push({ seed, where: names[index] ?? where.name, story })
+      const explanation = await explain(seed, order.slice(0, index), where, options)
+      found.push({ seed, where: names[index] ?? where.name, explanation })
     }
   }
   return found

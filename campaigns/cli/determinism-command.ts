@@ -37,8 +37,13 @@ export async function determinismCommand(
   const sampled = environments.map(({ name }) => name)
   const isGood = result.differences.length === 0 && !signal.aborted
   if (options.json === true) {
+    // JSON output has always called the explanation `story`.
+    const found = result.differences.map(({ explanation, ...rest }) => ({
+      ...rest,
+      story: explanation,
+    }))
     process.stdout.write(
-      `${JSON.stringify({ ...result, ways, sampled, skipped: nodes.skipped }, null, 2)}\n`,
+      `${JSON.stringify({ ...result, differences: found, ways, sampled, skipped: nodes.skipped }, null, 2)}\n`,
     )
     return isGood
   }
@@ -54,6 +59,9 @@ export async function determinismCommand(
   return isGood
 }
 
-function differenceLines({ seed, where, story }: Difference): readonly string[] {
-  return [`seed ${seed}: ${where} differs from the first run`, ...story.map((line) => `  ${line}`)]
+function differenceLines({ seed, where, explanation }: Difference): readonly string[] {
+  return [
+    `seed ${seed}: ${where} differs from the first run`,
+    ...explanation.map((line) => `  ${line}`),
+  ]
 }

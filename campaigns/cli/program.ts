@@ -97,7 +97,7 @@ async function dispatch(
   return 0
 }
 
-/** Runs a command that simulates one plan, and writes the replay that `--html` asks for. */
+/** Runs a command that simulates one plan, and writes its replay if `--html` is set. */
 async function runOne(
   { html, shrink, mutant }: SimOptions,
   command: (observer?: RunObserver) => Promise<boolean>,

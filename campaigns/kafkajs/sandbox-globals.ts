@@ -78,7 +78,7 @@ export function sandboxNames(ports: NodePorts): SandboxNames {
         isIP,
         connect: (options: object, onConnect: () => void) => connect(ports, options, onConnect),
       },
-      tls: { connect: refuseTls },
+      tls: { connect: rejectTls },
       util,
       zlib: zlibOf(),
     },
@@ -202,7 +202,7 @@ function connect(ports: NodePorts, options: object, onConnect: () => void): Port
   return new PortSocket(ports, { host, port }, onConnect)
 }
 
-function refuseTls(): never {
+function rejectTls(): never {
   throw new Error('the sandbox has no TLS')
 }
 

@@ -57,7 +57,7 @@ export class ClusterAdmin {
       timeoutMs: REQUEST_TIMEOUT_MS,
       validateOnly: false,
     }
-    this.#ask(
+    this.#request(
       createTopicsApi,
       () => body,
       (response) => response.topics[0]?.errorCode,
@@ -66,7 +66,7 @@ export class ClusterAdmin {
   }
 
   deleteTopic(name: string, done: AdminDone): void {
-    this.#ask(
+    this.#request(
       deleteTopicsApi,
       (version) => ({
         ...(version >= 6 ? { topics: [{ name }] } : { topicNames: [name] }),
@@ -83,7 +83,7 @@ export class ClusterAdmin {
       timeoutMs: REQUEST_TIMEOUT_MS,
       validateOnly: false,
     }
-    this.#ask(
+    this.#request(
       createPartitionsApi,
       () => body,
       (response) => response.results[0]?.errorCode,
@@ -97,7 +97,7 @@ export class ClusterAdmin {
       name: topic,
       partitions: [{ partitionIndex: partition, replicas: [...replicas] }],
     }))
-    this.#ask(
+    this.#request(
       alterPartitionReassignmentsApi,
       () => ({ timeoutMs: REQUEST_TIMEOUT_MS, topics }),
       ({ errorCode, responses }) =>
@@ -115,7 +115,7 @@ export class ClusterAdmin {
       resources: [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configs }],
       validateOnly: false,
     }
-    this.#ask(
+    this.#request(
       incrementalAlterConfigsApi,
       () => body,
       (response) => response.responses[0]?.errorCode,
@@ -125,7 +125,7 @@ export class ClusterAdmin {
 
   electPreferred(done: AdminDone): void {
     const body = { electionType: PREFERRED, topicPartitions: null, timeoutMs: REQUEST_TIMEOUT_MS }
-    this.#ask(
+    this.#request(
       electLeadersApi,
       () => body,
       (response) => response.errorCode,
@@ -141,7 +141,7 @@ export class ClusterAdmin {
     this.#link.close()
   }
 
-  #ask<Req, Res>(
+  #request<Req, Res>(
     api: Api<Req, Res>,
     body: (version: number) => Input<Req>,
     codeOf: (response: Res) => number | undefined,

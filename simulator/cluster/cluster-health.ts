@@ -64,7 +64,7 @@ export function openTransaction(cluster: SimCluster): Problem | null {
 function downProblem(cluster: SimCluster): string | null {
   for (const { name } of cluster.nodes) {
     if (!cluster.isRunning(name)) {
-      const failure = cluster.refusal(name)
+      const failure = cluster.startFailure(name)
       return failure === null ? `${name} is down` : `${name} failed to start: ${failure}`
     }
     if (cluster.machine(name).isPaused) return `${name} is paused`

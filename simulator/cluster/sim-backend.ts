@@ -159,7 +159,7 @@ export class SimBackend implements Backend {
       // A repaired log directory is only reopened by a restart.
       if (this.#withOffline.has(name)) this.cluster.crash(name)
       if (!this.cluster.restart(name)) continue
-      if (this.cluster.refusal(name) !== null) this.#reviveLater(name)
+      if (this.cluster.startFailure(name) !== null) this.#reviveLater(name)
     }
     for (const name of this.#actors.keys()) {
       const machine = this.world.node(name)
@@ -187,7 +187,9 @@ export class SimBackend implements Backend {
   /** Nodes that only a new disk could bring back. */
   get unrecoverable(): readonly string[] {
     return this.cluster.nodes
-      .filter(({ name }) => !this.cluster.isRunning(name) && this.cluster.refusal(name) !== null)
+      .filter(
+        ({ name }) => !this.cluster.isRunning(name) && this.cluster.startFailure(name) !== null,
+      )
       .map(({ name }) => name)
   }
 
@@ -278,11 +280,11 @@ export class SimBackend implements Backend {
     this.world.scheduler.after(REVIVAL_MS * 1000, 'fault.revive', () => {
       const { cluster } = this
       if (cluster.isRunning(name)) return
-      if (cluster.refusal(name) !== null && revivals >= REVIVALS_BEFORE_NEW_DISK) {
+      if (cluster.startFailure(name) !== null && revivals >= REVIVALS_BEFORE_NEW_DISK) {
         if (!this.#mayReplaceDisk()) return
         this.#replaceDisk(name)
       }
-      if (cluster.restart(name) && cluster.refusal(name) !== null) this.#reviveLater(name)
+      if (cluster.restart(name) && cluster.startFailure(name) !== null) this.#reviveLater(name)
     })
   }
 

@@ -135,7 +135,7 @@ export class SimCluster {
   }
 
   /** Returns why the node failed to start or exited, or null. */
-  refusal(name: string): string | null {
+  startFailure(name: string): string | null {
     return this.#member(name).startFailure
   }
 

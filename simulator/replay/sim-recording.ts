@@ -17,7 +17,7 @@ export interface RecordingSink {
 
 /**
  * Records simulated runs. It reads the nodes between two scheduler events, and neither schedules an
- * event nor draws a random number, so the trace stays the same.
+ * event nor consumes a random number, so the trace stays the same.
  */
 export class SimRecording implements RunObserver {
   readonly #viewer: RecordingSink

@@ -107,9 +107,9 @@ export class ClientProgress {
   /** A restarted reader starts from the beginning, whereas a group resumes. */
   #noteIncarnation(actor: string, process: string): void {
     if (!this.#readers.has(actor)) return
-    const life = incarnationOf(process)
-    if (life <= (this.#incarnations.get(actor) ?? 1)) return
-    this.#incarnations.set(actor, life)
+    const incarnation = incarnationOf(process)
+    if (incarnation <= (this.#incarnations.get(actor) ?? 1)) return
+    this.#incarnations.set(actor, incarnation)
     this.#next.delete(actor)
   }
 

@@ -20,9 +20,9 @@ export interface RunObserver {
 }
 
 export interface RunOptions {
-  /** The history in the result; true. */
+  /** Whether the result includes the history. Default: true. */
   readonly keepHistory?: boolean
-  /** Go on after a broken invariant; false. */
+  /** Whether to continue after a violation. Default: false. */
   readonly keepGoing?: boolean
   /** Receives the trace before the run starts. */
   readonly onTrace?: (trace: Trace) => void

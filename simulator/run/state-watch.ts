@@ -85,8 +85,8 @@ export class StateWatch implements StateReport {
     for (const onHistory of this.#onHistory) onHistory(entry)
   }
 
-  onStart(view: NodeView, life: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
-    for (const check of this.#checks) check.onStart?.(view, life)
+  onStart(view: NodeView, loss: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
+    for (const check of this.#checks) check.onStart?.(view, loss)
   }
 
   barrier(): void {

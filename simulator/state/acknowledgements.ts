@@ -91,8 +91,11 @@ export class AcknowledgementsCheck implements StateCheck {
       report.violated('reads-are-stable', `${what}, but the committed end offset is ${committed}`)
     }
     if ((poll.highWatermark ?? 0) > committed) {
-      const told = `${where}: a consumer received high watermark ${poll.highWatermark}`
-      report.violated('reads-are-stable', `${told}, but the committed end offset is ${committed}`)
+      const received = `${where}: a consumer received high watermark ${poll.highWatermark}`
+      report.violated(
+        'reads-are-stable',
+        `${received}, but the committed end offset is ${committed}`,
+      )
     }
   }
 

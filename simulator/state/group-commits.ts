@@ -7,7 +7,7 @@ interface Commits {
   /** How many commits with this offset may have taken effect. */
   readonly possible: Map<number, number>
   /** The offsets of rejected commits. */
-  readonly refused: Set<number>
+  readonly rejected: Set<number>
 }
 
 /**
@@ -20,9 +20,9 @@ export class GroupCommitsCheck implements StateCheck {
   readonly #report: StateReport
   readonly #groups = new Map<string, Map<string, Commits>>()
   /** The highest generation received by a group, or by one member under KIP-848. */
-  readonly #told = new Map<string, number>()
+  readonly #announced = new Map<string, number>()
   /** That generation at the start of each commit, by history index. */
-  readonly #toldAt = new Map<number, number>()
+  readonly #announcedAt = new Map<number, number>()
 
   constructor(state: ClusterState, report: StateReport) {
     this.#state = state
@@ -33,8 +33,8 @@ export class GroupCommitsCheck implements StateCheck {
     const { operation } = entry
     if (operation.op === 'assigned') {
       const scope = generationScope(operation)
-      const told = this.#told.get(scope) ?? -1
-      this.#told.set(scope, Math.max(told, operation.generation))
+      const announced = this.#announced.get(scope) ?? -1
+      this.#announced.set(scope, Math.max(announced, operation.generation))
     }
     if (operation.op === 'commit') this.#onCommit(entry, operation)
   }
@@ -48,31 +48,31 @@ export class GroupCommitsCheck implements StateCheck {
   }
 
   #onCommit({ kind, index, of }: HistoryEntry, commit: CommitOperation): void {
-    const { possible, refused } = this.#commitsOf(commit)
+    const { possible, rejected } = this.#commitsOf(commit)
     const { offset } = commit
     const count = possible.get(offset) ?? 0
     if (kind === 'invoke') {
       possible.set(offset, count + 1)
-      this.#toldAt.set(index, this.#told.get(generationScope(commit)) ?? -1)
+      this.#announcedAt.set(index, this.#announced.get(generationScope(commit)) ?? -1)
       return
     }
-    const told = this.#toldAt.get(of)
-    this.#toldAt.delete(of)
+    const announced = this.#announcedAt.get(of)
+    this.#announcedAt.delete(of)
     if (kind === 'fail') {
-      refused.add(offset)
+      rejected.add(offset)
       possible.set(offset, count - 1)
     }
-    if (kind !== 'ok' || told === undefined || commit.generation < 0) return
+    if (kind !== 'ok' || announced === undefined || commit.generation < 0) return
     if (!this.#state.budget.holdsDurability) return
     // KIP-848 accepts an older epoch for partitions that the member has owned since then.
     if (commit.isMemberEpoch === true && commit.expects === undefined) return
     this.#report.evaluated('stale-commits-rejected')
-    if (commit.generation >= told) return
+    if (commit.generation >= announced) return
     const what = `${commit.member} committed ${offset} of ${commit.topic}-${commit.partition}`
     const when = `in generation ${commit.generation} of ${commit.group}`
     this.#report.violated(
       'stale-commits-rejected',
-      `${what} ${when}, after generation ${told} had begun`,
+      `${what} ${when}, after generation ${announced} had begun`,
     )
   }
 
@@ -97,9 +97,9 @@ export class GroupCommitsCheck implements StateCheck {
     commits: ReadonlyMap<string, Commits>,
   ): void {
     const known = commits.get(key)
-    if (known === undefined || known.refused.size === 0) return
+    if (known === undefined || known.rejected.size === 0) return
     this.#report.evaluated('stale-commits-rejected')
-    if (!known.refused.has(offset) || (known.possible.get(offset) ?? 0) > 0) return
+    if (!known.rejected.has(offset) || (known.possible.get(offset) ?? 0) > 0) return
     const message = `group ${groupId} stores offset ${offset} for ${key}, but every commit of it was rejected`
     this.#report.violated('stale-commits-rejected', message)
   }
@@ -108,7 +108,7 @@ export class GroupCommitsCheck implements StateCheck {
     const partitions = this.#groups.get(group) ?? new Map<string, Commits>()
     this.#groups.set(group, partitions)
     const key = `${topic}-${partition}`
-    const commits = partitions.get(key) ?? { possible: new Map(), refused: new Set() }
+    const commits = partitions.get(key) ?? { possible: new Map(), rejected: new Set() }
     partitions.set(key, commits)
     return commits
   }

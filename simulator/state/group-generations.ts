@@ -27,7 +27,7 @@ export class GroupGenerationsCheck implements StateCheck {
   readonly #metadata: MetadataWatch
   readonly #seen = new Map<string, Seen>()
   /** The highest generation that a member of the group has received. */
-  readonly #told = new Map<string, number>()
+  readonly #announced = new Map<string, number>()
   /** Nodes on which groups have changed, or were loaded, in this event. */
   readonly #changed = new Set<number>()
   readonly #loaded = new Set<number>()
@@ -46,15 +46,15 @@ export class GroupGenerationsCheck implements StateCheck {
       if (event.fields['state'] === 'Dead') {
         this.#seen.delete(seenKey(nodeId, String(event.fields['group'])))
         // An empty group that a member of the other protocol joins is a new one, and counts from 0.
-        this.#told.delete(String(event.fields['group']))
+        this.#announced.delete(String(event.fields['group']))
       }
     }
     if (event.kind === 'coordinator.loaded') this.#loaded.add(nodeId)
   }
 
   /** Forgets the generations of a coordinator that lost its disk, if the faults allow data loss. */
-  onStart({ nodeId }: NodeView, life: { readonly lostDisk: boolean }): void {
-    if (!life.lostDisk || this.#watch.state.budget.holdsDurability) return
+  onStart({ nodeId }: NodeView, loss: { readonly lostDisk: boolean }): void {
+    if (!loss.lostDisk || this.#watch.state.budget.holdsDurability) return
     for (const key of [...this.#seen.keys()]) {
       if (key.startsWith(seenKey(nodeId, ''))) this.#seen.delete(key)
     }
@@ -63,7 +63,7 @@ export class GroupGenerationsCheck implements StateCheck {
   onHistory({ operation }: HistoryEntry): void {
     if (operation.op !== 'assigned') return
     const { group, generation } = operation
-    this.#told.set(group, Math.max(generation, this.#told.get(group) ?? -1))
+    this.#announced.set(group, Math.max(generation, this.#announced.get(group) ?? -1))
   }
 
   afterNode(node: NodeView): void {
@@ -75,7 +75,7 @@ export class GroupGenerationsCheck implements StateCheck {
       if (!shard.isActive) continue
       for (const group of shard.groups()) {
         this.#check(node.nodeId, shard.leaderEpoch, group)
-        if (wasLoaded) this.#checkTold(node.nodeId, shard.partition, shard.leaderEpoch, group)
+        if (wasLoaded) this.#checkAnnounced(node.nodeId, shard.partition, shard.leaderEpoch, group)
       }
     }
   }
@@ -116,17 +116,20 @@ export class GroupGenerationsCheck implements StateCheck {
     if (isComplete) this.#seen.set(key, { leaderEpoch, generation, leader, protocol })
   }
 
-  #checkTold(nodeId: number, partition: number, leaderEpoch: number, group: GroupView): void {
-    const told = this.#told.get(group.groupId)
+  #checkAnnounced(nodeId: number, partition: number, leaderEpoch: number, group: GroupView): void {
+    const announced = this.#announced.get(group.groupId)
     const { state, report } = this.#watch
-    if (told === undefined || !state.budget.holdsDurability) return
+    if (announced === undefined || !state.budget.holdsDurability) return
     const current = this.#metadata.image.partition(OFFSETS_TOPIC, partition)
     // A stale coordinator may have loaded an older state.
     if (this.#metadata.isLost || current?.leaderEpoch !== leaderEpoch) return
     report.evaluated('generations-increase')
-    if (group.generation >= told) return
+    if (group.generation >= announced) return
     const what = `group ${group.groupId} is loaded on node ${nodeId} with generation ${group.generation}`
-    report.violated('generations-increase', `${what}, but a member has received generation ${told}`)
+    report.violated(
+      'generations-increase',
+      `${what}, but a member has received generation ${announced}`,
+    )
   }
 }
 

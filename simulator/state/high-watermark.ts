@@ -132,8 +132,9 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const member = node?.partition(replica.model.key) ?? null
     if (node === undefined || member === null) return null
     if (member.topicId !== replica.model.topicId) return null
-    const heard = role.followers.get(id)?.brokerEpoch ?? null
-    const isSameIncarnation = heard === null || heard === -1 || heard === node.brokerEpoch
+    const fetchedEpoch = role.followers.get(id)?.brokerEpoch ?? null
+    const isSameIncarnation =
+      fetchedEpoch === null || fetchedEpoch === -1 || fetchedEpoch === node.brokerEpoch
     const isIntact = isSameIncarnation || this.#watch.live(replica.model, id)?.hasLostPast === false
     return isIntact ? member : null
   }

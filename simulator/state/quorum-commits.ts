@@ -50,13 +50,13 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (event.kind === 'quorum.committed' && node.quorum.role === 'leader') this.#checkRule(node)
   }
 
-  onStart(node: NodeView, life: { readonly lostDisk: boolean }): void {
+  onStart(node: NodeView, loss: { readonly lostDisk: boolean }): void {
     const { isVoter, logEndOffset } = node.quorum
     const durable = this.#durable.get(node.nodeId) ?? 0
     if (isVoter && logEndOffset < Math.min(durable, this.#metadata.committedEnd)) {
       this.#hasVoterLost = true
     }
-    if (life.lostDisk) this.#durable.delete(node.nodeId)
+    if (loss.lostDisk) this.#durable.delete(node.nodeId)
   }
 
   afterNode({ nodeId, quorum }: NodeView): void {
@@ -97,9 +97,12 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
         `${where}, below its high watermark ${quorum.highWatermark}`,
       )
     }
-    const cut = batches[from]
-    if (cut !== undefined && hasBatch(committed, cut)) {
-      report.violated('safe-metadata-truncation', `${where}, but offset ${cut.base} is committed`)
+    const truncated = batches[from]
+    if (truncated !== undefined && hasBatch(committed, truncated)) {
+      report.violated(
+        'safe-metadata-truncation',
+        `${where}, but offset ${truncated.base} is committed`,
+      )
     }
   }
 

@@ -48,10 +48,10 @@ export class QuorumElectionsCheck implements StateCheck {
     }
   }
 
-  onStart(node: NodeView, life: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
+  onStart(node: NodeView, loss: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
     const voter = this.#voterOf(node.nodeId)
-    if (life.lostDisk) this.#voters.set(node.nodeId, new Voter())
-    else if (life.lostTail) this.#forgetUncounted(voter)
+    if (loss.lostDisk) this.#voters.set(node.nodeId, new Voter())
+    else if (loss.lostTail) this.#forgetUncounted(voter)
     this.#checkStored(node, this.#voterOf(node.nodeId))
   }
 

@@ -46,10 +46,10 @@ export class ReplicaWatch implements StateCheck {
     this.#observers.push(observer)
   }
 
-  onStart(node: NodeView, life: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
+  onStart(node: NodeView, loss: { readonly lostDisk: boolean; readonly lostTail: boolean }): void {
     this.#replicas.set(node.nodeId, new Map())
     this.#looked.delete(node.nodeId)
-    if (life.lostDisk || life.lostTail) this.#lostPast.add(node.nodeId)
+    if (loss.lostDisk || loss.lostTail) this.#lostPast.add(node.nodeId)
     else this.#lostPast.delete(node.nodeId)
   }
 

@@ -40,7 +40,7 @@ export interface StateCheck {
   onEvent?(event: NodeEvent): void
   onHistory?(entry: HistoryEntry): void
   /** A new incarnation of a node started. `lostDisk` means that its disk was wiped or restored. */
-  onStart?(node: NodeView, life: { readonly lostDisk: boolean; readonly lostTail: boolean }): void
+  onStart?(node: NodeView, loss: { readonly lostDisk: boolean; readonly lostTail: boolean }): void
   /** Every leader change, every restart, every 2,000 events. */
   atBarrier?(): void
   /** The cluster has healed and is idle. */

@@ -77,7 +77,7 @@ describe('a run', () => {
     expect(again.history).toEqual(first.history)
   })
 
-  it('has the same trace through the asynchronous driver when nobody awaits', async () => {
+  it('has the same trace with the asynchronous driver if no client uses promises', async () => {
     const plan = chaosPlan({
       faults: [{ atMs: 300, kind: 'pause', target: 'leader(t-0)', untilMs: 1500 }],
       chaosMs: 2000,

@@ -75,13 +75,13 @@ class World {
     void leader.herder.put('a', countingSource('a', 6), PUT)
     void leader.herder.put('b', countingSource('b', 3), PUT)
     await this.until('9 tasks on three workers', () => {
-      return this.isWhole(9, NAMES) && Object.values(this.group.loads).join() === '3,3,3'
+      return this.runsAll(9, NAMES) && Object.values(this.group.loads).join() === '3,3,3'
     })
     return leader
   }
 
   /** Whether every task runs on exactly one of `workers`. */
-  isWhole(tasks: number, workers: readonly string[]): boolean {
+  runsAll(tasks: number, workers: readonly string[]): boolean {
     const { owners } = this.group
     return (
       owners.size === tasks &&
@@ -101,36 +101,36 @@ class World {
   }
 }
 
-describe('workers of a group in a simulated world', () => {
+describe('a simulated group of Connect workers', () => {
   it.each([1, 2, 3])(
-    'keep one owner a task when one dies and one stands still (seed %i)',
+    'keeps one owner per task when one worker is killed and another is paused (seed %i)',
     async (seed) => {
       const world = new World(seed)
       const { group, nodes } = world
       const leader = await world.whenShared()
 
-      const [dead, still] = NAMES.filter((name) => name !== leader.name)
-      nodes.get(dead!)!.crash()
-      group.kill(dead!, world.nowMs)
-      const rest = NAMES.filter((name) => name !== dead)
-      await world.until('the tasks of the dead worker moved', () => world.isWhole(9, rest))
+      const [killed, paused] = NAMES.filter((name) => name !== leader.name)
+      nodes.get(killed!)!.crash()
+      group.kill(killed!, world.nowMs)
+      const rest = NAMES.filter((name) => name !== killed)
+      await world.until('the tasks of the dead worker moved', () => world.runsAll(9, rest))
 
-      nodes.get(still!)!.pause()
-      const others = new Set(rest.filter((name) => name !== still))
+      nodes.get(paused!)!.pause()
+      const others = new Set(rest.filter((name) => name !== paused))
       await world.until('its tasks run elsewhere', () => {
         const { owners } = group
         return [...owners.values()].every((each) => each.some((worker) => others.has(worker)))
       })
-      nodes.get(still!)!.resume()
-      world.start(dead!)
+      nodes.get(paused!)!.resume()
+      world.start(killed!)
       await world.until('all have their share again', () => {
-        return world.isWhole(9, NAMES) && Object.keys(group.loads).length === 3
+        return world.runsAll(9, NAMES) && Object.keys(group.loads).length === 3
       })
       expect(world.shared).toEqual([])
     },
   )
 
-  it('stop what they run when they cannot reach the group, before others begin with it', async () => {
+  it('stops the tasks of a worker that cannot reach the coordinator before it reassigns them', async () => {
     const world = new World(4)
     await world.whenShared()
     const { group, cluster } = world
@@ -145,18 +145,18 @@ describe('workers of a group in a simulated world', () => {
     const others = NAMES.filter((name) => name !== cutOff)
     await world.until('its tasks run elsewhere', () => {
       mostOwners = Math.max(mostOwners, ...[...group.owners.values()].map((each) => each.length))
-      return world.isWhole(9, others)
+      return world.runsAll(9, others)
     })
     expect(mostOwners).toBe(1)
     network.healAll()
     group.unreachable.delete(cutOff)
     await world.until('all have their share again', () => {
-      return world.isWhole(9, NAMES) && Object.keys(group.loads).length === 3
+      return world.runsAll(9, NAMES) && Object.keys(group.loads).length === 3
     })
     expect(world.shared).toEqual([])
   })
 
-  it('leave the group when their herder is stuck, and stop before others begin with their tasks', async () => {
+  it('removes a worker whose herder is stuck, and stops its tasks before it reassigns them', async () => {
     const world = new World(6, {
       'rebalance.timeout.ms': '3000',
       'task.shutdown.graceful.timeout.ms': '60000',
@@ -164,7 +164,7 @@ describe('workers of a group in a simulated world', () => {
     const leader = await world.whenShared()
     const { group } = world
     void leader.herder.put('c', countingSource('c', 1, { hangs: 'true' }), PUT)
-    await world.until('the task that hangs', () => world.isWhole(10, NAMES))
+    await world.until('the task that hangs', () => world.runsAll(10, NAMES))
     const stuck = group.owners.get('c-0')![0]!
     const request = { connector: 'c', onlyFailed: false, includeTasks: true }
     await world.until('its restart', () => leader.herder.report('c').tasks[0]?.state === 'RUNNING')
@@ -183,7 +183,7 @@ describe('workers of a group in a simulated world', () => {
     expect(said).toEqual([expect.stringContaining('rebalance.timeout.ms=3000. The ')])
   })
 
-  it('rejoin when they stop their tasks during a rebalance and are behind in the config topic', async () => {
+  it('rebalances again if a worker stops its tasks during a rebalance and is behind in the config topic', async () => {
     const world = new World(7)
     const leader = await world.whenShared()
     const { group, nodes, cluster } = world
@@ -207,10 +207,10 @@ describe('workers of a group in a simulated world', () => {
     )
     nodes.get(slow!.name)!.resume()
 
-    await world.until('all tasks run again', () => world.isWhole(9, NAMES))
+    await world.until('all tasks run again', () => world.runsAll(9, NAMES))
   })
 
-  it('rejoin after they stopped their tasks because the config topic was unreadable', async () => {
+  it('rebalances after a worker stopped its tasks because the config topic was unreadable', async () => {
     const world = new World(8)
     const leader = await world.whenShared()
     const refresh = vi
@@ -223,10 +223,10 @@ describe('workers of a group in a simulated world', () => {
     )
 
     refresh.mockRestore()
-    await world.until('all tasks run again', () => world.isWhole(9, NAMES))
+    await world.until('all tasks run again', () => world.runsAll(9, NAMES))
   })
 
-  it('do the same again for the same seed', async () => {
+  it('has the same trace for the same seed', async () => {
     const traces: string[] = []
     for (let run = 0; run < 2; run += 1) {
       const world = new World(5)

@@ -6,7 +6,7 @@ import { withForbiddenGlobals } from '../../src/sim/forbidden-globals.ts'
 import { simFailover } from '../support/sim/sim-failover.ts'
 
 describe('failover in simulation', () => {
-  it('elects a leader out of the ISR and loses nothing that was acked', () => {
+  it('elects a leader from the ISR and loses no acknowledged record', () => {
     const { acked, log, oldLeader, newLeader, isr } = withForbiddenGlobals(() =>
       simFailover(1, { losesUnsynced: false }),
     )

@@ -15,8 +15,8 @@ const PLAN: Plan = {
   chaosMs: 2000,
 }
 
-describe('a copier of kafkajs', () => {
-  it('is back at once after a crash, though nobody else awaits a promise, and copies each record once', async () => {
+describe('a kafkajs copier', () => {
+  it('restarts after a crash when no other client uses promises, and copies each record once', async () => {
     const { reason, history, fired, evaluated } = await runAnyPlan(PLAN)
     expect(reason).toBeNull()
     expect(evaluated['exactly-once-processing']).toBeGreaterThan(10)
@@ -24,7 +24,7 @@ describe('a copier of kafkajs', () => {
     expect(back.atMs - fired[0]!.atMs).toBeLessThan(500)
   })
 
-  it('is refused for a topic with transactions', () => {
+  it('is rejected for a transactional topic', () => {
     const workload = [transactional('payer'), COPIER]
     expect(() => validatePlan({ ...PLAN, workload })).toThrow('aborted records of t')
   })

@@ -50,7 +50,7 @@ describe('a run with several log directories', () => {
         { atMs: 3000, kind: 'power-cut', target: 'n1', untilMs: 4000 },
       ],
     ],
-  ])('and %s keeps every promise', (_name, faults) => {
+  ])('and %s violates no invariant', (_name, faults) => {
     const traces: (string | null)[] = []
     for (const seed of [1, 2, 2]) {
       const plan = planOf(seed, faults)
@@ -65,7 +65,7 @@ describe('a run with several log directories', () => {
 })
 
 describe('a broker', () => {
-  it('ends with its last log directory, and not before', () => {
+  it('stops when its last log directory fails, and not before', () => {
     const properties = { 'log.dirs': '/logs/1,/logs/2', 'metadata.log.dir': '/meta' }
     const cluster = new SimCluster({ seed: 5, brokers: 3, properties })
     expect(cluster.waitReady()).toBe(true)

@@ -40,23 +40,25 @@ class Moves {
   }
 
   /** Returns a broker's response, or null if there is none. */
-  ask<Req, Res>(id: number, api: Api<Req, Res>, body: Input<Req>): Res | null {
+  request<Req, Res>(id: number, api: Api<Req, Res>, body: Input<Req>): Res | null {
     const { network, clock } = this.cluster.world.node('client').ports
     const address = this.cluster.bootstrap()[id - 1]!
-    const answers: (Res | null)[] = []
+    const responses: (Res | null)[] = []
     const connection = new ClientConnection({ network, clock, address, clientId: 'mover' })
-    connection.request(api, 2, body, 2000, (_error, response) => answers.push(response))
-    this.until(api.name, () => answers.length > 0)
+    connection.request(api, 2, body, 2000, (_error, response) => responses.push(response))
+    this.until(api.name, () => responses.length > 0)
     connection.close()
-    return answers[0] ?? null
+    return responses[0] ?? null
   }
 
   /** The replica's log directory, followed by that of its future replica during a move. */
   placesOf(id: number): readonly string[] {
     const topics = [{ topic: TOPIC, partitions: [0] }]
-    const answer = this.ask<unknown, DescribeLogDirsResponse>(id, describeLogDirsApi, { topics })
+    const result = this.request<unknown, DescribeLogDirsResponse>(id, describeLogDirsApi, {
+      topics,
+    })
     const found = (isFuture: boolean): readonly string[] =>
-      (answer?.results ?? [])
+      (result?.results ?? [])
         .filter(({ topics: held }) =>
           held.some(({ partitions }) => partitions.some((each) => each.isFutureKey === isFuture)),
         )
@@ -68,7 +70,7 @@ class Moves {
   move(id: number): void {
     const [current] = this.placesOf(id)
     const path = PATHS.find((each) => each !== current) ?? ''
-    this.ask(id, alterReplicaLogDirsApi, {
+    this.request(id, alterReplicaLogDirsApi, {
       dirs: [{ path, topics: [{ name: TOPIC, partitions: [0] }] }],
     })
   }

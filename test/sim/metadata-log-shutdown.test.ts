@@ -32,7 +32,7 @@ describe.each(['controlled', 'whole-cluster'] as const)('a %s shutdown during an
     expect(log.recoveryPoint).toBe(log.logEndOffset)
   })
 
-  it('does not use the disk after it has ended', () => {
+  it('does not use the disk after it has stopped', () => {
     const { cluster, world, node } = syncing()
     const stop = cluster.shutdown(CONTROLLER, kind)
     expect(world.runUntil(() => stop.isEnded, 5000)).toBe(true)

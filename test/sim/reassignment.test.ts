@@ -51,25 +51,25 @@ class Move {
     assert(this.cluster.world.runUntil(predicate, 60_000), `${what} within a minute`)
   }
 
-  ask<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Res {
-    let answer: Res | null = null
+  request<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Res {
+    let result: Res | null = null
     this.#connection.request(api, version, body, 30_000, (error, response) => {
       assert(error === null, String(error))
-      answer = response
+      result = response
     })
-    this.until(api.name, () => answer !== null)
-    return present<Res>(answer, 'the answer')
+    this.until(api.name, () => result !== null)
+    return present<Res>(result, 'the response')
   }
 
   to(replicas: number[] | null): void {
     const partitions = [{ partitionIndex: 0, replicas }]
     const body = { topics: [{ name: TOPIC, partitions }] }
-    const { responses } = this.ask(alterPartitionReassignmentsApi, 1, body)
+    const { responses } = this.request(alterPartitionReassignmentsApi, 1, body)
     expect(responses[0]!.partitions[0]).toMatchObject({ errorCode: 0 })
   }
 
   isMoving(): boolean {
-    const { topics } = this.ask(listPartitionReassignmentsApi, 0, { topics: null })
+    const { topics } = this.request(listPartitionReassignmentsApi, 0, { topics: null })
     return topics.length > 0
   }
 
@@ -110,21 +110,24 @@ describe('a reassignment in simulation', () => {
     move.until('the old logs to go', () => move.hosts().join() === sorted.join())
   })
 
-  it.each([4, 5, 6])('waits for a new replica that crashes on the way, seed %i', (seed) => {
-    const move = new Move(seed)
-    const { spare, holders } = roles(move)
-    move.until('some records', () => move.client.acked.length > 20)
-    move.cluster.crash(spare, { losesUnsynced: true })
-    const target = [spare, ...holders.slice(0, 1)]
-    move.to(target)
-    move.until('all records', () => move.client.acked.length === RECORDS)
-    expect(move.replicas).toHaveLength(4)
-    move.cluster.restart(spare)
-    move.until('the end of the move', () => move.replicas.length === target.length)
-    expect(move.missing()).toEqual([])
-  })
+  it.each([4, 5, 6])(
+    'waits for a new replica that crashes while it catches up, seed %i',
+    (seed) => {
+      const move = new Move(seed)
+      const { spare, holders } = roles(move)
+      move.until('some records', () => move.client.acked.length > 20)
+      move.cluster.crash(spare, { losesUnsynced: true })
+      const target = [spare, ...holders.slice(0, 1)]
+      move.to(target)
+      move.until('all records', () => move.client.acked.length === RECORDS)
+      expect(move.replicas).toHaveLength(4)
+      move.cluster.restart(spare)
+      move.until('the end of the move', () => move.replicas.length === target.length)
+      expect(move.missing()).toEqual([])
+    },
+  )
 
-  it('is taken back while the new replica is away', () => {
+  it('can be cancelled while the new replica is down', () => {
     const move = new Move(7)
     const { spare, holders } = roles(move)
     const before = move.replicas

@@ -19,20 +19,20 @@ function sim(...flags: string[]): { readonly status: number | null; readonly out
 }
 
 describe('a schedule file', () => {
-  it('fails as it says with the bug that it was shrunk from', () => {
+  it('fails as recorded with the mutant that it was shrunk from', () => {
     const { status, out } = sim('--replay', SCHEDULE, '--mutant', 'truncate-to-high-watermark')
     expect(out).toMatch(/verdict: fail \(R14\), as the schedule says\n$/)
     expect(status).toBe(1)
   })
 
-  it('passes without it, and says that this is not what the schedule says', () => {
+  it('passes without the mutant, and reports the different verdict', () => {
     const { status, out } = sim('--replay', SCHEDULE)
     expect(out).toMatch(/verdict: pass, the schedule says fail \(R14\)\n$/)
     expect(status).toBe(0)
   })
 })
 
-it("takes a transaction that hangs for no bug when the plan has destroyed its coordinator's log", async () => {
+it("reports a hanging transaction as unavailable if the plan destroyed its coordinator's log", async () => {
   const file = new URL('schedules/transaction-without-its-log.json', import.meta.url)
   const { plan } = parseSchedule(readFileSync(file, 'utf8'))
   expect(await runAnyPlan(plan)).toMatchObject({

@@ -60,7 +60,13 @@ class SeparateWorld {
   }
 
   /** Sends one request and returns its response or error. */
-  ask<Req, Res>(host: string, port: number, api: Api<Req, Res>, version: number, body: Input<Req>) {
+  request<Req, Res>(
+    host: string,
+    port: number,
+    api: Api<Req, Res>,
+    version: number,
+    body: Input<Req>,
+  ) {
     const { network, clock } = this.cluster.world.node('asker').ports
     type Outcome = { readonly error: Error | null; readonly response: Res | null }
     let outcome = null as Outcome | null
@@ -91,8 +97,8 @@ class SeparateWorld {
   }
 }
 
-describe('brokers and controllers as nodes of their own', () => {
-  it('are ready, create a topic and take records', () => {
+describe('dedicated brokers and controllers', () => {
+  it('become ready, create a topic and accept records', () => {
     const world = new SeparateWorld(1).createTopic()
     world.produce('a', 'b', 'c')
     expect(world.readAll()).toEqual(['a', 'b', 'c'])
@@ -121,7 +127,7 @@ describe('brokers and controllers as nodes of their own', () => {
     }
   })
 
-  it('go on when the active controller crashes, and take it back', () => {
+  it('keep working when the active controller crashes, and let it rejoin', () => {
     const world = new SeparateWorld(2).createTopic()
     world.produce('before')
     const { cluster } = world
@@ -140,7 +146,7 @@ describe('brokers and controllers as nodes of their own', () => {
     world.until(() => cluster.allIds.every((id) => cluster.view(id).image.lastOffset + 1 >= offset))
   })
 
-  it('come back after a power cut of everything', () => {
+  it('recover from a power cut of all nodes', () => {
     const world = new SeparateWorld(3).createTopic()
     world.produce('a', 'b')
     const { cluster } = world
@@ -164,11 +170,11 @@ describe('brokers and controllers as nodes of their own', () => {
     expect(cluster.waitReady()).toBe(true)
   })
 
-  it('answer each on its own listener only', () => {
+  it('serve only the APIs of their own listeners', () => {
     const world = new SeparateWorld(5)
     const { cluster } = world
     const leader = `c${cluster.controllerId - 100}`
-    const versions = world.ask(leader, CONTROLLER_PORT, apiVersionsApi, 3, {
+    const versions = world.request(leader, CONTROLLER_PORT, apiVersionsApi, 3, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1',
     })
@@ -180,41 +186,43 @@ describe('brokers and controllers as nodes of their own', () => {
     expect(versions.response!.supportedFeatures.map(({ name }) => name)).toEqual([
       'metadata.version',
     ])
-    const controllers = world.ask(leader, CONTROLLER_PORT, describeClusterApi, 1, {
+    const controllers = world.request(leader, CONTROLLER_PORT, describeClusterApi, 1, {
       endpointType: 2,
     })
     expect(controllers.response).toMatchObject({ errorCode: 0, controllerId: cluster.controllerId })
     expect(controllers.response!.brokers.map(({ brokerId }) => brokerId)).toEqual([101, 102, 103])
-    const brokers = world.ask(leader, CONTROLLER_PORT, describeClusterApi, 1, { endpointType: 1 })
+    const brokers = world.request(leader, CONTROLLER_PORT, describeClusterApi, 1, {
+      endpointType: 1,
+    })
     expect(brokers.response!.errorCode).toBe(ErrorCode.MISMATCHED_ENDPOINT_TYPE)
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    const quorum = world.ask('b1', CLIENT_PORT, describeQuorumApi, 1, { topics })
+    const quorum = world.request('b1', CLIENT_PORT, describeQuorumApi, 1, { topics })
     const [partition] = quorum.response!.topics[0]!.partitions
     expect(partition!.currentVoters.map(({ replicaId }) => replicaId)).toEqual([101, 102, 103])
     expect(
       partition!.observers.map(({ replicaId }) => replicaId).toSorted((a, b) => a - b),
     ).toEqual([1, 2, 3])
     // As in Kafka, a controller closes the connection on a Metadata request.
-    const refused = world.ask(leader, CONTROLLER_PORT, metadataApi, 12, { topics: null })
-    expect(refused.response).toBeNull()
+    const rejected = world.request(leader, CONTROLLER_PORT, metadataApi, 12, { topics: null })
+    expect(rejected.response).toBeNull()
     // A broker-only node has no controller listener.
-    const closed = world.ask('b1', CONTROLLER_PORT, apiVersionsApi, 0, {})
+    const closed = world.request('b1', CONTROLLER_PORT, apiVersionsApi, 0, {})
     expect(closed.response).toBeNull()
   })
 
-  it('show groups whose dump is that of a replay, and logs that are what their bytes say', () => {
+  it('have group state that equals a replay, and logs that match their files', () => {
     const world = new SeparateWorld(6).createTopic()
     world.produce('a', 'b', 'c')
     let host = ''
     world.until(() => {
-      const found = world.ask('b1', CLIENT_PORT, findCoordinatorApi, 3, { key: 'billing' })
+      const found = world.request('b1', CLIENT_PORT, findCoordinatorApi, 3, { key: 'billing' })
       if (found.response?.errorCode === ErrorCode.NONE) host = found.response.host
       return host !== ''
     })
     const partitions = [{ partitionIndex: 0, committedOffset: 2, committedMetadata: 'note' }]
     const commit = { groupId: 'billing', topics: [{ name: TOPIC, partitions }] }
     world.until(() => {
-      const { response } = world.ask(host, CLIENT_PORT, offsetCommitApi, 8, commit)
+      const { response } = world.request(host, CLIENT_PORT, offsetCommitApi, 8, commit)
       return response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE
     })
     const view = world.cluster.view(Number(host.slice(1)))

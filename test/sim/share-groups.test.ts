@@ -33,7 +33,7 @@ const PROPERTIES = {
   'share.coordinator.snapshot.update.records.per.snapshot': '10',
 }
 
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.SHARE_SESSION_NOT_FOUND,
   ErrorCode.INVALID_SHARE_SESSION_EPOCH,
   ErrorCode.INVALID_RECORD_STATE,
@@ -47,7 +47,7 @@ interface Hold {
 }
 
 /** Three brokers, a topic, and share consumers that record their deliveries. */
-class ShareStage {
+class ShareWorld {
   readonly cluster: SimCluster
   /** Values whose acknowledgement succeeded, or may have succeeded with a lost response. */
   readonly accepted = new Set<string>()
@@ -212,7 +212,7 @@ function isDone(lags: readonly (number | null)[]): boolean {
 
 /** Whether the leader rejected the acknowledgement or never received it. */
 function isWithoutEffect(error: Error | null): boolean {
-  return error instanceof KafkaError && REFUSALS.has(error.errorCode)
+  return error instanceof KafkaError && REJECTIONS.has(error.errorCode)
 }
 
 function keyOf({ topic, partition, offset }: ShareRecord): string {
@@ -220,62 +220,65 @@ function keyOf({ topic, partition, offset }: ShareRecord): string {
 }
 
 describe('share groups in simulation', () => {
-  it('share out every record once while nothing fails', async () => {
-    const stage = new ShareStage(1)
-    await stage.prepare()
-    await stage.produce(0, 20)
-    for (const name of ['m1', 'm2', 'm3']) void stage.consume(name)
-    await stage.produce(20, 40)
-    await stage.untilDone()
-    await stage.end(60)
-    expect(new Set(stage.deliveries.values())).toEqual(new Set([1]))
-    expect(stage.checkDumps()).toBe(2)
+  it('deliver every record once without faults', async () => {
+    const shares = new ShareWorld(1)
+    await shares.prepare()
+    await shares.produce(0, 20)
+    for (const name of ['m1', 'm2', 'm3']) void shares.consume(name)
+    await shares.produce(20, 40)
+    await shares.untilDone()
+    await shares.end(60)
+    expect(new Set(shares.deliveries.values())).toEqual(new Set([1]))
+    expect(shares.checkDumps()).toBe(2)
   })
 
-  it.each([1, 2])('give the records of members that die to others (seed %i)', async (seed) => {
-    const stage = new ShareStage(seed)
-    await stage.prepare()
-    for (const name of ['m1', 'm2', 'm3', 'm4']) void stage.consume(name)
-    await stage.produce(0, 30)
-    stage.kill('m1')
-    await stage.produce(30, 30)
-    stage.kill('m2')
-    await stage.produce(60, 30)
-    stage.kill('m3')
-    await stage.produce(90, 10)
-    await stage.untilDone()
-    await stage.end(100)
-    expect(stage.checkDumps()).toBe(2)
-  })
-
-  it.each([1, 2, 3, 4])(
-    'lose no record and no state when leaders and coordinators die (seed %i)',
+  it.each([1, 2])(
+    'redeliver the records of killed members to other members (seed %i)',
     async (seed) => {
-      const stage = new ShareStage(seed)
-      const { cluster } = stage
-      await stage.prepare()
-      for (const name of ['m1', 'm2', 'm3']) void stage.consume(name)
-      for (const id of cluster.ids) {
-        await stage.produce(id * 100, 20)
-        cluster.crash(id)
-        await stage.produce(id * 100 + 20, 20)
-        cluster.restart(id)
-        await settleFor(cluster.world, 3000)
-      }
-      await stage.untilDone()
-      await stage.end(120)
-      expect(stage.checkDumps()).toBe(2)
+      const shares = new ShareWorld(seed)
+      await shares.prepare()
+      for (const name of ['m1', 'm2', 'm3', 'm4']) void shares.consume(name)
+      await shares.produce(0, 30)
+      shares.kill('m1')
+      await shares.produce(30, 30)
+      shares.kill('m2')
+      await shares.produce(60, 30)
+      shares.kill('m3')
+      await shares.produce(90, 10)
+      await shares.untilDone()
+      await shares.end(100)
+      expect(shares.checkDumps()).toBe(2)
     },
   )
 
-  it('stop giving a record after the last try', async () => {
-    const stage = new ShareStage(7)
-    await stage.prepare()
-    void stage.consume('m1', (record) => (String(record.value) === 'v3' ? 'release' : 'accept'))
-    await stage.produce(0, 10)
-    await stage.untilDone()
-    await stage.end(9)
-    const counts = [...stage.deliveries.values()].toSorted((a, b) => a - b)
+  it.each([1, 2, 3, 4])(
+    'lose no record and no state when leaders and coordinators crash (seed %i)',
+    async (seed) => {
+      const shares = new ShareWorld(seed)
+      const { cluster } = shares
+      await shares.prepare()
+      for (const name of ['m1', 'm2', 'm3']) void shares.consume(name)
+      for (const id of cluster.ids) {
+        await shares.produce(id * 100, 20)
+        cluster.crash(id)
+        await shares.produce(id * 100 + 20, 20)
+        cluster.restart(id)
+        await settleFor(cluster.world, 3000)
+      }
+      await shares.untilDone()
+      await shares.end(120)
+      expect(shares.checkDumps()).toBe(2)
+    },
+  )
+
+  it('stop delivering a record at the delivery limit', async () => {
+    const shares = new ShareWorld(7)
+    await shares.prepare()
+    void shares.consume('m1', (record) => (String(record.value) === 'v3' ? 'release' : 'accept'))
+    await shares.produce(0, 10)
+    await shares.untilDone()
+    await shares.end(9)
+    const counts = [...shares.deliveries.values()].toSorted((a, b) => a - b)
     expect(counts).toEqual([...Array(9).fill(1), DELIVERY_LIMIT])
   })
 })

@@ -13,13 +13,13 @@ const PROPERTIES = {
   'transaction.state.log.min.isr': '2',
 }
 
-interface Stage {
+interface Setup {
   readonly cluster: SimCluster
   readonly producer: Producer
   readonly read: () => Promise<string[]>
 }
 
-async function stage(seed: number): Promise<Stage> {
+async function setUp(seed: number): Promise<Setup> {
   const cluster = new SimCluster({ seed, brokers: 3, properties: PROPERTIES })
   expect(cluster.waitReady()).toBe(true)
   const { world } = cluster
@@ -56,7 +56,7 @@ async function stage(seed: number): Promise<Stage> {
 }
 
 async function transact(
-  { cluster, producer }: Stage,
+  { cluster, producer }: Setup,
   name: string,
   end: 'commit' | 'abort',
 ): Promise<void> {
@@ -91,8 +91,8 @@ function checkDumps(cluster: SimCluster, ids: readonly number[]): number {
 }
 
 describe('transactions in simulation', () => {
-  it('show what was committed and hide what was aborted', async () => {
-    const made = await stage(1)
+  it('expose committed records and hide aborted ones', async () => {
+    const made = await setUp(1)
     await settle(made.cluster.world, made.producer.initTransactions())
     await transact(made, 'a', 'commit')
     await transact(made, 'b', 'abort')
@@ -104,9 +104,9 @@ describe('transactions in simulation', () => {
   // The crash comes before the decision is replicated, while markers are in flight, or after the
   // first marker.
   it.each([3, 500, 1000, 2000, 4000])(
-    'are completed by the next coordinator when one dies %i us after the decision',
+    'are completed by the next coordinator if one crashes %i us after the decision',
     async (delayUs) => {
-      const made = await stage(2)
+      const made = await setUp(2)
       const { cluster } = made
       await settle(cluster.world, made.producer.initTransactions())
       let died: number | null = null
@@ -127,8 +127,8 @@ describe('transactions in simulation', () => {
     },
   )
 
-  it('of a new producer fence the old one and end what it left open', async () => {
-    const made = await stage(3)
+  it('of a new producer fence the old producer and abort its open transaction', async () => {
+    const made = await setUp(3)
     const { cluster, producer } = made
     await settle(cluster.world, producer.initTransactions())
     producer.beginTransaction()

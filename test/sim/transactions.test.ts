@@ -209,7 +209,7 @@ function partitionsOf(topic: string) {
 }
 
 describe('exactly-once copying in simulation', () => {
-  it.each([1, 2, 3, 4])('loses nothing and doubles nothing, seed %i', async (seed) => {
+  it.each([1, 2, 3, 4])('loses and duplicates no record, seed %i', async (seed) => {
     const run = new Run(seed)
     const copied = await run.copyAll()
     for (const partition of [0, 1]) {

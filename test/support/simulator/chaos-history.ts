@@ -151,7 +151,7 @@ export class HistoryScript {
     return this
   }
 
-  refused(process: string, position: number, error: string, options: PollOptions = {}): this {
+  rejected(process: string, position: number, error: string, options: PollOptions = {}): this {
     const operation = pollOf(position, options)
     const index = this.history.invoke(process, operation)
     this.history.end(index, process, 'fail', { ...operation, error })
@@ -272,6 +272,6 @@ export function outcome(
 
 /** The verdict and the number of evaluations, such as `valid 3`. */
 export function verdict(...args: Parameters<typeof outcome>): string {
-  const { verdict: answer, evaluated } = outcome(...args)
-  return answer === 'valid' ? `${answer} ${evaluated}` : answer
+  const { verdict: result, evaluated } = outcome(...args)
+  return result === 'valid' ? `${result} ${evaluated}` : result
 }

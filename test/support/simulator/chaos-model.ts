@@ -57,7 +57,7 @@ export class ModelRun {
     const choice = this.#pick(12)
     const partition = this.#pick(2)
     if (choice < 3) this.#send(partition)
-    else if (choice < 5) this.#answer()
+    else if (choice < 5) this.#respond()
     else if (choice === 5) this.#probe()
     else if (choice < 8) this.#read('r', partition, this.#reader, 'reader')
     else if (choice === 8) this.script.latest('w', this.#log(partition).length, partition)
@@ -81,7 +81,7 @@ export class ModelRun {
   }
 
   /** Completes the oldest pending send: it succeeds, is rejected, or loses a message. */
-  #answer(): void {
+  #respond(): void {
     const next = this.#open.shift()
     if (next === undefined) return
     const how = this.#pick(8)
@@ -158,7 +158,7 @@ export class ModelRun {
   }
 
   #finish(): void {
-    while (this.#open.length > 0) this.#answer()
+    while (this.#open.length > 0) this.#respond()
     this.#rebalance()
     for (const partition of [0, 1]) this.#read('r', partition, this.#reader, 'reader', true)
     for (const member of this.#members) this.#consume(member, true)

@@ -70,7 +70,7 @@ export function runResult(
     verdict,
     invariant,
     broken: invariant === null ? [] : [invariant],
-    reason: verdict === 'pass' ? null : 'as planted',
+    reason: verdict === 'pass' ? null : 'a scripted failure',
     atMs: 0,
     virtualMs: plan.chaosMs,
     eventsRun: 1,

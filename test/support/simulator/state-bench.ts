@@ -176,12 +176,12 @@ export class StateBench implements StateReport {
   }
 
   /** Starts a new incarnation of a node. */
-  begin(nodeId: number, life: { lostDisk?: boolean; lostTail?: boolean } = {}): BenchNode {
+  begin(nodeId: number, loss: { lostDisk?: boolean; lostTail?: boolean } = {}): BenchNode {
     this.#isQuiet = true
     const node = new BenchNode(this, nodeId)
     this.#isQuiet = false
     this.nodes.set(nodeId, node)
-    const { lostDisk = false, lostTail = false } = life
+    const { lostDisk = false, lostTail = false } = loss
     for (const check of this.checks) check.onStart?.(node, { lostDisk, lostTail })
     return node
   }

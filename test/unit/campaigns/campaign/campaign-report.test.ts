@@ -52,7 +52,7 @@ describe('reportOf', () => {
     expect(report.coverage.probesNeverHit).toEqual([])
   })
 
-  it('names the probes of the profiles that ran which no seed has hit', () => {
+  it('lists the probes that no seed hit, for the profiles that ran', () => {
     const report = reportOf(
       { profile: 'all', size: 'full' },
       result([outcome(1), outcome(2, { profile: 'groups' })]),
@@ -62,7 +62,7 @@ describe('reportOf', () => {
     expect(reportLines(report).join('\n')).toMatch(/never hit: data.seen/)
   })
 
-  it('gives each failing seed the command that runs it again', () => {
+  it('prints the command that reruns each failed seed', () => {
     const failure = outcome(7, { verdict: 'fail', invariant: 'log-matching', reason: 'b1 differs' })
     const report = reportOf(
       { profile: 'quorum', size: 'full' },
@@ -80,7 +80,7 @@ describe('reportOf', () => {
     expect(reportLines(small).join('\n')).toContain('1 seeds of profile all (small): 1 fail')
   })
 
-  it('is not good when an invariant was never evaluated, once there are seeds enough', () => {
+  it('fails a large enough campaign if an invariant was never evaluated', () => {
     const seeds = (count: number, evaluated: Readonly<Record<string, number>>) =>
       result(Array.from({ length: count }, (_, seed) => outcome(seed, { evaluated })))
     const { 'safe-truncation': _, ...others } = ALL_EVALUATED
@@ -108,7 +108,7 @@ describe('reportOf', () => {
     ).toBe(true)
   })
 
-  it('is not good when it is not complete', () => {
+  it('fails an incomplete campaign', () => {
     expect(
       reportOf(
         { profile: 'data', size: 'full' },

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('CampaignState', () => {
-  it('goes on with the outcomes that were written', () => {
+  it('resumes with the stored outcomes', () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
     state.add(outcome(2, { verdict: 'fail', invariant: 'log-matching' }))
@@ -22,7 +22,7 @@ describe('CampaignState', () => {
     expect(done).toEqual([outcome(1), outcome(2, { verdict: 'fail', invariant: 'log-matching' })])
   })
 
-  it('leaves out a line that was cut, and writes the next one behind whole ones', () => {
+  it('drops a partially written line, and appends after the complete ones', () => {
     const state = CampaignState.create(folder, HEADER)
     state.add(outcome(1))
     appendFileSync(state.path, '{"seed":2,"verd')
@@ -33,7 +33,7 @@ describe('CampaignState', () => {
     expect(CampaignState.resume(folder, HEADER).done.map(({ seed }) => seed)).toEqual([1, 3])
   })
 
-  it('reads lines longer than what it reads at a time', () => {
+  it('reads lines that are longer than its buffer', () => {
     const state = CampaignState.create(folder, HEADER)
     const long = outcome(1, { verdict: 'fail', reason: 'ä'.repeat(1_500_000) })
     state.add(long)
@@ -42,14 +42,14 @@ describe('CampaignState', () => {
     expect(CampaignState.resume(folder, HEADER).done).toHaveLength(2)
   })
 
-  it('begins anew where there is nothing, and when it is not to resume', () => {
+  it('starts empty without a state file, or without --resume', () => {
     expect(CampaignState.resume(join(folder, 'new'), HEADER).done).toEqual([])
     CampaignState.create(folder, HEADER).add(outcome(1))
     CampaignState.create(folder, HEADER)
     expect(CampaignState.resume(folder, HEADER).done).toEqual([])
   })
 
-  it('refuses what another profile, size or commit has left', () => {
+  it('rejects the state of another profile, size or commit', () => {
     CampaignState.create(folder, HEADER)
     expect(() => CampaignState.resume(folder, { ...HEADER, commit: 'def' })).toThrow(
       /contains profile data at commit abc, not profile data at commit def/,

@@ -25,18 +25,18 @@ function options(given: Partial<CampaignOptions>): CampaignOptions {
 }
 
 describe('runCampaign', () => {
-  it('gives the outcomes in the order of the seeds, whichever ends first', async () => {
+  it('returns the outcomes in seed order, whichever finishes first', async () => {
     const seeds = [905, 1, 2, 3]
-    const heard: number[] = []
+    const observed: number[] = []
     const result = await runCampaign(
-      options({ seeds, onOutcome: ({ seed }) => void heard.push(seed) }),
+      options({ seeds, onOutcome: ({ seed }) => void observed.push(seed) }),
     )
     expect(result.outcomes.map(({ seed }) => seed)).toEqual(seeds)
-    expect(heard).toEqual([1, 2, 3, 905])
+    expect(observed).toEqual([1, 2, 3, 905])
     expect(result).toMatchObject({ ending: 'complete', ranNow: 4 })
   })
 
-  it('does not run again what is done, and keeps its outcome', async () => {
+  it('skips finished seeds and keeps their outcomes', async () => {
     const done = [outcome(2, { traceHash: 'from before' })]
     const result = await runCampaign(options({ done }))
     expect(result.outcomes.map(({ traceHash }) => traceHash)).toEqual([
@@ -47,7 +47,7 @@ describe('runCampaign', () => {
     expect(result.ranNow).toBe(2)
   })
 
-  it('makes a new worker when one dies, and loses no other seed', async () => {
+  it('replaces a worker that exits, and loses no other seed', async () => {
     let made = 0
     const createWorker = (): SeedWorker => {
       made += 1
@@ -65,7 +65,7 @@ describe('runCampaign', () => {
     expect(made).toBe(2)
   })
 
-  it('ends after many failures unless it is to keep going', async () => {
+  it('stops after many failures unless keepGoing is set', async () => {
     const seeds = Array.from({ length: 3 * MAX_FAILURES }, (_, index) => index)
     const createWorker = (): SeedWorker => ({
       run: async (seed) => outcome(seed, { verdict: 'stuck' }),
@@ -78,7 +78,7 @@ describe('runCampaign', () => {
     expect(all.ending).toBe('complete')
   })
 
-  it('gives up the seeds under way when it is aborted, and tells what it has', async () => {
+  it('abandons running seeds when it is aborted, and reports the finished ones', async () => {
     const interrupt = new AbortController()
     const result = await runCampaign(
       options({
@@ -102,7 +102,7 @@ describe('runCampaign', () => {
     expect(result.outcomes.map(({ seed }) => seed)).toEqual([1])
   })
 
-  it('takes a process that dies, hangs or throws for a harness error of that seed only', async () => {
+  it('reports a worker that exits, hangs or throws as a harness error of that seed only', async () => {
     const { outcomes } = await runCampaign(
       options({
         seeds: [1, 902, 903, 904, 2, 901],

@@ -20,8 +20,8 @@ const SEEDS = [1, 2, 3, 4, 5, 6, 7]
 /** Computes a run's hash from its seed, the earlier seeds in its process, and its environment. */
 type HashOf = (seed: number, before: readonly number[], where: Environment) => string
 
-async function check(hashOf: HashOf, surroundings: readonly Environment[] = VARIANTS) {
-  const ask = async (task: DeterminismTask, where: Environment): Promise<unknown> => {
+async function check(hashOf: HashOf, environments: readonly Environment[] = VARIANTS) {
+  const runTask = async (task: DeterminismTask, where: Environment): Promise<unknown> => {
     if (task.kind === 'hashes') {
       const hashes: SeedHash[] = task.seeds.map((seed, index) => ({
         seed,
@@ -42,8 +42,8 @@ async function check(hashOf: HashOf, surroundings: readonly Environment[] = VARI
     swarm: { profile: 'data', size: 'full' },
     seeds: SEEDS,
     workers: 2,
-    environments: surroundings,
-    runTask: ask as DeterminismOptions['runTask'],
+    environments: environments,
+    runTask: runTask as DeterminismOptions['runTask'],
     onRuns: () => undefined,
     onDifference: () => undefined,
     signal: new AbortController().signal,
@@ -53,7 +53,7 @@ async function check(hashOf: HashOf, surroundings: readonly Environment[] = VARI
 }
 
 describe('checkDeterminism', () => {
-  it('passes when every run of a seed has its hash', async () => {
+  it('passes if every run of a seed has the same hash', async () => {
     const { differences, runs, seeds, total } = await check((seed) => `h${seed}`)
     expect({ differences, seeds }).toEqual({ differences: [], seeds: SEEDS.length })
     expect(runs).toBe(total)
@@ -85,7 +85,7 @@ describe('checkDeterminism', () => {
     const { differences } = await check(hashOf)
     expect(differences.length).toBeGreaterThan(0)
     for (const difference of differences) expect(difference.where).toMatch(where)
-    expect(differences[0]?.story).toEqual([
+    expect(differences[0]?.explanation).toEqual([
       'the first row that differs is 10001',
       '    equal',
       expect.stringMatching(/^ {2}- row of h\d$/),
@@ -93,18 +93,22 @@ describe('checkDeterminism', () => {
     ])
   })
 
-  it('takes a process that fails for a difference, and goes on', async () => {
+  it('reports a failed process as a difference, and continues', async () => {
     const { differences, runs, total } = await check((seed, _, where) => {
       if (where.isSlow) throw new Error('no WebAssembly\n  at line 3')
       return `h${seed}`
     })
     expect(differences).toEqual([
-      { seed: 1, where: 'the process of --jitless', story: ['no WebAssembly', '  at line 3'] },
+      {
+        seed: 1,
+        where: 'the process of --jitless',
+        explanation: ['no WebAssembly', '  at line 3'],
+      },
     ])
     expect(runs).toBe(total)
   })
 
-  it('says when a difference does not show again', async () => {
+  it('reports a difference that does not recur', async () => {
     let calls = 0
     const { differences } = await check(
       (seed) => {
@@ -113,12 +117,12 @@ describe('checkDeterminism', () => {
       },
       [PLAIN],
     )
-    expect(differences[0]?.story[0]).toMatch(/did not recur/)
+    expect(differences[0]?.explanation[0]).toMatch(/did not recur/)
   })
 })
 
 describe('firstDifference', () => {
-  it('tells of a trace that ends early', () => {
+  it('reports a trace that ends early', () => {
     expect(firstDifference(['a', 'b'], ['a'], 0)).toEqual([
       'the first row that differs is 1',
       '    a',

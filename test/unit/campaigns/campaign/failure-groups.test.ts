@@ -6,7 +6,7 @@ const lost = (seed: number, reason: string) =>
   outcome(seed, { verdict: 'fail', invariant: 'acknowledged-writes-survive', reason })
 
 describe('groupFailures', () => {
-  it('puts together what differs in numbers only, largest first', () => {
+  it('groups failures that differ only in numbers, largest group first', () => {
     const groups = groupFailures([
       outcome(1),
       outcome(2, { verdict: 'stuck', reason: 'partition t-3 has no leader' }),
@@ -34,13 +34,13 @@ describe('groupFailures', () => {
     ])
   })
 
-  it('keeps roles apart', () => {
+  it('separates failures by node role', () => {
     const groups = groupFailures([lost(1, 'b1 is wrong'), lost(2, 'c1 is wrong')])
     expect(groups.map(({ role }) => role)).toEqual(['broker', 'controller'])
     expect([roleIn('n3 fails'), roleIn('nobody fails')]).toEqual(['combined node', 'no node'])
   })
 
-  it('takes the first sentence only', () => {
+  it('uses only the first sentence', () => {
     expect(sentenceOf('offset 3.5 is odd. And more\nstack')).toBe('offset N.N is odd')
     expect(sentenceOf('expected 1; found 2')).toBe('expected N')
   })

@@ -53,7 +53,7 @@ async function run(factory: KafkajsFactory, seed: number, plan = PLAN) {
 }
 
 describe('kafkajs in the simulated world', () => {
-  it('sends and consumes through the crash of a leader and its own, and comes to an end', async () => {
+  it('produces and consumes despite a leader crash and its own, and then stops', async () => {
     const { history, pending } = await run(createKafkajsFactory(), 1)
     const acked = history.entries.filter(
       ({ kind, operation }) => kind === 'ok' && operation.op === 'send',
@@ -70,7 +70,7 @@ describe('kafkajs in the simulated world', () => {
     expect(pending).toBeNull()
   })
 
-  it('gives the same trace for the same seed, with lives of other seeds in between', async () => {
+  it('has the same trace for the same seed, with other seeds in between', async () => {
     const factory = createKafkajsFactory()
     const first = await run(factory, 3)
     const other = await run(factory, 4)

@@ -91,7 +91,7 @@ describe('a program with kafkajs', () => {
     expect(life.pending()).toBeNull()
   })
 
-  it('is not for some fetches of nothing', async () => {
+  it('is not killed for a few empty fetches', async () => {
     const { life, exits, fetched } = await stopped(500)
     expect(fetched).toBe(500)
     expect(exits).toBe(0)

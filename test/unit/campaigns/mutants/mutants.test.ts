@@ -11,13 +11,13 @@ const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const sourceOf = (file: string): string => readFileSync(`${ROOT}/${file}`, 'utf8')
 
 describe('the catalogue of mutants', () => {
-  it.each(MUTANTS)('$name changes one place of its file, and what comes out compiles', (mutant) => {
+  it.each(MUTANTS)('$name patches its file, and the result compiles', (mutant) => {
     const mutated = mutateSource(mutant, sourceOf(mutant.file))
     expect(mutated).not.toBe(sourceOf(mutant.file))
     expect(() => stripTypeScriptTypes(mutated)).not.toThrow()
   })
 
-  it('has a name of its own and a known invariant for each', () => {
+  it('has unique names and known invariants', () => {
     expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length)
     const known = new Set([...Object.keys(INVARIANTS), 'CRASH'])
     for (const { invariants } of MUTANTS) {
@@ -26,7 +26,7 @@ describe('the catalogue of mutants', () => {
     }
   })
 
-  it('refuses a patch whose place is gone, or no longer the only one', () => {
+  it('rejects a patch whose text is missing or occurs twice', () => {
     const mutant = { ...MUTANTS[0]!, find: 'b', replace: 'x' }
     expect(mutateSource(mutant, 'abc')).toBe('axc')
     expect(() => mutateSource(mutant, 'aac')).toThrow(/occurs 0 times/)

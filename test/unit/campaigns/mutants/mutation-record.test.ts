@@ -6,13 +6,13 @@ import { MUTANTS } from '../../../../campaigns/mutants/mutants.ts'
 
 const record = readMutationRecord()
 
-describe('the record of hunts (npm run sim -- --mutants --record)', () => {
-  it('has a kill of every planted bug', () => {
+describe('the mutation record (npm run sim -- --mutants --record)', () => {
+  it('has a kill for every mutant', () => {
     const killed = record.results.filter(({ ending }) => ending === 'killed')
     expect(killed.map(({ name }) => name)).toEqual(MUTANTS.map(({ name }) => name))
   })
 
-  it('has for every check a bug that it found', () => {
+  it('has a detected mutant for every invariant', () => {
     const finders = new Set([
       ...record.results.map(({ invariant }) => invariant),
       ...record.keepGoingResults.flatMap(({ foundBy }) => Object.keys(foundBy)),
@@ -20,7 +20,7 @@ describe('the record of hunts (npm run sim -- --mutants --record)', () => {
     expect(Object.keys(INVARIANTS).filter((id) => !finders.has(id))).toEqual([])
   })
 
-  it('takes a new hunt in the place of the old one, unless it was interrupted', () => {
+  it("replaces a mutant's result, unless the run was interrupted", () => {
     const mutant = MUTANTS[1]!
     const found = { ending: 'survived', seeds: 9, seed: null, invariant: null } as const
     const result: MutationResult = {

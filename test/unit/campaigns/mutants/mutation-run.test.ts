@@ -45,8 +45,8 @@ const failing = (invariant: string) => (seed: number) =>
     ? outcome(seed, { verdict: 'fail', invariant, reason: 'b1 cut too much' })
     : outcome(seed)
 
-describe('huntMutants', () => {
-  it('ends with the seed that fails and says whether it was the expected invariant', async () => {
+describe('runMutants', () => {
+  it('stops at the first failing seed, and reports whether the invariant was expected', async () => {
     const killed = await mutate(failing('safe-truncation'))
     expect(killed).toMatchObject({ ending: 'killed', seeds: 4, seed: 4, isAsExpected: true })
     expect(resultLine(killed)).toMatch(
@@ -66,7 +66,7 @@ describe('huntMutants', () => {
     expect(areAllKilled([survived], 1)).toBe(false)
   })
 
-  it('counts no seed that fails without the bug as well', async () => {
+  it('ignores a seed that also fails without the mutant', async () => {
     const stuckAtTwo = (seed: number): SeedOutcome =>
       outcome(seed, seed === 2 ? { verdict: 'stuck' } : {})
     const killed = await mutate(
@@ -81,7 +81,7 @@ describe('huntMutants', () => {
     expect(survived).toMatchObject({ ending: 'survived', seeds: 10 })
   })
 
-  it('goes on, when it is to, until every check that the mutant names has found it', async () => {
+  it('continues with keepGoing until every listed invariant has detected the mutant', async () => {
     const breaks: Readonly<Record<number, readonly string[]>> = {
       3: ['acknowledged-writes-survive'],
       5: ['acknowledged-writes-survive', 'leader-completeness'],
@@ -115,7 +115,7 @@ describe('huntMutants', () => {
     expect((await mutate(bad)).foundBy).toEqual({ 'acknowledged-writes-survive': 3 })
   })
 
-  it('takes a harness that fails again and again for broken, not for a kill', async () => {
+  it('reports repeated harness errors as broken, not as a kill', async () => {
     const broken = await mutate((seed) =>
       outcome(seed, { verdict: 'harness-error', reason: 'no world' }),
     )
@@ -124,7 +124,7 @@ describe('huntMutants', () => {
     expect(unavailable.ending).toBe('survived')
   })
 
-  it('counts the killed and gives their median', async () => {
+  it('reports the number of kills and the median number of seeds', async () => {
     const killed = await mutate(failing('safe-truncation'))
     const sooner = { ...killed, seeds: 2 }
     expect(summaryLines([killed, sooner], 2)).toEqual([

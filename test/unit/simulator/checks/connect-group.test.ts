@@ -51,8 +51,8 @@ function planWith(changes: Partial<ConnectGroupPlan> = {}): Plan {
 const plan = planWith()
 const script = (): GroupScript => new GroupScript()
 
-describe('an exactly-once source (exactly-once-source)', () => {
-  it('may have lines twice that were aborted, and none else', () => {
+describe('exactly-once-source', () => {
+  it('allows a duplicate line only in an aborted transaction', () => {
     const first = `${TASK}#0`
     const second = `${TASK}#1`
     expect(
@@ -66,7 +66,7 @@ describe('an exactly-once source (exactly-once-source)', () => {
     )
   })
 
-  it('is asked for nothing without transactions, and unknown without a complete read', () => {
+  it('does not apply without transactions, and is unknown without a complete final read', () => {
     const lines = (): GroupScript => script().written(`${TASK}#0`, `${TASK}#0`)
     const plain = planWith({ exactlyOnce: false })
     expect(verdict('exactly-once-source', lines(), { plan: plain })).toBe('valid 0')
@@ -74,18 +74,18 @@ describe('an exactly-once source (exactly-once-source)', () => {
   })
 })
 
-describe('a task (one-worker-per-task)', () => {
-  it('moves when it has ended, in another generation', () => {
+describe('one-worker-per-task', () => {
+  it('allows a stopped task to move in a later generation', () => {
     const moved = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 2)
     expect(verdict('one-worker-per-task', moved, { plan, chaosAtMs: 0 })).toBe('valid 1')
   })
 
-  it('does not begin on two workers in one generation', () => {
+  it('fails if a task starts on two workers in one generation', () => {
     const twice = script().started('w-1', 1).stopped('w-1', 1).started('w-2', 1)
     expect(verdict('one-worker-per-task', twice, { plan, chaosAtMs: 0 })).toBe('invalid')
   })
 
-  it('does not begin while another worker runs it, unless that one may be missed', () => {
+  it('fails if a task starts while another worker runs it, unless that worker may be unreachable', () => {
     const both = script().started('w-1', 1).started('w-2', 2)
     expect(verdict('one-worker-per-task', both, { plan, chaosAtMs: 0 })).toBe('invalid')
     const faults = [{ atMs: 0, kind: 'client-crash', target: 'w-1' }] as const
@@ -95,7 +95,7 @@ describe('a task (one-worker-per-task)', () => {
   })
 })
 
-describe('settings (configs-converge) and statuses (task-status-correct)', () => {
+describe('configs-converge and task-status-correct', () => {
   const changed = (edition: number, isUnknown?: true): Operation => ({
     op: 'connector-changed',
     connector: 'w-source',
@@ -103,7 +103,7 @@ describe('settings (configs-converge) and statuses (task-status-correct)', () =>
     ...(isUnknown && { isUnknown }),
   })
 
-  it('are those that were last told to hold', () => {
+  it('require the last accepted configuration', () => {
     const right = script().note('w-1', changed(1)).started('w-1', 1, 1)
     expect(verdict('configs-converge', right, { plan })).toBe('valid 1')
     expect(verdict('configs-converge', right.note('w-1', changed(2)), { plan })).toBe('invalid')
@@ -112,16 +112,16 @@ describe('settings (configs-converge) and statuses (task-status-correct)', () =>
     )
   })
 
-  it('are told by the worker that runs the task, once it had time for it', () => {
-    const told = (isHere: boolean, forMs: number): GroupScript =>
+  it('require the status to name the worker that runs the task, after a grace period', () => {
+    const observed = (isHere: boolean, forMs: number): GroupScript =>
       script().note('w-1', { op: 'task-status', task: TASK, state: 'RUNNING', isHere, forMs })
-    expect(verdict('task-status-correct', told(true, 5000), { plan })).toBe('valid 1')
-    expect(verdict('task-status-correct', told(false, 5000), { plan })).toBe('invalid')
-    expect(verdict('task-status-correct', told(false, 500), { plan })).toBe('valid 0')
+    expect(verdict('task-status-correct', observed(true, 5000), { plan })).toBe('valid 1')
+    expect(verdict('task-status-correct', observed(false, 5000), { plan })).toBe('invalid')
+    expect(verdict('task-status-correct', observed(false, 500), { plan })).toBe('valid 0')
   })
 })
 
-describe('settings that are read back (config-read-your-writes)', () => {
+describe('config-read-your-writes', () => {
   const note = (
     op: 'settings-asked' | 'settings-refused' | 'settings-read' | 'connector-changed',
     edition: number,
@@ -130,27 +130,27 @@ describe('settings that are read back (config-read-your-writes)', () => {
     note('settings-asked', edition),
     note('connector-changed', edition),
   ]
-  const told = (...operations: readonly Operation[]): string => {
+  const observed = (...operations: readonly Operation[]): string => {
     const history = script()
     for (const each of operations) history.note('w-1', each)
     return verdict('config-read-your-writes', history, { plan })
   }
 
-  it('are the last ones, or later ones that others asked for', () => {
-    expect(told(...changed(1), ...changed(2), note('settings-read', 2))).toBe('valid 1')
+  it('accepts the last update, or a later one from another worker', () => {
+    expect(observed(...changed(1), ...changed(2), note('settings-read', 2))).toBe('valid 1')
     const later = note('settings-asked', 3)
-    expect(told(...changed(2), later, note('settings-read', 3))).toBe('valid 1')
+    expect(observed(...changed(2), later, note('settings-read', 3))).toBe('valid 1')
   })
 
-  it('are neither older ones, nor refused ones, nor any that nobody asked for', () => {
-    expect(told(...changed(1), ...changed(2), note('settings-read', 1))).toBe('invalid')
-    const refused = [note('settings-asked', 1), note('settings-refused', 1)]
-    expect(told(...refused, note('settings-read', 1))).toBe('invalid')
-    expect(told(note('settings-read', 5))).toBe('invalid')
+  it('fails for an older, rejected or never requested update', () => {
+    expect(observed(...changed(1), ...changed(2), note('settings-read', 1))).toBe('invalid')
+    const rejected = [note('settings-asked', 1), note('settings-refused', 1)]
+    expect(observed(...rejected, note('settings-read', 1))).toBe('invalid')
+    expect(observed(note('settings-read', 5))).toBe('invalid')
   })
 })
 
-describe('the tasks beside one that fails (task-isolation)', () => {
+describe('task-isolation', () => {
   const sunk: Operation = { op: 'line-sunk', task: 'w-source-1', sequence: 1 }
   const failure: Operation = { op: 'task-misfortune', task: TASK, how: 'throw' }
   const other: Operation = { op: 'task-started', task: 'w-source-1', generation: 1, edition: 1 }
@@ -165,30 +165,30 @@ describe('the tasks beside one that fails (task-isolation)', () => {
     )
   }
 
-  it('go on soon', () => {
+  it('requires the other tasks to continue soon after a failure', () => {
     expect(after(500)).toBe('valid 1')
     expect(after(4000)).toBe('invalid')
   })
 })
 
-describe('the dead letter queue (dead-letters-exact)', () => {
+describe('dead-letters-exact', () => {
   const poisonous = planWith({ poisonEvery: 2 })
-  const refused: Operation = { op: 'line-refused', task: TASK, sequence: 1 }
+  const rejected: Operation = { op: 'line-refused', task: TASK, sequence: 1 }
   const letters = (...lines: readonly string[]): GroupScript =>
     script()
-      .note('w-1', refused)
+      .note('w-1', rejected)
       .final(
         lines.map((line, offset) => [offset, line] as const),
         0,
         { topic: DEAD_LETTERS },
       )
 
-  it('has what was refused, and what others write to it', () => {
+  it('accepts rejected records, and records from other producers', () => {
     const good = letters(`${TASK}#1`, 'verify:1')
     expect(verdict('dead-letters-exact', good, { plan: poisonous })).toBe('valid 2')
   })
 
-  it('misses nothing and has nothing that the sink can use', () => {
+  it('fails if a rejected record is missing or a valid record is present', () => {
     expect(verdict('dead-letters-exact', letters('verify:1'), { plan: poisonous })).toBe('invalid')
     const more = letters(`${TASK}#1`, `${TASK}#2`)
     expect(verdict('dead-letters-exact', more, { plan: poisonous })).toBe('invalid')

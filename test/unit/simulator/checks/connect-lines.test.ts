@@ -10,7 +10,7 @@ describe('Connect', () => {
   const lines = (): HistoryScript =>
     script().line('line-committed', 't', 0).line('line-committed', 't', 1)
 
-  it('has in Kafka and in the sink what it committed', () => {
+  it('passes if every committed line is in Kafka and in the sink', () => {
     const history = lines().line('line-sunk', 't', 0).line('line-sunk', 't', 1)
     expect(verdict('source-records-durable', history, { plan })).toBe('unknown')
     expect(verdict('sink-receives-all', history, { plan, isUnfinished: true })).toBe('unknown')
@@ -23,7 +23,7 @@ describe('Connect', () => {
     expect(verdict('no-phantom-reads', history, { plan })).toBe('valid 0')
   })
 
-  it('is told of lines that are missing, and of offsets that go back', () => {
+  it('fails for missing lines and for offsets that decrease', () => {
     const history = lines()
       .line('line-sunk', 't', 1)
       .final([[0, 't#1']])
@@ -35,7 +35,7 @@ describe('Connect', () => {
     )
   })
 
-  it('asks for no lines where the topic does not keep them', () => {
+  it('does not require lines that the topic may delete', () => {
     const history = lines().final([[1, 't#1']])
     const settings: Record<string, string>[] = [
       { 'retention.bytes': '1' },
@@ -50,7 +50,7 @@ describe('Connect', () => {
     }
   })
 
-  it('lets no task fail, unless records were lost', () => {
+  it('allows a failed task only if records were lost', () => {
     const history = lines()
     expect(verdict('groups-and-tasks-run', history, { plan })).toBe('valid 1')
     history.taskFailed('c-source-0', 'out of order')

@@ -27,7 +27,7 @@ describe('consumer groups', () => {
     expect(verdict('single-owner', history.own('assigned', 'g-2', 2, [0]))).toBe('invalid')
   })
 
-  it('refuse commits of older generations and of lost memberships', () => {
+  it('reject commits from older generations and from removed members', () => {
     const history = script().own('assigned', 'g-1', 2, [0]).commit('g-2', 1, 5, 'fail')
     expect(verdict('stale-commits-rejected', history)).toBe('valid 1')
     expect(verdict('stale-commits-rejected', history.commit('g-1', 2, 6))).toBe('valid 1')
@@ -47,7 +47,7 @@ describe('consumer groups', () => {
     expect(verdict('stale-commits-rejected', history.committed('g-1', 1e9))).toBe('invalid')
   })
 
-  it('let a commit without an answer take effect late', () => {
+  it('allow a commit without a response to take effect late', () => {
     const late = script().commit('g-1', 1, 5, 'info').commit('g-1', 1, 6).committed('g-1', 5)
     expect(verdict('committed-offset-current', late, { plan: grouped })).toBe('valid 1')
     const lost = script().commit('g-1', 1, 5).commit('g-1', 1, 6).committed('g-1', 5)
@@ -56,20 +56,20 @@ describe('consumer groups', () => {
     expect(verdict('committed-offset-current', none, { plan: grouped })).toBe('invalid')
   })
 
-  it('remember what was shown once', () => {
+  it('never go back behind an offset that was returned', () => {
     const history = script().commit('g-1', 1, 5).commit('g-1', 1, 6, 'info')
     history.committed('g-1', 6).committed('g-1', 5)
     expect(verdict('committed-offset-current', history, { plan: grouped })).toBe('invalid')
   })
 
-  it('do not judge observers while a replaced coordinator may answer them', () => {
+  it('do not check observers while a deposed coordinator may respond', () => {
     const history = script().commit('g-1', 1, 5).committed('g-watch', -1)
     const plan = planOf({ workload: [GROUP], faults: [pause] })
     expect(verdict('committed-offset-current', history, { plan })).toBe('valid 0')
     expect(verdict('committed-offset-current', history, { plan: grouped })).toBe('invalid')
   })
 
-  it('process at most once where they commit first', () => {
+  it('process at most once if they commit first', () => {
     const plan = planOf({ workload: [{ ...GROUP, commit: 'before-processing' }] })
     const given = { purpose: 'group' } as const
     const history = script().poll('g-1', 0, [[0, 'a']], given)
@@ -80,7 +80,7 @@ describe('consumer groups', () => {
     expect(verdict('delivery-semantics', history, { plan: grouped })).toBe('unknown')
   })
 
-  it('are complete at the end, if the last generation lasted', () => {
+  it('have a complete assignment at the end, if the last generation lasted', () => {
     const history = script().own('assigned', 'g-1', 1, [0])
     const hasty = script().own('assigned', 'g-1', 1, [0]).final([])
     expect(verdict('group-stabilizes', history, { plan: grouped })).toBe('unknown')
@@ -88,11 +88,11 @@ describe('consumer groups', () => {
     expect(verdict('group-stabilizes', history.idle(9000).final([]), { plan: grouped })).toBe(
       'invalid',
     )
-    const whole = script().own('assigned', 'g-1', 1, [0, 1]).idle(9000).final([])
-    expect(verdict('group-stabilizes', whole, { plan: grouped })).toBe('valid 1')
+    const complete = script().own('assigned', 'g-1', 1, [0, 1]).idle(9000).final([])
+    expect(verdict('group-stabilizes', complete, { plan: grouped })).toBe('valid 1')
   })
 
-  it('need a generation only when there was time for one after the heal', () => {
+  it('need a generation only if there was time for one after healing', () => {
     const { entries } = script().idle(9000).final([]).history
     const verdictAt = (healedAtMs: number): string | undefined => {
       const evidence = { ...evidenceOf(entries, { plan: grouped }), healedAtMs }
@@ -103,7 +103,7 @@ describe('consumer groups', () => {
     expect(verdictAt(8000)).toBe('valid')
   })
 
-  it('need a complete generation only when there was time for one after the heal', () => {
+  it('need a complete generation only if there was time for one after healing', () => {
     const { entries } = script().own('assigned', 'g-1', 1, [0]).idle(9000).final([]).history
     const verdictAt = (healedAtMs: number): string | undefined => {
       const evidence = { ...evidenceOf(entries, { plan: grouped }), healedAtMs }
@@ -114,7 +114,7 @@ describe('consumer groups', () => {
     expect(verdictAt(8000)).toBe('valid')
   })
 
-  it('need a generation only when there was time for one before they were told to stop', () => {
+  it('need a generation only if there was time for one before they were stopped', () => {
     const { entries } = script().idle(9000).final([]).history
     const verdictAt = (membersStoppedAtMs: number): string | undefined => {
       const evidence = {

@@ -15,7 +15,7 @@ describe('durability', () => {
     expect(verdict('acknowledged-writes-survive', history)).toBe('valid 1')
   })
 
-  it('finds without a final read what readers went past', () => {
+  it('detects a skipped record without a final read', () => {
     const history = script()
       .acked('a', 0)
       .acked('b', 1)
@@ -23,7 +23,7 @@ describe('durability', () => {
     expect(verdict('acknowledged-writes-survive', history, { isUnfinished: true })).toBe('invalid')
   })
 
-  it('claims nothing of acks=1, of probes, and over the budget', () => {
+  it('does not apply to acks=1, to probes, or beyond the fault budget', () => {
     const weak = script().acked('a', 0, { acks: 1 }).final([])
     expect(verdict('acknowledged-writes-survive', weak)).toBe('valid 0')
     const probe = script().acked('a', 0, { expects: 'gap' }).final([])
@@ -32,7 +32,7 @@ describe('durability', () => {
     expect(verdict('acknowledged-writes-survive', lost, { isOverBudget: true })).toBe('valid 0')
   })
 
-  it('finds a record at another place', () => {
+  it('detects a record at another offset', () => {
     expect(
       verdict(
         'acknowledged-writes-survive',
@@ -43,7 +43,7 @@ describe('durability', () => {
     ).toBe('invalid')
   })
 
-  it('lets retention delete and compaction replace, and only where they are set', () => {
+  it('allows retention and compaction only where they are configured', () => {
     const deleted = script()
       .acked('a', 0)
       .acked('b', 1)
@@ -60,7 +60,7 @@ describe('durability', () => {
     expect(verdict('acknowledged-writes-survive', both, { plan: compacted })).toBe('invalid')
   })
 
-  it('does not compare logs of topics that were made anew', () => {
+  it('does not compare the logs of recreated topics', () => {
     const faults = [{ atMs: 1, kind: 'recreate-topic', target: TOPIC } as const]
     const history = script().acked('a', 0).final([])
     expect(verdict('acknowledged-writes-survive', history, { plan: planOf({ faults }) })).toBe(
@@ -85,7 +85,7 @@ describe('compaction', () => {
     expect(check(two().final([[1, 'b', 'k']]))).toBe('invalid')
   })
 
-  it('notices when an older record stays instead, or the newest moves', () => {
+  it('fails if an older record remains instead, or the newest one moves', () => {
     const old = two().final([
       [0, 'a', 'k'],
       [2, 'c', 'l'],
@@ -98,7 +98,7 @@ describe('compaction', () => {
     expect(check(moved)).toBe('invalid')
   })
 
-  it('lets a newer record replace it of which nobody knows the fate', () => {
+  it('allows a newer record with an unknown outcome to replace it', () => {
     const history = two()
     history.send('d', { key: 'k' })
     const replaced = history.final([

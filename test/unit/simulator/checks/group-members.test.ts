@@ -9,11 +9,11 @@ const script = (): HistoryScript => new HistoryScript()
 const planWith = (group: Partial<GroupPlan>, faults: readonly Fault[] = []) =>
   planOf({ workload: [{ ...GROUP, ...group }], faults })
 
-describe('members with epochs of their own (single-owner, stale-commits-rejected, group-stabilizes)', () => {
+describe('KIP-848 members (single-owner, stale-commits-rejected, group-stabilizes)', () => {
   const own = { isMemberEpoch: true } as const
   const plan = planWith({ groupProtocol: 'consumer' })
 
-  it('may have one partition at once only while one of them does not know that it is out', () => {
+  it('may share a partition only while one of them has not noticed its removal', () => {
     const history = script().own('assigned', 'g-1', 1, [0], own).own('assigned', 'g-2', 2, [0], own)
     expect(verdict('single-owner', history, { plan })).toBe('valid 2')
     history.commit('g-1', 1, 5, 'fail', own).own('lost', 'g-1', 1, [0], own)
@@ -24,7 +24,7 @@ describe('members with epochs of their own (single-owner, stale-commits-rejected
     )
   })
 
-  it('are not given what another has that the coordinator still believes', () => {
+  it('are not assigned a partition that an active member owns', () => {
     const history = script()
       .own('assigned', 'g-1', 1, [0], own)
       .own('assigned', 'g-2', 2, [0], own)
@@ -32,7 +32,7 @@ describe('members with epochs of their own (single-owner, stale-commits-rejected
     expect(verdict('single-owner', history, { plan })).toBe('invalid')
   })
 
-  it('commit in their own epoch, whatever that of the others is', () => {
+  it('commit in their own member epoch, regardless of the other members', () => {
     const history = script()
       .own('assigned', 'g-1', 1, [0], own)
       .own('assigned', 'g-2', 2, [1], own)
@@ -49,7 +49,7 @@ describe('members with epochs of their own (single-owner, stale-commits-rejected
     ).toBe('invalid')
   })
 
-  it('have everything together at the end, each told of it at another time', () => {
+  it('together own every partition at the end, even if assigned at different times', () => {
     const history = script().own('assigned', 'g-1', 1, [0], own).own('assigned', 'g-2', 2, [1], own)
     expect(verdict('group-stabilizes', history.idle(9000).final([]), { plan })).toBe('valid 1')
     const short = script().own('assigned', 'g-1', 1, [0, 1], own).own('revoked', 'g-1', 1, [1], own)
@@ -61,7 +61,7 @@ describe('cooperative members (cooperative-handover)', () => {
   const plan = planWith({ assignor: 'cooperative-sticky' })
   const begin = (): HistoryScript => script().own('assigned', 'g-1', 1, [0, 1])
 
-  it('give up what moves in one round, and it is given on in the next', () => {
+  it('revoke a moving partition in one rebalance, and get it in the next', () => {
     const history = begin()
       .own('revoked', 'g-1', 1, [1])
       .own('assigned', 'g-1', 2, [0])
@@ -70,7 +70,7 @@ describe('cooperative members (cooperative-handover)', () => {
     expect(verdict('cooperative-handover', history, { plan })).toBe('valid 1')
   })
 
-  it('are not given what another gives up in the same round', () => {
+  it('are not assigned a partition that is revoked in the same rebalance', () => {
     const history = begin()
       .own('assigned', 'g-2', 2, [1])
       .own('revoked', 'g-1', 1, [1])
@@ -81,12 +81,12 @@ describe('cooperative members (cooperative-handover)', () => {
     ).toBe('valid 0')
   })
 
-  it('do not give up what stays with them', () => {
+  it('do not revoke partitions that they keep', () => {
     const history = begin().own('revoked', 'g-1', 1, [0, 1]).own('assigned', 'g-1', 2, [0, 1])
     expect(verdict('cooperative-handover', history, { plan })).toBe('invalid')
   })
 
-  it('give up everything when they leave, and others have it at once', () => {
+  it('revoke everything when they leave, and other members get it at once', () => {
     const history = begin()
       .own('revoked', 'g-1', 1, [0, 1], { isLeaving: true })
       .own('assigned', 'g-2', 2, [0, 1])
@@ -97,30 +97,30 @@ describe('cooperative members (cooperative-handover)', () => {
 describe('static members (static-membership)', () => {
   const crash: Fault = { atMs: 100, kind: 'client-crash', target: 'g-1', untilMs: 200 }
   const plan = planWith({ isStatic: true }, [crash])
-  const whole = (): HistoryScript =>
+  const complete = (): HistoryScript =>
     script().idle(2000).own('assigned', 'g-2', 3, [1]).own('assigned', 'g-1', 3, [0])
 
-  it('have what they had when they are back in time', () => {
-    const back = whole().idle(200).own('assigned', 'g-1/2', 3, [0])
+  it('keep their assignment if they return in time', () => {
+    const back = complete().idle(200).own('assigned', 'g-1/2', 3, [0])
     expect(verdict('static-membership', back, { plan, chaosAtMs: 1900 })).toBe('valid 1')
-    const other = whole().idle(200).own('assigned', 'g-1/2', 3, [1])
+    const other = complete().idle(200).own('assigned', 'g-1/2', 3, [1])
     expect(verdict('static-membership', other, { plan, chaosAtMs: 1900 })).toBe('invalid')
-    const rebalanced = whole().idle(200).own('assigned', 'g-1/2', 4, [0])
+    const rebalanced = complete().idle(200).own('assigned', 'g-1/2', 4, [0])
     expect(verdict('static-membership', rebalanced, { plan, chaosAtMs: 1900 })).toBe('invalid')
   })
 
-  it('are not judged when their session may be over, or something else went wrong', () => {
-    const late = whole().idle(700).own('assigned', 'g-1/2', 4, [1])
+  it('are not checked if their session may have expired, or after another fault', () => {
+    const late = complete().idle(700).own('assigned', 'g-1/2', 4, [1])
     expect(verdict('static-membership', late, { plan, chaosAtMs: 1900 })).toBe('valid 0')
     const busy = planWith({ isStatic: true }, [crash, { ...crash, target: 'g-2' }])
-    const rebalanced = whole().idle(200).own('assigned', 'g-1/2', 4, [0])
+    const rebalanced = complete().idle(200).own('assigned', 'g-1/2', 4, [0])
     expect(verdict('static-membership', rebalanced, { plan: busy, chaosAtMs: 1900 })).toBe(
       'valid 0',
     )
     expect(verdict('static-membership', rebalanced, { plan })).toBe('valid 0')
   })
 
-  it('are fenced by another that comes under their name', () => {
+  it('are fenced by a member with the same instance ID', () => {
     const taken = planWith({
       isStatic: true,
       members: 2,

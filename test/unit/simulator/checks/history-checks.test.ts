@@ -10,12 +10,12 @@ test('every check has its own invariant, and empty histories are vacuously valid
   const ids = HISTORY_CHECKS.map(({ invariant }) => invariant)
   expect(new Set(ids).size).toBe(ids.length)
   for (const id of ids) expect(Object.keys(INVARIANTS)).toContain(id)
-  for (const { verdict: answer, evaluated } of checkHistory(evidenceOf([]))) {
-    expect([answer, evaluated]).toEqual(['valid', 0])
+  for (const { verdict: result, evaluated } of checkHistory(evidenceOf([]))) {
+    expect([result, evaluated]).toEqual(['valid', 0])
   }
 })
 
-test('a violation says what is wrong and when', () => {
+test('a violation has a message and a time', () => {
   const history = script().acked('a', 0).final([])
   expect(outcome('acknowledged-writes-survive', history).violations).toEqual([
     {
@@ -51,12 +51,12 @@ describe('performance', () => {
 
   function costMs(entries: readonly HistoryEntry[]): number {
     const began = process.threadCpuUsage()
-    for (const { verdict: answer } of checkHistory(evidenceOf(entries)))
-      expect(answer).toBe('valid')
+    for (const { verdict: result } of checkHistory(evidenceOf(entries)))
+      expect(result).toBe('valid')
     return process.threadCpuUsage(began).user / 1000
   }
 
-  it('grows about as the history does', () => {
+  it('is about linear in the length of the history', () => {
     const small = entriesOf(10_000)
     const large = entriesOf(40_000)
     costMs(small)

@@ -11,7 +11,7 @@ import {
 const script = (): HistoryScript => new HistoryScript()
 
 describe('liveness', () => {
-  it('asks the last life of each client only', () => {
+  it('checks only the last incarnation of each client', () => {
     const history = script()
     history.send('a', { process: 'p' })
     history.acked('b', 0, { process: 'p/2' }).final([[0, 'b']])
@@ -21,7 +21,7 @@ describe('liveness', () => {
     expect(verdict('requests-complete', history, { isUnfinished: true })).toBe('unknown')
   })
 
-  it('leaves out what the harness sends when readers have stopped', () => {
+  it('ignores records that the harness sends after the consumers have stopped', () => {
     const plan = planOf({ workload: [PRODUCER, READER] })
     const history = script()
       .acked('a', 0)
@@ -33,7 +33,7 @@ describe('liveness', () => {
     expect(verdict('consumers-catch-up', history, { plan })).toBe('valid 1')
   })
 
-  it('finds readers and groups that did not get to the end', () => {
+  it('detects consumers and groups that did not reach the end', () => {
     const plan = planOf({ workload: [PRODUCER, READER] })
     const history = script()
       .acked('a', 0)

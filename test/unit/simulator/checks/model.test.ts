@@ -58,7 +58,7 @@ function isAcked(entry: HistoryEntry): entry is HistoryEntry & { operation: Send
 }
 
 /** Changes the records of the first poll for which `change` does not return null. */
-function damagePoll(
+function corruptPoll(
   purpose: PollOperation['purpose'],
   atLeast: number,
   change: (poll: PollOperation) => PollOperation,
@@ -72,7 +72,7 @@ function damagePoll(
   }
 }
 
-function damageOne(
+function corruptOne(
   find: (entry: HistoryEntry, entries: Entries) => boolean,
   change: (entry: HistoryEntry) => HistoryEntry,
 ): (entries: Entries) => Entries | null {
@@ -126,15 +126,15 @@ function readOf(send: SendOperation, offset: number): PollOperation {
   }
 }
 
-const DAMAGES: readonly {
+const CORRUPTIONS: readonly {
   readonly name: string
   readonly by: Invariant
-  readonly damage: (entries: Entries) => Entries | null
+  readonly corrupt: (entries: Entries) => Entries | null
 }[] = [
   {
     name: 'an acknowledged record is not in the final log',
     by: 'acknowledged-writes-survive',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const acked = entries.find(isAcked)
       if (acked === undefined) return null
       return entries.map((entry) =>
@@ -152,12 +152,12 @@ const DAMAGES: readonly {
   {
     name: 'a record that was read is not in the final log',
     by: 'reads-are-stable',
-    damage: damagePoll('final', 2, (poll) => ({ ...poll, records: poll.records!.slice(0, -1) })),
+    corrupt: corruptPoll('final', 2, (poll) => ({ ...poll, records: poll.records!.slice(0, -1) })),
   },
   {
     name: 'a record is in the log twice',
     by: 'no-duplicates',
-    damage: damagePoll('final', 1, (poll) => ({
+    corrupt: corruptPoll('final', 1, (poll) => ({
       ...poll,
       records: [
         ...poll.records!,
@@ -168,7 +168,7 @@ const DAMAGES: readonly {
   {
     name: 'two records have changed places',
     by: 'offsets-increase',
-    damage: damagePoll('final', 6, (poll) => {
+    corrupt: corruptPoll('final', 6, (poll) => {
       const records = poll.records!.map((record, index, all) => ({
         ...all[all.length - 1 - index]!,
         offset: record.offset,
@@ -179,7 +179,7 @@ const DAMAGES: readonly {
   {
     name: 'the log has another order than the sends',
     by: 'producer-order',
-    damage: damagePoll('final', 6, (poll) => {
+    corrupt: corruptPoll('final', 6, (poll) => {
       const records = poll.records!.map((record, index, all) => ({
         ...all[all.length - 1 - index]!,
         offset: record.offset,
@@ -188,9 +188,9 @@ const DAMAGES: readonly {
     }),
   },
   {
-    name: 'a record was sent by nobody',
+    name: 'a record was never sent',
     by: 'no-phantom-reads',
-    damage: damagePoll('final', 1, (poll) => ({
+    corrupt: corruptPoll('final', 1, (poll) => ({
       ...poll,
       records: [
         ...poll.records!,
@@ -201,7 +201,7 @@ const DAMAGES: readonly {
   {
     name: 'a record has another key',
     by: 'no-phantom-reads',
-    damage: damagePoll('reader', 1, (poll) => ({
+    corrupt: corruptPoll('reader', 1, (poll) => ({
       ...poll,
       records: poll.records!.map((record) => ({ ...record, key: 'other' })),
     })),
@@ -209,7 +209,7 @@ const DAMAGES: readonly {
   {
     name: 'a reader saw another record than the final log has',
     by: 'reads-are-stable',
-    damage: damagePoll('reader', 2, (poll) => ({
+    corrupt: corruptPoll('reader', 2, (poll) => ({
       ...poll,
       records: [...poll.records!].map((record, index, all) => ({
         ...all[all.length - 1 - index]!,
@@ -220,7 +220,7 @@ const DAMAGES: readonly {
   {
     name: 'a reader skipped a record',
     by: 'reads-in-order',
-    damage: damagePoll('reader', 3, (poll) => ({
+    corrupt: corruptPoll('reader', 3, (poll) => ({
       ...poll,
       records: poll.records!.filter((_, index) => index !== 1),
     })),
@@ -228,7 +228,7 @@ const DAMAGES: readonly {
   {
     name: 'a reader went back',
     by: 'reads-in-order',
-    damage: adding((entries) => {
+    corrupt: adding((entries) => {
       const last = lastReader(entries)
       return last === null
         ? null
@@ -238,7 +238,7 @@ const DAMAGES: readonly {
   {
     name: 'a failed send was read',
     by: 'failed-writes-invisible',
-    damage: adding((entries) => {
+    corrupt: adding((entries) => {
       const failed = valueOf(entries, 'fail')
       return failed === null ? null : { operation: readOf(failed, 1000) }
     }),
@@ -246,7 +246,7 @@ const DAMAGES: readonly {
   {
     name: 'the latest offset went back',
     by: 'high-watermark-monotonic',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const at = entries.findLastIndex(
         ({ operation, kind }) =>
           operation.op === 'list-offsets' && kind === 'ok' && operation.offset! > 0,
@@ -259,9 +259,9 @@ const DAMAGES: readonly {
     },
   },
   {
-    name: 'a position was refused as out of range',
+    name: 'a position was rejected as out of range',
     by: 'high-watermark-monotonic',
-    damage: adding((entries) => {
+    corrupt: adding((entries) => {
       const last = lastReader(entries)
       return last === null
         ? null
@@ -274,7 +274,7 @@ const DAMAGES: readonly {
   {
     name: 'a later send has an earlier offset',
     by: 'real-time-order',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const acked = entries.filter(isAcked).filter(({ operation }) => operation.partition === 0)
       const [first, last] = [acked[0], acked.at(-1)]
       if (first === undefined || last === undefined || entries[last.of]!.index < first.index)
@@ -293,7 +293,7 @@ const DAMAGES: readonly {
   {
     name: 'two records were acknowledged at one offset',
     by: 'offsets-increase',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const acked = entries.filter(isAcked).filter(({ operation }) => operation.partition === 0)
       const [first, second] = acked
       if (first === undefined || second === undefined) return null
@@ -307,23 +307,23 @@ const DAMAGES: readonly {
   {
     name: 'an acknowledged offset is not the real one',
     by: 'acknowledged-offset-correct',
-    damage: damageOne(isAcked, (entry) =>
+    corrupt: corruptOne(isAcked, (entry) =>
       withOperation(entry, { ...entry.operation, offset: 4000 } as Operation),
     ),
   },
   {
-    name: 'a repeat got another offset',
+    name: 'a retry got another offset',
     by: 'acknowledged-offset-correct',
-    damage: damageOne(
+    corrupt: corruptOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'ok' && operation.expects === 'duplicate',
       (entry) => withOperation(entry, { ...entry.operation, offset: 0.5 } as Operation),
     ),
   },
   {
-    name: 'a repeat was called a gap',
+    name: 'a retry was reported as a gap',
     by: 'sequence-gaps-rejected',
-    damage: damageOne(
+    corrupt: corruptOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'ok' && operation.expects === 'duplicate',
       (entry) => ({
@@ -336,7 +336,7 @@ const DAMAGES: readonly {
   {
     name: 'a gap was acknowledged',
     by: 'sequence-gaps-rejected',
-    damage: damageOne(
+    corrupt: corruptOne(
       ({ operation, kind }) =>
         operation.op === 'send' && kind === 'fail' && operation.expects === 'gap',
       (entry) => ({
@@ -349,7 +349,7 @@ const DAMAGES: readonly {
   {
     name: 'an older epoch was read',
     by: 'old-producer-epoch-rejected',
-    damage: adding((entries) => {
+    corrupt: adding((entries) => {
       const fenced = valueOf(entries, 'fail', 'fenced')
       return fenced === null ? null : { operation: readOf(fenced, 1000) }
     }),
@@ -357,7 +357,7 @@ const DAMAGES: readonly {
   {
     name: 'two members own a partition',
     by: 'single-owner',
-    damage: damageOne(
+    corrupt: corruptOne(
       ({ operation }) =>
         operation.op === 'assigned' &&
         operation.member === 'g-2' &&
@@ -368,7 +368,7 @@ const DAMAGES: readonly {
   {
     name: 'a commit of an older generation was accepted',
     by: 'stale-commits-rejected',
-    damage: damageOne(
+    corrupt: corruptOne(
       ({ operation, kind }) => operation.op === 'commit' && kind === 'fail',
       (entry) => ({ ...entry, kind: 'ok' }),
     ),
@@ -376,7 +376,7 @@ const DAMAGES: readonly {
   {
     name: 'the committed offset went back',
     by: 'committed-offset-current',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const last = entries.findLast(
         ({ operation, kind }) => operation.op === 'commit' && kind === 'ok',
       )
@@ -388,9 +388,9 @@ const DAMAGES: readonly {
     },
   },
   {
-    name: 'a refused commit took effect',
+    name: 'a rejected commit took effect',
     by: 'committed-offset-current',
-    damage: (entries) => {
+    corrupt: (entries) => {
       if (!entries.some(({ operation, kind }) => operation.op === 'commit' && kind === 'ok'))
         return null
       return adding(() => ({
@@ -402,7 +402,7 @@ const DAMAGES: readonly {
   {
     name: 'a record was never given to the group',
     by: 'delivery-semantics',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const final = entries.find((entry) => isPoll(entry, 'final', 2))
       if (final === undefined) return null
       const { partition } = final.operation
@@ -419,7 +419,7 @@ const DAMAGES: readonly {
   {
     name: 'a partition has no owner at the end',
     by: 'group-stabilizes',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const generation = entries.reduce(
         (most, { operation }) =>
           operation.op === 'assigned' ? Math.max(most, operation.generation) : most,
@@ -436,14 +436,14 @@ const DAMAGES: readonly {
     },
   },
   {
-    name: 'an operation was never answered',
+    name: 'an operation never completed',
     by: 'requests-complete',
-    damage: (entries) => entries.filter((_, index) => index !== entries.findIndex(isAcked)),
+    corrupt: (entries) => entries.filter((_, index) => index !== entries.findIndex(isAcked)),
   },
   {
     name: 'a reader did not get to the end',
     by: 'consumers-catch-up',
-    damage: (entries) => {
+    corrupt: (entries) => {
       const last = lastReader(entries)
       return last === null ? null : entries.filter((entry) => entry !== last)
     },
@@ -451,7 +451,7 @@ const DAMAGES: readonly {
 ]
 
 describe('history checks', () => {
-  it('accept every history of the model, and look at all of it', () => {
+  it('accept every history of the model, and evaluate every invariant', () => {
     const evaluated = new Map<string, number>()
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -500,11 +500,11 @@ describe('history checks', () => {
     ])
   })
 
-  for (const { name, by, damage } of DAMAGES) {
+  for (const { name, by, corrupt } of CORRUPTIONS) {
     it(`find that ${name} (${by})`, () => {
       let found = 0
       for (let seed = 1; seed <= 20; seed += 1) {
-        const entries = damage(entriesOf(seed * 7919))
+        const entries = corrupt(entriesOf(seed * 7919))
         if (entries === null) continue
         expect(broken(entries), `seed ${seed}`).toContain(by)
         found += 1

@@ -8,14 +8,14 @@ const withProperties = (properties: Readonly<Record<string, string>>): PlanInfo 
   new PlanInfo({ ...plan, faults: [], cluster: { ...plan.cluster, properties } })
 
 describe('PlanFacts', () => {
-  it('lets records expire by the retention of brokers or of the topic', () => {
+  it('applies the retention of the broker or of the topic', () => {
     expect(withProperties({ 'log.retention.ms': '1000' }).mayExpire('t')).toBe(true)
     const topics = [{ ...plan.topics[0]!, configs: { 'retention.bytes': '3000' } }]
     const facts = new PlanInfo({ ...plan, topics, faults: [] })
     expect([facts.mayExpire('t'), facts.mayExpire('r')]).toEqual([true, false])
   })
 
-  it('does not take the interval of the check for a retention', () => {
+  it('does not mistake the retention check interval for a retention time', () => {
     const facts = withProperties({ 'log.retention.check.interval.ms': '1000' })
     expect(facts.mayExpire('t')).toBe(false)
   })

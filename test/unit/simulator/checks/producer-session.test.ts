@@ -4,7 +4,7 @@ import { HistoryScript, verdict } from '../../../support/simulator/chaos-history
 const script = (): HistoryScript => new HistoryScript()
 
 describe('append order', () => {
-  it('goes by real time, not by the order of answers', () => {
+  it('uses real time, not the order of responses', () => {
     const history = script()
     const [first, second] = [history.send('a'), history.send('b')]
     history.ok(second, 0).ok(first, 1)
@@ -13,7 +13,7 @@ describe('append order', () => {
     expect(verdict('real-time-order', history.acked('d', 1))).toBe('invalid')
   })
 
-  it('includes sends without an answer by where they are found', () => {
+  it('includes sends without a response, at the offset where they are found', () => {
     const history = script().acked('a', 1)
     history.info(history.send('b'))
     expect(
@@ -27,7 +27,7 @@ describe('append order', () => {
     ).toBe('invalid')
   })
 
-  it('leaves acks=1 alone, whose offsets may be given again', () => {
+  it('ignores acks=1, whose offsets may be reused', () => {
     const history = script().acked('a', 5, { acks: 1 }).acked('b', 5).acked('c', 6)
     expect(verdict('offsets-increase', history)).toBe('valid 2')
     expect(verdict('real-time-order', history)).toBe('valid 1')
@@ -46,7 +46,7 @@ describe('append order', () => {
 })
 
 describe('producers', () => {
-  it('may repeat themselves without idempotence', () => {
+  it('may write duplicates without idempotence', () => {
     const history = script()
       .acked('a', 1, { idempotent: false })
       .final([
@@ -58,7 +58,7 @@ describe('producers', () => {
     expect(verdict('producer-order', history)).toBe('valid 0')
   })
 
-  it('keep the order within a session, not across', () => {
+  it('keep the order within a session, but not across sessions', () => {
     const history = script()
     const [a, b] = [history.send('a'), history.send('b')]
     history
@@ -81,7 +81,7 @@ describe('producers', () => {
     expect(verdict('producer-order', other)).toBe('valid 0')
   })
 
-  it('have an id each, as long as the controllers keep what they have', () => {
+  it('have unique IDs unless the controllers lose metadata', () => {
     const history = script().acked('a', 0, { process: 'p' })
     history.acked('b', 1, { process: 'q', producerId: 8 }).acked('c', 2, { process: 'p' })
     history.final([
@@ -98,7 +98,7 @@ describe('producers', () => {
     expect(verdict('producer-order', script().acked('a', 0))).toBe('unknown')
   })
 
-  it('are given real offsets', () => {
+  it('receive the actual offsets', () => {
     expect(verdict('acknowledged-offset-correct', script().acked('a', -1, { acks: 1 }))).toBe(
       'invalid',
     )
@@ -107,7 +107,7 @@ describe('producers', () => {
     )
   })
 
-  it('are not asked about a client that keeps its sessions to itself', () => {
+  it('are not checked if the client hides its sessions', () => {
     const unknown = { producerId: -1, producerEpoch: -1 }
     const history = script()
     const a = history.send('a', unknown)

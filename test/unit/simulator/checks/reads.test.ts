@@ -16,7 +16,7 @@ const expiring = planOf({ topic: { configs: { 'retention.bytes': '1000' } } })
 const script = (): HistoryScript => new HistoryScript()
 
 describe('the latest offset', () => {
-  it('may lag between clients only where a replaced leader can live on', () => {
+  it('may differ between clients only while a deposed leader can respond', () => {
     const history = script().latest('w1', 10).latest('w2', 5)
     expect(
       verdict('high-watermark-monotonic', history, { plan: planOf({ faults: [crash] }) }),
@@ -31,7 +31,7 @@ describe('the latest offset', () => {
     ).toBe('invalid')
   })
 
-  it('compares all clients again when all is healed', () => {
+  it('compares all clients again after healing', () => {
     const { entries } = script().latest('w1', 10).latest('w2', 5).history
     const plan = planOf({ faults: [pause] })
     const outcomes = checkHistory({ ...evidenceOf(entries, { plan }), healedAtMs: 3 })
@@ -40,7 +40,7 @@ describe('the latest offset', () => {
     ).toBe('invalid')
   })
 
-  it('counts what was answered before the question only', () => {
+  it('counts only responses from before the request', () => {
     const history = script()
     const operation = { op: 'list-offsets', topic: TOPIC, partition: 0, which: 'latest' } as const
     const early = history.history.invoke('w1', operation)
@@ -49,15 +49,15 @@ describe('the latest offset', () => {
     expect(verdict('high-watermark-monotonic', history)).toBe('valid 0')
   })
 
-  it('allows a position out of range where records are deleted', () => {
-    const history = script().refused('r', 0, 'OFFSET_OUT_OF_RANGE')
+  it('allows an out-of-range position if records are deleted', () => {
+    const history = script().rejected('r', 0, 'OFFSET_OUT_OF_RANGE')
     expect(verdict('high-watermark-monotonic', history)).toBe('invalid')
     expect(verdict('high-watermark-monotonic', history, { plan: expiring })).toBe('valid 0')
   })
 })
 
 describe('reads', () => {
-  it('are of what was sent there', () => {
+  it('return only records that were sent to the partition', () => {
     const history = script().acked('a', 0)
     expect(verdict('no-phantom-reads', history.poll('r', 0, [[0, 'a']]))).toBe('valid 1')
     expect(
@@ -70,7 +70,7 @@ describe('reads', () => {
     ).toBe('invalid')
   })
 
-  it('agree with each other also without a final read', () => {
+  it('agree with each other even without a final read', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
       .poll('s', 0, [[0, 'a']])
@@ -79,7 +79,7 @@ describe('reads', () => {
     expect(verdict('reads-are-stable', history, { isOverBudget: true })).toBe('valid 0')
   })
 
-  it('are never of a failed send, whatever the budget', () => {
+  it('never return a failed send, whatever the fault budget', () => {
     const history = script()
     history.fail(history.send('a'))
     expect(verdict('failed-writes-invisible', history)).toBe('valid 0')
@@ -107,7 +107,7 @@ describe('reads', () => {
       return history.poll('js-1', 0, [[0, value, key]]).final([[0, 'abc', 'k']])
     }
 
-    it('may have one flipped bit, in the value, its filling or the key', () => {
+    it('may have one flipped bit in the value, its padding or the key', () => {
       for (const history of [
         readAs('abb'),
         readAs('abc|xxxzxx'),
@@ -124,7 +124,7 @@ describe('reads', () => {
       expect(verdict('no-phantom-reads', expired, { plan: flips })).toBe('valid 1')
     })
 
-    it('may differ in nothing else, by no other fault, and for no other client', () => {
+    it('may not differ otherwise, after another fault, or for another client', () => {
       for (const history of [readAs('abd'), readAs('aaa'), readAs('abcd'), readAs('abb', 'j')]) {
         expect(verdict('no-phantom-reads', history, { plan: flips })).toBe('invalid')
       }
@@ -138,7 +138,7 @@ describe('reads', () => {
       expect(verdict('no-phantom-reads', nothing, { plan: flips })).toBe('invalid')
     })
 
-    it('takes compressed bytes for a record behind the end once for each flipped bit', () => {
+    it('may misread compressed bytes as a record beyond the end, once per flipped bit', () => {
       const garbled = (times: number): HistoryScript => {
         const history = script()
           .acked('a', 0)
@@ -158,7 +158,7 @@ describe('reads', () => {
       expect(verdict('no-phantom-reads', below, { plan: flips })).toBe('invalid')
     })
 
-    it('skips records once for each flipped bit, as kafkajs when the count of a batch is damaged', () => {
+    it('may skip records once per flipped bit, as kafkajs does for a corrupt record count', () => {
       const flip = { atMs: 1, kind: 'bit-flip', target: 'b1' } as const
       const sent = script().acked('a', 0).acked('b', 1).acked('c', 2).acked('d', 3).acked('e', 4)
       const skips = sent.poll('js-1', 0, [
@@ -179,8 +179,8 @@ describe('reads', () => {
     })
   })
 
-  it('may meet damaged bytes only where a fault damages some', () => {
-    const history = script().refused('r', 3, 'CORRUPT_MESSAGE')
+  it('may return corrupt data only if a fault corrupts data', () => {
+    const history = script().rejected('r', 3, 'CORRUPT_MESSAGE')
     expect(verdict('corruption-contained', history)).toBe('invalid')
     const faults = [{ atMs: 1, kind: 'bit-flip', target: 'b1' } as const]
     expect(verdict('corruption-contained', history, { plan: planOf({ faults }) })).toBe('valid 0')
@@ -188,7 +188,7 @@ describe('reads', () => {
 })
 
 describe('read order', () => {
-  it('has gaps only where nobody ever saw a record', () => {
+  it('allows gaps only at offsets where no client saw a record', () => {
     const gap = script().poll('r', 0, [
       [0, 'a'],
       [2, 'c'],
@@ -205,14 +205,14 @@ describe('read order', () => {
     ).toBe('invalid')
   })
 
-  it('goes on where the poll before ended', () => {
+  it('continues where the previous poll ended', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
       .acked('b', 1)
     expect(verdict('reads-in-order', history.poll('r', 2, [[2, 'c']]))).toBe('invalid')
   })
 
-  it('begins a new assignment at the committed offset', () => {
+  it('starts a new assignment at the committed offset', () => {
     const first = { purpose: 'group', isFirst: true } as const
     const history = script().committed('g-1', 5).poll('g-1', 5, [], first)
     expect(verdict('reads-in-order', history)).toBe('valid 1')
@@ -221,12 +221,12 @@ describe('read order', () => {
     )
   })
 
-  it('begins by its reset where the log was lost below the committed offset', () => {
+  it('follows the reset policy if the log was truncated below the committed offset', () => {
     const first = { purpose: 'group', isFirst: true } as const
     const overBudget = { isOverBudget: true }
     const history = script()
       .committed('g-1', 5)
-      .refused('g-1', 5, 'OFFSET_OUT_OF_RANGE', first)
+      .rejected('g-1', 5, 'OFFSET_OUT_OF_RANGE', first)
       .poll('g-1', 0, [], first)
     expect(verdict('reads-in-order', history, overBudget)).not.toBe('invalid')
     expect(verdict('reads-in-order', history)).toBe('invalid')
@@ -238,16 +238,16 @@ describe('read order', () => {
     expect(verdict('reads-in-order', unasked, overBudget)).toBe('invalid')
   })
 
-  it('begins with the first record where nothing is committed', () => {
+  it('starts at the first record if no offset is committed', () => {
     const first = { purpose: 'group', isFirst: true } as const
     const history = script().acked('a', 0).committed('g-1', -1).poll('g-1', 1, [], first)
     expect(verdict('reads-in-order', history)).toBe('invalid')
   })
 
-  it('may begin anew after a reset', () => {
+  it('may start again after a reset', () => {
     const history = script()
       .poll('r', 0, [[0, 'a']])
-      .refused('r', 1, 'OFFSET_OUT_OF_RANGE')
+      .rejected('r', 1, 'OFFSET_OUT_OF_RANGE')
     expect(verdict('reads-in-order', history.poll('r', 0, [[0, 'a']], { isFirst: false }))).toBe(
       'valid 3',
     )

@@ -52,7 +52,7 @@ const BOTH: readonly Row[] = [
   [1, 'v2'],
 ]
 
-describe('a transaction is there as a whole or not at all (atomic-transactions)', () => {
+describe('atomic-transactions', () => {
   it.each([
     ['committed, and there', true, 'ok', BOTH, 'valid 1'],
     ['committed, and half of it is there', true, 'ok', BOTH.slice(1), 'invalid'],
@@ -67,14 +67,14 @@ describe('a transaction is there as a whole or not at all (atomic-transactions)'
   })
 })
 
-describe('readers of committed records', () => {
-  it('are given nothing of an aborted transaction (no-aborted-reads); others are', () => {
+describe('read_committed consumers', () => {
+  it('receive no aborted record (no-aborted-reads), unlike other consumers', () => {
     const aborted = (): Transactions => pair().end('a.1', false)
     expect(verdict('no-aborted-reads', aborted().poll('r', 0, BOTH))).toBe('valid 0')
     expect(verdict('no-aborted-reads', aborted().poll('r', 0, BOTH, COMMITTED))).toBe('invalid')
   })
 
-  it('are given nothing before its commit is asked for (no-dirty-reads)', () => {
+  it('receive no record before its commit is requested (no-dirty-reads)', () => {
     expect(verdict('no-dirty-reads', pair().end('a.1', true).poll('r', 0, BOTH, COMMITTED))).toBe(
       'valid 2',
     )
@@ -84,16 +84,16 @@ describe('readers of committed records', () => {
   })
 })
 
-describe('a producer whose id was taken over (zombie-producers-fenced)', () => {
+describe('a replaced producer (zombie-producers-fenced)', () => {
   const takenOver = (): Transactions => pair().session('b')
 
-  it('is refused', () => {
+  it('is rejected', () => {
     const history = takenOver()
     history.info(history.send('v3', A1), 'INVALID_PRODUCER_EPOCH').end('a.1', true, 'info')
     expect(verdict('zombie-producers-fenced', history)).toBe('valid 2')
   })
 
-  it('must not write, nor commit', () => {
+  it('must not write or commit', () => {
     expect(verdict('zombie-producers-fenced', takenOver().acked('v3', 2, A1))).toBe('invalid')
     expect(verdict('zombie-producers-fenced', takenOver().end('a.1', true))).toBe('invalid')
   })
@@ -132,12 +132,12 @@ describe('copying exactly once (exactly-once-processing)', () => {
       .final(copies, 0, { topic: 'copy' })
       .final(copies, 0, { ...COMMITTED, topic: 'copy' })
 
-  it('has each record once, and the offset of what is committed', () => {
+  it('has each record once, and the matching committed offset', () => {
     const history = finals(copied().committed('c', 1), [[0, 'c1']])
     expect(verdict('exactly-once-processing', history, { plan })).toBe('valid 2')
   })
 
-  it('misses nothing and repeats nothing', () => {
+  it('loses and duplicates no record', () => {
     expect(verdict('exactly-once-processing', finals(copied(), []), { plan })).toBe('invalid')
     const again = copied().acked('c2', 1, into('a.2')).end('a.2', true)
     const twice: readonly Row[] = [
@@ -147,7 +147,7 @@ describe('copying exactly once (exactly-once-processing)', () => {
     expect(verdict('exactly-once-processing', finals(again, twice), { plan })).toBe('invalid')
   })
 
-  it('is told no offset of an aborted transaction, and none that is over', () => {
+  it('never fetches an aborted or outdated offset', () => {
     const aborted = copied().offset('a.2', 9).end('a.2', false).committed('c', 9)
     expect(verdict('exactly-once-processing', aborted, { plan })).toBe('invalid')
     const newer = copied().offset('a.2', 9).end('a.2', true).committed('c', 1)

@@ -27,7 +27,7 @@ class BackendWorld {
 
   settle(limitMs = 20_000): void {
     if (this.world.runUntil(() => this.backend.pending() === null, limitMs)) return
-    throw new Error(`not whole: ${this.backend.pending()?.reason}`)
+    throw new Error(`not healthy: ${this.backend.pending()?.reason}`)
   }
 
   inject(kind: Fault['kind'], target: string, more: Partial<Fault> = {}): string {
@@ -44,8 +44,8 @@ class BackendWorld {
   }
 }
 
-describe('a simulated stage', () => {
-  it('resolves symbols by what holds when the fault fires', () => {
+describe('the simulated backend', () => {
+  it('resolves a target when the fault fires', () => {
     const fixture = new BackendWorld()
     const { leader, replicas } = fixture.image().partition('t', 0)!
     expect(fixture.inject('reset', 'leader(t-0)')).toBe(`b${leader}`)
@@ -65,7 +65,7 @@ describe('a simulated stage', () => {
     expect(fixture.inject('reset', 'follower(t-0,0)')).toBe(`b${others[1]}`)
   })
 
-  it('does nothing where a row does not apply', () => {
+  it('ignores a fault that does not apply', () => {
     const fixture = new BackendWorld()
     expect(fixture.inject('crash', 'b1')).toBe('b1')
     expect(fixture.inject('crash', 'b1')).toBe('b1 idle')
@@ -80,7 +80,7 @@ describe('a simulated stage', () => {
     expect(fixture.inject('bit-flip', 'c1')).toBe('c1 idle')
   })
 
-  it('undoes what lasts at its time, and all of it with the heal', () => {
+  it('undoes a fault at its end time, and all faults when it heals', () => {
     const fixture = new BackendWorld()
     const { world, backend } = fixture
     fixture.inject('crash', 'b1', { untilMs: 1000 })
@@ -99,7 +99,7 @@ describe('a simulated stage', () => {
     fixture.settle()
   })
 
-  it('lets a node die right after an operation of its disk', () => {
+  it('crashes a node right after a disk operation', () => {
     const fixture = new BackendWorld()
     const { disk } = fixture.world.node('c1')
     const before = disk.operationsRun
@@ -114,7 +114,7 @@ describe('a simulated stage', () => {
     fixture.settle()
   })
 
-  it('forgets about it when the time is over first', () => {
+  it('cancels that crash if the fault ends first', () => {
     const fixture = new BackendWorld()
     fixture.inject('crash', 'c1', { params: { afterOperations: 1_000_000 }, atMs: 0 })
     fixture.backend.heal()
@@ -122,7 +122,7 @@ describe('a simulated stage', () => {
     expect(fixture.backend.cluster.isRunning('c1')).toBe(true)
   })
 
-  it('holds a cut as long as one of several faults wants it', () => {
+  it('keeps a link cut until the last of several faults ends', () => {
     const fixture = new BackendWorld()
     fixture.inject('cut', 'b1', { untilMs: 500, params: { peers: 'b2' } })
     fixture.inject('cut', 'b2', { untilMs: 900, params: { peers: 'b1' } })
@@ -134,9 +134,9 @@ describe('a simulated stage', () => {
     expect(healed()).toBe(2)
   })
 
-  it('never damages the last whole copy, unless it is told to', () => {
+  it('never corrupts the last intact replica, unless the fault allows it', () => {
     const fixture = new BackendWorld()
-    const damaged = (): number =>
+    const corrupted = (): number =>
       ['b1', 'b2', 'b3'].filter((name) => fixture.world.node(name).disk.corruptions().length > 0)
         .length
     // A bit flip needs data to corrupt, so write to the segments directly.
@@ -149,12 +149,12 @@ describe('a simulated stage', () => {
     }
     const flip = { params: { where: 'any', topic: 't', partition: 0 } } as const
     for (const name of ['b1', 'b2', 'b3', 'b1']) fixture.inject('bit-flip', name, flip)
-    expect(damaged()).toBe(2)
+    expect(corrupted()).toBe(2)
     fixture.inject('bit-flip', 'b3', { params: { ...flip.params, isOverBudget: true } })
-    expect(damaged()).toBe(3)
+    expect(corrupted()).toBe(3)
   })
 
-  it('keeps what administration did in the history', () => {
+  it('records administrative operations in the history', () => {
     const fixture = new BackendWorld()
     fixture.inject('create-partitions', 't', { params: { count: 5 } })
     fixture.inject('create-partitions', 't', { params: { count: 1 } })
@@ -173,18 +173,18 @@ describe('a simulated stage', () => {
     expect(fixture.image().topicsByName.get('t')?.partitions.size).toBe(5)
   })
 
-  it('starts a node anew with the heal that could not open a log before its disk was repaired', () => {
+  it('restarts a node that could not open a log, once healing has repaired its disk', () => {
     const fixture = new BackendWorld()
     const { backend, world } = fixture
     const views = new Map(backend.cluster.viewsByName)
     emitUntyped(world.node('b2').ports.events, 'partition.offline', { topic: 't', partition: 0 })
     backend.heal()
     fixture.settle()
-    const isAnew = (name: string): boolean => backend.cluster.view(name) !== views.get(name)
-    expect(['b1', 'b2', 'b3', 'c1'].filter(isAnew)).toEqual(['b2'])
+    const isRestarted = (name: string): boolean => backend.cluster.view(name) !== views.get(name)
+    expect(['b1', 'b2', 'b3', 'c1'].filter(isRestarted)).toEqual(['b2'])
   })
 
-  it('starts a node that went down by itself again after the heal', () => {
+  it('restarts a node that stopped by itself after healing', () => {
     const fixture = new BackendWorld()
     const { backend, world } = fixture
     fixture.inject('fsync-error', 'controller')
@@ -197,7 +197,7 @@ describe('a simulated stage', () => {
     expect(backend.cluster.views.size).toBe(6)
   })
 
-  it('gives a node a new disk whose partitions keep it from running, when a fault can have ruined the old one', () => {
+  it('replaces the disk of a node that cannot start, if a fault may have corrupted it', () => {
     const lie: Fault = { atMs: 0, kind: 'lying-fsync', target: 'b1' }
     for (const faults of [[lie], []]) {
       const fixture = new BackendWorld(faults)

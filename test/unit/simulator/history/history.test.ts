@@ -7,11 +7,11 @@ import { historyProblems } from '../../../support/simulator/chaos-world.ts'
 const operation: Operation = { op: 'create-topic', topic: 't' }
 
 describe('history', () => {
-  it('numbers entries, stamps them and tells listeners', () => {
+  it('numbers and timestamps entries, and notifies listeners', () => {
     let nowMs = 5
     const history = new History(() => nowMs)
-    const heard: HistoryEntry[] = []
-    history.onEntry((entry) => heard.push(entry))
+    const observed: HistoryEntry[] = []
+    history.onEntry((entry) => observed.push(entry))
     const index = history.invoke('a', operation)
     nowMs = 7
     history.note('b', { op: 'line-sunk', task: 'c', sequence: 1 })
@@ -21,11 +21,11 @@ describe('history', () => {
       ['ok', 1, 7],
       ['info', 0, 7],
     ])
-    expect(heard).toEqual(history.entries)
+    expect(observed).toEqual(history.entries)
     expect(historyProblems(history.entries)).toEqual([])
   })
 
-  it('ends as unknown what a process had under way that is gone, and nobody else’s', () => {
+  it('ends the open operations of a crashed process as unknown, and no others', () => {
     const history = new History(() => 0)
     for (const process of ['a', 'b', 'a', 'a']) history.invoke(process, operation)
     history.end(0, 'a', 'ok', operation)
@@ -39,7 +39,7 @@ describe('history', () => {
     expect(historyProblems(history.entries)).toEqual(['create-topic 1 is open'])
   })
 
-  it('the test that looks for ends finds what has none or two', () => {
+  it('the test helper detects an operation with no completion or two', () => {
     const history = new History(() => 0)
     history.invoke('a', operation)
     expect(historyProblems(history.entries)).toEqual(['create-topic 0 is open'])

@@ -10,7 +10,7 @@ describe('payload', () => {
     expect(decodePayload(payload)).toBe('p:0')
   })
 
-  it('gives damaged bytes as they are', () => {
+  it('returns corrupt bytes unchanged', () => {
     const payload = encodePayload('p:0', 20)
     payload[10] = 0x79
     expect(decodePayload(payload)).not.toBe('p:0')

@@ -12,7 +12,7 @@ const HOLDS = { holdsDurability: true, isUnclean: false, holdsQuorum: true }
 const LOSES = { ...HOLDS, holdsDurability: false }
 const LOSES_ALL = { ...LOSES, holdsQuorum: false }
 
-describe('the budget of a plan', () => {
+describe('the fault budget of a plan', () => {
   it.each<[string, readonly Fault[], object]>([
     ['no faults', [], HOLDS],
     ['crashes, however many', [{ ...crash, target: 'all' }, crash], HOLDS],
@@ -43,9 +43,9 @@ describe('the budget of a plan', () => {
     ],
     ['the disk of a broker wiped', [{ ...powerCut, kind: 'wipe-disk', target: 'b1' }], HOLDS],
     ['a write of a voter lost', [{ atMs: 0, kind: 'lose-write', target: 'controller' }], LOSES_ALL],
-    ['one damaged replica', [{ atMs: 0, kind: 'bit-flip', target: 'b1' }], HOLDS],
+    ['one corrupt replica', [{ atMs: 0, kind: 'bit-flip', target: 'b1' }], HOLDS],
     [
-      'damage on purpose beyond the atlas',
+      'deliberate corruption beyond the budget',
       [{ atMs: 0, kind: 'bit-flip', target: 'b1', params: { isOverBudget: true } }],
       LOSES,
     ],
@@ -78,7 +78,7 @@ describe('the budget of a plan', () => {
     expect(budgetOf(chaosPlan({ layout: 'combined', faults }))).toEqual(LOSES_ALL)
   })
 
-  it('is unclean by the settings of the cluster', () => {
+  it('detects unclean elections in the cluster settings', () => {
     const properties = { 'unclean.leader.election.enable': 'true' }
     expect(budgetOf(chaosPlan({ properties })).isUnclean).toBe(true)
   })

@@ -12,7 +12,7 @@ describe('a target', () => {
     ['any-broker(7)', { kind: 'any-broker', index: 7 }],
     ['controller', { kind: 'controller' }],
     ['all', { kind: 'all' }],
-  ])('%s is understood', (text, target) => {
+  ])('%s is parsed', (text, target) => {
     expect(parseTarget(text)).toEqual(target)
   })
 
@@ -25,11 +25,11 @@ describe('a target', () => {
     'b(1)',
     'a b',
     'replica(t-0,-1)',
-  ])('"%s" is refused', (text) => {
+  ])('"%s" is rejected', (text) => {
     expect(parseTarget(text)).toBeNull()
   })
 
-  it('lists only selectors that it understands', () => {
+  it('lists only selectors that it can parse', () => {
     for (const selector of Object.keys(SELECTORS)) expect(parseTarget(selector)).not.toBeNull()
   })
 })

@@ -35,7 +35,7 @@ function hits(kind: string, fields: NodeEvent['fields']): readonly string[] {
   return PROBES.filter((probe) => probe.isHit(event)).map(({ name }) => name)
 }
 
-test('there are many probes, each with a name of its own', () => {
+test('there are many probes, with unique names', () => {
   expect(PROBES.length).toBeGreaterThanOrEqual(100)
   expect(new Set(PROBES.map(({ name }) => name)).size).toBe(PROBES.length)
 })
@@ -49,7 +49,7 @@ test('names, sentences and profiles are well-formed', () => {
   }
 })
 
-test('every profile that runs now expects probes of its own', () => {
+test('every profile expects some probes', () => {
   for (const profile of ['data', 'groups', 'quorum']) {
     expect(PROBES.filter(({ profiles }) => profiles.includes(profile)).length).toBeGreaterThan(30)
   }
@@ -63,7 +63,7 @@ test('every kind of event is emitted somewhere', () => {
   expect(missing).toEqual([])
 })
 
-test('probes tell errors, readers and sizes apart', () => {
+test('probes distinguish errors, readers and sizes', () => {
   expect(hits('partition.isr-shrunk', { isr: [1], replicas: [2] })).toEqual([
     'isr.shrunk',
     'isr.alone',

@@ -35,7 +35,7 @@ function send(index: number, atMs: number, value: string, end?: 'ok' | 'info'): 
 const plan = chaosPlan({ faults: [{ atMs: 100, kind: 'crash', target: 'b1', untilMs: 600 }] })
 
 describe('the sequence diagram of a run', () => {
-  it('shows faults, leaders and the sends that the verdict names, in the order of time', () => {
+  it('shows faults, leaders and the sends that the verdict names, in time order', () => {
     const history = [
       send(0, 10, 'producer-1:1'),
       send(1, 20, 'producer-1:1', 'ok'),
@@ -67,7 +67,7 @@ describe('the sequence diagram of a run', () => {
     )
   })
 
-  it('shows the last sends when the verdict names none, and leaves out the middle of a long run', () => {
+  it('shows the last sends if the verdict names none, and omits the middle of a long run', () => {
     const history = [send(0, 150, 'producer-1:12'), send(1, 900, 'producer-1:12', 'info')]
     const events = Array.from({ length: 200 }, (_, index) => leads(index, 'b1', index))
     const text = sequenceDiagram(

@@ -54,7 +54,7 @@ function assigned(process: string, generation: number, partitions: readonly numb
 }
 
 describe('the progress of clients', () => {
-  it('names a producer until something of it is acknowledged', () => {
+  it('waits for a producer until one of its records is acknowledged', () => {
     const progress = new ClientProgress(chaosPlan().workload)
     expect(progress.silentProducer()).toBe('producer')
     const operation = { op: 'send' } as SendOperation
@@ -64,7 +64,7 @@ describe('the progress of clients', () => {
     expect(progress.silentProducer()).toBeNull()
   })
 
-  it('names a reader that is not at the end yet', () => {
+  it('waits for a consumer that has not reached the end', () => {
     const progress = new ClientProgress(chaosPlan().workload)
     const behind = (): string | null => progress.behind(ENDS, () => true)
     expect(behind()).toBe('reader is at offset 0 of t-0, which ends at 5')
@@ -74,7 +74,7 @@ describe('the progress of clients', () => {
     expect(behind()).toBeNull()
   })
 
-  it('forgets how far a reader was that has begun another life', () => {
+  it('resets the position of a restarted consumer', () => {
     const progress = new ClientProgress(chaosPlan().workload)
     const behind = (): string | null => progress.behind(ENDS, () => true)
     progress.onEntry(poll('reader', 'reader', 4))
@@ -95,7 +95,7 @@ describe('the progress of clients', () => {
     expect(progress.behind(ENDS, () => true)).toBeNull()
   })
 
-  it('names a partition that the newest generation of a group gives to nobody', () => {
+  it('reports a partition that is unassigned in the newest generation', () => {
     const ends = new Map([0, 1].map((partition) => [`t-${partition}`, { topic: 't', end: 0 }]))
     const progress = new ClientProgress([GROUP])
     const behind = (): string | null => progress.behind(ends, () => true)

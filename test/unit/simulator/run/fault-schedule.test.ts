@@ -29,8 +29,8 @@ function schedule(): {
   return { scheduler, faults, fired }
 }
 
-describe('a schedule of faults', () => {
-  it('fires each at its time, counted from the begin', () => {
+describe('a fault schedule', () => {
+  it('fires each fault at its time, relative to the start', () => {
     const { scheduler, faults, fired } = schedule()
     scheduler.runUntilUs(5000)
     const rows = [row(1), row(1), row(7)]

@@ -28,7 +28,7 @@ function runWith(
 }
 
 describe('a run', () => {
-  it('fails with CRASH when code of a node throws, with no stack in the trace', () => {
+  it('fails with CRASH if a node throws, and keeps the stack out of the trace', () => {
     const result = runWith(({ world }) => {
       world.node('b1').ports.clock.after(5, 'bug', () => {
         throw new RangeError('a bug in the broker')
@@ -39,7 +39,7 @@ describe('a run', () => {
     expect(result.reason).toContain('run-plan.test.ts')
   })
 
-  it('fails at once when a state check finds something', () => {
+  it('fails at once if a state check fails', () => {
     const result = runWith(({ backend }) => {
       for (const view of backend.cluster.views.values()) {
         const partition = view.partition('t-0')
@@ -52,7 +52,7 @@ describe('a run', () => {
     expect(result.outcomes).toEqual([])
   })
 
-  it('goes on to its end after a broken invariant, when it is to, and tells who else noticed', () => {
+  it('continues after a violation with keepGoing, and lists every violated invariant', () => {
     const cut = ({ backend }: SimRun): void => {
       for (const view of backend.cluster.views.values()) view.partition('t-0')?.log.truncateTo(0)
     }
@@ -67,7 +67,7 @@ describe('a run', () => {
     expect(new Set(all.broken).size).toBe(all.broken.length)
   })
 
-  it('fails when the history shows what nobody sent', () => {
+  it('fails if the history has a record that was never sent', () => {
     const result = runWith(({ history }) => {
       history.note('reader', {
         op: 'poll',
@@ -98,7 +98,7 @@ describe('a run', () => {
     expect(fired).toMatchObject([{ isIdle: false, row: faults[0] }])
   })
 
-  it('is unavailable when the only voter lost its disk, and with it the topics', () => {
+  it('is unavailable if the only voter lost its disk and thereby the topics', () => {
     const faults = [{ atMs: 200, kind: 'wipe-disk' as const, target: 'n1', untilMs: 700 }]
     const plan = chaosPlan({ faults, chaosMs: 3000 })
     const { topics } = plan
@@ -115,7 +115,7 @@ describe('a run', () => {
     })
   })
 
-  it('is stuck when a topic is gone although no voter lost anything', () => {
+  it('is stuck if a topic is missing although no voter lost data', () => {
     const plan = { ...chaosPlan({ chaosMs: 6000 }), healLimitMs: 5000 }
     const { verdict, reason } = runWith(
       ({ backend }) => backend.admin.deleteTopic('t', () => {}),
@@ -142,7 +142,7 @@ describe('a run', () => {
     expect(result.reason).toBe('no record of producer producer was acknowledged')
   })
 
-  it('is a failure of the harness when a listener of it throws', () => {
+  it('is a harness error if a listener of it throws', () => {
     const result = runPlan(short, {
       onEvent: () => {
         throw new Error('a bug in the harness')
@@ -152,12 +152,12 @@ describe('a run', () => {
     expect(result.reason).toContain('a bug in the harness')
   })
 
-  it('is a failure of the harness when a node refuses its settings', () => {
+  it('is a harness error if a node refuses its settings', () => {
     const plan = chaosPlan({ properties: { 'broker.session.timeout.ms': 'soon' } })
     expect(runPlan(plan).verdict).toBe('harness-error')
   })
 
-  it('refuses a plan that cannot be carried out', async () => {
+  it('rejects an invalid plan', async () => {
     const plan = { ...short, chaosMs: -1 }
     expect(() => runPlan(plan)).toThrow(ConfigError)
     await expect(runPlanAsync(plan)).rejects.toThrow(ConfigError)
@@ -165,7 +165,7 @@ describe('a run', () => {
     expect(() => runPlan({ ...short, workload: [connect] })).toThrow('use runPlanAsync')
   })
 
-  it('leaves out the history on demand and hands out its trace', () => {
+  it('omits the history on request, and exposes its trace', () => {
     let rows = 0
     const { history, traceHash } = runPlan(chaosPlan({ chaosMs: 300 }), {
       keepHistory: false,

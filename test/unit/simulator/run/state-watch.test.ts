@@ -16,15 +16,15 @@ function watched(hooks: Partial<StateCheck> = {}): { watch: StateWatch; calls: s
   return { watch, calls }
 }
 
-describe('the watch over state checks', () => {
-  it('looks at the node whose code ran, and at none when only links worked', () => {
+describe('StateWatch', () => {
+  it('checks the node that ran, and no node after a network event', () => {
     const { watch, calls } = watched()
     watch.afterStep(VIEW)
     watch.afterStep(null)
     expect(calls).toEqual(['node 1'])
   })
 
-  it('holds a barrier at the end of the step in which a leader changed, once', () => {
+  it('runs one barrier at the end of a step in which a leader changed', () => {
     const { watch, calls } = watched()
     watch.onEvent(event('partition.leader-changed'))
     watch.onEvent(event('partition.leader-changed'))
@@ -34,13 +34,13 @@ describe('the watch over state checks', () => {
     expect(calls).toEqual(['node 1', 'barrier', 'node 1'])
   })
 
-  it('holds a barrier every 2,000 steps', () => {
+  it('runs a barrier every 2,000 steps', () => {
     const { watch, calls } = watched()
     for (let step = 0; step < 4000; step += 1) watch.afterStep(null)
     expect(calls).toEqual(['barrier', 'barrier'])
   })
 
-  it('keeps what was found, with its time, and counts the looks', () => {
+  it('records violations with their time, and counts evaluations', () => {
     const { watch } = watched({
       atEnd: () => {
         watch.evaluated('log-matching')

@@ -41,9 +41,9 @@ describe('the verdict of a run', () => {
       [invalid],
       { verdict: 'fail', invariant: 'reads-in-order' },
     ],
-    ['stuck, although a check could not judge', stuck, [unknown], stuck],
+    ['stuck, although a check was inconclusive', stuck, [unknown], stuck],
     [
-      'a failure of the harness when a check could not judge',
+      'a harness error if a check was inconclusive',
       null,
       [valid, unknown],
       { verdict: 'harness-error', invariant: 'acknowledged-writes-survive' },

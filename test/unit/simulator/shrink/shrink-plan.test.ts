@@ -39,7 +39,7 @@ function run(plan: Plan, other: 'pass' | 'fail' = 'pass'): RunResult {
 }
 
 describe('shrinking', () => {
-  it('keeps the fault, the actor and the nodes that make it fail, and nothing else', async () => {
+  it('keeps only the fault, the client and the nodes that cause the failure', async () => {
     const { plan, result, runs } = await shrinkPlan(run(big), { run, maxRuns: 300 })
     expect(result.invariant).toBe('acknowledged-writes-survive')
     expect(plan.faults).toEqual([{ atMs: 2000, kind: 'crash', target: 'leader(t-0)' }])
@@ -51,7 +51,7 @@ describe('shrinking', () => {
     expect(runs).toBeLessThan(200)
   })
 
-  it('puts the nodes that were hit in place of symbols', async () => {
+  it('replaces symbolic targets with the nodes that they resolved to', async () => {
     const resolved = (plan: Plan): RunResult => {
       const result = run(plan)
       const fired = result.fired.map((fault) =>
@@ -63,21 +63,21 @@ describe('shrinking', () => {
     expect(plan.faults.map(({ target }) => target)).toEqual(['b1'])
   })
 
-  it('does not take another failure for its own, but keeps it', async () => {
+  it('records a different failure without following it', async () => {
     const other = (plan: Plan): RunResult => run(plan, 'fail')
     const { result, others } = await shrinkPlan(run(big), { run: other, maxRuns: 300 })
     expect(result.invariant).toBe('acknowledged-writes-survive')
     expect([...others.keys()]).toEqual(['fail leader-completeness'])
   })
 
-  it('stops at its limits with what it has', async () => {
+  it('stops at its limits with the smallest plan so far', async () => {
     const limited = await shrinkPlan(run(big), { run, maxRuns: 3 })
     expect(limited.runs).toBe(3)
     const late = await shrinkPlan(run(big), { run, maxRuns: 300, isOutOfTime: () => true })
     expect(late).toMatchObject({ runs: 0, plan: big })
   })
 
-  it('goes past plans that are not valid', async () => {
+  it('skips invalid plans', async () => {
     const picky = (plan: Plan): RunResult | null => (plan.cluster.brokers < 3 ? null : run(plan))
     const { plan } = await shrinkPlan(run(big), { run: picky, maxRuns: 300 })
     expect(plan.cluster.brokers).toBe(3)
@@ -85,7 +85,7 @@ describe('shrinking', () => {
 })
 
 describe('smaller lists', () => {
-  it('leaves out everything, then halves, then single ones', () => {
+  it('omits everything, then halves, then single items', () => {
     expect([...smallerLists([1, 2, 3, 4])]).toEqual([
       [],
       [1, 2],

@@ -42,8 +42,8 @@ function acknowledge(bench: StateBench, offset: number, change: Partial<SendOper
   bench.history.end(bench.history.invoke('c', send), 'c', 'ok', { ...send, offset })
 }
 
-describe('answers', () => {
-  it('passes what is committed', () => {
+describe('responses', () => {
+  it('pass for committed records', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a', 'b'], 4))
     const session = { producerId: 7, producerEpoch: 0 }
@@ -62,7 +62,7 @@ describe('answers', () => {
     expect(bench.broken).toEqual(['acks-all-waits'])
   })
 
-  it('acks-all-waits: one that was committed with too few in sync', () => {
+  it('acks-all-waits: a record that was committed below min.insync.replicas', () => {
     const bench = new StateBench()
     const leader = bench.replicas()[0]!
     leader.leaderRole!.inSync.commit([1])
@@ -75,7 +75,7 @@ describe('answers', () => {
     expect(bench.broken).toContain('acks-all-waits')
   })
 
-  it('acknowledged-offset-correct: an offset that is of another producer, or of another record', () => {
+  it('acknowledged-offset-correct: the offset of another producer or another record', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a', 'b'], 4))
     acknowledge(bench, 0)
@@ -86,7 +86,7 @@ describe('answers', () => {
     expect(other.broken).toEqual(['acknowledged-offset-correct'])
   })
 
-  it('acknowledged-offset-correct: of a client that keeps its session to itself, only whether the record has one', () => {
+  it('acknowledged-offset-correct: checks only for a producer ID if the client hides its session', () => {
     const bench = new StateBench()
     lonely(bench)(producedBatch(['a'], 4))
     acknowledge(bench, 0, { idempotent: true, producerId: -1 })
@@ -139,7 +139,7 @@ describe('producer sessions', () => {
     expect(bench.broken).toContain(invariant)
   })
 
-  it('takes sessions in order', () => {
+  it('accepts sessions in order', () => {
     const bench = new StateBench()
     const append = lonely(bench)
     append(producedBatch(['a', 'b'], 0))
@@ -200,7 +200,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual(['generations-increase'])
   })
 
-  it('generations-increase lets a static leader come back under another member id', () => {
+  it('generations-increase allows a static leader to return with another member ID', () => {
     const bench = new StateBench()
     show(bench, {})
     show(bench, { leader: 'm3', members: ['m2', 'm3'] })
@@ -222,7 +222,7 @@ describe('groups', () => {
     },
   )
 
-  it('generations-increase begins anew when the voters have lost the metadata, which is over the budget', () => {
+  it('generations-increase starts over if the voters lost the metadata, beyond the fault budget', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -238,7 +238,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual([])
   })
 
-  it('generations-increase: a coordinator that begins before a generation that was told', () => {
+  it('generations-increase: a coordinator that loads an older generation than a member received', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     const records = clusterRecords().map((record) =>
@@ -249,15 +249,15 @@ describe('groups', () => {
     bench.write(1, 1, records)
     bench.replicate(1, 2)
     bench.commit(1, 5)
-    const told = { group: 'g', member: 'm1', generation: 3, topic: TOPIC, partitions: [0] }
-    bench.history.note('m1', { op: 'assigned', ...told })
+    const assignment = { group: 'g', member: 'm1', generation: 3, topic: TOPIC, partitions: [0] }
+    bench.history.note('m1', { op: 'assigned', ...assignment })
     bench.node(1).shards = [shard({ generation: 2 })]
     bench.emit(1, 'coordinator.loaded', { partition: 0 })
     bench.look(1)
     expect(bench.broken).toEqual(['generations-increase'])
   })
 
-  it('stale-commits-rejected: an acknowledged commit of a generation that is over', () => {
+  it('stale-commits-rejected: an acknowledged commit from an old generation', () => {
     const bench = new StateBench()
     const assigned = { group: 'g', member: 'm1', topic: TOPIC, partitions: [0] }
     const commit = { group: 'g', member: 'm1', topic: TOPIC, partition: 0, offset: 5 }
@@ -271,7 +271,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual(['stale-commits-rejected'])
   })
 
-  it('stale-commits-rejected: a refused commit that has changed the offset', () => {
+  it('stale-commits-rejected: a rejected commit that has changed the offset', () => {
     const bench = new StateBench()
     const { history } = bench
     const place = { group: 'g', member: 'm1', generation: 1, topic: TOPIC, partition: 0 }
@@ -285,7 +285,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual(['stale-commits-rejected'])
   })
 
-  it('group-state-matches-log: memory that is not the replay of the log', () => {
+  it('group-state-matches-log: state that differs from a replay of the log', () => {
     const bench = new StateBench()
     const offsets = bench.node(1).host('__consumer_offsets')
     offsets.log.appendAsLeader(producedBatch(['x']), {
@@ -301,7 +301,7 @@ describe('groups', () => {
   })
 })
 
-describe('at rest', () => {
+describe('an idle cluster', () => {
   /** Three identical replicas of a partition that is in the metadata. */
   function rest(bench: StateBench): readonly Partition[] {
     bench.elect(1, 1)
@@ -346,7 +346,7 @@ describe('at rest', () => {
     expect(bench.broken).toEqual(['replicas-converge'])
   })
 
-  it('replicas-converge: memory that the files do not give', () => {
+  it('replicas-converge: state that differs from the files', () => {
     const bench = new StateBench()
     const { log } = rest(bench)[1]!
     Object.defineProperty(log, 'producerEntries', {

@@ -52,7 +52,7 @@ describe('a quorum without faults', () => {
     }
   })
 
-  it('asks nothing of votes and logs when the quorum is over the budget', () => {
+  it('does not check votes and logs beyond the fault budget', () => {
     const bench = quorum()
     bench.budget.holdsQuorum = false
     bench.elect(3, 1, [2, 3])
@@ -90,7 +90,7 @@ describe('elections', () => {
     expect(forgot.broken).toEqual(['one-vote-per-epoch'])
   })
 
-  it('one-vote-per-epoch lets a power cut take a vote that nobody has counted', () => {
+  it('one-vote-per-epoch allows a power cut to lose a vote that was not counted', () => {
     const bench = new StateBench()
     bench.emit(3, 'quorum.voted', { epoch: 1, candidate: 1 })
     bench.begin(3, { lostTail: true })
@@ -98,7 +98,7 @@ describe('elections', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('one-vote-per-epoch: but a crash of the process takes none', () => {
+  it('one-vote-per-epoch: a process crash must not lose any vote', () => {
     const bench = new StateBench()
     bench.emit(3, 'quorum.voted', { epoch: 1, candidate: 1 })
     bench.begin(3)
@@ -106,7 +106,7 @@ describe('elections', () => {
     expect(bench.broken).toEqual(['one-vote-per-epoch'])
   })
 
-  it('quorum-epoch-monotonic: an epoch that goes back', () => {
+  it('quorum-epoch-monotonic: an epoch that decreases', () => {
     const bench = quorum()
     bench.node(3).quorum.epoch = 4
     bench.look(3)
@@ -123,14 +123,14 @@ describe('elections', () => {
 })
 
 describe('the metadata log', () => {
-  it('metadata-log-matching: two histories at one place', () => {
+  it('metadata-log-matching: different logs at the same offset and epoch', () => {
     const bench = quorum()
     bench.node(3).quorum.role = 'leader'
     bench.write(3, 1, [metadataRecord('FeatureLevelRecord', { name: 'x', featureLevel: 1 })])
     expect(bench.broken).toContain('metadata-log-matching')
   })
 
-  it('metadata-agreement: a node that takes another entry for committed', () => {
+  it('metadata-agreement: a node that considers another entry committed', () => {
     const bench = quorum()
     bench.write(3, 2, [NO_OP])
     bench.node(3).quorum.highWatermark = 1
@@ -138,7 +138,7 @@ describe('the metadata log', () => {
     expect(bench.broken).toContain('metadata-agreement')
   })
 
-  it('majority-commit: a commit that a minority holds, and one by an older entry', () => {
+  it('majority-commit: a commit by a minority, and a commit of an entry from an older epoch', () => {
     const minority = quorum()
     minority.write(1, 1, [NO_OP])
     minority.commit(1, 3)
@@ -151,7 +151,7 @@ describe('the metadata log', () => {
     expect(older.broken).toEqual(['majority-commit'])
   })
 
-  it('majority-commit: a commit that a majority holds, but not on its disks; a restart forgets no fsync', () => {
+  it('majority-commit: a commit that a majority has not synced, and a restart that keeps synced data', () => {
     const bench = quorum()
     bench.write(1, 1, [NO_OP])
     bench.replicate(1, 2)
@@ -167,14 +167,14 @@ describe('the metadata log', () => {
     expect(bench.broken).toContain('majority-commit')
   })
 
-  it('metadata-watermark-monotonic: a high watermark that goes back', () => {
+  it('metadata-watermark-monotonic: a high watermark that decreases', () => {
     const bench = quorum()
     bench.node(1).quorum.highWatermark = 1
     bench.look(1)
     expect(bench.broken).toEqual(['metadata-watermark-monotonic'])
   })
 
-  it('committed-metadata-kept and safe-metadata-truncation: a cut below the high watermark', () => {
+  it('committed-metadata-kept and safe-metadata-truncation: a truncation below the high watermark', () => {
     const bench = quorum()
     bench.commit(2, 2)
     bench.node(2).quorum.log.truncateTo(0)
@@ -186,7 +186,7 @@ describe('the metadata log', () => {
     ])
   })
 
-  describe('a node that ends because its leader lacks what is committed', () => {
+  describe('a node that stops because its leader lacks committed records', () => {
     const LOST = { to: 0, highWatermark: 2, epoch: 2 }
 
     /** Restarts node 1 with an empty disk, which exceeds the fault budget. */
@@ -199,36 +199,36 @@ describe('the metadata log', () => {
       return bench
     }
 
-    it('is excused over the budget, when a voter has lost what is committed', () => {
+    it('is allowed beyond the fault budget, if a voter lost committed records', () => {
       const bench = wiped()
       bench.emit(2, 'quorum.committed-lost', LOST)
       expect(bench.broken).toEqual([])
       expect(bench.isMetadataLost).toBe(true)
     })
 
-    it('committed-metadata-kept: is not excused within the budget, nor when no voter has lost anything', () => {
+    it('committed-metadata-kept: is not allowed within the budget, or if no voter lost data', () => {
       const within = wiped()
       within.budget.holdsQuorum = true
       within.emit(2, 'quorum.committed-lost', LOST)
-      const whole = quorum()
-      whole.budget.holdsQuorum = false
-      whole.begin(1)
-      whole.emit(2, 'quorum.committed-lost', LOST)
-      for (const bench of [within, whole]) {
+      const intact = quorum()
+      intact.budget.holdsQuorum = false
+      intact.begin(1)
+      intact.emit(2, 'quorum.committed-lost', LOST)
+      for (const bench of [within, intact]) {
         expect(bench.broken).toEqual(['committed-metadata-kept'])
         expect(bench.isMetadataLost).toBe(false)
       }
     })
 
-    it('has a cluster without its metadata when the empty voter is elected', () => {
+    it('counts as lost metadata when the empty voter is elected', () => {
       const bench = wiped()
       bench.elect(1, 3)
       expect(bench.isMetadataLost).toBe(true)
-      const whole = quorum()
-      whole.budget.holdsQuorum = false
-      whole.begin(1)
-      whole.elect(1, 3)
-      expect(whole.isMetadataLost).toBe(false)
+      const intact = quorum()
+      intact.budget.holdsQuorum = false
+      intact.begin(1)
+      intact.elect(1, 3)
+      expect(intact.isMetadataLost).toBe(false)
     })
   })
 
@@ -242,7 +242,7 @@ describe('the metadata log', () => {
     expect(bench.broken).toEqual(['safe-metadata-truncation'])
   })
 
-  it('deposed-controller-fenced: entries of an epoch by another node than its leader', () => {
+  it('deposed-controller-fenced: entries written by a node that does not lead the epoch', () => {
     const bench = quorum()
     bench.elect(1, 2)
     bench.replicate(1, 3)
@@ -252,7 +252,7 @@ describe('the metadata log', () => {
 })
 
 describe('metadata', () => {
-  it('metadata-applied-in-order: a node that applies what is not committed, or goes back', () => {
+  it('metadata-applied-in-order: a node that applies uncommitted records, or goes back', () => {
     const bench = quorum()
     bench.node(3).image.lastOffset = 2
     bench.look(3)
@@ -265,7 +265,7 @@ describe('metadata', () => {
     expect(back.broken).toEqual(['metadata-applied-in-order'])
   })
 
-  it('metadata-agreement: an image that is not what the records say', () => {
+  it('metadata-agreement: an image that differs from the records', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -283,7 +283,7 @@ describe('metadata', () => {
     expect(bench.broken).toEqual(['metadata-agreement'])
   })
 
-  it('one-broker-epoch: a new incarnation while the one before is not fenced', () => {
+  it('one-broker-epoch: a new incarnation while the previous one is not fenced', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())

@@ -54,7 +54,7 @@ describe('a replicated partition without faults', () => {
     }
   })
 
-  it('counts nothing of a log that nobody has written to', () => {
+  it('evaluates no log invariant for an empty log', () => {
     const bench = new StateBench()
     bench.replicas()
     bench.barrier()
@@ -65,7 +65,7 @@ describe('a replicated partition without faults', () => {
 })
 
 describe('logs', () => {
-  it('log-matching: a follower with other bytes at the same place', () => {
+  it('log-matching: a follower with different bytes at the same offset', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     produce(leader!, producedBatch(['a']))
@@ -97,7 +97,7 @@ describe('logs', () => {
     expect(bench.broken.filter((id) => id === 'log-matching')).toEqual(broken)
   })
 
-  it('offsets-increase: an epoch that falls along the log', () => {
+  it('offsets-increase: an epoch that decreases within the log', () => {
     const bench = new StateBench()
     const [, second] = bench.replicas()
     for (const [base, epoch] of [
@@ -123,7 +123,7 @@ describe('logs', () => {
     expect(bench.broken).toEqual(['corruption-contained'])
   })
 
-  it('takes no damage for a broken log that a node finds at its start', () => {
+  it('does not report corruption that a node finds at startup', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     for (const value of ['a', 'b', 'c']) {
@@ -138,7 +138,7 @@ describe('logs', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('replicas-agree: a replica whose high watermark covers what was never committed', () => {
+  it('replicas-agree: a high watermark that covers uncommitted records', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
     second.log.updateHighWatermark(2)
@@ -174,7 +174,7 @@ describe('leaders', () => {
     expect(bench.broken).toEqual(['leader-epoch-monotonic'])
   })
 
-  it('leader-completeness: a leader without the committed records, and with others in their place', () => {
+  it('leader-completeness: a leader that lacks committed records, or has different ones', () => {
     const short = new StateBench()
     const [leader, second] = short.replicas()
     const bytes = produce(leader!, producedBatch(['a']))
@@ -198,7 +198,7 @@ describe('leaders', () => {
     expect(other.broken).toEqual(['leader-completeness'])
   })
 
-  it('leader-completeness is about what was committed before the leader began, not in the rest of the same step', () => {
+  it('leader-completeness covers records committed before the election, not later in the same step', () => {
     const bench = new StateBench()
     const third = committed(bench)[2]
     third.makeLeader(stateOf({ leader: 3, leaderEpoch: 2, partitionEpoch: 2, isr: [3] }))
@@ -220,7 +220,7 @@ describe('leaders', () => {
     expect(late.broken).toContain('leader-completeness')
   })
 
-  it('leader-completeness is not asked when durability is over the budget', () => {
+  it('leader-completeness is not checked beyond the fault budget', () => {
     const bench = new StateBench()
     bench.budget.holdsDurability = false
     const third = committed(bench)[2]
@@ -243,7 +243,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toEqual(['high-watermark-bounded', 'stale-fetches-ignored'])
   })
 
-  it('high-watermark-bounded: moved with fewer in sync than min.insync.replicas', () => {
+  it('high-watermark-bounded: advanced with an ISR smaller than min.insync.replicas', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     leader!.makeLeader(stateOf({ isr: [1], leaderEpoch: 2, partitionEpoch: 2 }))
@@ -255,7 +255,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toEqual(['high-watermark-bounded'])
   })
 
-  it('high-watermark-bounded: a follower beyond what any leader has had', () => {
+  it('high-watermark-bounded: a follower beyond the high watermark of every leader', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     follow(second!, produce(leader!, producedBatch(['a'])))
@@ -264,7 +264,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toEqual(['high-watermark-bounded'])
   })
 
-  it('high-watermark-monotonic: back on one leader within one epoch', () => {
+  it('high-watermark-monotonic: a decrease on one leader within one epoch', () => {
     const bench = new StateBench()
     const [leader] = committed(bench)
     leader.log.updateHighWatermark(1)
@@ -272,7 +272,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toEqual(['high-watermark-monotonic'])
   })
 
-  it('leader-waits-for-isr: the controller may elect somebody whom the leader does not wait for', () => {
+  it('leader-waits-for-isr: the controller may elect a replica that the leader does not wait for', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords([1, 2, 3]))
@@ -287,7 +287,7 @@ describe('high watermarks', () => {
     expect(bench.broken).toContain('leader-waits-for-isr')
   })
 
-  it('leader-waits-for-isr: the leader no longer waits for somebody, before anything follows from it', () => {
+  it('leader-waits-for-isr: the leader stops waiting for a replica, even without consequences', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords([1, 2, 3]))
@@ -303,7 +303,7 @@ describe('high watermarks', () => {
   })
 })
 
-describe('answers of the controller', () => {
+describe('controller responses', () => {
   const expanded = (bench: StateBench, partitionEpoch: number): void => {
     const leader = bench.node(1).host()
     leader.makeLeader(stateOf({ isr: [1] }))
@@ -316,7 +316,7 @@ describe('answers of the controller', () => {
     bench.emit(1, 'partition.isr-expanded', { topic: TOPIC, partition: 0 })
   }
 
-  it('pass when what they tell is committed', () => {
+  it('pass if their content is committed', () => {
     const bench = new StateBench()
     expanded(bench, 1)
     expect(bench.messages).toEqual([])
@@ -330,8 +330,8 @@ describe('answers of the controller', () => {
   })
 })
 
-describe('log starts, cuts and members', () => {
-  it('log-start-bounded: a log start that goes back', () => {
+describe('log start offsets, truncations and ISR members', () => {
+  it('log-start-bounded: a log start offset that decreases', () => {
     const bench = new StateBench()
     const [leader] = committed(bench)
     leader.log.incrementLogStartOffset(2)
@@ -341,7 +341,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.broken).toContain('log-start-bounded')
   })
 
-  it('safe-truncation: a cut of committed records', () => {
+  it('safe-truncation: a truncation of committed records', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
     truncateReplica(second, 0, 'a test')
@@ -349,7 +349,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.broken).toEqual(['safe-truncation'])
   })
 
-  it('safe-truncation: a cut of records that the leader has', () => {
+  it('safe-truncation: a truncation of records that the leader has', () => {
     const bench = new StateBench()
     const [leader, second] = bench.replicas()
     follow(second!, produce(leader!, producedBatch(['a'])))
@@ -359,7 +359,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.broken).toEqual(['safe-truncation'])
   })
 
-  it('safe-truncation lets a follower drop what its leader never had', () => {
+  it('safe-truncation allows a follower to truncate records that its leader never had', () => {
     const bench = new StateBench()
     const [leader, second, third] = bench.replicas()
     produce(leader!, producedBatch(['lost']))
@@ -376,7 +376,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.count('safe-truncation')).toBe(1)
   })
 
-  it('stale-fetches-ignored: a follower that is counted further than its log goes', () => {
+  it('stale-fetches-ignored: a follower that is counted beyond its log end offset', () => {
     const bench = new StateBench()
     const [leader] = bench.replicas()
     produce(leader!, producedBatch(['a']))
@@ -406,7 +406,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.broken).toContain('isr-completeness')
   })
 
-  it('isr-completeness does not ask a broker that is not yet registered in this life', () => {
+  it('isr-completeness ignores a broker whose incarnation is not yet registered', () => {
     const bench = new StateBench()
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())
@@ -421,7 +421,7 @@ describe('log starts, cuts and members', () => {
     expect(bench.messages).toEqual([])
   })
 
-  it('valid-isr-changes: a leader from outside of the ISR, unless the plan allows it and says so', () => {
+  it('valid-isr-changes: a leader from outside the ISR, unless the plan allows an unclean election', () => {
     for (const isUnclean of [false, true]) {
       const bench = new StateBench()
       bench.budget.isUnclean = isUnclean

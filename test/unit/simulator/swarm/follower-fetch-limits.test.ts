@@ -33,7 +33,7 @@ const PRODUCER: ProducerPlan = {
 }
 
 describe('withFollowerFetchLimits', () => {
-  it('lifts the limits of followers that a batch a fetch leaves behind for ever', () => {
+  it('raises fetch limits with which followers would never catch up', () => {
     const { properties } = withFollowerFetchLimits(CLUSTER, [PRODUCER, PRODUCER])
     expect(properties).toEqual({
       'replica.fetch.max.bytes': '1048576',
@@ -58,11 +58,11 @@ describe('withFollowerFetchLimits', () => {
       PRODUCER,
     ],
     ['there are no followers', { ...CLUSTER, brokers: 1 }, PRODUCER],
-  ])('leaves all as it was drawn when %s', (_, cluster, producer) => {
+  ])('changes nothing when %s', (_, cluster, producer) => {
     expect(withFollowerFetchLimits(cluster, [producer])).toBe(cluster)
   })
 
-  it('leaves all as it was drawn without producers', () => {
+  it('changes nothing without producers', () => {
     expect(withFollowerFetchLimits(CLUSTER, [])).toBe(CLUSTER)
   })
 })

@@ -23,18 +23,18 @@ const plans = SEEDS.map((seed) => planOfSeed(seed, ALL))
 
 describe('planOfSeed', () => {
   const swarms = SWARM_SIZES.flatMap((size) => SWARM_PROFILES.map((profile) => ({ profile, size })))
-  it.each(swarms)('gives valid plans of profile $profile, size $size', (swarm) => {
+  it.each(swarms)('generates valid plans of profile $profile, size $size', (swarm) => {
     for (const seed of SEEDS) expect(() => validatePlan(planOfSeed(seed, swarm))).not.toThrow()
   })
 
-  it('gives the same plan for the same seed, and others for others', () => {
+  it('generates the same plan for the same seed, and different plans for different seeds', () => {
     expect(planOfSeed(7, DATA)).toEqual(planOfSeed(7, DATA))
     expect(new Set(plans.map((plan) => JSON.stringify({ ...plan, seed: 0, name: '' }))).size).toBe(
       SEEDS.length,
     )
   })
 
-  it('draws every kind of fault and of client, every profile, size and layout', () => {
+  it('generates every fault kind, client kind, profile, size and layout', () => {
     expect(new Set(plans.flatMap(({ faults }) => faults.map(({ kind }) => kind)))).toEqual(
       new Set(FAULT_KINDS),
     )
@@ -54,7 +54,7 @@ describe('planOfSeed', () => {
     )
   })
 
-  it('draws every acks, compression, assignor and boundary of limits', () => {
+  it('generates every value of acks, compression, assignor and fetch limit', () => {
     const clients = plans.flatMap(({ workload }) => workload)
     const producers = clients.flatMap((client) => (client.kind === 'producer' ? client : []))
     const groups = clients.flatMap((client) => (client.kind === 'group' ? client : []))
@@ -68,7 +68,7 @@ describe('planOfSeed', () => {
     ).toEqual(new Set(['0', '1', '300', '4096', '1048576']))
   })
 
-  it('has topics that are compacted, an eager cleaner and several log directories in some plans only', () => {
+  it('enables compaction, an eager cleaner and several log directories only in some plans', () => {
     const isCompacted = (plan: Plan): boolean =>
       plan.topics.some(({ configs }) => configs['cleanup.policy'] === 'compact')
     const shareOf = (has: (plan: Plan) => boolean): number =>
@@ -94,13 +94,13 @@ describe('planOfSeed', () => {
     expect(keyless).toEqual([])
   })
 
-  it('leaves some kinds of fault out of every plan and some plans without any', () => {
+  it('omits some fault kinds from every plan, and all faults from some plans', () => {
     const counts = plans.map(({ faults }) => new Set(faults.map(({ kind }) => kind)).size)
     expect(Math.max(...counts)).toBeLessThan(FAULT_KINDS.length)
     expect(Math.min(...counts)).toBe(0)
   })
 
-  it('keeps most plans within the budget, many of them with damage, and some not', () => {
+  it('keeps most plans within the fault budget, many of them with data-loss faults', () => {
     const isWithin = (plan: Plan): boolean => budgetOf(plan).holdsDurability
     const within = plans.filter(isWithin)
     expect(within.length).toBeGreaterThan(plans.length * 0.8)
@@ -113,7 +113,7 @@ describe('planOfSeed', () => {
     for (const kind of DATA_LOSS_KINDS) expect(kinds).toContain(kind)
   })
 
-  it('places faults at moments of the protocol that are known as probes', () => {
+  it('triggers faults at known probes', () => {
     const transactional = SEEDS.map((seed) =>
       planOfSeed(seed, { profile: 'transactions', size: 'full' }),
     )
@@ -130,7 +130,7 @@ describe('planOfSeed', () => {
     for (const name of all) expect(known).toContain(name)
   })
 
-  it('draws small seeds with every kind of fault, on three brokers mostly', () => {
+  it('generates small plans with every fault kind, mostly on three brokers', () => {
     const small = SEEDS.map((seed) => planOfSeed(seed, { profile: 'all', size: 'small' }))
     const kinds = new Set(small.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
     expect(FAULT_KINDS.filter((kind) => !kinds.has(kind))).toEqual([])
@@ -144,7 +144,7 @@ describe('planOfSeed', () => {
     )
   })
 
-  it('has the first transaction protocol only where no request comes late', () => {
+  it('uses transaction protocol 1 only if no request can be delayed', () => {
     const swarm: Swarm = { profile: 'transactions', size: 'small' }
     const sampled = SEEDS.map((seed) => planOfSeed(seed, swarm))
     const old = sampled.filter(({ workload }) =>
@@ -160,7 +160,7 @@ describe('planOfSeed', () => {
 })
 
 describe('standardPlan', () => {
-  it('is valid, and depends on the seed in its randomness only', () => {
+  it('is valid, and differs between seeds only in its seed', () => {
     expect(() => validatePlan(standardPlan(3))).not.toThrow()
     expect({ ...standardPlan(3), seed: 4, name: 'standard-4' }).toEqual(standardPlan(4))
   })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Sampler } from '../../../../simulator/swarm/sampler.ts'
 
 describe('Sampler', () => {
-  it('answers a question the same, whatever was asked before', () => {
+  it('returns the same value for a label, whatever was sampled before', () => {
     const requested = Sampler.ofSeed(5)
     requested.between('first', 0, 1000)
     requested.fork('other').pick('second', [1, 2, 3])
@@ -11,7 +11,7 @@ describe('Sampler', () => {
     )
   })
 
-  it('gives questions of the same label in other parts, and of other seeds, other answers', () => {
+  it('returns other values for the same label in another fork or seed', () => {
     const samples = [1, 2, 3].flatMap((seed) =>
       ['a', 'b', 'c'].map((forked) =>
         Sampler.ofSeed(seed).fork(forked).between('x', 0, 1_000_000_000),
@@ -20,7 +20,7 @@ describe('Sampler', () => {
     expect(new Set(samples).size).toBe(samples.length)
   })
 
-  it('weighs values, and never gives one of weight 0', () => {
+  it('samples by weight, and never returns a value of weight 0', () => {
     const samples = Array.from({ length: 2000 }, (_, seed) =>
       Sampler.ofSeed(seed).weighted('w', [
         ['often', 9],
@@ -34,7 +34,7 @@ describe('Sampler', () => {
     expect(seldom).toBeLessThan(300)
   })
 
-  it('takes some values in their order, at most as many as there are', () => {
+  it('returns a subset in the original order, limited to the available values', () => {
     expect(Sampler.ofSeed(1).some('s', [1, 2, 3], 9)).toEqual([1, 2, 3])
     const two = Sampler.ofSeed(1).some('s', [1, 2, 3, 4, 5], 2)
     expect(two).toEqual(two.toSorted((a, b) => a - b))
