@@ -42,7 +42,7 @@ async function check(hashOf: HashOf, environments: readonly Environment[] = VARI
     swarm: { profile: 'data', size: 'full' },
     seeds: SEEDS,
     workers: 2,
-    environments: environments,
+    environments,
     runTask: runTask as DeterminismOptions['runTask'],
     onRuns: () => undefined,
     onDifference: () => undefined,

@@ -142,7 +142,7 @@ describe('a run', () => {
     expect(result.reason).toBe('no record of producer producer was acknowledged')
   })
 
-  it('is a harness error if a listener of it throws', () => {
+  it('is a harness error if a listener throws', () => {
     const result = runPlan(short, {
       onEvent: () => {
         throw new Error('a bug in the harness')
@@ -152,7 +152,7 @@ describe('a run', () => {
     expect(result.reason).toContain('a bug in the harness')
   })
 
-  it('is a harness error if a node refuses its settings', () => {
+  it('is a harness error if a node rejects its configuration', () => {
     const plan = chaosPlan({ properties: { 'broker.session.timeout.ms': 'soon' } })
     expect(runPlan(plan).verdict).toBe('harness-error')
   })

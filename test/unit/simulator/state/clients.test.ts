@@ -271,7 +271,7 @@ describe('groups', () => {
     expect(bench.broken).toEqual(['stale-commits-rejected'])
   })
 
-  it('stale-commits-rejected: a rejected commit that has changed the offset', () => {
+  it('stale-commits-rejected: a rejected commit that changed the offset', () => {
     const bench = new StateBench()
     const { history } = bench
     const place = { group: 'g', member: 'm1', generation: 1, topic: TOPIC, partition: 0 }
