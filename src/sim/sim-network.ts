@@ -18,6 +18,7 @@ const FIRST_OUTGOING_PORT = 40_000
 const OWN_HOST_NAMES: ReadonlySet<string> = new Set(['', '0.0.0.0', '127.0.0.1', 'localhost'])
 
 type Accept = (connection: Connection) => ConnectionHandler
+type DataListener = (from: Address, to: Address, bytes: Buffer) => void
 type ListenDone = (error: Error | null, listener: Listener | null) => void
 
 export interface SimNetworkOptions {
@@ -57,6 +58,8 @@ export class SimNetwork {
   readonly #stalled = new Set<SimPipe>()
   /** Connection ends lost in a power cut, by host. Their peers are reset when the host restarts. */
   readonly #vanished = new Map<string, SimConnection[]>()
+  /** Observes all data as it arrives. It must not keep or modify the bytes. */
+  onData: DataListener | null = null
   #portNext = FIRST_FREE_PORT
   #outgoingPortNext = FIRST_OUTGOING_PORT
 
@@ -308,6 +311,7 @@ export class SimNetwork {
           const { bytes, rest } = item
           this.#traceData(host, bytes, sender, port)
           if (rest !== null) this.#traceData(host, rest, sender, port)
+          this.onData?.(from, to, rest === null ? bytes : Buffer.concat([bytes, rest]))
         } else {
           this.#trace(host, `network.${item.kind}`, { from: sender, port })
         }
