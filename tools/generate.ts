@@ -15,6 +15,7 @@ import { invariantReference } from './invariant-reference.ts'
 import { mutantReference } from './mutant-reference.ts'
 import { generateProtocol } from './protocol-files.ts'
 import { settingReference } from './setting-reference.ts'
+import { transcriptReference } from './transcripts/transcript-reference.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 /** Folders that contain only generated files. */
@@ -32,6 +33,7 @@ files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
 files.set('docs/reference/invariants.md', invariantReference())
 files.set('docs/reference/mutants.md', mutantReference())
+files.set('docs/reference/transcripts.md', await transcriptReference())
 files.set('docs/reference/errors.md', errorReference())
 files.set('docs/reference/events.md', eventReference())
 files.set('fixture/watch/event-kinds.ts', eventKinds())
