@@ -187,7 +187,8 @@ function lastHoldings(
   const holdings = new Holdings()
   let beganMs: number | null = null
   for (const { operation, process, atMs } of history.ownerships) {
-    if (operation.group !== groupId || atMs > stoppedAtMs) continue
+    // A member with nothing to commit revokes its partitions at the instant that it is stopped.
+    if (operation.group !== groupId || atMs >= stoppedAtMs) continue
     holdings.apply(process, operation)
     beganMs = atMs
   }

@@ -128,4 +128,15 @@ describe('consumer groups', () => {
     expect(verdictAt(9000)).toBe('invalid')
     expect(verdictAt(1000)).toBe('valid')
   })
+
+  it('are checked under KIP-848 if a member revokes at the instant that it is stopped', () => {
+    const own = { isMemberEpoch: true } as const
+    const history = script().own('assigned', 'g-1', 1, [0], own).idle(9000)
+    const { entries } = history.own('revoked', 'g-1', 1, [0], own).final([]).history
+    const plan = planOf({ workload: [{ ...GROUP, groupProtocol: 'consumer' }] })
+    const membersStoppedAtMs = entries.find(({ operation }) => operation.op === 'revoked')!.atMs
+    const outcomes = checkHistory({ ...evidenceOf(entries, { plan }), membersStoppedAtMs })
+    const outcome = outcomes.find(({ invariant }) => invariant === 'group-stabilizes')
+    expect(outcome?.evaluated).toBe(1)
+  })
 })
