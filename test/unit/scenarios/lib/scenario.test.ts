@@ -102,6 +102,19 @@ describe('a scenario definition', () => {
     const times = [1, 2, 3, 4, 5].map((seed) => jittered(example.plan(seed)).faults[0]!.atMs)
     expect(new Set(times).size).toBeGreaterThan(1)
   })
+
+  it('keeps the order of starts and ends when it shifts faults', () => {
+    const faults = [
+      at(0, 'pause', 'b1', { until: 2050 }),
+      at(2000, 'kill', 'b2', { until: 2100 }),
+      at(2200, 'kill', 'b3', { until: 9000 }),
+    ]
+    for (let seed = 1; seed <= 50; seed += 1) {
+      const [a, b, c] = jittered({ ...example.plan(seed), faults }).faults
+      const times = [0, a!.atMs, b!.atMs, a!.untilMs!, b!.untilMs!, c!.atMs, c!.untilMs!]
+      expect(times).toEqual(times.toSorted((x, y) => x - y))
+    }
+  })
 })
 
 describe('an expectation', () => {
