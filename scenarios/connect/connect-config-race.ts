@@ -19,7 +19,7 @@ export const connectConfigRace = scenario('connect-config-race', {
     at('8s', 'client-kill', 'worker-2', { until: '10s' }),
     at('12s', 'client-kill', 'worker-3', { until: '12500ms' }),
   ],
-  chaos: '15s',
+  chaos: '17s',
   profile: 'connect',
   expect: [
     copiesLines(50),

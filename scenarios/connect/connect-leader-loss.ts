@@ -1,4 +1,4 @@
-import { changesOf, copiesLines } from '../lib/connect-evidence.ts'
+import { copiesLines } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -12,18 +12,29 @@ export const connectLeaderLoss = scenario('connect-leader-loss', {
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
-  workload: [connectWorkers({ changeEveryMs: 2500, delayMs: 500 })],
+  workload: [
+    // The early restart ensures that the surviving worker is not the first leader.
+    connectWorkers({
+      changeEveryMs: 2500,
+      delayMs: 500,
+      restarts: [{ worker: 3, afterMs: 0, downMs: 500 }],
+    }),
+  ],
   faults: [
-    at('2500ms', 'client-kill', 'worker-1', { until: '9s' }),
-    at('2600ms', 'client-kill', 'worker-2', { until: '10s' }),
+    // After the first reconfiguration, so that the leader has made a change.
+    at('4s', 'client-kill', 'worker-1', { until: '9s' }),
+    at('4100ms', 'client-kill', 'worker-2', { until: '10s' }),
   ],
   chaos: '14s',
   profile: 'connect',
   expect: [
     copiesLines(50),
-    shows('settings are changed by more than one leader', (evidence) => {
-      const count = changesOf(evidence).length
-      return { isMet: count >= 3, detail: `${count} changes` }
+    shows('settings are changed by more than one leader', ({ history, mode }) => {
+      const changes = history.filter(({ operation }) => operation.op === 'connector-changed')
+      const { size } = new Set(changes.map(({ process }) => process))
+      // Real workers may start so slowly that the restart comes after the kills.
+      const isMet = changes.length >= 3 && (size > 1 || mode !== 'sim')
+      return { isMet, detail: `${changes.length} changes by ${size} leaders` }
     }),
   ],
   invariants: ['one-worker-per-task', 'configs-converge', 'groups-and-tasks-run'],

@@ -3,8 +3,8 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** A round of clean restarts after the kills, with little or no downtime. */
-const RESTARTS = [0, 200, 400].map((downMs, index) => ({
+/** Clean restarts after the kills. The last one outlasts the rebalance delay, so tasks must move. */
+const RESTARTS = [0, 200, 4000].map((downMs, index) => ({
   worker: index + 1,
   afterMs: 14_000 + index * 1000,
   downMs,

@@ -17,7 +17,14 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
   cluster: c3(),
   topics: [topic('t')],
   workload: [
-    connectWorkers({ tasks: 6, misfortune: { line: 40, how: 'hang' }, changeEveryMs: 5000 }),
+    // With two workers, the hung task always shares its worker with other source tasks.
+    // `task-isolation` needs 1 s without a reconfiguration before the hang and 2.5 s after it.
+    connectWorkers({
+      workers: 2,
+      tasks: 6,
+      misfortune: { line: 60, how: 'hang' },
+      changeEveryMs: 7000,
+    }),
   ],
   chaos: '14s',
   profile: 'connect',
@@ -28,7 +35,7 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
         ({ operation }) =>
           operation.op === 'line-sunk' &&
           operation.task === 'worker-source-0' &&
-          operation.sequence > 60,
+          operation.sequence > 80,
       )
       return { isMet: beyond, detail: beyond ? 'it made progress again' : 'it made no progress' }
     }),

@@ -11,7 +11,8 @@ export const connectTaskThrows = scenario('connect-task-throws', {
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
-  workload: [connectWorkers({ tasks: 6, misfortune: { line: 40, how: 'throw' } })],
+  // With two workers, the failing task always shares its worker with other source tasks.
+  workload: [connectWorkers({ workers: 2, tasks: 6, misfortune: { line: 60, how: 'throw' } })],
   chaos: '8s',
   profile: 'connect',
   expect: [copiesLines(100), failuresOf(1)],

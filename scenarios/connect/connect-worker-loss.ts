@@ -1,5 +1,5 @@
 import { copiesLines, movesOf, taskRunsOf } from '../lib/connect-evidence.ts'
-import { chaosBeginMs } from '../lib/evidence.ts'
+import { firstFaultMs } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -17,21 +17,23 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
-  workload: [connectWorkers()],
+  // The killed worker may have only sink tasks. The late change restarts the source tasks as well,
+  // which then report the stored offsets that `source-records-durable` checks.
+  workload: [connectWorkers({ changeEveryMs: 11_000 })],
   faults: [at('3s', 'client-kill', 'worker-3')],
   chaos: '14s',
   profile: 'connect',
   expect: [
     copiesLines(100),
     shows('the tasks of the dead worker go on elsewhere', (evidence) => {
-      const lostMs = chaosBeginMs(evidence) + 3000
+      const lostMs = firstFaultMs(evidence) ?? Infinity
       const moves = movesOf(evidence).filter(({ atMs }) => atMs >= lostMs)
       const waits = moves.map(({ atMs }) => Math.round(atMs - lostMs))
       const isMet = moves.length > 0 && Math.min(...waits) >= 2000
       return { isMet, detail: `${moves.length} tasks, after ${waits.join(', ')} ms` }
     }),
     shows('all others run on', (evidence) => {
-      const fromMs = chaosBeginMs(evidence) + 3000
+      const fromMs = firstFaultMs(evidence) ?? Infinity
       const stops = taskRunsOf(evidence).filter(
         ({ atMs, operation }) =>
           operation.op === 'task-stopped' && atMs >= fromMs && atMs < fromMs + 5000,

@@ -20,7 +20,8 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],
-  workload: [connectWorkers()],
+  // A source task reports its stored offset when it starts, and each change restarts all tasks.
+  workload: [connectWorkers({ changeEveryMs: 4000 })],
   faults: [
     at('3s', 'kill', leaderOf('worker-offset', 0), { until: '8s' }),
     at('9s', 'kill', leaderOf('worker-config', 0), { until: '12s' }),

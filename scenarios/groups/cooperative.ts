@@ -30,7 +30,8 @@ export const cooperative = scenario('cooperative', {
     }),
   ],
   faults: [at('7s', 'client-kill', 'member-2', { until: '10s' })],
-  chaos: '14s',
+  // `group-stabilizes` needs three quiet session timeouts after the last two rebalances.
+  chaos: '15s',
   profile: 'groups',
   expect: [
     sometimes('group.rebalance-for-join'),

@@ -26,17 +26,19 @@ export const rebalanceBasic = scenario('rebalance-basic', {
       members: 4,
       sessionTimeoutMs: 1000,
       late: { members: 1, afterMs: 3000 },
-      churnEveryMs: 5000,
+      churnEveryMs: 1500,
+      churnForMs: 2400,
     }),
     kafkajs({ ...KAFKAJS, name: 'kjs-a', members: 2 }),
     kafkajs({ ...KAFKAJS, name: 'kjs-b', members: 1 }),
   ],
   faults: [
     at('3s', 'client-kill', 'kjs-b', { until: '7s' }),
-    at('4s', 'client-kill', 'member-2', { until: '9s' }),
-    at('7s', 'client-kill', 'member-1', { until: '8s' }),
+    at('3s', 'client-kill', 'member-2', { until: '5500ms' }),
+    at('5s', 'client-kill', 'member-1', { until: '6s' }),
   ],
-  chaos: '12s',
+  // `group-stabilizes` needs three quiet session timeouts after the last restarted member's churn.
+  chaos: '13s',
   profile: 'groups',
   expect: [
     sometimes('group.rebalance-for-join'),

@@ -30,9 +30,9 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
   expect: [
     within('5s', movedTo('t', [3, 4, 5]), { after: '5s', slack: '20s' }),
     shows('nothing is taken away before the dead one is back', (evidence) => {
-      const { fromMs } = chaosSpan(evidence)
-      const firstMs = movedTo('t', [3, 4, 5]).firstMs(evidence, fromMs + 5000) ?? 0
-      const waitedMs = Math.round(firstMs - fromMs - 5000)
+      const fromMs = evidence.fired.findLast(({ row }) => row.kind === 'reassign-topic')?.atMs ?? 0
+      const movedMs = movedTo('t', [3, 4, 5]).firstMs(evidence, fromMs) ?? 0
+      const waitedMs = Math.round(movedMs - fromMs)
       return { isMet: waitedMs > 2500, detail: `the move took ${waitedMs} ms` }
     }),
     shows('the in-sync set never falls below min.insync.replicas', (evidence) => {

@@ -1,9 +1,11 @@
+import { budgetOf } from '../../simulator/plan/fault-budget.ts'
+import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import { shows } from '../lib/expectation.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** The step to the next seed to try when a seed generates no faults. */
+/** The step to the next seed to try when a seed generates an unsuitable plan. */
 const STRIDE = 1_000_000
 
 /** The seed generates the cluster, workload and faults. Every invariant must hold. */
@@ -13,7 +15,7 @@ export const soakSwarm = scenario('soak-swarm', {
   summary: 'The seed generates a random cluster, workload and faults (try `--seeds 1..20`)',
   lesson: 'Random schedules find failures that hand-written scenarios miss.',
   modes: ['sim'],
-  plan: planWithFaults,
+  plan: recoverablePlan,
   expect: [
     shows('faults happen', ({ fired }) => {
       const count = fired.filter(({ isIdle }) => !isIdle).length
@@ -33,10 +35,17 @@ export const soakSwarm = scenario('soak-swarm', {
   ],
 })
 
-/** Skips seeds whose schedule has no faults. */
-function planWithFaults(seed: number): Plan {
+/** Skips plans whose faults may all have no effect, and those from which no cluster can recover. */
+function recoverablePlan(seed: number): Plan {
   for (let each = seed; ; each += STRIDE) {
     const plan = planOfSeed(each, { profile: 'all', size: 'full' })
-    if (plan.faults.length > 0) return { ...plan, seed }
+    const { holdsDurability, holdsQuorum } = budgetOf(plan)
+    if (holdsDurability && holdsQuorum && plan.faults.some(alwaysApplies)) return { ...plan, seed }
   }
+}
+
+/** Such a fault is without effect only if an earlier fault has taken down its target. */
+function alwaysApplies({ kind, target, atProbe }: Fault): boolean {
+  const isTimed = atProbe === undefined && !target.includes('coordinator')
+  return isTimed && ['crash', 'power-cut', 'pause', 'shutdown'].includes(kind)
 }

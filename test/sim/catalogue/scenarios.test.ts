@@ -4,8 +4,8 @@ import { runScenario, type PlanReport } from '../../../scenarios/lib/plan-run.ts
 import type { Scenario } from '../../../scenarios/lib/scenario.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
-async function run(scenario: Scenario): Promise<PlanReport> {
-  return (await runScenario(scenario, scenario.plan(CHOICE.seed), CHOICE)).report
+async function run(scenario: Scenario, seed = CHOICE.seed): Promise<PlanReport> {
+  return (await runScenario(scenario, scenario.plan(seed), { ...CHOICE, seed })).report
 }
 
 it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(
@@ -21,3 +21,15 @@ it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(
     expect(second.traceHash).toBe(first.traceHash)
   },
 )
+
+it.each([
+  ['rebalance-basic', 23_922, 'group-stabilizes'],
+  ['internal-topic-trouble', 17_973, 'source-offsets-monotonic'],
+])('%s with seed %i exercises %s', async (name, seed, invariant) => {
+  const report = await run(
+    SIMULATED.find((each) => each.name === name)!,
+    seed,
+  )
+  expect([report.broken, report.reason]).toEqual([null, null])
+  expect(report.invariants[invariant]).toBeGreaterThan(0)
+})
