@@ -1,4 +1,4 @@
-import { copiesLines, sunkLines } from '../lib/connect-evidence.ts'
+import { copiesLines, countSinkLines } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -21,9 +21,9 @@ export const connectDlq = scenario('connect-dlq', {
   expect: [
     copiesLines(100),
     shows('a seventh of the lines is refused', (evidence) => {
-      const refused = sunkLines(evidence, 'line-refused')
-      const share = refused / Math.max(1, refused + sunkLines(evidence))
-      return { isMet: share > 0.1 && share < 0.18, detail: `${refused} lines` }
+      const rejected = countSinkLines(evidence, 'line-refused')
+      const share = rejected / Math.max(1, rejected + countSinkLines(evidence))
+      return { isMet: share > 0.1 && share < 0.18, detail: `${rejected} lines` }
     }),
   ],
   invariants: ['dead-letters-exact', 'sink-receives-all'],

@@ -3,7 +3,7 @@ import {
   shutsDownCleanly,
   shutdownTimes,
   movesOf,
-  sunkLines,
+  countSinkLines,
   taskRunsOf,
 } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
@@ -58,7 +58,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
         const times = shutdownTimes(evidence)
         const [fromMs, untilMs] = [times[1] ?? 0, times.at(-1) ?? 0]
         const history = evidence.history.filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
-        const count = sunkLines({ ...evidence, history })
+        const count = countSinkLines({ ...evidence, history })
         return { isMet: count > 0, detail: `${count}` }
       },
       // On a busy machine, a task may move again before it commits anything.

@@ -1,4 +1,4 @@
-import { copiesLines, copiesTwice, linesTwice } from '../lib/connect-evidence.ts'
+import { copiesLines, COPIES_TWICE, duplicateLines } from '../lib/connect-evidence.ts'
 import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -21,7 +21,7 @@ export const eosSource = scenario('eos-source', {
   chaos: '14s',
   profile: 'connect',
   expect: [copiesLines(50)],
-  figures: [linesTwice],
+  figures: [duplicateLines],
   invariants: ['exactly-once-source', 'source-records-durable', 'sink-receives-all'],
   twins: [
     {
@@ -29,11 +29,11 @@ export const eosSource = scenario('eos-source', {
       says: 'With exactly.once.source.support=disabled, lines after the last stored offset are copied again.',
       change: (plan) => ({
         ...plan,
-        workload: plan.workload.map((part) =>
-          part.kind === 'connect-group' ? { ...part, exactlyOnce: false } : part,
+        workload: plan.workload.map((client) =>
+          client.kind === 'connect-group' ? { ...client, exactlyOnce: false } : client,
         ),
       }),
-      mustShow: [copiesTwice],
+      mustShow: [COPIES_TWICE],
     },
     {
       name: 'records without their offset',

@@ -4,7 +4,7 @@ import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts
 import { scenario } from '../lib/scenario.ts'
 
 const POLICY = { topic: 'worker-offset', name: 'cleanup.policy' } as const
-const REFUSAL = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=delete'/
+const POLICY_ERROR = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=delete'/
 
 /**
  * The leaders of the offset and config topics are killed, and the offset topic then temporarily
@@ -40,7 +40,7 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
     shows('a worker refuses the wrong policy, and names the right one', ({ events }) => {
       const { length } = events.filter(
         ({ event: { kind, fields } }) =>
-          kind === 'workload.worker-refused' && REFUSAL.test(String(fields['reason'])),
+          kind === 'workload.worker-refused' && POLICY_ERROR.test(String(fields['reason'])),
       )
       return { isMet: length > 0, detail: `${length} times` }
     }),

@@ -34,10 +34,12 @@ export const pauseStopResume = scenario('pause-stop-resume', {
   expect: [
     copiesLines(100),
     shows('offsets are changed when the source is stopped, and not while it runs', (evidence) => {
-      const asked = stepsOf(evidence).filter(({ ask }) => ask === 'reset-offsets')
+      const requested = stepsOf(evidence).filter(({ ask }) => ask === 'reset-offsets')
       const isMet =
-        asked.length === 2 && asked[0]?.error !== undefined && asked[1]?.error === undefined
-      return { isMet, detail: asked.map(({ error }) => error ?? 'done').join('; ') }
+        requested.length === 2 &&
+        requested[0]?.error !== undefined &&
+        requested[1]?.error === undefined
+      return { isMet, detail: requested.map(({ error }) => error ?? 'done').join('; ') }
     }),
     shows('the source begins anew', ({ history }) => {
       const firsts = history.filter(

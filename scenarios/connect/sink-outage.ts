@@ -1,4 +1,4 @@
-import { copiesLines, sunkBetween } from '../lib/connect-evidence.ts'
+import { copiesLines, longestSinkGapMs } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -18,7 +18,7 @@ export const sinkOutage = scenario('sink-outage', {
   expect: [
     copiesLines(100),
     shows('nothing arrives for more than five seconds, then everything', (evidence) => {
-      const gapMs = sunkBetween(evidence)
+      const gapMs = longestSinkGapMs(evidence)
       return { isMet: gapMs > 5000, detail: `the longest gap is ${Math.round(gapMs)} ms` }
     }),
   ],

@@ -62,8 +62,8 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
       says: 'A consumer that commits before processing loses records when it is killed.',
       change: (plan) => ({
         ...plan,
-        workload: plan.workload.map((part) =>
-          part.kind === 'group' ? { ...part, commit: 'before-processing' as const } : part,
+        workload: plan.workload.map((client) =>
+          client.kind === 'group' ? { ...client, commit: 'before-processing' as const } : client,
         ),
       }),
       mustFail: ['committed after processing: some records come twice, none is lost'],

@@ -80,8 +80,8 @@ export const cooperative = scenario('cooperative', {
       says: 'An eager assignor revokes every partition in every rebalance.',
       change: (plan) => ({
         ...plan,
-        workload: plan.workload.map((part) =>
-          part.kind === 'group' ? { ...part, assignor: 'range' as const } : part,
+        workload: plan.workload.map((client) =>
+          client.kind === 'group' ? { ...client, assignor: 'range' as const } : client,
         ),
       }),
       mustFail: ['most partitions stay where they are in every round'],

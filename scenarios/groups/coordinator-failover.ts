@@ -1,6 +1,6 @@
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
+import { generationsOf, consumesAcked, processesAll } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
@@ -50,7 +50,7 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     }),
     processesAll('member'),
     processesAll('modern'),
-    getsWhatWasAcked('kjs'),
+    consumesAcked('kjs'),
   ],
   invariants: [
     'committed-offset-current',

@@ -47,9 +47,9 @@ export const offsetReset = scenario('offset-reset', {
       return { isMet: wrong.length === 0, detail: wrong[0] ?? 'no record on the wrong side' }
     }),
     shows('a group at work refuses', (evidence) => {
-      const { refused, accepted } = probes(evidence)
-      const isMet = refused > 0 && accepted === 0
-      return { isMet, detail: `${refused} rejected, ${accepted} accepted` }
+      const { rejected, accepted } = probes(evidence)
+      const isMet = rejected > 0 && accepted === 0
+      return { isMet, detail: `${rejected} rejected, ${accepted} accepted` }
     }),
   ],
   invariants: ['stale-commits-rejected', 'committed-offset-current'],
@@ -77,8 +77,8 @@ function wrongTimes(evidence: Evidence): readonly string[] {
   return resets(evidence).flatMap(({ operation, of }) => {
     const { resetTo, partition, offset, sinceMs = 0 } = operation
     if (resetTo !== 'time') return []
-    const askedMs = evidence.history[of]?.atMs ?? 0
-    const timeMs = askedMs - sinceMs
+    const requestedMs = evidence.history[of]?.atMs ?? 0
+    const timeMs = requestedMs - sinceMs
     return sends
       .filter((send) => send.operation.partition === partition)
       .filter((send) => {
@@ -91,7 +91,7 @@ function wrongTimes(evidence: Evidence): readonly string[] {
   })
 }
 
-function probes({ history }: Evidence): { readonly refused: number; readonly accepted: number } {
+function probes({ history }: Evidence): { readonly rejected: number; readonly accepted: number } {
   const ends = history.filter(
     ({ operation, process }) =>
       process.startsWith('resetter') &&
@@ -99,7 +99,7 @@ function probes({ history }: Evidence): { readonly refused: number; readonly acc
       operation.expects === 'refused',
   )
   return {
-    refused: ends.filter(({ kind }) => kind === 'fail').length,
+    rejected: ends.filter(({ kind }) => kind === 'fail').length,
     accepted: ends.filter(({ kind }) => kind === 'ok').length,
   }
 }

@@ -40,13 +40,15 @@ export const poisonPill = scenario('poison-pill', {
       return { isMet, detail: `${skipped} skipped; unprocessed: ${listOf(missing)}` }
     }),
     shows('who puts aside goes on, and every record is accounted for', (evidence) => {
-      const aside = new Set(finalValues(evidence, DEAD_LETTERS).map((value) => value.split('#')[2]))
+      const deadLettered = new Set(
+        finalValues(evidence, DEAD_LETTERS).map((value) => value.split('#')[2]),
+      )
       const missing = [
         ...neverProcessed(evidence, 'careful'),
-        ...poisonOf(evidence).filter((value) => !aside.has(value)),
+        ...poisonOf(evidence).filter((value) => !deadLettered.has(value)),
       ]
-      const isMet = aside.size > 0 && missing.length === 0
-      return { isMet, detail: `${aside.size} dead-lettered; missing: ${listOf(missing)}` }
+      const isMet = deadLettered.size > 0 && missing.length === 0
+      return { isMet, detail: `${deadLettered.size} dead-lettered; missing: ${listOf(missing)}` }
     }),
   ],
   invariants: [
@@ -61,8 +63,8 @@ export const poisonPill = scenario('poison-pill', {
       says: 'Every group retries forever, so all of them block.',
       change: (plan) => ({
         ...plan,
-        workload: plan.workload.map((part) =>
-          part.kind === 'group' ? { ...part, poison: 'block' as const } : part,
+        workload: plan.workload.map((client) =>
+          client.kind === 'group' ? { ...client, poison: 'block' as const } : client,
         ),
       }),
       mustFail: ['who puts aside goes on, and every record is accounted for'],

@@ -1,5 +1,5 @@
 import { shows, sometimes } from '../lib/expectation.ts'
-import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
+import { generationsOf, consumesAcked, processesAll } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
@@ -49,7 +49,7 @@ export const rebalanceBasic = scenario('rebalance-basic', {
       return { isMet: count >= 4, detail: `${count}` }
     }),
     processesAll('member'),
-    getsWhatWasAcked('kjs'),
+    consumesAcked('kjs'),
   ],
   invariants: [
     'single-owner',

@@ -67,7 +67,7 @@ export const staticMembership = scenario('static-membership', {
         ...plan,
         workload: plan.workload
           .filter(({ name }) => name !== 'twin')
-          .map((part) => (part.kind === 'group' ? { ...part, isStatic: false } : part)),
+          .map((client) => (client.kind === 'group' ? { ...client, isStatic: false } : client)),
       }),
       mustFail: ['no rebalance for who is back in time'],
     },

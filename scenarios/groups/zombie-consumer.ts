@@ -1,11 +1,6 @@
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import {
-  getsWhatWasAcked,
-  ownershipsOf,
-  processedTwice,
-  processesAll,
-} from '../lib/group-evidence.ts'
+import { consumesAcked, ownershipsOf, processedTwice, processesAll } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -58,7 +53,7 @@ export const zombieConsumer = scenario('zombie-consumer', {
     }),
     processesAll('member'),
     processesAll('modern'),
-    getsWhatWasAcked('kjs'),
+    consumesAcked('kjs'),
     shows('kafkajs takes over from its sleeper', (evidence) => {
       const count = partitionsReadBy(evidence, 'kjs-b-1')
       return { isMet: count === 3, detail: `the other reads ${count} of 3 partitions` }
@@ -95,10 +90,10 @@ function losses(evidence: Evidence, groupId: string, member: string): number {
 
 /** Counts the partitions that `member` reads while the other kafkajs consumer is paused. */
 function partitionsReadBy(evidence: Evidence, member: string): number {
-  const sleep = faultOverlap(evidence, ({ row }) => row.target === 'kjs-a')
+  const pause = faultOverlap(evidence, ({ row }) => row.target === 'kjs-a')
   const partitions = new Set<number>()
   for (const { atMs, process, operation } of evidence.history) {
-    if (sleep === null || atMs < sleep.fromMs || atMs > sleep.untilMs) continue
+    if (pause === null || atMs < pause.fromMs || atMs > pause.untilMs) continue
     if (process === member && operation.op === 'poll') partitions.add(operation.partition)
   }
   return partitions.size

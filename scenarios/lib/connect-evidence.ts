@@ -28,7 +28,7 @@ export function changesOf({ history }: Evidence): readonly ConnectorChangeOperat
 }
 
 /** The number of distinct lines that reached the sink. */
-export function sunkLines({ history }: Evidence, op = 'line-sunk'): number {
+export function countSinkLines({ history }: Evidence, op = 'line-sunk'): number {
   const lines = new Set<string>()
   for (const { operation } of history) {
     if (operation.op === op && 'sequence' in operation && 'task' in operation) {
@@ -39,10 +39,10 @@ export function sunkLines({ history }: Evidence, op = 'line-sunk'): number {
 }
 
 /** Guards against a Connect scenario that passes because nothing was copied. */
-export function copiesLines(least: number): Expectation {
-  return shows(`at least ${least} lines come to the sink`, (evidence) => {
-    const count = sunkLines(evidence)
-    return { isMet: count >= least, detail: `${count}` }
+export function copiesLines(minimum: number): Expectation {
+  return shows(`at least ${minimum} lines come to the sink`, (evidence) => {
+    const count = countSinkLines(evidence)
+    return { isMet: count >= minimum, detail: `${count}` }
   })
 }
 
@@ -51,10 +51,10 @@ export function shutdownTimes({ events }: Evidence): readonly number[] {
   return events.flatMap(({ atMs, event }) => (event.kind === 'workload.worker-left' ? [atMs] : []))
 }
 
-export function shutsDownCleanly(least: number): Expectation {
-  return shows(`at least ${least} times a worker ends in order`, (evidence) => {
+export function shutsDownCleanly(minimum: number): Expectation {
+  return shows(`at least ${minimum} times a worker ends in order`, (evidence) => {
     const { length } = shutdownTimes(evidence)
-    return { isMet: length >= least, detail: `${length}` }
+    return { isMet: length >= minimum, detail: `${length}` }
   })
 }
 
@@ -79,32 +79,32 @@ export function stepsOf({ history }: Evidence): readonly ConnectorStepOperation[
 }
 
 /** The longest time without a line at the sink, in milliseconds. */
-export function sunkBetween({ history }: Evidence): number {
+export function longestSinkGapMs({ history }: Evidence): number {
   const times = history.flatMap(({ atMs, operation }) =>
     operation.op === 'line-sunk' ? [atMs] : [],
   )
   return Math.max(0, ...times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs)))
 }
 
-export function failuresOf(least: number): Expectation {
+export function failuresOf(minimum: number): Expectation {
   return shows(`a task has failed and is started again`, ({ history }) => {
     const count = history.filter(({ operation }) => operation.op === 'task-failed').length
-    return { isMet: count >= least, detail: `${count}` }
+    return { isMet: count >= minimum, detail: `${count}` }
   })
 }
 
 /** Counts duplicate lines as a read_uncommitted consumer sees them. */
-export const linesTwice = {
+export const duplicateLines = {
   name: 'lines in the log more than once, aborted ones included',
-  value: (evidence: Evidence): number => countTwice(evidence),
+  value: (evidence: Evidence): number => countDuplicates(evidence),
 }
 
-export const copiesTwice: Expectation = shows('lines are copied twice', (evidence) => {
-  const count = countTwice(evidence)
+export const COPIES_TWICE: Expectation = shows('lines are copied twice', (evidence) => {
+  const count = countDuplicates(evidence)
   return { isMet: count > 0, detail: `${count}` }
 })
 
-function countTwice(evidence: Evidence): number {
+function countDuplicates(evidence: Evidence): number {
   const values = finalValues(evidence, 't')
   return values.length - new Set(values).size
 }

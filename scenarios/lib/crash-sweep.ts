@@ -7,7 +7,7 @@ import type { ObservedEvent } from './evidence.ts'
 import { tornPrefix } from './legal-prefix.ts'
 
 /** The kinds of crash. Each is tried after every disk operation. */
-const ENDINGS: readonly Pick<Fault<'crash' | 'power-cut'>, 'kind' | 'params'>[] = [
+const CRASH_KINDS: readonly Pick<Fault<'crash' | 'power-cut'>, 'kind' | 'params'>[] = [
   { kind: 'crash', params: {} },
   { kind: 'power-cut', params: { tear: 'ordered' } },
   { kind: 'power-cut', params: { tear: 'any' } },
@@ -26,7 +26,7 @@ export interface CrashSweepOptions {
 }
 
 /** Combines the runs of a sweep on a single timeline. */
-class Sum {
+class SweepTotals {
   readonly trace = new Trace()
   readonly fired: FiredFault[] = []
   readonly #evaluated = new Map<string, number>()
@@ -68,32 +68,32 @@ class Sum {
 export function crashSweep(
   plan: Plan,
   options: CrashSweepOptions,
-  onHeard: (heard: ObservedEvent) => void,
+  onEvent: (observed: ObservedEvent) => void,
 ): RunResult {
-  const sum = new Sum()
+  const totals = new SweepTotals()
   let last: RunResult | null = null
-  for (const ending of ENDINGS) {
+  for (const crashKind of CRASH_KINDS) {
     for (let operation = 1; operation <= MAX_OPERATIONS; operation += 1) {
       const events: ObservedEvent[] = []
-      const result = runPlan(crashing(plan, ending, operation, options), {
+      const result = runPlan(crashing(plan, crashKind, operation, options), {
         observer: options.observer,
         onEvent: (event) => events.push({ atMs: event.atMs, event }),
       })
-      const judged = withPrefix(result, events, ending.kind, options)
-      for (const heard of events) onHeard(shifted(heard, sum.virtualMs))
-      sum.add(judged)
+      const judged = withPrefix(result, events, crashKind.kind, options)
+      for (const observed of events) onEvent(shifted(observed, totals.virtualMs))
+      totals.add(judged)
       last = judged
-      if (judged.verdict !== 'pass') return sum.resultOf(plan, judged)
+      if (judged.verdict !== 'pass') return totals.resultOf(plan, judged)
       if (crashedAtMs(events, options.node) === null) break
     }
   }
   if (last === null) throw new RangeError('The crash sweep performed no runs')
-  return sum.resultOf(plan, last)
+  return totals.resultOf(plan, last)
 }
 
 function crashing(
   plan: Plan,
-  { kind, params }: (typeof ENDINGS)[number],
+  { kind, params }: (typeof CRASH_KINDS)[number],
   operation: number,
   { node, untilMs }: CrashSweepOptions,
 ): Plan {

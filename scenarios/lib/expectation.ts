@@ -24,7 +24,7 @@ export interface Expectation {
 
 /** `firstMs` returns the first time at or after `fromMs` when the condition held, or null. */
 export interface Condition {
-  readonly says: string
+  readonly description: string
   firstMs(evidence: Evidence, fromMs: number): number | null
 }
 
@@ -58,7 +58,7 @@ export function within(
 ): Expectation {
   const limitMs = parseDurationMs(limit)
   return {
-    name: `within ${limit}: ${condition.says}`,
+    name: `within ${limit}: ${condition.description}`,
     judge: (evidence) => {
       const fromMs =
         options.after === undefined
@@ -91,9 +91,9 @@ export function shows(
 }
 
 /** Expects at least one completed send that matches. */
-export function showsSend(name: string, fits: (send: CompletedSend) => boolean): Expectation {
+export function showsSend(name: string, matches: (send: CompletedSend) => boolean): Expectation {
   return shows(name, (evidence) => {
-    const count = completedSends(evidence).filter(fits).length
+    const count = completedSends(evidence).filter(matches).length
     return { isMet: count > 0, detail: `${count} sends` }
   })
 }
@@ -101,7 +101,7 @@ export function showsSend(name: string, fits: (send: CompletedSend) => boolean):
 /** The partition has a leader in a higher epoch. */
 export function leaderChange(topic: string, partition: number): Condition {
   return {
-    says: `${topic}-${partition} has a new leader`,
+    description: `${topic}-${partition} has a new leader`,
     firstMs: ({ events }, fromMs) => {
       const before = leaderEpochs(events, topic, partition).filter(({ atMs }) => atMs < fromMs)
       const known = Math.max(-1, ...before.map(({ epoch }) => epoch))
@@ -115,13 +115,16 @@ export function leaderChange(topic: string, partition: number): Condition {
 
 export function isrSize(topic: string, partition: number, size: number): Condition {
   return {
-    says: `the ISR of ${topic}-${partition} has ${size}`,
+    description: `the ISR of ${topic}-${partition} has ${size}`,
     firstMs: ({ events }, fromMs) => {
       const found = events.find(({ atMs, event }) => {
         const { fields } = event
-        const isOfIt = fields['topic'] === topic && fields['partition'] === partition
+        const isSamePartition = fields['topic'] === topic && fields['partition'] === partition
         return (
-          atMs >= fromMs && isOfIt && Array.isArray(fields['isr']) && fields['isr'].length === size
+          atMs >= fromMs &&
+          isSamePartition &&
+          Array.isArray(fields['isr']) &&
+          fields['isr'].length === size
         )
       })
       return found?.atMs ?? null
@@ -132,7 +135,7 @@ export function isrSize(topic: string, partition: number, size: number): Conditi
 /** A send to the partition is acknowledged with acks=all. */
 export function ackedBy(topic: string, partition: number): Condition {
   return {
-    says: `${topic}-${partition} acknowledges acks=all`,
+    description: `${topic}-${partition} acknowledges acks=all`,
     firstMs: (evidence, fromMs) =>
       completedSends(evidence).find(
         ({ atMs, kind, operation }) =>

@@ -59,7 +59,7 @@ export function processedTwice(evidence: Evidence, name: string): readonly strin
 /** Values from the plan's producers that were never delivered to a member. */
 export function neverProcessed(evidence: Evidence, name: string): readonly string[] {
   const processed = processedBy(evidence, name)
-  const senders = new Set(evidence.plan.workload.map((part) => part.name))
+  const senders = new Set(evidence.plan.workload.map((client) => client.name))
   return [...new Set(finalValues(evidence, TOPIC))].filter((value) => {
     const [sender = ''] = value.split(':')
     return senders.has(sender) && !processed.has(value)
@@ -74,13 +74,13 @@ export function processesAll(name: string): Expectation {
 }
 
 /** kafkajs consumers stop with their producer, so they may miss records acknowledged this late. */
-const ON_THE_WAY_MS = 2000
+const IN_FLIGHT_MS = 2000
 
 /** Expects a kafkajs group to consume the acknowledged records. */
-export function getsWhatWasAcked(name: string): Expectation {
+export function consumesAcked(name: string): Expectation {
   return shows(`${name} gets what was acknowledged`, (evidence) => {
     const processed = processedBy(evidence, name)
-    const untilMs = chaosSpan(evidence).untilMs - ON_THE_WAY_MS
+    const untilMs = chaosSpan(evidence).untilMs - IN_FLIGHT_MS
     const missing = completedSends(evidence)
       .filter(({ kind, atMs }) => kind === 'ok' && atMs < untilMs)
       .map(({ operation }) => operation.value)

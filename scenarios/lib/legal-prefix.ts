@@ -6,7 +6,7 @@ export interface Crash {
   readonly mayLoseTail: boolean
 }
 
-interface Place {
+interface Position {
   readonly offset: number
   readonly value: string
 }
@@ -21,9 +21,9 @@ export function tornPrefix(
   topic: string,
   { crashMs, mayLoseTail }: Crash,
 ): string | null {
-  const found = new Map<string, Place>()
+  const found = new Map<string, Position>()
   const starts = new Map<number, number>()
-  const acked = new Map<number, Place[]>()
+  const acked = new Map<number, Position[]>()
   for (const { kind, atMs, operation } of history) {
     if (operation.op === 'poll' && operation.purpose === 'final' && operation.topic === topic) {
       for (const { offset, value } of operation.records ?? []) {
@@ -34,19 +34,19 @@ export function tornPrefix(
     }
     if (operation.op !== 'send' || operation.topic !== topic || kind !== 'ok') continue
     if (atMs > crashMs || operation.offset === undefined) continue
-    const places = acked.get(operation.partition) ?? []
-    places.push({ offset: operation.offset, value: operation.value })
-    acked.set(operation.partition, places)
+    const positions = acked.get(operation.partition) ?? []
+    positions.push({ offset: operation.offset, value: operation.value })
+    acked.set(operation.partition, positions)
   }
-  for (const [partition, places] of acked) {
-    let firstLost: Place | null = null
-    for (const place of places.toSorted((a, b) => a.offset - b.offset)) {
-      if (place.offset < (starts.get(partition) ?? 0)) continue
-      const isInLog = found.get(`${partition}@${place.offset}`)?.value === place.value
-      if (!isInLog && !mayLoseTail) return `${place.value} at ${place.offset} is lost`
-      if (!isInLog) firstLost ??= place
+  for (const [partition, positions] of acked) {
+    let firstLost: Position | null = null
+    for (const position of positions.toSorted((a, b) => a.offset - b.offset)) {
+      if (position.offset < (starts.get(partition) ?? 0)) continue
+      const isInLog = found.get(`${partition}@${position.offset}`)?.value === position.value
+      if (!isInLog && !mayLoseTail) return `${position.value} at ${position.offset} is lost`
+      if (!isInLog) firstLost ??= position
       if (isInLog && firstLost !== null) {
-        return `${place.value} at ${place.offset} is in the log, but ${firstLost.value} at ${firstLost.offset} is lost`
+        return `${position.value} at ${position.offset} is in the log, but ${firstLost.value} at ${firstLost.offset} is lost`
       }
     }
   }

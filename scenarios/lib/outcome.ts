@@ -21,8 +21,8 @@ export const LOSES_NOTHING: Expectation = shows('no acked record is lost', (evid
 export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
   const failed = completedSends(evidence).filter(({ kind }) => kind !== 'ok')
   const [first] = failed
-  const why = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
-  return { isMet: failed.length === 0, detail: `${failed.length} unacknowledged${why}` }
+  const cause = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
+  return { isMet: failed.length === 0, detail: `${failed.length} unacknowledged${cause}` }
 })
 
 /**

@@ -80,9 +80,9 @@ export async function runScenario(
   const startedMs = performance.now()
   const events: ObservedEvent[] = []
   const probes = new ProbeCounter(PROBES, () => undefined)
-  const result = await runIn(scenario, plan, choice, (heard) => {
-    events.push(heard)
-    probes.onEvent(heard.event)
+  const result = await runIn(scenario, plan, choice, (observed) => {
+    events.push(observed)
+    probes.onEvent(observed.event)
   })
   const evidence: Evidence = {
     mode: choice.mode,
@@ -145,16 +145,16 @@ async function runIn(
   scenario: Scenario,
   plan: Plan,
   choice: RunChoice,
-  onHeard: (heard: ObservedEvent) => void,
+  onEvent: (observed: ObservedEvent) => void,
 ): Promise<RunResult> {
   const { mode, viewer } = choice
   if (mode === 'sim') {
     const observer =
       viewer && new (await import('../../simulator/replay/sim-recording.ts')).SimRecording(viewer)
-    if (scenario.simPlay !== null) return scenario.simPlay(plan, onHeard, observer)
+    if (scenario.simPlay !== null) return scenario.simPlay(plan, onEvent, observer)
     return runAnyPlan(plan, {
       observer,
-      onEvent: (event) => onHeard({ atMs: event.atMs, event }),
+      onEvent: (event) => onEvent({ atMs: event.atMs, event }),
       ...kafkajsClients(plan),
     })
   }
@@ -164,7 +164,7 @@ async function runIn(
     return await runOnProcesses(plan, backend, {
       ...kafkajsClients(plan),
       probes: PROBES,
-      onEvent: (event, atMs) => onHeard({ atMs, event }),
+      onEvent: (event, atMs) => onEvent({ atMs, event }),
       onPhase: (phase) => {
         if (phase === 'chaos') choice.onNotice(`Injecting faults for ${plan.chaosMs / 1000} s`)
       },

@@ -10,9 +10,9 @@ export interface Span {
 /** The interval in which all matching faults were active, or null if they never overlapped. */
 export function faultOverlap(
   { fired }: Evidence,
-  fits: (fault: FiredFault) => boolean,
+  matches: (fault: FiredFault) => boolean,
 ): Span | null {
-  const faults = fired.filter((fault) => !fault.isIdle && fits(fault))
+  const faults = fired.filter((fault) => !fault.isIdle && matches(fault))
   if (faults.length === 0) return null
   const fromMs = Math.max(...faults.map(({ atMs }) => atMs))
   const untilMs = Math.min(...faults.map((fault) => fault.atMs + lengthMs(fault)))
@@ -35,12 +35,12 @@ export function after(span: Span | null, skippedMs: number): Span | null {
 export function acksIn(
   evidence: Evidence,
   span: Span | null,
-  fits: (send: CompletedSend) => boolean = () => true,
+  matches: (send: CompletedSend) => boolean = () => true,
 ): readonly CompletedSend[] {
   if (span === null) return []
   return completedSends(evidence).filter(
     (send) =>
-      send.kind === 'ok' && send.atMs >= span.fromMs && send.atMs < span.untilMs && fits(send),
+      send.kind === 'ok' && send.atMs >= span.fromMs && send.atMs < span.untilMs && matches(send),
   )
 }
 

@@ -50,11 +50,11 @@ export function timelineOf(evidence: Evidence, watched: Watched): readonly Timel
   for (const { atMs, text, weight, change } of moments) {
     const isOlder = (change?.epoch ?? state.epoch) < state.epoch
     const next = change === undefined || isOlder ? state : { ...state, ...change }
-    const isNews = next.leader !== state.leader || next.isr.join() !== state.isr.join()
+    const isChanged = next.leader !== state.leader || next.isr.join() !== state.isr.join()
     const isAboutState = change?.leader !== undefined || change?.isr !== undefined
     state = next
     // Several nodes report the same change. Only the first report becomes a row.
-    if (text === null || (isAboutState && !isNews)) continue
+    if (text === null || (isAboutState && !isChanged)) continue
     if (atMs < beginMs) continue
     rows.push({ atMs: atMs - beginMs, text, state: state === UNKNOWN ? null : state, weight })
   }
@@ -136,18 +136,18 @@ function watermarkMoments(evidence: Evidence, watched: Watched): readonly Moment
 
 /** The first failed send for each combination of error and acks, with the number of failures. */
 function sendMoments(evidence: Evidence): readonly Moment[] {
-  const firsts = new Map<string, { readonly atMs: number; count: number; who: string }>()
+  const firsts = new Map<string, { readonly atMs: number; count: number; client: string }>()
   for (const { atMs, process, kind, operation } of completedSends(evidence)) {
     if (kind === 'ok') continue
     const acks = operation.acks === -1 ? 'all' : String(operation.acks)
     const key = `${operation.error ?? 'an error'} with acks=${acks}`
     const first = firsts.get(key)
-    if (first === undefined) firsts.set(key, { atMs, count: 1, who: process })
+    if (first === undefined) firsts.set(key, { atMs, count: 1, client: process })
     else first.count += 1
   }
-  return [...firsts].map(([key, { atMs, count, who }]) => ({
+  return [...firsts].map(([key, { atMs, count, client }]) => ({
     atMs,
-    text: `Client ${who} got ${key}${count > 1 ? ` (first of ${count})` : ''}`,
+    text: `Client ${client} got ${key}${count > 1 ? ` (first of ${count})` : ''}`,
     weight: 1,
   }))
 }

@@ -7,15 +7,15 @@ export interface TransactionCounts {
   readonly committed: number
   readonly aborted: number
   /** Requests that failed or have an unknown outcome. */
-  readonly refused: number
+  readonly failed: number
 }
 
 export function transactionCounts({ history }: Evidence, client?: string): TransactionCounts {
-  const counts = { committed: 0, aborted: 0, refused: 0 }
+  const counts = { committed: 0, aborted: 0, failed: 0 }
   for (const { kind, operation, process } of history) {
     if (operation.op !== 'end-transaction' || kind === 'invoke') continue
     if (client !== undefined && process !== client && !process.startsWith(`${client}/`)) continue
-    if (kind !== 'ok') counts.refused += 1
+    if (kind !== 'ok') counts.failed += 1
     else if (operation.isCommit) counts.committed += 1
     else counts.aborted += 1
   }
@@ -26,13 +26,13 @@ export function transactionCounts({ history }: Evidence, client?: string): Trans
 const REAL_SHARE = 0.1
 
 /** Expects a minimum number of commits from one client, or from all clients together. */
-export function commitsAtLeast(least: number, client?: string): Expectation {
-  const whose = client === undefined ? '' : ` of ${client}`
-  return shows(`at least ${least} transactions${whose} are committed`, (evidence) => {
-    const { committed, aborted, refused } = transactionCounts(evidence, client)
-    const detail = `${committed} committed, ${aborted} aborted, ${refused} failed`
-    const due = evidence.mode === 'sim' ? least : Math.ceil(least * REAL_SHARE)
-    return { isMet: committed >= due, detail }
+export function commitsAtLeast(minimum: number, client?: string): Expectation {
+  const ofClient = client === undefined ? '' : ` of ${client}`
+  return shows(`at least ${minimum} transactions${ofClient} are committed`, (evidence) => {
+    const { committed, aborted, failed } = transactionCounts(evidence, client)
+    const detail = `${committed} committed, ${aborted} aborted, ${failed} failed`
+    const required = evidence.mode === 'sim' ? minimum : Math.ceil(minimum * REAL_SHARE)
+    return { isMet: committed >= required, detail }
   })
 }
 
@@ -56,10 +56,10 @@ export function copiedExactlyOnce(from: string, into: string): Expectation {
       copyOf.set(operation.value, operation.copyOf)
     }
     const copies = committedValues(evidence, into).flatMap((value) => copyOf.get(value) ?? [])
-    const inputs = placesOf(evidence, from)
-    const twice = copies.filter((place, index) => copies.indexOf(place) !== index)
+    const inputs = positionsOf(evidence, from)
+    const twice = copies.filter((position, index) => copies.indexOf(position) !== index)
     const copied = new Set(copies)
-    const missing = [...inputs].filter((place) => !copied.has(place))
+    const missing = [...inputs].filter((position) => !copied.has(position))
     const isMet = copies.length > 0 && twice.length === 0 && missing.length === 0
     const wrong = `duplicated: ${listOf(twice)}; missing: ${listOf(missing)}`
     return { isMet, detail: isMet ? `${copies.length} records` : wrong }
@@ -67,18 +67,18 @@ export function copiedExactlyOnce(from: string, into: string): Expectation {
 }
 
 /** The positions of the workload's committed records, without the harness's final test writes. */
-function placesOf({ history, plan }: Evidence, topic: string): ReadonlySet<string> {
+function positionsOf({ history, plan }: Evidence, topic: string): ReadonlySet<string> {
   const senders = new Map<string, string>()
-  const places = new Set<string>()
+  const positions = new Set<string>()
   for (const { kind, operation, process } of history) {
     if (kind === 'invoke' && operation.op === 'send') senders.set(operation.value, process)
     if (kind !== 'ok' || operation.op !== 'poll' || operation.purpose !== 'final') continue
     if (operation.isolation !== 'read_committed' || operation.topic !== topic) continue
     for (const { value, offset } of operation.records ?? []) {
       const sender = senders.get(value)?.split('/')[0] ?? ''
-      const isOurs = plan.workload.some(({ name }) => name === sender)
-      if (isOurs) places.add(`${topic}-${operation.partition}@${offset}`)
+      const isFromWorkload = plan.workload.some(({ name }) => name === sender)
+      if (isFromWorkload) positions.add(`${topic}-${operation.partition}@${offset}`)
     }
   }
-  return places
+  return positions
 }

@@ -128,8 +128,8 @@ function topicsAreAtomic(evidence: Evidence): { isMet: boolean; detail: string }
     const partitions = seen.get(operation.topic) ?? new Set()
     const isComplete = [...partitions].every((each) => Number(each) < partitions.size)
     if (kind === 'ok') created += 1
-    const isRight = kind === 'ok' ? partitions.size > 0 && isComplete : partitions.size === 0
-    if (!isRight && operation.error !== 'TOPIC_ALREADY_EXISTS') wrong.push(operation.topic)
+    const isConsistent = kind === 'ok' ? partitions.size > 0 && isComplete : partitions.size === 0
+    if (!isConsistent && operation.error !== 'TOPIC_ALREADY_EXISTS') wrong.push(operation.topic)
   }
   return {
     isMet: created > 0 && wrong.length === 0,

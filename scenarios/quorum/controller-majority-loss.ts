@@ -5,7 +5,7 @@ import { at, cluster, otherController, producers, readers, topic } from '../lib/
 import { scenario } from '../lib/scenario.ts'
 import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
-const BACK_MS = 10_000
+const RESTART_MS = 10_000
 /** The quorum leader notices the lost majority only after the fetch timeout. */
 const RESIGN_MS = 2500
 
@@ -29,8 +29,8 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
     { kind: 'admin', name: 'admin', everyMs: 300 },
   ],
   faults: [
-    at('2s', 'kill', otherController(0), { until: `${BACK_MS}ms` }),
-    at('2100ms', 'kill', otherController(1), { until: `${BACK_MS}ms` }),
+    at('2s', 'kill', otherController(0), { until: `${RESTART_MS}ms` }),
+    at('2100ms', 'kill', otherController(1), { until: `${RESTART_MS}ms` }),
   ],
   chaos: '14s',
   expect: [
@@ -59,19 +59,19 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
       { modes: ['sim', 'real'] },
     ),
     shows('administration gets no answer', (evidence) => {
-      const { created, unanswered } = creationsIn(evidence, withoutQuorum(evidence))
+      const { created, failed } = creationsIn(evidence, withoutQuorum(evidence))
       return {
-        isMet: created === 0 && unanswered > 0,
-        detail: `${unanswered} failed, ${created} succeeded`,
+        isMet: created === 0 && failed > 0,
+        detail: `${failed} failed, ${created} succeeded`,
       }
     }),
     shows('administration goes on afterwards', (evidence) => {
-      const fromMs = chaosBeginMs(evidence) + BACK_MS
+      const fromMs = chaosBeginMs(evidence) + RESTART_MS
       const { created } = creationsIn(evidence, { fromMs, untilMs: Infinity })
       return { isMet: created > 0, detail: `${created} succeeded` }
     }),
     sometimes('quorum.resigned-alone'),
-    within('8s', ackedBy('t', 0), { after: BACK_MS }),
+    within('8s', ackedBy('t', 0), { after: RESTART_MS }),
     LOSES_NOTHING,
   ],
   invariants: [
@@ -103,14 +103,14 @@ function electionsIn({ events }: Evidence, span: Span | null): number {
 function creationsIn(
   { history }: Evidence,
   span: Span | null,
-): { readonly created: number; readonly unanswered: number } {
+): { readonly created: number; readonly failed: number } {
   let created = 0
-  let unanswered = 0
+  let failed = 0
   for (const { atMs, kind, operation } of history) {
     const isAdmin = operation.op === 'create-topic' || operation.op === 'delete-topic'
     if (!isAdmin || span === null || atMs < span.fromMs || atMs >= span.untilMs) continue
     if (kind === 'ok') created += 1
-    if (kind === 'info' || kind === 'fail') unanswered += 1
+    if (kind === 'info' || kind === 'fail') failed += 1
   }
-  return { created, unanswered }
+  return { created, failed }
 }

@@ -43,7 +43,7 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
       return { isMet: length > 0, detail: `${length} elections` }
     }),
     shows('no committed topic is lost', (evidence) => {
-      const lost = forgottenTopics(evidence)
+      const lost = lostTopics(evidence)
       return { isMet: lost.length === 0, detail: listOf(lost) }
     }),
     LOSES_NOTHING,
@@ -103,17 +103,17 @@ function rejoinedMs({ events, fired }: Evidence): number {
 }
 
 /** Topics that were created successfully but were unknown when first deleted. */
-function forgottenTopics({ history }: Evidence): readonly string[] {
+function lostTopics({ history }: Evidence): readonly string[] {
   const created = new Set<string>()
-  const asked = new Set<string>()
-  const forgotten: string[] = []
+  const requested = new Set<string>()
+  const lost: string[] = []
   for (const { kind, operation } of history) {
     if (operation.op === 'create-topic' && kind === 'ok') created.add(operation.topic)
     if (operation.op !== 'delete-topic') continue
-    const isFirst = kind !== 'invoke' && !asked.has(operation.topic)
-    if (kind !== 'invoke') asked.add(operation.topic)
+    const isFirst = kind !== 'invoke' && !requested.has(operation.topic)
+    if (kind !== 'invoke') requested.add(operation.topic)
     const isUnknown = operation.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (isFirst && isUnknown && created.has(operation.topic)) forgotten.push(operation.topic)
+    if (isFirst && isUnknown && created.has(operation.topic)) lost.push(operation.topic)
   }
-  return forgotten
+  return lost
 }

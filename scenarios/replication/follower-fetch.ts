@@ -6,7 +6,7 @@ import { chaosSpan } from '../lib/span.ts'
 
 const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 const CRASH_MS = 4000
-const BACK_MS = 8000
+const RESTART_MS = 8000
 
 /**
  * Consumers fetch from a follower in their rack (KIP-392). When it is killed, they must switch to
@@ -23,7 +23,7 @@ export const followerFetch = scenario('follower-fetch', {
   cluster: { ...c3({ 'replica.selector.class': SELECTOR }), racks: 3 },
   topics: [topic('t')],
   workload: [producers(2), readers(2, { name: 'near', rack: 'r2' }), readers(1, { name: 'plain' })],
-  faults: [at(CRASH_MS, 'kill', 'b2', { until: BACK_MS })],
+  faults: [at(CRASH_MS, 'kill', 'b2', { until: RESTART_MS })],
   chaos: '12s',
   expect: [
     shows('they read from the follower in their rack', (evidence) => {
@@ -31,13 +31,15 @@ export const followerFetch = scenario('follower-fetch', {
       return { isMet: count > 0, detail: `${count} fetches before the kill` }
     }),
     shows('they go on at leaders while it is down', (evidence) => {
-      const count = readsOf(evidence, CRASH_MS + 2000, BACK_MS).filter(
+      const count = readsOf(evidence, CRASH_MS + 2000, RESTART_MS).filter(
         (each) => each === null,
       ).length
       return { isMet: count > 0, detail: `${count} fetches` }
     }),
     shows('and come back to it', (evidence) => {
-      const count = readsOf(evidence, BACK_MS, Infinity).filter((follower) => follower === 2).length
+      const count = readsOf(evidence, RESTART_MS, Infinity).filter(
+        (follower) => follower === 2,
+      ).length
       return { isMet: count > 0, detail: `${count} fetches` }
     }),
   ],
@@ -61,8 +63,8 @@ export const followerFetch = scenario('follower-fetch', {
 function readsOf(evidence: Evidence, fromMs: number, untilMs: number): readonly (number | null)[] {
   const { fromMs: beganMs } = chaosSpan(evidence)
   return evidence.history.flatMap(({ atMs, kind, process, operation }) => {
-    const isMeant = kind === 'ok' && operation.op === 'poll' && process.startsWith('near-')
-    const isThen = atMs >= beganMs + fromMs && atMs < beganMs + untilMs
-    return isMeant && isThen ? [operation.follower ?? null] : []
+    const isSelected = kind === 'ok' && operation.op === 'poll' && process.startsWith('near-')
+    const isInRange = atMs >= beganMs + fromMs && atMs < beganMs + untilMs
+    return isSelected && isInRange ? [operation.follower ?? null] : []
   })
 }

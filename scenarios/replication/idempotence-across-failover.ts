@@ -50,11 +50,11 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
       return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
     shows('no repeat is called a gap', (evidence) => {
-      const refused = completedSends(evidence).filter(
+      const rejected = completedSends(evidence).filter(
         ({ operation }) =>
           operation.expects !== 'gap' && operation.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       )
-      return { isMet: refused.length === 0, detail: `${refused.length} times` }
+      return { isMet: rejected.length === 0, detail: `${rejected.length} times` }
     }),
   ],
   invariants: [

@@ -1,6 +1,6 @@
 import { completedSends } from '../lib/evidence.ts'
 import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
-import { getsWhatWasAcked } from '../lib/group-evidence.ts'
+import { consumesAcked } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -30,7 +30,7 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
       const acked = completedSends(evidence).filter(({ kind }) => kind === 'ok')
       return { isMet: acked.length > 50, detail: `${acked.length} acknowledged` }
     }),
-    getsWhatWasAcked('box'),
+    consumesAcked('box'),
     sometimes('group.rebalanced'),
     within('4s', leaderChange('t', 0), { after: '5s' }),
   ],

@@ -4,7 +4,7 @@ import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/
 import { scenario } from '../lib/scenario.ts'
 
 /** The followers can still reach the controllers, so they are not fenced. */
-const AWAY = { until: '9s', params: { peers: 'brokers' } } as const
+const PARTITIONED = { until: '9s', params: { peers: 'brokers' } } as const
 
 /**
  * The ISR shrinks to the leader, which then loses power. Nothing is committed below
@@ -21,8 +21,8 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
   topics: [topic('t', { partitions: 1 })],
   workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],
   faults: [
-    at('2s', 'cut', followerOf('t', 0, 0), AWAY),
-    at('2100ms', 'cut', followerOf('t', 0, 1), AWAY),
+    at('2s', 'cut', followerOf('t', 0, 0), PARTITIONED),
+    at('2100ms', 'cut', followerOf('t', 0, 1), PARTITIONED),
     at('7s', 'power-cut', leaderOf('t', 0), { until: '12s' }),
   ],
   chaos: '15s',

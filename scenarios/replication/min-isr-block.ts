@@ -3,10 +3,10 @@ import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
 import { at, cluster, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-const TOO_FEW = new Set(['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'])
+const MIN_ISR_ERRORS = new Set(['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'])
 /** By this time, the sessions of both followers have expired. */
 const ALONE_MS = 6000
-const BACK_MS = 9000
+const RESTART_MS = 9000
 
 /** Two of three replicas are killed. The leader must reject acks=all writes and accept acks=1. */
 export const minIsrBlock = scenario('min-isr-block', {
@@ -24,13 +24,13 @@ export const minIsrBlock = scenario('min-isr-block', {
     readers(1, { partitions: [0] }),
   ],
   faults: [
-    at('2s', 'kill', followerOf('t', 0, 0), { until: `${BACK_MS}ms` }),
-    at('2100ms', 'kill', followerOf('t', 0, 1), { until: `${BACK_MS}ms` }),
+    at('2s', 'kill', followerOf('t', 0, 0), { until: `${RESTART_MS}ms` }),
+    at('2100ms', 'kill', followerOf('t', 0, 1), { until: `${RESTART_MS}ms` }),
   ],
   chaos: '13s',
   expect: [
     showsSend('acks=all is refused', ({ operation }) => {
-      return operation.acks === -1 && TOO_FEW.has(operation.error ?? '')
+      return operation.acks === -1 && MIN_ISR_ERRORS.has(operation.error ?? '')
     }),
     shows('no acks=all while the leader is alone', (evidence) => {
       const count = acksAlone(evidence, -1)
@@ -40,7 +40,7 @@ export const minIsrBlock = scenario('min-isr-block', {
       const count = acksAlone(evidence, 1)
       return { isMet: count > 0, detail: `${count} acknowledged` }
     }),
-    within('4s', ackedBy('t', 0), { after: BACK_MS }),
+    within('4s', ackedBy('t', 0), { after: RESTART_MS }),
   ],
   invariants: [
     'acks-all-waits',

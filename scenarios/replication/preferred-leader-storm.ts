@@ -10,7 +10,7 @@ const CHAOS_MS = 20_000
 const ELECTION_MS = 200
 /** Brokers restart regularly, or the preferred replicas would always be the leaders already. */
 const SHUTDOWN_MS = 3000
-const AWAY_MS = 700
+const DOWNTIME_MS = 700
 const FIRST_MS = 1000
 
 /**
@@ -27,7 +27,7 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   cluster: c3(),
   topics: [topic('t')],
   workload: [producers(2), readers(1)],
-  faults: [departures(), elections()],
+  faults: [shutdowns(), elections()],
   chaos: `${CHAOS_MS}ms`,
   expect: [
     shows('leadership moves all the time', (evidence) => {
@@ -59,9 +59,9 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   ],
 })
 
-function departures(): readonly Fault[] {
+function shutdowns(): readonly Fault[] {
   return every(SHUTDOWN_MS, CHAOS_MS - SHUTDOWN_MS).map((atMs, index) =>
-    at(atMs, 'stop', `any-broker(${index})`, { until: atMs + AWAY_MS }),
+    at(atMs, 'stop', `any-broker(${index})`, { until: atMs + DOWNTIME_MS }),
   )
 }
 

@@ -52,13 +52,13 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
 /** The ISR of every partition consists of exactly these brokers. */
 function movedTo(name: string, brokers: readonly number[]): Condition {
   return {
-    says: `${name} is on brokers ${brokers.join(' ')}`,
+    description: `${name} is on brokers ${brokers.join(' ')}`,
     firstMs: (evidence, fromMs) => {
       const moved = new Set<string>()
       for (const moment of momentsOf(evidence, name)) {
         if (moment.atMs < fromMs || moment.isr.length === 0) continue
-        const isThere = moment.isr.toSorted((a, b) => a - b).join() === brokers.join()
-        if (isThere) moved.add(moment.name)
+        const isMoved = moment.isr.toSorted((a, b) => a - b).join() === brokers.join()
+        if (isMoved) moved.add(moment.name)
         else moved.delete(moment.name)
         if (moved.size === 3) return moment.atMs
       }

@@ -11,7 +11,7 @@ const MAJORITY = ['n3', 'n4', 'n5', 'right', 'right-reader']
 /** Time for responses that were in flight when the network was partitioned. */
 const IN_FLIGHT_MS = 1000
 /** By this time, the majority has fenced the other brokers and elected new leaders. */
-const DECIDED_MS = 3500
+const FAILOVER_MS = 3500
 
 /**
  * Two of five nodes are partitioned from the rest, with clients on both sides. Only the majority
@@ -42,7 +42,7 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
       return { isMet: acked.length === 0, detail: `${acked.length} acknowledged` }
     }),
     shows('the three go on', (evidence) => {
-      const acked = acksIn(evidence, after(split(evidence), DECIDED_MS), isOf('right'))
+      const acked = acksIn(evidence, after(split(evidence), FAILOVER_MS), isOf('right'))
       return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
     sometimes('broker.fenced-for-silence'),

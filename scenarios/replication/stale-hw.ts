@@ -60,11 +60,11 @@ export const staleHw = scenario('stale-hw', {
       'ListOffsets is told to ask again, then gets a value',
       (evidence) => {
         const lookups = evidence.history.filter(isLookup)
-        const refused = lookups.findIndex(isWithheld)
-        const isAnswered = lookups.slice(refused).some(({ kind }) => kind === 'ok')
+        const rejected = lookups.findIndex(isWithheld)
+        const hasSucceeded = lookups.slice(rejected).some(({ kind }) => kind === 'ok')
         const count = lookups.filter(isWithheld).length
         return {
-          isMet: refused !== -1 && isAnswered,
+          isMet: rejected !== -1 && hasSucceeded,
           detail: `${count} times OFFSET_NOT_AVAILABLE`,
         }
       },

@@ -8,17 +8,17 @@ import { scenario } from '../lib/scenario.ts'
 const READER_REJECTS: Expectation = shows(
   'a reader refuses what it cannot check',
   ({ history }) => {
-    const refused = history.filter(
+    const rejected = history.filter(
       ({ kind, operation }) =>
         kind === 'fail' && operation.op === 'poll' && operation.error === 'CORRUPT_MESSAGE',
     ).length
-    return { isMet: refused > 0, detail: `${refused} times` }
+    return { isMet: rejected > 0, detail: `${rejected} times` }
   },
 )
 
 const ONLY_WHAT_WAS_SENT: Expectation = shows('nobody reads what nobody sent', (evidence) => {
-  const foreign = foreignValues(evidence)
-  return { isMet: foreign === 0, detail: `${foreign} values` }
+  const unsent = unsentValues(evidence)
+  return { isMet: unsent === 0, detail: `${unsent} values` }
 })
 
 /**
@@ -49,7 +49,7 @@ export const bitFlip = scenario('bit-flip', {
   ],
   chaos: '15s',
   expect: [
-    shows('a follower refuses what it cannot check', refusedCopies),
+    shows('a follower refuses what it cannot check', rejectedBatches),
     READER_REJECTS,
     ONLY_WHAT_WAS_SENT,
     LOSES_NOTHING,
@@ -74,12 +74,12 @@ export const bitFlip = scenario('bit-flip', {
   ],
 })
 
-function refusedCopies({ probes }: Evidence): { isMet: boolean; detail: string } {
+function rejectedBatches({ probes }: Evidence): { isMet: boolean; detail: string } {
   const count = probes['replica.corrupt-batch-refused'] ?? 0
   return { isMet: count > 0, detail: `${count} times` }
 }
 
-function foreignValues(evidence: Evidence): number {
+function unsentValues(evidence: Evidence): number {
   const sent = new Set<string>()
   for (const { operation } of evidence.history) {
     if (operation.op === 'send') sent.add(operation.value)

@@ -45,8 +45,8 @@ export const crashEverywhere = scenario('crash-everywhere', {
   // Early enough to fall within the sweep even when fault times are shifted.
   faults: [at('50ms', 'recreate-topic', 'u', { params: { topic: 'u' } })],
   chaos: '1200ms',
-  simPlay: (plan, onHeard, observer) =>
-    crashSweep(plan, { node: NODE, untilMs: SCRIPT_MS, topic: 't', observer }, onHeard),
+  simPlay: (plan, onEvent, observer) =>
+    crashSweep(plan, { node: NODE, untilMs: SCRIPT_MS, topic: 't', observer }, onEvent),
   expect: [
     shows('it dies after every operation', (evidence) => {
       const { operations, crashes } = sweepOf(evidence)

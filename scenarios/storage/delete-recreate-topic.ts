@@ -5,7 +5,7 @@ import { listOf } from '../lib/outcome.ts'
 import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-const AGAIN_MS = 6000
+const SECOND_RECREATION_MS = 6000
 
 /**
  * A topic is deleted and re-created twice while clients use it. No old record may appear in the new
@@ -28,7 +28,7 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   ],
   faults: [
     at('2s', 'recreate-topic', 't', { params: { topic: 't' } }),
-    at(`${AGAIN_MS}ms`, 'recreate-topic', 't', { params: { topic: 't' } }),
+    at(`${SECOND_RECREATION_MS}ms`, 'recreate-topic', 't', { params: { topic: 't' } }),
   ],
   chaos: '10s',
   expect: [
@@ -45,7 +45,7 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
       const found = oldValues(evidence).filter((value) => present.has(value))
       return { isMet: found.length === 0, detail: listOf(found) }
     }),
-    within('6s', ackedBy('t', 0), { after: AGAIN_MS + 1000 }),
+    within('6s', ackedBy('t', 0), { after: SECOND_RECREATION_MS + 1000 }),
   ],
   invariants: [
     'no-phantom-reads',

@@ -3,7 +3,7 @@ import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-const ROOM_AGAIN_MS = 8000
+const SPACE_FREED_MS = 8000
 
 /**
  * The leader's only log directory fills up. As in Apache Kafka, the broker shuts down. Its
@@ -20,7 +20,7 @@ export const diskFull = scenario('disk-full', {
   workload: [producers(3), readers(1)],
   faults: [
     at('2s', 'disk-full', leaderOf('t', 0), {
-      until: `${ROOM_AGAIN_MS}ms`,
+      until: `${SPACE_FREED_MS}ms`,
       params: { freeBytes: 700 },
     }),
   ],

@@ -3,7 +3,7 @@ import { losesAcked, LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-const BACK_MS = 6000
+const RESTART_MS = 6000
 
 /**
  * All nodes lose power. As in Apache Kafka, brokers acknowledge from the page cache, so
@@ -18,13 +18,15 @@ export const powerCutAll = scenario('power-cut-all', {
   cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '20000' } })],
   workload: [producers(3), readers(1)],
-  faults: [at('4s', 'power-cut-all', 'all', { until: `${BACK_MS}ms`, params: { spreadMs: 1000 } })],
+  faults: [
+    at('4s', 'power-cut-all', 'all', { until: `${RESTART_MS}ms`, params: { spreadMs: 1000 } }),
+  ],
   chaos: '11s',
   expect: [
     sometimes('node.lost-power'),
     sometimes('disk.lost-tail'),
     sometimes('log.segment-recovered'),
-    within('6s', ackedBy('t', 0), { after: BACK_MS }),
+    within('6s', ackedBy('t', 0), { after: RESTART_MS }),
     losesAcked(),
   ],
   invariants: [
@@ -42,7 +44,7 @@ export const powerCutAll = scenario('power-cut-all', {
       says: 'Killing the processes leaves the page cache intact, so nothing is lost.',
       change: (plan) => ({
         ...plan,
-        faults: [at('4s', 'kill', 'all', { until: `${BACK_MS}ms` })],
+        faults: [at('4s', 'kill', 'all', { until: `${RESTART_MS}ms` })],
       }),
       mustFail: ['acked records are lost, and listed'],
       mustShow: [LOSES_NOTHING],

@@ -74,7 +74,7 @@ export const retention = scenario('retention', {
 /** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
 function fallsOutOfRange(reader: string, topicName: string): Expectation {
   return shows(`${reader} is told that its place is gone`, (evidence) => {
-    const refused = evidence.history.filter(
+    const rejected = evidence.history.filter(
       ({ process, kind, operation }) =>
         process.startsWith(reader) &&
         kind === 'fail' &&
@@ -83,7 +83,7 @@ function fallsOutOfRange(reader: string, topicName: string): Expectation {
         operation.error === 'OFFSET_OUT_OF_RANGE',
     ).length
     const gap = gapOf(evidence, reader)
-    return { isMet: refused > 0 && gap > 0, detail: `${refused} times, a gap of ${gap} records` }
+    return { isMet: rejected > 0 && gap > 0, detail: `${rejected} times, a gap of ${gap} records` }
   })
 }
 

@@ -6,8 +6,8 @@ import { scenario } from '../lib/scenario.ts'
 import { after, faultOverlap, type Span } from '../lib/span.ts'
 
 /** The lag timeout plus the time to detect it. */
-const LEAVES_MS = 5000
-const QUICK_MS = 300
+const ISR_SHRINK_MS = 5000
+const LOW_LATENCY_MS = 300
 
 /**
  * A follower's disk stalls for ten seconds, which blocks its single thread. Its session does not
@@ -35,12 +35,15 @@ export const slowDisk = scenario('slow-disk', {
   expect: [
     shows('acks wait for the slow one', (evidence) => {
       const waitedMs = slowestMs(evidence, stall(evidence))
-      return { isMet: waitedMs > QUICK_MS, detail: `up to ${waitedMs} ms` }
+      return { isMet: waitedMs > LOW_LATENCY_MS, detail: `up to ${waitedMs} ms` }
     }),
-    within(`${LEAVES_MS}ms`, isrSize('t', 0, 2)),
+    within(`${ISR_SHRINK_MS}ms`, isrSize('t', 0, 2)),
     shows('they are quick again while it still stalls', (evidence) => {
-      const waitedMs = slowestMs(evidence, after(stall(evidence), LEAVES_MS))
-      return { isMet: waitedMs >= 0 && waitedMs <= QUICK_MS, detail: `at most ${waitedMs} ms` }
+      const waitedMs = slowestMs(evidence, after(stall(evidence), ISR_SHRINK_MS))
+      return {
+        isMet: waitedMs >= 0 && waitedMs <= LOW_LATENCY_MS,
+        detail: `at most ${waitedMs} ms`,
+      }
     }),
     within('6s', isrSize('t', 0, 3), { after: '11300ms' }),
     sometimes('isr.shrunk'),
@@ -61,7 +64,7 @@ export const slowDisk = scenario('slow-disk', {
     },
     {
       name: 'p99 after it left the ISR',
-      value: (evidence) => `${percentile99Ms(evidence, after(stall(evidence), LEAVES_MS))} ms`,
+      value: (evidence) => `${percentile99Ms(evidence, after(stall(evidence), ISR_SHRINK_MS))} ms`,
     },
   ],
 })

@@ -79,5 +79,5 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
 })
 
 function withProtocol1({ workload }: Plan): Plan['workload'] {
-  return workload.map((part) => ('protocol' in part ? { ...part, protocol: 1 } : part))
+  return workload.map((client) => ('protocol' in client ? { ...client, protocol: 1 } : client))
 }

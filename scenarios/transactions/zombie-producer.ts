@@ -37,25 +37,25 @@ export const zombieProducer = scenario('zombie-producer', {
   expect: [
     sometimes('transaction.producer-fenced'),
     shows('producers that were replaced are refused', (evidence) => {
-      const { refused } = transactionCounts(evidence, 'replaced')
-      return { isMet: refused > 0, detail: `${refused} EndTxn requests failed` }
+      const { failed } = transactionCounts(evidence, 'replaced')
+      return { isMet: failed > 0, detail: `${failed} EndTxn requests failed` }
     }),
     shows('nothing of them is committed', (evidence) => {
       const { history } = evidence
-      const refused = new Set<string>()
+      const rejected = new Set<string>()
       for (const { kind, operation } of history) {
         if (operation.op !== 'end-transaction' || kind === 'invoke') continue
-        if (FENCED.has(operation.error ?? '')) refused.add(operation.transaction)
+        if (FENCED.has(operation.error ?? '')) rejected.add(operation.transaction)
       }
       const seen = new Set(committedValues(evidence, 't'))
       const found = history.filter(
         ({ kind, operation }) =>
           kind === 'invoke' &&
           operation.op === 'send' &&
-          refused.has(operation.transaction ?? '') &&
+          rejected.has(operation.transaction ?? '') &&
           seen.has(operation.value),
       )
-      return { isMet: refused.size > 0 && found.length === 0, detail: `${found.length} records` }
+      return { isMet: rejected.size > 0 && found.length === 0, detail: `${found.length} records` }
     }),
     shows('kafkajs is refused as well', ({ history }) => {
       const { length } = history.filter(

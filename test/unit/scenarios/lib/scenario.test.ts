@@ -55,7 +55,7 @@ function send(
   return { index: 0, atMs, process: 'producer-1', kind, of: 0, operation }
 }
 
-function heard(
+function observed(
   atMs: number,
   kind: string,
   fields: ObservedEvent['event']['fields'],
@@ -93,7 +93,7 @@ describe('a scenario definition', () => {
     },
   )
 
-  it('moves faults by the seed alone, and keeps how long they last', () => {
+  it('shifts faults deterministically and keeps their duration', () => {
     const moved = jittered(example.plan(5))
     expect(moved).toEqual(jittered(example.plan(5)))
     const [first] = moved.faults
@@ -125,13 +125,21 @@ describe('an expectation', () => {
     expect(probe.judge(evidence({ mode: 'kafka' }))).toMatchObject({ isMet: null })
   })
 
-  it('wants a new leader in time', () => {
+  it('requires a new leader within the limit', () => {
     const soon = within('1s', leaderChange('t', 0))
-    const before = heard(100, 'partition.leader-changed', { leader: 1, leaderEpoch: 3, isr: [1] })
-    const old = heard(3100, 'partition.leader-changed', { leader: 1, leaderEpoch: 3, isr: [1] })
-    const none = heard(3200, 'partition.leader-changed', { leader: -1, leaderEpoch: 4, isr: [1] })
-    const next = heard(3900, 'watch.partition', { leader: 2, leaderEpoch: 5, isr: [2] })
-    const late = heard(4500, 'watch.partition', { leader: 2, leaderEpoch: 5, isr: [2] })
+    const before = observed(100, 'partition.leader-changed', {
+      leader: 1,
+      leaderEpoch: 3,
+      isr: [1],
+    })
+    const old = observed(3100, 'partition.leader-changed', { leader: 1, leaderEpoch: 3, isr: [1] })
+    const none = observed(3200, 'partition.leader-changed', {
+      leader: -1,
+      leaderEpoch: 4,
+      isr: [1],
+    })
+    const next = observed(3900, 'watch.partition', { leader: 2, leaderEpoch: 5, isr: [2] })
+    const late = observed(4500, 'watch.partition', { leader: 2, leaderEpoch: 5, isr: [2] })
     expect(soon.judge(evidence({ events: [before, old, none, next] }))).toEqual({
       isMet: true,
       detail: 'after 900 ms',
@@ -145,8 +153,8 @@ describe('an expectation', () => {
     })
   })
 
-  it('wants an ISR of a size, and an acknowledgement, after a time of the chaos phase', () => {
-    const events = [heard(5000, 'partition.isr-shrunk', { isr: [1, 2], leaderEpoch: 3 })]
+  it('measures ISR sizes and acknowledgements from a time in the chaos phase', () => {
+    const events = [observed(5000, 'partition.isr-shrunk', { isr: [1, 2], leaderEpoch: 3 })]
     const history = [send(2000, 'ok', {}), send(6500, 'ok', { acks: 1 }), send(7000, 'ok', {})]
     expect(within('3s', isrSize('t', 0, 2)).judge(evidence({ events })).isMet).toBe(true)
     expect(within('3s', isrSize('t', 0, 1)).judge(evidence({ events })).isMet).toBe(false)
@@ -154,7 +162,7 @@ describe('an expectation', () => {
     expect(acked.judge(evidence({ history }))).toMatchObject({ detail: 'after 1000 ms' })
   })
 
-  it('wants a send that ended so', () => {
+  it('requires a send with the given outcome', () => {
     const refused = showsSend('refused', ({ operation }) => operation.error === 'X')
     expect(refused.judge(evidence({ history: [send(1, 'fail', { error: 'X' })] })).isMet).toBe(true)
     expect(refused.judge(evidence({ history: [send(1, 'invoke', { error: 'X' })] })).isMet).toBe(
@@ -170,12 +178,12 @@ describe('the timeline', () => {
     const rows = timelineOf(
       evidence({
         events: [
-          heard(200, 'partition.leader-changed', led),
-          heard(2900, 'partition.high-watermark', { leaderEpoch: 0, highWatermark: 40 }),
-          heard(4500, 'partition.leader-changed', next),
-          heard(4501, 'partition.leader-changed', next),
-          heard(4502, 'watch.partition', led),
-          heard(7100, 'replica.truncated', { from: 44, to: 40 }),
+          observed(200, 'partition.leader-changed', led),
+          observed(2900, 'partition.high-watermark', { leaderEpoch: 0, highWatermark: 40 }),
+          observed(4500, 'partition.leader-changed', next),
+          observed(4501, 'partition.leader-changed', next),
+          observed(4502, 'watch.partition', led),
+          observed(7100, 'replica.truncated', { from: 44, to: 40 }),
         ],
         history: [
           send(3500, 'info', { error: 'TIMEOUT' }),
@@ -195,7 +203,7 @@ describe('the timeline', () => {
     expect(rows[2]!.state).toMatchObject({ leader: 2, epoch: 1, isr: [2, 3] })
   })
 
-  it('is summed up by what was lost and what was there twice', () => {
+  it('counts lost and duplicated records', () => {
     const read = (values: readonly string[]): HistoryEntry => ({
       index: 0,
       atMs: 9000,
