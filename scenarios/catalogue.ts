@@ -54,7 +54,7 @@ import { idempotenceAcrossFailover } from './replication/idempotence-across-fail
 import { isolatedLeader } from './replication/isolated-leader.ts'
 import { isrShrink } from './replication/isr-shrink.ts'
 import { kafkajsInTheBox } from './replication/kafkajs-in-the-box.ts'
-import type { CatalogueEntry, Scenario } from './lib/scenario.ts'
+import type { CatalogueEntry, PlanScenario } from './lib/scenario.ts'
 import { lastReplicaStanding } from './replication/last-replica-standing.ts'
 import { logDirLoss } from './storage/log-dir-loss.ts'
 import { lostAck } from './replication/lost-ack.ts'
@@ -71,7 +71,7 @@ import { zombieLeader } from './replication/zombie-leader.ts'
 import { PROGRAMS } from './programs.ts'
 
 /** Register new plans here. */
-export const PLANS: readonly Scenario[] = [
+export const PLANS: readonly PlanScenario[] = [
   failover,
   minIsrBlock,
   zombieLeader,

@@ -5,9 +5,9 @@
 // `--shift` also shifts the fault times, as `kafkette scenario --seeds` does.
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { SCENARIOS } from '../scenarios/catalogue.ts'
+import { PLANS } from '../scenarios/catalogue.ts'
 import { jittered } from '../scenarios/lib/jitter.ts'
-import { runScenario } from '../scenarios/lib/plan-run.ts'
+import { runPlanScenario } from '../scenarios/lib/plan-run.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({
 if (!/^[1-9]\d*$/.test(values.count)) {
   throw new Error(`--count must be a positive integer, not "${values.count}"`)
 }
-const simulated = SCENARIOS.filter(({ modes }) => modes.includes('sim'))
+const simulated = PLANS.filter(({ modes }) => modes.includes('sim'))
 const unknown = positionals.find((name) => !simulated.some((each) => each.name === name))
 if (unknown !== undefined) throw new Error(`There is no simulated scenario "${unknown}"`)
 const selected = simulated.filter(
@@ -30,7 +30,7 @@ for (let round = 0; round < Number(values.count); round += 1) {
   for (const scenario of selected) {
     const plan = scenario.plan(seed)
     const choice = { mode: 'sim', seed, bootstrapServers: null, onNotice: () => undefined } as const
-    const { report } = await runScenario(scenario, values.shift ? jittered(plan) : plan, choice)
+    const { report } = await runPlanScenario(scenario, values.shift ? jittered(plan) : plan, choice)
     if (report.verdict === 'pass') {
       passed += 1
       continue

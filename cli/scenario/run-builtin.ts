@@ -4,7 +4,6 @@ import { formatTestCases, toControlCase, type TestCase } from '../../chaos/repor
 import { formatControl } from '../../chaos/report-text.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
 import { SCENARIOS } from '../../scenarios/catalogue.ts'
-import { displayName } from '../../scenarios/lib/display-names.ts'
 import { jittered } from '../../scenarios/lib/jitter.ts'
 import { listJson, listText } from '../../scenarios/lib/list.ts'
 import {
@@ -14,14 +13,15 @@ import {
   type ControlResult,
 } from '../../scenarios/lib/negative-controls.ts'
 import { verdictLine } from '../../scenarios/lib/plan-report-text.ts'
-import { runScenario, type RunChoice } from '../../scenarios/lib/plan-run.ts'
+import { runPlanScenario, type RunChoice } from '../../scenarios/lib/plan-run.ts'
 import { runProgram, runProgramControls } from '../../scenarios/lib/program-run.ts'
+import { releasedName } from '../../scenarios/lib/released-names.ts'
 import {
   runOptions,
   type RunFlags,
   type RunOptions as ParsedOptions,
 } from '../../scenarios/lib/run-options.ts'
-import type { CatalogueEntry, Program, Scenario } from '../../scenarios/lib/scenario.ts'
+import type { CatalogueEntry, Program, PlanScenario } from '../../scenarios/lib/scenario.ts'
 import { planResult, type SeedResult } from '../../scenarios/lib/seed-result.ts'
 import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
@@ -117,7 +117,7 @@ async function runSeed(
   // Only a plan has fault times that a range of seeds can shift.
   if (mode === 'real' && isSingle && scenario.program) return run(scenario.program())
   const plan = scenario.plan(choice.seed)
-  const { report } = await runScenario(scenario, isJittered ? jittered(plan) : plan, choice)
+  const { report } = await runPlanScenario(scenario, isJittered ? jittered(plan) : plan, choice)
   return planResult(report, isVerbose)
 }
 
@@ -173,10 +173,9 @@ async function runControls(
   const results: ControlResult[] = []
   const cases: TestCase[] = []
   for await (const result of running) {
-    const shown = { ...result, name: displayName(result.name) }
     results.push(result)
-    cases.push(toControlCase(shown, result))
-    if (!options.isJson) process.stdout.write(`${formatControl(shown, result.seed)}\n`)
+    cases.push(toControlCase(result, result))
+    if (!options.isJson) process.stdout.write(`${formatControl(result, result.seed)}\n`)
   }
   if (results.length === 0) {
     throw new ConfigError(
@@ -185,9 +184,9 @@ async function runControls(
   }
   const missed = results.find(({ isDetected }) => !isDetected)
   const verdict = missed === undefined ? 'pass' : 'fail'
-  const broken = missed === undefined ? null : `twin ${missed.name}`
+  const broken = missed === undefined ? null : `twin ${releasedName(missed.name)}`
   const twins = results.map(({ name, description, seed, isDetected, detail }) => ({
-    twin: name,
+    twin: releasedName(name),
     says: description,
     seed,
     isAsItShould: isDetected,
@@ -202,37 +201,38 @@ async function runControls(
 }
 
 async function* runPlanControls(
-  scenario: Scenario,
+  scenario: PlanScenario,
   options: RunOptions,
 ): AsyncIterable<ControlResult> {
   const choice = choiceOf(options)
-  const twins = scenario.twins.filter((twin) => canRunNegativeControl(twin, choice))
-  for (const { name } of scenario.twins.filter((twin) => needsClone(twin, choice))) {
-    printWarning(`skipping "${displayName(name)}": its mutant is available only in a clone`)
+  const controls = scenario.negativeControls.filter((control) =>
+    canRunNegativeControl(control, choice),
+  )
+  for (const { name } of scenario.negativeControls.filter((control) =>
+    needsClone(control, choice),
+  )) {
+    printWarning(`skipping "${name}": its mutant is available only in a clone`)
   }
   // A control with a mutant runs in another process, which the viewer cannot observe.
   if (
     options.viewer !== undefined &&
-    twins.length > 0 &&
-    twins.every(({ plant }) => plant !== undefined)
+    controls.length > 0 &&
+    controls.every(({ mutant }) => mutant !== undefined)
   ) {
     throw new ConfigError(
       `The negative controls of "${scenario.name}" apply mutants, which --html and --dashboard cannot show`,
     )
   }
   let shown: ControlResult | null = null
-  for (const twin of twins) {
-    const result = await runNegativeControl(scenario, twin, choice)
+  for (const control of controls) {
+    const result = await runNegativeControl(scenario, control, choice)
     // The replay shows the first control that did not fail as expected, or else the first of all.
     const isPreferred = shown === null || (shown.isDetected && !result.isDetected)
-    if (twin.plant === undefined && isPreferred) {
+    if (control.mutant === undefined && isPreferred) {
       shown = result
       // Such a run may pass, but the scenario's lesson does not hold for it.
-      if (twin.mustFail === undefined) options.viewer?.conclude({ summary: twin.says })
-      options.viewer?.keep(
-        `This is the negative control "${displayName(twin.name)}".`,
-        result.detail,
-      )
+      if (control.mustFail === undefined) options.viewer?.conclude({ summary: control.description })
+      options.viewer?.keep(`This is the negative control "${control.name}".`, result.detail)
     }
     yield result
   }

@@ -23,7 +23,7 @@ export const connectConfigRace = scenario('connect-config-race', {
   profile: 'connect',
   expect: [
     copiesLines(50),
-    shows('settings change under way', (evidence) => {
+    shows('connector configurations change during the run', (evidence) => {
       const count = changesOf(evidence).length
       return { isMet: count >= 8, detail: `${count} times` }
     }),

@@ -20,7 +20,7 @@ export const connectDlq = scenario('connect-dlq', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('a seventh of the lines is refused', (evidence) => {
+    shows('the sink rejects one line in seven', (evidence) => {
       const rejected = countSinkLines(evidence, 'line-refused')
       const share = rejected / Math.max(1, rejected + countSinkLines(evidence))
       return { isMet: share > 0.1 && share < 0.18, detail: `${rejected} lines` }

@@ -44,7 +44,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   profile: 'connect',
   expect: [
     shutsDownCleanly(6),
-    shows('tasks begin in many generations', (evidence) => {
+    shows('tasks start in many generations', (evidence) => {
       const starts = taskRunsOf(evidence).filter(({ operation }) => operation.op === 'task-started')
       const { size } = new Set(starts.map(({ operation }) => operation.generation))
       return {

@@ -31,7 +31,7 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
   expect: [
     copiesLines(100),
     shutsDownCleanly(3),
-    shows('tasks begin again after each kill', (evidence) => {
+    shows('tasks start on restarted workers', (evidence) => {
       const incarnations = new Set(taskRunsOf(evidence).map(({ process }) => process))
       const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) =>
         incarnations.has(each),

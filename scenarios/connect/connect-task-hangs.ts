@@ -30,7 +30,7 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('the task that hung goes on after the next change of its settings', ({ history }) => {
+    shows('the hung task is replaced', ({ history }) => {
       const beyond = history.some(
         ({ operation }) =>
           operation.op === 'line-sunk' &&

@@ -22,11 +22,11 @@ export const connectTaskThrows = scenario('connect-task-throws', {
     'task-status-correct',
     'task-isolation',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'no isolation',
-      says: 'A failing task stalls the other tasks on its worker.',
-      plant: 'failure-holds-up-the-others',
+      description: 'A failing task stalls the other tasks on its worker.',
+      mutant: 'failure-holds-up-the-others',
       mustFail: ['task-isolation'],
     },
   ],

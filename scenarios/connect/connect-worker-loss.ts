@@ -25,14 +25,14 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('the tasks of the dead worker go on elsewhere', (evidence) => {
+    shows('the tasks of the killed worker move', (evidence) => {
       const lostMs = firstFaultMs(evidence) ?? Infinity
       const moves = movesOf(evidence).filter(({ atMs }) => atMs >= lostMs)
       const waits = moves.map(({ atMs }) => Math.round(atMs - lostMs))
       const isMet = moves.length > 0 && Math.min(...waits) >= 2000
       return { isMet, detail: `${moves.length} tasks, after ${waits.join(', ')} ms` }
     }),
-    shows('all others run on', (evidence) => {
+    shows('all other tasks keep running', (evidence) => {
       const fromMs = firstFaultMs(evidence) ?? Infinity
       const stops = taskRunsOf(evidence).filter(
         ({ atMs, operation }) =>

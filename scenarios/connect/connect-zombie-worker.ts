@@ -19,7 +19,7 @@ export const connectZombieWorker = scenario('connect-zombie-worker', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('its tasks begin elsewhere while it sleeps', (evidence) => {
+    shows('the tasks of the paused worker move', (evidence) => {
       const count = movesOf(evidence).length
       return { isMet: count > 0, detail: `${count}` }
     }),

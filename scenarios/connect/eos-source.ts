@@ -23,10 +23,11 @@ export const eosSource = scenario('eos-source', {
   expect: [copiesLines(50)],
   figures: [duplicateLines],
   invariants: ['exactly-once-source', 'source-records-durable', 'sink-receives-all'],
-  twins: [
+  negativeControls: [
     {
       name: 'without transactions',
-      says: 'With exactly.once.source.support=disabled, lines after the last stored offset are copied again.',
+      description:
+        'With exactly.once.source.support=disabled, lines after the last stored offset are copied again.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((client) =>
@@ -37,8 +38,9 @@ export const eosSource = scenario('eos-source', {
     },
     {
       name: 'records without their offset',
-      says: 'The transaction omits the source offset, so the next worker starts from the beginning.',
-      plant: 'transaction-without-its-offset',
+      description:
+        'The transaction omits the source offset, so the next worker starts from the beginning.',
+      mutant: 'transaction-without-its-offset',
       seeds: 2,
       mustFail: ['exactly-once-source'],
     },

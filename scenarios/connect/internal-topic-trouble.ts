@@ -33,11 +33,11 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('both leaders were found', ({ fired }) => {
+    shows('the leaders of both internal topics are killed', ({ fired }) => {
       const count = fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle).length
       return { isMet: count === 2, detail: `${count}` }
     }),
-    shows('a worker refuses the wrong policy, and names the right one', ({ events }) => {
+    shows('a worker rejects the wrong policy', ({ events }) => {
       const { length } = events.filter(
         ({ event: { kind, fields } }) =>
           kind === 'workload.worker-refused' && POLICY_ERROR.test(String(fields['reason'])),

@@ -41,7 +41,7 @@ export const pauseStopResume = scenario('pause-stop-resume', {
         requested[1]?.error === undefined
       return { isMet, detail: requested.map(({ error }) => error ?? 'done').join('; ') }
     }),
-    shows('the source begins anew', ({ history }) => {
+    shows('the source restarts from the beginning', ({ history }) => {
       const firsts = history.filter(
         ({ operation }) => operation.op === 'line-sunk' && operation.sequence === 0,
       )

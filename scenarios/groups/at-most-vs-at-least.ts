@@ -34,7 +34,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   chaos: '12s',
   profile: 'groups',
   expect: [
-    shows('committed after processing: some records come twice, none is lost', (evidence) => {
+    shows('committing after processing causes duplicates but no loss', (evidence) => {
       const twice = processedTwice(evidence, 'least').length
       const lost = neverProcessed(evidence, 'least')
       return {
@@ -42,7 +42,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
         detail: `${twice} duplicated; lost: ${listOf(lost)}`,
       }
     }),
-    shows('committed before processing: some records are lost, none comes twice', (evidence) => {
+    shows('committing before processing causes loss but no duplicates', (evidence) => {
       const twice = processedTwice(evidence, 'most')
       const lost = neverProcessed(evidence, 'most').length
       return {
@@ -56,17 +56,17 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
     figure('at least once: processed twice', (evidence) => processedTwice(evidence, 'least')),
     figure('at most once: never processed', (evidence) => neverProcessed(evidence, 'most')),
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'both commit first',
-      says: 'A consumer that commits before processing loses records when it is killed.',
+      description: 'A consumer that commits before processing loses records when it is killed.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((client) =>
           client.kind === 'group' ? { ...client, commit: 'before-processing' as const } : client,
         ),
       }),
-      mustFail: ['committed after processing: some records come twice, none is lost'],
+      mustFail: ['committing after processing causes duplicates but no loss'],
     },
   ],
 })

@@ -41,11 +41,11 @@ export const consumerLag = scenario('consumer-lag', {
       )
       return { isMet: wrong.length === 0, detail: `${lags(evidence).length} samples` }
     }),
-    shows(`the lag of the sleeper grows beyond ${MIN_LAG}`, (evidence) => {
+    shows(`the lag of the paused consumer exceeds ${MIN_LAG}`, (evidence) => {
       const most = mostLag(evidence)
       return { isMet: most > MIN_LAG, detail: `up to ${most}` }
     }),
-    shows('in the end nothing is left to read', (evidence) => {
+    shows('the lag returns to zero', (evidence) => {
       const last = new Map(lags(evidence).map(({ partition, lag }) => [partition, lag]))
       const left = [...last.values()].reduce((sum, lag) => sum + lag, 0)
       return { isMet: last.size === 3 && left === 0, detail: `${left} records` }
@@ -53,12 +53,12 @@ export const consumerLag = scenario('consumer-lag', {
   ],
   invariants: ['committed-offset-current', 'consumers-catch-up'],
   figures: [{ name: 'greatest lag of a partition', value: mostLag }],
-  twins: [
+  negativeControls: [
     {
-      name: 'nobody sleeps',
-      says: 'Without the pause, the group keeps up and the lag stays small.',
+      name: 'no pause',
+      description: 'Without the pause, the group keeps up and the lag stays small.',
       change: (plan) => ({ ...plan, faults: [] }),
-      mustFail: [`the lag of the sleeper grows beyond ${MIN_LAG}`],
+      mustFail: [`the lag of the paused consumer exceeds ${MIN_LAG}`],
     },
   ],
 })

@@ -62,11 +62,12 @@ export const cooperative = scenario('cooperative', {
     'group-stabilizes',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'old subscriptions',
-      says: 'The group leader receives each member’s first subscription, with outdated owned partitions.',
-      plant: 'subscription-of-the-first-join',
+      description:
+        'The group leader receives each member’s first subscription, with outdated owned partitions.',
+      mutant: 'subscription-of-the-first-join',
       seeds: 5,
       mustFail: [
         'cooperative-handover',
@@ -77,7 +78,7 @@ export const cooperative = scenario('cooperative', {
     },
     {
       name: 'an eager assignor',
-      says: 'An eager assignor revokes every partition in every rebalance.',
+      description: 'An eager assignor revokes every partition in every rebalance.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((client) =>

@@ -35,12 +35,12 @@ export const coordinatorFailover = scenario('coordinator-failover', {
   profile: 'groups',
   expect: [
     sometimes('coordinator.loaded-much'),
-    shows('the group goes on in later generations', (evidence) => {
+    shows('the generation keeps increasing', (evidence) => {
       const generations = generationsOf(evidence, 'g')
       const isGrowing = generations.every((each, index) => each > (generations[index - 1] ?? -1))
       return { isMet: generations.length > 1 && isGrowing, detail: generations.join(', ') }
     }),
-    shows('commits go on after every crash', (evidence) => {
+    shows('commits resume after every crash', (evidence) => {
       const crashes = evidence.fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle)
       const resumed = crashes.filter(({ atMs }) => hasCommitAfter(evidence, atMs))
       return {
@@ -60,11 +60,11 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     'delivery-semantics',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'the tail is not read',
-      says: 'A new coordinator does not load the records above its high watermark.',
-      plant: 'uncommitted-not-loaded',
+      name: 'incomplete coordinator load',
+      description: 'A new coordinator does not load the records above its high watermark.',
+      mutant: 'uncommitted-not-loaded',
       seeds: 5,
       mustFail: [
         'group-state-matches-log',

@@ -42,11 +42,11 @@ export const offsetReset = scenario('offset-reset', {
         return { isMet: length > 0, detail: `${length} partitions` }
       }),
     ),
-    shows('a time means the first record from then on', (evidence) => {
+    shows('a reset by time finds the right offset', (evidence) => {
       const wrong = wrongTimes(evidence)
       return { isMet: wrong.length === 0, detail: wrong[0] ?? 'no record on the wrong side' }
     }),
-    shows('a group at work refuses', (evidence) => {
+    shows('resets of an active group are rejected', (evidence) => {
       const { rejected, accepted } = probes(evidence)
       const isMet = rejected > 0 && accepted === 0
       return { isMet, detail: `${rejected} rejected, ${accepted} accepted` }

@@ -28,18 +28,18 @@ export const poisonPill = scenario('poison-pill', {
   chaos: '10s',
   profile: 'groups',
   expect: [
-    shows('who tries again and again stands still', (evidence) => {
+    shows('the group that retries is blocked', (evidence) => {
       const left = neverProcessed(evidence, 'stubborn').length
       const read = processedBy(evidence, 'stubborn').size
       return { isMet: read > 0 && left > read, detail: `${read} processed, ${left} are left` }
     }),
-    shows('who skips goes on, and some records are gone without a trace', (evidence) => {
+    shows('the group that skips continues', (evidence) => {
       const missing = neverProcessed(evidence, 'careless')
       const skipped = poisonOf(evidence).length
       const isMet = missing.length === 0 && skipped > 0
       return { isMet, detail: `${skipped} skipped; unprocessed: ${listOf(missing)}` }
     }),
-    shows('who puts aside goes on, and every record is accounted for', (evidence) => {
+    shows('dead-lettering loses no record', (evidence) => {
       const deadLettered = new Set(
         finalValues(evidence, DEAD_LETTERS).map((value) => value.split('#')[2]),
       )
@@ -57,17 +57,17 @@ export const poisonPill = scenario('poison-pill', {
     'acknowledged-writes-survive',
     'no-phantom-reads',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'nobody decided',
-      says: 'Every group retries forever, so all of them block.',
+      name: 'no error handling',
+      description: 'Every group retries forever, so all of them block.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((client) =>
           client.kind === 'group' ? { ...client, poison: 'block' as const } : client,
         ),
       }),
-      mustFail: ['who puts aside goes on, and every record is accounted for'],
+      mustFail: ['dead-lettering loses no record'],
     },
   ],
 })

@@ -59,11 +59,11 @@ export const rebalanceBasic = scenario('rebalance-basic', {
     'group-stabilizes',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'one assignment for all',
-      says: 'Every member receives the first assignment in the leader’s SyncGroup request.',
-      plant: 'assignments-by-place',
+      description: 'Every member receives the first assignment in the leader’s SyncGroup request.',
+      mutant: 'assignments-by-place',
       mustFail: ['single-owner', 'delivery-semantics', ...LIVENESS_INVARIANTS],
     },
   ],

@@ -41,15 +41,15 @@ export const staticMembership = scenario('static-membership', {
   expect: [
     sometimes('group.static-member-replaced'),
     sometimes('group.static-member-fenced'),
-    shows('no rebalance for who is back in time', (evidence) => {
+    shows('a restart within the session causes no rebalance', (evidence) => {
       const count = generationsBetween(evidence, SOON_MS, LATE_MS)
       return { isMet: count === 0, detail: `${count} new generations` }
     }),
-    shows('one generation without the member that stays away, one with it', (evidence) => {
+    shows('a late restart rebalances twice', (evidence) => {
       const count = generationsBetween(evidence, LATE_MS, Infinity)
       return { isMet: count === 2, detail: `${count} new generations` }
     }),
-    shows('the older of the two is fenced', (evidence) => {
+    shows('the older member with the same instance ID is fenced', (evidence) => {
       const first = ownershipsOf(evidence, 'twins').find(({ operation }) => operation.op === 'lost')
       return {
         isMet: first?.process === 'twin-1',
@@ -59,23 +59,23 @@ export const staticMembership = scenario('static-membership', {
     processesAll('member'),
   ],
   invariants: ['static-membership', 'single-owner', 'delivery-semantics', 'consumers-catch-up'],
-  twins: [
+  negativeControls: [
     {
       name: 'dynamic members',
-      says: 'Without group.instance.id, every restart causes a rebalance.',
+      description: 'Without group.instance.id, every restart causes a rebalance.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload
           .filter(({ name }) => name !== 'twin')
           .map((client) => (client.kind === 'group' ? { ...client, isStatic: false } : client)),
       }),
-      mustFail: ['no rebalance for who is back in time'],
+      mustFail: ['a restart within the session causes no rebalance'],
     },
     {
       name: 'a restart is a rebalance',
-      says: 'The coordinator starts a rebalance when a static member returns.',
-      plant: 'static-return-rebalances',
-      mustFail: ['static-membership', 'no rebalance for who is back in time'],
+      description: 'The coordinator starts a rebalance when a static member returns.',
+      mutant: 'static-return-rebalances',
+      mustFail: ['static-membership', 'a restart within the session causes no rebalance'],
     },
   ],
 })

@@ -38,11 +38,11 @@ export const zombieConsumer = scenario('zombie-consumer', {
   profile: 'groups',
   expect: [
     sometimes('group.member-expired'),
-    shows('the sleeper learns that it is out', (evidence) => {
+    shows('the paused consumers lose their partitions', (evidence) => {
       const count = losses(evidence, 'g', 'member-1') + losses(evidence, 'm', 'modern-1')
       return { isMet: count === 2, detail: `${count} of 2` }
     }),
-    shows('what it asks to commit then is refused', (evidence) => {
+    shows('their stale commits are rejected', (evidence) => {
       const kinds = staleCommits(evidence)
       const isMet = kinds.length > 0 && !kinds.includes('ok')
       return { isMet, detail: `${kinds.length} commits: ${[...new Set(kinds)].join(', ')}` }
@@ -54,7 +54,7 @@ export const zombieConsumer = scenario('zombie-consumer', {
     processesAll('member'),
     processesAll('modern'),
     consumesAcked('kjs'),
-    shows('kafkajs takes over from its sleeper', (evidence) => {
+    shows('the other kafkajs consumer takes over', (evidence) => {
       const count = partitionsReadBy(evidence, 'kjs-b-1')
       return { isMet: count === 3, detail: `the other reads ${count} of 3 partitions` }
     }),
@@ -66,17 +66,17 @@ export const zombieConsumer = scenario('zombie-consumer', {
     'single-owner',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'any generation may commit',
-      says: 'A stale commit is accepted and overwrites the new owner’s offset.',
-      plant: 'stale-generation-accepted',
+      description: 'A stale commit is accepted and overwrites the new owner’s offset.',
+      mutant: 'stale-generation-accepted',
       seeds: 5,
       mustFail: [
         'stale-commits-rejected',
         'committed-offset-current',
         'delivery-semantics',
-        'what it asks to commit then is refused',
+        'their stale commits are rejected',
       ],
     },
   ],

@@ -40,7 +40,7 @@ export function countSinkLines({ history }: Evidence, op = 'line-sunk'): number 
 
 /** Guards against a Connect scenario that passes because nothing was copied. */
 export function copiesLines(minimum: number): Expectation {
-  return shows(`at least ${minimum} lines come to the sink`, (evidence) => {
+  return shows(`at least ${minimum} lines reach the sink`, (evidence) => {
     const count = countSinkLines(evidence)
     return { isMet: count >= minimum, detail: `${count}` }
   })
@@ -52,7 +52,7 @@ export function shutdownTimes({ events }: Evidence): readonly number[] {
 }
 
 export function shutsDownCleanly(minimum: number): Expectation {
-  return shows(`at least ${minimum} times a worker ends in order`, (evidence) => {
+  return shows(`workers shut down cleanly at least ${minimum} times`, (evidence) => {
     const { length } = shutdownTimes(evidence)
     return { isMet: length >= minimum, detail: `${length}` }
   })

@@ -17,7 +17,7 @@ export interface Judgement {
 
 /** An outcome that a run must produce, which proves that its faults had the intended effect. */
 export interface Expectation {
-  /** A stable identifier, used by `mustFail`, `verdict:` lines and JSON. See display-names.ts. */
+  /** Also identifies it in JSON output, so a renamed one needs a row in released-names.ts. */
   readonly name: string
   judge(evidence: Evidence): Judgement
 }

@@ -3,13 +3,13 @@ import type { Figure } from './scenario.ts'
 
 /** The metrics that every report includes. */
 export const STANDARD_FIGURES: readonly Figure[] = [
-  { name: 'acked', value: (evidence) => countOf(evidence, 'ok') },
-  { name: 'refused', value: (evidence) => countOf(evidence, 'fail') },
-  { name: 'unknown', value: (evidence) => countOf(evidence, 'info') },
+  { name: 'acknowledged', value: (evidence) => countOf(evidence, 'ok') },
+  { name: 'rejected', value: (evidence) => countOf(evidence, 'fail') },
+  { name: 'outcome unknown', value: (evidence) => countOf(evidence, 'info') },
   { name: 'read back', value: (evidence) => finalValues(evidence).length },
-  { name: 'acked and lost', value: (evidence) => lostValues(evidence).length },
-  { name: 'written twice', value: duplicates },
-  { name: 'longest gap', value: longestGap },
+  { name: 'lost', value: (evidence) => lostValues(evidence).length },
+  { name: 'duplicated', value: duplicates },
+  { name: 'longest gap between acks', value: longestGap },
 ]
 
 function countOf(evidence: Evidence, kind: 'ok' | 'fail' | 'info'): number {

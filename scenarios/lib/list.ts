@@ -1,4 +1,5 @@
 import { withInvariantCodes } from '../../simulator/invariants.ts'
+import { releasedName } from './released-names.ts'
 import { SECTIONS, type CatalogueEntry, type Section } from './scenario.ts'
 
 /** Lists the scenarios by section, one per line. */
@@ -21,7 +22,9 @@ export async function listJson(scenarios: readonly CatalogueEntry[]): Promise<st
     const { name, section, number, summary, lesson, modes, defaultMode } = entry
     const plan = 'plan' in entry ? entry : null
     const controls =
-      'plan' in entry ? entry.twins : ((await entry.program()).default.negativeControls ?? [])
+      'plan' in entry
+        ? entry.negativeControls
+        : ((await entry.program()).default.negativeControls ?? [])
     return {
       name,
       section,
@@ -31,8 +34,8 @@ export async function listJson(scenarios: readonly CatalogueEntry[]): Promise<st
       modes,
       defaultMode,
       invariants: plan?.invariants ?? [],
-      expect: plan?.expect.map((each) => each.name) ?? [],
-      twins: controls.map((control) => control.name),
+      expect: plan?.expect.map((each) => releasedName(each.name)) ?? [],
+      twins: controls.map((control) => releasedName(control.name)),
     }
   })
   return JSON.stringify(await Promise.all(rows), withInvariantCodes)

@@ -1,15 +1,16 @@
 import { withInvariantNames } from '../../simulator/invariants.ts'
 import type { NegativeControlReport } from '../../chaos/index.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type * as Planting from '../../campaigns/mutants/mutant-process.ts'
+import type * as MutantProcess from '../../campaigns/mutants/mutant-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from './plan-run.ts'
-import type { NegativeControl, Scenario } from './scenario.ts'
+import { runPlanScenario, type PlanRun, type PlanReport, type RunChoice } from './plan-run.ts'
+import { currentName } from './released-names.ts'
+import type { NegativeControl, PlanScenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
-const PLANTING = new URL('../../campaigns/mutants/mutant-process.ts', import.meta.url).href
+const MUTANT_PROCESS = new URL('../../campaigns/mutants/mutant-process.ts', import.meta.url).href
 const IS_CLONE = import.meta.url.endsWith('.ts')
 
 export interface ControlResult extends NegativeControlReport {
@@ -22,53 +23,53 @@ interface ChildReport extends Pick<PlanReport, 'broken'> {
   readonly checks: readonly { readonly invariant: string; readonly verdict: string }[]
 }
 
-/** Tries the twin's seeds in order until one fails as expected. */
+/** Tries the control's seeds in order until one fails as expected. */
 export async function runNegativeControl(
-  scenario: Scenario,
-  twin: NegativeControl,
+  scenario: PlanScenario,
+  control: NegativeControl,
   choice: RunChoice,
 ): Promise<ControlResult> {
   const startedMs = performance.now()
-  const result = (seed: number, seen: Attempt): ControlResult => {
+  const result = (seed: number, outcome: Attempt): ControlResult => {
     const tookMs = Math.round(performance.now() - startedMs)
-    return { name: twin.name, description: twin.says, seed, tookMs, ...seen }
+    return { name: control.name, description: control.description, seed, tookMs, ...outcome }
   }
   for (let seed = choice.seed; ; seed += 1) {
-    const seen = await attempt(scenario, twin, { ...choice, seed })
-    if (seen.isDetected) return result(seed, seen)
-    if (seed === choice.seed + (twin.seeds ?? 1) - 1) return result(choice.seed, seen)
+    const outcome = await attempt(scenario, control, { ...choice, seed })
+    if (outcome.isDetected) return result(seed, outcome)
+    if (seed === choice.seed + (control.seeds ?? 1) - 1) return result(choice.seed, outcome)
   }
 }
 
 /** A mutant needs its own process, which only simulation mode provides. */
-export function canRunNegativeControl(twin: NegativeControl, { mode }: RunChoice): boolean {
-  return twin.plant === undefined || (mode === 'sim' && IS_CLONE)
+export function canRunNegativeControl(control: NegativeControl, { mode }: RunChoice): boolean {
+  return control.mutant === undefined || (mode === 'sim' && IS_CLONE)
 }
 
 /** Whether the control is unavailable only because this is the installed package. */
-export function needsClone(twin: NegativeControl, { mode }: RunChoice): boolean {
-  return twin.plant !== undefined && mode === 'sim' && !IS_CLONE
+export function needsClone(control: NegativeControl, { mode }: RunChoice): boolean {
+  return control.mutant !== undefined && mode === 'sim' && !IS_CLONE
 }
 
 type Attempt = Pick<NegativeControlReport, 'isDetected' | 'detail'>
 
 async function attempt(
-  scenario: Scenario,
-  twin: NegativeControl,
+  scenario: PlanScenario,
+  control: NegativeControl,
   choice: RunChoice,
 ): Promise<Attempt> {
-  if (twin.plant !== undefined) {
-    const report = await runWithMutant(scenario.name, twin.plant, choice.seed)
+  if (control.mutant !== undefined) {
+    const report = await runWithMutant(scenario.name, control.mutant, choice.seed)
     return typeof report === 'string'
       ? { isDetected: false, detail: report }
-      : failuresOf(twin, report)
+      : failuresOf(control, report)
   }
   const plan = scenario.plan(choice.seed)
-  const done = await runScenario(scenario, twin.change?.(plan) ?? plan, choice)
-  const failures = failuresOf(twin, { ...done.report, checks: done.report.outcomes })
-  return twin.mustFail !== undefined && !failures.isDetected
+  const run = await runPlanScenario(scenario, control.change?.(plan) ?? plan, choice)
+  const failures = failuresOf(control, { ...run.report, checks: run.report.outcomes })
+  return control.mustFail !== undefined && !failures.isDetected
     ? failures
-    : shown(twin, done, failures)
+    : checkMustShow(control, run, failures)
 }
 
 function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {
@@ -90,9 +91,9 @@ function labels(names: readonly string[], separator = ', '): string {
   return names.map(failureLabel).join(separator)
 }
 
-function shown(
+function checkMustShow(
   { mustShow }: NegativeControl,
-  { evidence }: ScenarioRun,
+  { evidence }: PlanRun,
   failures: Attempt,
 ): Attempt {
   if (mustShow === undefined) return failures
@@ -114,10 +115,12 @@ function shown(
 /** Runs the scenario in a process that has the mutant applied. A string describes a failure. */
 async function runWithMutant(
   name: string,
-  plant: string,
+  mutant: string,
   seed: number,
 ): Promise<ChildReport | string> {
-  const { execArgv, env } = ((await import(PLANTING)) as typeof Planting).mutantLaunchOptions(plant)
+  const { execArgv, env } = (
+    (await import(MUTANT_PROCESS)) as typeof MutantProcess
+  ).mutantLaunchOptions(mutant)
   const args = [
     ...execArgv,
     MAIN,
@@ -132,8 +135,13 @@ async function runWithMutant(
   const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
   const { stdout, stderr } = await child.exited
   try {
-    return JSON.parse(stdout, withInvariantNames) as ChildReport
+    const { broken, expectations, checks } = JSON.parse(stdout, withInvariantNames) as ChildReport
+    return {
+      broken: broken === null ? null : currentName(broken),
+      expectations: expectations.map((each) => ({ ...each, name: currentName(each.name) })),
+      checks,
+    }
   } catch (error) {
-    return `The run with mutant ${plant} printed no report (${messageOf(error)}): ${stderr.trim()}`
+    return `The run with mutant ${mutant} printed no report (${messageOf(error)}): ${stderr.trim()}`
   }
 }

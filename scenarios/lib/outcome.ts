@@ -6,13 +6,13 @@ const SHOWN = 3
 
 /** Expects data loss, for scenarios that demonstrate an unsafe configuration. */
 export function losesAcked(acks?: -1 | 0 | 1): Expectation {
-  return shows('acked records are lost, and listed', (evidence) => {
+  return shows('acknowledged records are lost', (evidence) => {
     const lost = lostValues(evidence, acks)
     return { isMet: lost.length > 0, detail: listOf(lost) }
   })
 }
 
-export const LOSES_NOTHING: Expectation = shows('no acked record is lost', (evidence) => {
+export const LOSES_NOTHING: Expectation = shows('no acknowledged record is lost', (evidence) => {
   const lost = lostValues(evidence)
   return { isMet: lost.length === 0, detail: listOf(lost) }
 })

@@ -4,6 +4,7 @@ import { faultName } from '../../simulator/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
 import { capitalize, displayName, failureLabel } from './display-names.ts'
 import type { PlanReport } from './plan-run.ts'
+import { releasedName } from './released-names.ts'
 import type { TimelineRow } from './timeline.ts'
 
 /** Without this, the table library colours its borders even when writing to a file. */
@@ -16,7 +17,7 @@ const TEXT_WIDTH = 88
 export function planReportText(report: PlanReport, isVerbose: boolean): string {
   const parts = [
     `Scenario ${report.scenario} (mode ${report.mode}, seed ${report.seed})`,
-    story(report.timeline, isVerbose),
+    timelineTable(report.timeline, isVerbose),
     figures(report),
     ...report.expectations.map(({ name, isMet, detail }) => checkLine(isMet, name, detail)),
     ...invariants(report),
@@ -27,7 +28,7 @@ export function planReportText(report: PlanReport, isVerbose: boolean): string {
   if (report.reason !== null) parts.push(colors.red(`Reason: ${failureReason(report)}`))
   parts.push(`Lesson: ${report.lesson}`)
   if (report.traceHash !== null) parts.push(`trace: ${report.traceHash}`)
-  parts.push(verdictLine(report))
+  parts.push(verdictLine(withReleasedNames(report)))
   return `${parts.join('\n')}\n`
 }
 
@@ -38,9 +39,21 @@ export function verdictLine({ verdict, broken }: Pick<PlanReport, 'verdict' | 'b
     : `verdict: ${colors.red('fail')} (${invariantCode(broken ?? 'unknown')})`
 }
 
+export function withReleasedNames(report: PlanReport): PlanReport {
+  const { broken, expectations, figures: values } = report
+  return {
+    ...report,
+    broken: broken === null ? null : releasedName(broken),
+    expectations: expectations.map((each) => ({ ...each, name: releasedName(each.name) })),
+    figures: Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [releasedName(name), value]),
+    ),
+  }
+}
+
 /** The report as one line of JSON. The history is written to a separate file. */
 export function planReportJson(report: PlanReport): string {
-  const { history, outcomes, ...rest } = report
+  const { history, outcomes, ...rest } = withReleasedNames(report)
   const checks = outcomes.map(({ invariant, verdict, evaluated }) => ({
     invariant,
     verdict,
@@ -64,15 +77,15 @@ export function timelineMarkdown(report: PlanReport): string {
     '| ---: | --- | ---: | --- | ---: | ---: |',
     ...rows,
     '',
-    ...Object.entries(report.figures).map(([name, value]) => `- ${displayName(name)}: ${value}`),
+    ...Object.entries(report.figures).map(([name, value]) => `- ${name}: ${value}`),
     '',
     ...(report.traceHash === null ? [] : [`trace: ${report.traceHash}`]),
-    `verdict: ${report.verdict}${report.broken === null ? '' : ` (${invariantCode(report.broken)})`}`,
+    `verdict: ${report.verdict}${report.broken === null ? '' : ` (${invariantCode(releasedName(report.broken))})`}`,
     '',
   ].join('\n')
 }
 
-function story(rows: readonly TimelineRow[], isVerbose: boolean): string {
+function timelineTable(rows: readonly TimelineRow[], isVerbose: boolean): string {
   const table = new Table({
     head: ['time (s)', 'event', 'leader', 'ISR', 'HW', 'epoch'],
     style: { ...PLAIN, 'padding-left': 0, 'padding-right': 1 },
@@ -104,7 +117,7 @@ function selected(rows: readonly TimelineRow[]): readonly TimelineRow[] {
 
 function figures({ figures: values }: PlanReport): string {
   return Object.entries(values)
-    .map(([name, value]) => `${displayName(name)}: ${value}`)
+    .map(([name, value]) => `${name}: ${value}`)
     .join(' | ')
 }
 

@@ -19,7 +19,7 @@ import { describeCheck, failureLabel } from './display-names.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import { STANDARD_FIGURES } from './figures.ts'
 import { kafkajsClients } from './kafkajs-clients.ts'
-import type { Scenario } from './scenario.ts'
+import type { PlanScenario } from './scenario.ts'
 import { timelineOf, type TimelineRow } from './timeline.ts'
 
 export interface RunChoice {
@@ -63,7 +63,7 @@ export interface PlanReport {
   readonly history: readonly HistoryEntry[]
 }
 
-export interface ScenarioRun {
+export interface PlanRun {
   readonly report: PlanReport
   readonly evidence: Evidence
 }
@@ -72,11 +72,11 @@ export interface ScenarioRun {
 const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
 
 /** Runs one plan of a scenario and evaluates its invariants and expectations. */
-export async function runScenario(
-  scenario: Scenario,
+export async function runPlanScenario(
+  scenario: PlanScenario,
   plan: Plan,
   choice: RunChoice,
-): Promise<ScenarioRun> {
+): Promise<PlanRun> {
   const startedMs = performance.now()
   const events: ObservedEvent[] = []
   const probes = new ProbeCounter(PROBES, () => undefined)
@@ -123,9 +123,9 @@ export async function runScenario(
 }
 
 /** The verdict and the explanation for the replay. An unmet expectation is shown at the end. */
-function outcomeOf({ simPlay }: Scenario, report: PlanReport, { atMs }: RunResult): Outcome {
+function outcomeOf({ simulate }: PlanScenario, report: PlanReport, { atMs }: RunResult): Outcome {
   const { mode, verdict, broken, reason, lesson, expectations } = report
-  const isSweep = mode === 'sim' && simPlay !== null
+  const isSweep = mode === 'sim' && simulate !== null
   const sweep = isSweep ? ' The scenario runs its plan many times, and this is the last run.' : ''
   return {
     verdict,
@@ -142,7 +142,7 @@ function faultSupportOf({ mode, bootstrapServers }: RunChoice): FaultSupport {
 }
 
 async function runIn(
-  scenario: Scenario,
+  scenario: PlanScenario,
   plan: Plan,
   choice: RunChoice,
   onEvent: (observed: ObservedEvent) => void,
@@ -151,7 +151,7 @@ async function runIn(
   if (mode === 'sim') {
     const observer =
       viewer && new (await import('../../simulator/replay/sim-recording.ts')).SimRecording(viewer)
-    if (scenario.simPlay !== null) return scenario.simPlay(plan, onEvent, observer)
+    if (scenario.simulate !== null) return scenario.simulate(plan, onEvent, observer)
     return runAnyPlan(plan, {
       observer,
       onEvent: (event) => onEvent({ atMs: event.atMs, event }),
@@ -202,7 +202,7 @@ function startBackend(
 type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason'>
 
 function verdictOf(
-  scenario: Scenario,
+  scenario: PlanScenario,
   result: RunResult,
   expectations: readonly JudgedExpectation[],
   mode: Mode,
@@ -226,7 +226,7 @@ function verdictOf(
 }
 
 function checkCounts(
-  scenario: Scenario,
+  scenario: PlanScenario,
   { evaluated }: RunResult,
 ): Readonly<Record<string, number | null>> {
   return Object.fromEntries(scenario.invariants.map((id) => [id, evaluated[id] ?? null]))

@@ -24,14 +24,14 @@ export async function runProgram(
   choice: RunChoice,
   onLine: (line: string) => void,
 ): Promise<SeedResult> {
-  const story: TimelineEntry[] = []
+  const timeline: TimelineEntry[] = []
   const { runs } = await runScenario(
     { ...program.default, name },
     {
       ...runOptions(name, choice),
       onProgress: ({ atMs, text }) => {
         if (atMs === null) return
-        story.push({ atMs, text })
+        timeline.push({ atMs, text })
         onLine(formatEntry({ atMs, text }))
       },
     },
@@ -47,8 +47,18 @@ export async function runProgram(
   const broken = checks.find(({ passed }) => !passed)?.name ?? (error === null ? null : 'error')
   const verdict = run.verdict === 'pass' ? 'pass' : 'fail'
   if (verdict === 'pass') choice.viewer?.conclude({ summary: lesson })
-  const json = { scenario: name, seed, verdict, broken, tookMs, error, story, ...results, checks }
-  const lines = story.map(({ atMs, text }) => `- ${(atMs / 1000).toFixed(2)} s: ${text}\n`)
+  const json = {
+    scenario: name,
+    seed,
+    verdict,
+    broken,
+    tookMs,
+    error,
+    story: timeline,
+    ...results,
+    checks,
+  }
+  const lines = timeline.map(({ atMs, text }) => `- ${(atMs / 1000).toFixed(2)} s: ${text}\n`)
   return {
     seed,
     verdict,

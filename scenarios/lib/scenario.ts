@@ -17,9 +17,10 @@
 // - Fault times count from the start of the chaos phase, when the cluster and clients are running.
 //   Outside the simulator they are real time, so keep `chaos` between 8 and 20 seconds.
 // - `expect` needs at least one entry that fails if the faults have no effect.
-// - Every invariant that the mode supports is checked. `invariants` lists the codes of those that
-//   the scenario must exercise; a simulated run fails if one of them had nothing to check.
-// - `twins` lists negative controls: variants with one unsafe setting or mutant that must fail.
+// - Every invariant that the mode supports is checked. `invariants` lists those that the scenario
+//   must exercise; a simulated run fails if one of them had nothing to check.
+// - No expectation or invariant may depend on the seed. Check with tools/scenario-seeds.ts.
+// - `negativeControls` lists variants with one unsafe setting or mutant, which must fail.
 // - `plan` replaces `cluster`, `topics`, `workload`, `faults` and `chaos` if the schedule depends on
 //   the seed.
 // - A scenario that a plan cannot express uses `defineScenario`; see scenarios/programs.ts.
@@ -32,7 +33,7 @@ import type { WorkloadPlan } from '../../simulator/plan/workload-plan.ts'
 import type { RunObserver } from '../../simulator/run/run-plan.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
-import type { RunReport, Scenario as ProgramScenario } from '../../chaos/index.ts'
+import type { RunReport, Scenario } from '../../chaos/index.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
@@ -73,10 +74,10 @@ export const LIVENESS_INVARIANTS = [
 export interface NegativeControl {
   readonly name: string
   /** One sentence that describes the defect and its consequence. */
-  readonly says: string
+  readonly description: string
   change?(plan: Plan): Plan
   /** The name of a mutant in campaigns/mutants. Mutants run only in the simulator. */
-  readonly plant?: string
+  readonly mutant?: string
   /** The number of consecutive seeds to try until the control fails. Default: 1. */
   readonly seeds?: number
   /** Names of invariants, expectations or checks, at least one of which must fail. */
@@ -99,7 +100,7 @@ export interface Listing {
   readonly defaultMode: Mode
 }
 
-export interface ScenarioDefinition extends Omit<Listing, 'name' | 'defaultMode'> {
+export interface PlanScenarioDefinition extends Omit<Listing, 'name' | 'defaultMode'> {
   /** Default: the first of `modes`. */
   readonly defaultMode?: Mode
   readonly cluster?: ClusterPlan
@@ -117,28 +118,28 @@ export interface ScenarioDefinition extends Omit<Listing, 'name' | 'defaultMode'
   readonly figures?: readonly Figure[]
   /** The partition that the timeline follows. Default: partition 0 of the first topic. */
   readonly watch?: { readonly topic: string; readonly partition: number }
-  readonly twins?: readonly NegativeControl[]
-  readonly simPlay?: SimPlay | null
-  readonly program?: Scenario['program']
-  readonly bulkProgram?: Scenario['bulkProgram']
+  readonly negativeControls?: readonly NegativeControl[]
+  readonly simulate?: Simulate | null
+  readonly program?: PlanScenario['program']
+  readonly bulkProgram?: PlanScenario['bulkProgram']
 }
 
 /** A custom simulated run, such as one that repeats the plan for every crash point. */
-export type SimPlay = (
+export type Simulate = (
   plan: Plan,
-  onHeard: (heard: ObservedEvent) => void,
+  onEvent: (event: ObservedEvent) => void,
   observer?: RunObserver,
 ) => RunResult
 
-export interface Scenario extends Listing {
+export interface PlanScenario extends Listing {
   plan(seed: number): Plan
   readonly expect: readonly Expectation[]
   readonly invariants: readonly Invariant[]
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
-  readonly twins: readonly NegativeControl[]
+  readonly negativeControls: readonly NegativeControl[]
   /** Replaces the standard runner in `sim` mode. */
-  readonly simPlay: SimPlay | null
+  readonly simulate: Simulate | null
   /** Replaces the plan for a single run in `real` mode. */
   readonly program?: () => Promise<Program>
   /** Replaces the plan in `real` mode with `--records`. */
@@ -150,11 +151,11 @@ export interface ProgramEntry extends Listing {
   readonly program: () => Promise<Program>
 }
 
-export type CatalogueEntry = Scenario | ProgramEntry
+export type CatalogueEntry = PlanScenario | ProgramEntry
 
 /** A module that exports the result of `defineScenario`. */
 export interface Program {
-  readonly default: ProgramScenario
+  readonly default: Scenario
   /** Returns the results for the JSON output, if they have other names there. */
   readonly toJson?: (run: RunReport) => ProgramJson
 }
@@ -164,15 +165,15 @@ export type ProgramJson = Pick<RunReport, 'checks'> & Readonly<Record<string, un
 const CHAOS = '12s'
 const HEAL_LIMIT = '30s'
 
-export function scenario(name: string, definition: ScenarioDefinition): Scenario {
-  const { modes, expect, twins = [], figures = [] } = definition
+export function scenario(name: string, definition: PlanScenarioDefinition): PlanScenario {
+  const { modes, expect, negativeControls = [], figures = [] } = definition
   const [firstMode] = modes
   assert(firstMode !== undefined, `Scenario ${name} needs at least one mode`)
   assert(expect.length > 0, `Scenario ${name} needs at least one expectation`)
-  for (const { name: twin, mustFail = [], mustShow = [] } of twins) {
+  for (const { name: control, mustFail = [], mustShow = [] } of negativeControls) {
     assert(
       mustFail.length + mustShow.length > 0,
-      `Negative control "${twin}" of ${name} needs mustFail or mustShow`,
+      `Negative control "${control}" of ${name} needs mustFail or mustShow`,
     )
   }
   const build = definition.plan ?? planOf(name, definition)
@@ -190,14 +191,14 @@ export function scenario(name: string, definition: ScenarioDefinition): Scenario
     invariants: definition.invariants,
     figures,
     watch: definition.watch ?? { topic: topic?.name ?? 't', partition: 0 },
-    twins,
-    simPlay: definition.simPlay ?? null,
+    negativeControls,
+    simulate: definition.simulate ?? null,
     program: definition.program,
     bulkProgram: definition.bulkProgram,
   }
 }
 
-function planOf(name: string, definition: ScenarioDefinition): (seed: number) => Plan {
+function planOf(name: string, definition: PlanScenarioDefinition): (seed: number) => Plan {
   const { cluster, topics, workload } = definition
   assert(
     cluster !== undefined && topics !== undefined && workload !== undefined,

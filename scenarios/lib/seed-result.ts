@@ -4,10 +4,11 @@ import {
   planReportJson,
   planReportText,
   timelineMarkdown,
+  withReleasedNames,
 } from './plan-report-text.ts'
 import type { PlanReport } from './plan-run.ts'
 
-/** One run of a plan or a program, in every output format. */
+/** One run of a plan or a program, in every output format. `broken` is the released name. */
 export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broken' | 'reason'> {
   /** What failed and why. */
   readonly summary: string
@@ -19,7 +20,7 @@ export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broke
 }
 
 export function planResult(report: PlanReport, isVerbose: boolean): SeedResult {
-  const { seed, verdict, broken, reason, tookMs } = report
+  const { seed, verdict, broken, reason, tookMs } = withReleasedNames(report)
   const [summary, text] = [failureReason(report), planReportText(report, isVerbose)]
   const problem = broken === null ? null : { message: summary, type: broken }
   return {

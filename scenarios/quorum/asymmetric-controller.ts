@@ -24,7 +24,7 @@ export const asymmetricController = scenario('asymmetric-controller', {
   chaos: '14s',
   expect: [
     sometimes('quorum.resigned-alone'),
-    shows('another controller takes office soon', (evidence) => {
+    shows('another controller becomes active promptly', (evidence) => {
       const tookMs = failoverMs(evidence)
       return {
         isMet: tookMs <= FAILOVER_LIMIT_MS,

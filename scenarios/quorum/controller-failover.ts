@@ -52,7 +52,7 @@ export const controllerFailover = scenario('controller-failover', {
   chaos: '18s',
   expect: [
     shows(
-      'another controller takes office each time',
+      'another controller becomes active each time',
       (evidence) => {
         const limitMs = evidence.mode === 'sim' ? FAILOVER_LIMIT_MS : FAILOVER_LIMIT_REAL_MS
         const late = failoverTimes(evidence).filter((tookMs) => tookMs > limitMs)
@@ -64,11 +64,11 @@ export const controllerFailover = scenario('controller-failover', {
       { modes: ['sim', 'real'] },
     ),
     sometimes('controller.activated-again'),
-    shows('topics come whole or not at all', topicsAreAtomic, {
+    shows('topic creation is atomic', topicsAreAtomic, {
       modes: ['sim'],
     }),
     shows(
-      'producers go on without a controller',
+      'writes continue without an active controller',
       (evidence) => {
         const span = withoutController(evidence)
         const { length } = acksIn(evidence, span)

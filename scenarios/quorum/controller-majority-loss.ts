@@ -34,12 +34,12 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
   ],
   chaos: '14s',
   expect: [
-    shows('producers go on', (evidence) => {
+    shows('writes continue', (evidence) => {
       const { length } = acksIn(evidence, withoutQuorum(evidence))
       return { isMet: length > 0, detail: `${length} acknowledged` }
     }),
     shows(
-      'no partition stands still',
+      'every partition accepts writes',
       (evidence) => {
         const keys = new Set(
           acksIn(evidence, withoutQuorum(evidence)).map(
@@ -58,14 +58,14 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
       },
       { modes: ['sim', 'real'] },
     ),
-    shows('administration gets no answer', (evidence) => {
+    shows('admin requests fail', (evidence) => {
       const { created, failed } = creationsIn(evidence, withoutQuorum(evidence))
       return {
         isMet: created === 0 && failed > 0,
         detail: `${failed} failed, ${created} succeeded`,
       }
     }),
-    shows('administration goes on afterwards', (evidence) => {
+    shows('admin requests succeed after recovery', (evidence) => {
       const fromMs = chaosBeginMs(evidence) + RESTART_MS
       const { created } = creationsIn(evidence, { fromMs, untilMs: Infinity })
       return { isMet: created > 0, detail: `${created} succeeded` }

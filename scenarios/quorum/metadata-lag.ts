@@ -43,8 +43,8 @@ export const metadataLag = scenario('metadata-lag', {
       const moves = span === null ? 0 : epochsBegun(evidence, 't', span)
       return { isMet: moves >= 2, detail: `${moves} new leader epochs in the topic` }
     }),
-    shows('the stale leader is refused by its followers', (evidence) => staleFetches(evidence)),
-    shows('what clients sent to it goes to another leader', (evidence) => {
+    shows('fetches with a mismatched epoch are rejected', (evidence) => staleFetches(evidence)),
+    shows('producers switch to the new leader', (evidence) => {
       const moved = evidence.probes['produce.leader-lost-while-waiting'] ?? 0
       const span = after(
         faultOverlap(evidence, ({ row }) => row.kind === 'cut'),

@@ -30,7 +30,7 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   chaos: '30s',
   expect: [
     sometimes('node.wiped'),
-    shows('it follows again', (evidence) => {
+    shows('the wiped voter becomes a follower again', (evidence) => {
       const tookMs = rejoinedMs(evidence)
       const detail = tookMs === Infinity ? 'never' : `after ${Math.round(tookMs)} ms`
       return { isMet: tookMs < 5000, detail }
@@ -57,10 +57,11 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
     'cluster-recovers',
     'acknowledged-writes-survive',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'wiped before the election',
-      says: 'Of the two voters with the newest records, one is wiped as the other is killed.',
+      description:
+        'Of the two voters with the newest records, one is wiped as the other is killed.',
       change: wipedBefore,
       seeds: 3,
       mustFail: [

@@ -47,12 +47,13 @@ export const clockJump = scenario('clock-jump', {
     'partitions-recover',
   ],
   figures: [{ name: 'in the log', value: (evidence) => finalValues(evidence).length }],
-  twins: [
+  negativeControls: [
     {
       name: 'retention of half an hour',
-      says: 'Retention uses the wall clock, so a jump beyond retention.ms deletes new records.',
+      description:
+        'Retention uses the wall clock, so a jump beyond retention.ms deletes new records.',
       change: (plan) => ({ ...plan, topics: [topicKeptFor(HOUR_MS / 2)] }),
-      mustFail: ['no acked record is lost'],
+      mustFail: ['no acknowledged record is lost'],
     },
   ],
 })

@@ -24,10 +24,11 @@ export const failoverClean = scenario('failover-clean', {
     acksWithin(200),
   ],
   invariants: ['acknowledged-writes-survive', 'one-leader-per-epoch', 'partitions-recover'],
-  twins: [
+  negativeControls: [
     {
       name: 'kill -9',
-      says: 'Without a controlled shutdown, the partition is unavailable until the session expires.',
+      description:
+        'Without a controlled shutdown, the partition is unavailable until the session expires.',
       change: (plan) => ({
         ...plan,
         faults: [at('2s', 'kill', leaderOf('t', 0), { until: '5s' })],

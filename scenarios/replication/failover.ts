@@ -1,6 +1,6 @@
 import type { FigureRow, RunReport } from '../../chaos/index.ts'
-import { lostValues } from '../lib/evidence.ts'
-import { ackedBy, leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
+import { ackedBy, leaderChange, sometimes, within } from '../lib/expectation.ts'
+import { losesAcked } from '../lib/outcome.ts'
 import {
   at,
   c3,
@@ -48,10 +48,10 @@ export const failover = scenario('failover', {
     'requests-complete',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'acks=1',
-      says: 'With acks=1, a leader that loses power loses acknowledged records.',
+      description: 'With acks=1, a leader that loses power loses acknowledged records.',
       change: (plan) => ({
         ...plan,
         workload: [...producers(4, { acks: 1, idempotent: false, everyMs: 10 }), ...readers(2)],
@@ -63,12 +63,7 @@ export const failover = scenario('failover', {
         faults: [at('2s', 'power-cut', leaderOf('t', 0), { until: '6s' })],
       }),
       seeds: 10,
-      mustShow: [
-        shows('acked records are lost', (evidence) => {
-          const { length } = lostValues(evidence)
-          return { isMet: length > 0, detail: `${length}` }
-        }),
-      ],
+      mustShow: [losesAcked()],
     },
   ],
   program: async () => ({ ...(await import('./failover.scenario.ts')), toJson }),

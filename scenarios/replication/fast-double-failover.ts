@@ -46,7 +46,7 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
   ],
   chaos: '13s',
   expect: [
-    shows('leadership moves again and again', (evidence) => {
+    shows('leadership moves repeatedly', (evidence) => {
       const count = epochsBegun(evidence, 't', chaosSpan(evidence))
       return { isMet: count >= 4, detail: `${count} leader epochs` }
     }),
@@ -62,11 +62,12 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
     'replicas-converge',
     'partitions-recover',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'truncate to the high watermark',
-      says: 'A follower truncates to its high watermark and removes committed records, as before KIP-101.',
-      plant: 'truncate-to-high-watermark',
+      description:
+        'A follower truncates to its high watermark and removes committed records, as before KIP-101.',
+      mutant: 'truncate-to-high-watermark',
       seeds: 5,
       mustFail: [
         'safe-truncation',
@@ -80,8 +81,9 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
     },
     {
       name: 'one step of truncation',
-      says: 'A follower compares epochs only once and keeps divergent records, as before KIP-279.',
-      plant: 'one-step-truncation',
+      description:
+        'A follower compares epochs only once and keeps divergent records, as before KIP-279.',
+      mutant: 'one-step-truncation',
       seeds: 10,
       mustFail: [
         'offsets-increase',
@@ -93,9 +95,10 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
       ],
     },
     {
-      name: 'cut where the leader’s epoch ends',
-      says: 'A follower truncates to the leader’s end of an epoch that ends earlier in its own log.',
-      plant: 'cut-at-the-leaders-end-of-another-epoch',
+      name: 'truncation by the wrong epoch',
+      description:
+        'A follower truncates to the leader’s end of an epoch that ends earlier in its own log.',
+      mutant: 'cut-at-the-leaders-end-of-another-epoch',
       seeds: 10,
       mustFail: [
         'offsets-increase',

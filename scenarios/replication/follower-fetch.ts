@@ -26,17 +26,17 @@ export const followerFetch = scenario('follower-fetch', {
   faults: [at(CRASH_MS, 'kill', 'b2', { until: RESTART_MS })],
   chaos: '12s',
   expect: [
-    shows('they read from the follower in their rack', (evidence) => {
+    shows('consumers fetch from the follower in their rack', (evidence) => {
       const count = readsOf(evidence, 0, CRASH_MS).filter((follower) => follower === 2).length
       return { isMet: count > 0, detail: `${count} fetches before the kill` }
     }),
-    shows('they go on at leaders while it is down', (evidence) => {
+    shows('consumers fetch from leaders while it is down', (evidence) => {
       const count = readsOf(evidence, CRASH_MS + 2000, RESTART_MS).filter(
         (each) => each === null,
       ).length
       return { isMet: count > 0, detail: `${count} fetches` }
     }),
-    shows('and come back to it', (evidence) => {
+    shows('consumers return to the follower', (evidence) => {
       const count = readsOf(evidence, RESTART_MS, Infinity).filter(
         (follower) => follower === 2,
       ).length
@@ -49,12 +49,12 @@ export const followerFetch = scenario('follower-fetch', {
     'acknowledged-writes-survive',
     'consumers-catch-up',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'no selector',
-      says: 'Without replica.selector.class, every fetch goes to the leader.',
+      description: 'Without replica.selector.class, every fetch goes to the leader.',
       change: (plan) => ({ ...plan, cluster: { ...plan.cluster, properties: {} } }),
-      mustFail: ['they read from the follower in their rack'],
+      mustFail: ['consumers fetch from the follower in their rack'],
     },
   ],
 })

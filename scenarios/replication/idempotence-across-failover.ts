@@ -49,7 +49,7 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
       const repeated = repeatedValues(evidence)
       return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
-    shows('no repeat is called a gap', (evidence) => {
+    shows('no retry is rejected as out of order', (evidence) => {
       const rejected = completedSends(evidence).filter(
         ({ operation }) =>
           operation.expects !== 'gap' && operation.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -65,11 +65,12 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
     'acknowledged-offset-correct',
     'partitions-recover',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'producers kept over a truncation',
-      says: 'Producer state survives a truncation, so a retry of a removed batch is dropped as a duplicate.',
-      plant: 'producer-state-kept-over-truncation',
+      name: 'stale producer state',
+      description:
+        'Producer state survives a truncation, so a retry of a removed batch is dropped as a duplicate.',
+      mutant: 'producer-state-kept-over-truncation',
       seeds: 10,
       mustFail: [
         'producer-state-matches-log',
@@ -82,11 +83,12 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
       ],
     },
     {
-      name: '45 to duplicates',
-      says: 'A duplicate batch is rejected as out of order instead of acknowledged with its original offset.',
-      plant: 'out-of-order-on-duplicate',
+      name: 'duplicates rejected as out of order',
+      description:
+        'A duplicate batch is rejected as out of order instead of acknowledged with its original offset.',
+      mutant: 'out-of-order-on-duplicate',
       seeds: 5,
-      mustFail: ['sequence-gaps-rejected', 'no-duplicates', 'no repeat is called a gap'],
+      mustFail: ['sequence-gaps-rejected', 'no-duplicates', 'no retry is rejected as out of order'],
     },
   ],
 })

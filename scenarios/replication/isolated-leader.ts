@@ -34,11 +34,11 @@ export const isolatedLeader = scenario('isolated-leader', {
   chaos: '11s',
   expect: [
     within('3500ms', leaderChange('t', 0)),
-    shows('acks=1 goes on while nobody hears the leader', (evidence) => {
+    shows('the isolated leader accepts acks=1 writes', (evidence) => {
       const acked = acksIn(evidence, isolation(evidence), ({ operation }) => operation.acks === 1)
       return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
-    shows('no acks=all before there is another leader', (evidence) => {
+    shows('acks=all writes wait for a new leader', (evidence) => {
       const span = after(isolation(evidence), IN_FLIGHT_MS)
       const changedMs = leaderChange('t', 0).firstMs(evidence, span?.fromMs ?? 0)
       if (span === null || changedMs === null) return { isMet: false, detail: 'no leader change' }
@@ -56,15 +56,15 @@ export const isolatedLeader = scenario('isolated-leader', {
     'partitions-recover',
   ],
   figures: [{ name: 'acks=1 lost', value: (evidence) => lostValues(evidence, 1).length }],
-  twins: [
+  negativeControls: [
     {
       name: 'acks=all for everyone',
-      says: 'With acks=all, the isolated leader acknowledges nothing, so nothing is lost.',
+      description: 'With acks=all, the isolated leader acknowledges nothing, so nothing is lost.',
       change: (plan) => ({
         ...plan,
         workload: [...producers(2, { partitions: [0] }), ...readers(1, { partitions: [0] })],
       }),
-      mustFail: ['acked records are lost, and listed'],
+      mustFail: ['acknowledged records are lost'],
       mustShow: [LOSES_NOTHING],
     },
   ],

@@ -25,7 +25,7 @@ export const isrShrink = scenario('isr-shrink', {
   chaos: '11s',
   expect: [
     within(`${SHRUNK_MS}ms`, isrSize('t', 0, 2)),
-    shows('acks go on without the slow one', (evidence) => {
+    shows('writes continue without the lagging follower', (evidence) => {
       const acked = acksIn(
         evidence,
         after(
@@ -47,12 +47,13 @@ export const isrShrink = scenario('isr-shrink', {
     'acknowledged-writes-survive',
     'partitions-recover',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'replica.lag.time.max.ms=30000',
-      says: 'Writes stall for up to 30 seconds while the leader waits for the lagging follower.',
+      description:
+        'Writes stall for up to 30 seconds while the leader waits for the lagging follower.',
       change: (plan) => ({ ...plan, cluster: c3({ 'replica.lag.time.max.ms': '30000' }) }),
-      mustFail: ['acks go on without the slow one'],
+      mustFail: ['writes continue without the lagging follower'],
     },
   ],
 })

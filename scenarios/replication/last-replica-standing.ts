@@ -38,12 +38,12 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
     'replicas-converge',
     'partitions-recover',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'min.insync.replicas=1',
-      says: 'The leader commits records alone, and loses them in the power cut.',
+      description: 'The leader commits records alone, and loses them in the power cut.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
-      mustFail: ['no acked record is lost'],
+      mustFail: ['no acknowledged record is lost'],
     },
   ],
 })

@@ -33,10 +33,10 @@ export const lostAck = scenario('lost-ack', {
     'acknowledged-writes-survive',
     'requests-complete',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'idempotence off',
-      says: 'Without idempotence, kafkajs retries write duplicates.',
+      description: 'Without idempotence, kafkajs retries write duplicates.',
       change: (plan) => ({
         ...plan,
         workload: [kafkajs({ idempotent: false, everyMs: 10 }), ...readers(1)],
@@ -52,7 +52,7 @@ export const lostAck = scenario('lost-ack', {
   ],
   figures: [
     {
-      name: 'retries answered as repeats',
+      name: 'retries deduplicated',
       value: ({ probes }) => probes['produce.repeat-answered'] ?? 0,
     },
   ],

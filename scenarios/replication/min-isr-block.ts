@@ -29,14 +29,14 @@ export const minIsrBlock = scenario('min-isr-block', {
   ],
   chaos: '13s',
   expect: [
-    showsSend('acks=all is refused', ({ operation }) => {
+    showsSend('acks=all writes are rejected', ({ operation }) => {
       return operation.acks === -1 && MIN_ISR_ERRORS.has(operation.error ?? '')
     }),
-    shows('no acks=all while the leader is alone', (evidence) => {
+    shows('no acks=all write succeeds with an ISR of one', (evidence) => {
       const count = acksAlone(evidence, -1)
       return { isMet: count === 0, detail: `${count} acknowledged` }
     }),
-    shows('acks=1 goes on meanwhile', (evidence) => {
+    shows('acks=1 writes continue', (evidence) => {
       const count = acksAlone(evidence, 1)
       return { isMet: count > 0, detail: `${count} acknowledged` }
     }),
@@ -49,23 +49,23 @@ export const minIsrBlock = scenario('min-isr-block', {
     'partitions-recover',
     'requests-complete',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'min.insync.replicas=1',
-      says: 'The leader acknowledges writes that exist on only one disk.',
+      description: 'The leader acknowledges writes that exist on only one disk.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
-      mustFail: ['acks=all is refused', 'no acks=all while the leader is alone'],
+      mustFail: ['acks=all writes are rejected', 'no acks=all write succeeds with an ISR of one'],
     },
     {
       name: 'ack-before-hw',
-      says: 'The leader responds to acks=all as soon as it has appended the batch.',
-      plant: 'ack-before-hw',
+      description: 'The leader responds to acks=all as soon as it has appended the batch.',
+      mutant: 'ack-before-hw',
       seeds: 3,
       mustFail: [
         'acks-all-waits',
         'acknowledged-writes-survive',
         'high-watermark-bounded',
-        'no acks=all while the leader is alone',
+        'no acks=all write succeeds with an ISR of one',
       ],
     },
   ],

@@ -35,7 +35,7 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
       return { isMet: count >= 8, detail: `${count} leader epochs` }
     }),
     sometimes('broker.left'),
-    shows('there is no second without an ack', (evidence) => {
+    shows('writes are acknowledged in every second', (evidence) => {
       const slowest = Math.min(...acksBySecond(evidence))
       return { isMet: slowest > 0, detail: `${slowest} in the slowest second` }
     }),
@@ -50,7 +50,7 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   ],
   figures: [
     {
-      name: 'acks a second',
+      name: 'acknowledgements per second',
       value: (evidence) => {
         const sorted = acksBySecond(evidence).toSorted((a, b) => a - b)
         return `${sorted[0] ?? 0} to ${sorted.at(-1) ?? 0}`

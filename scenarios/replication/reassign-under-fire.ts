@@ -29,13 +29,13 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
   chaos: '13s',
   expect: [
     within('5s', movedTo('t', [3, 4, 5]), { after: '5s', slack: '20s' }),
-    shows('nothing is taken away before the dead one is back', (evidence) => {
+    shows('the move waits for the killed broker', (evidence) => {
       const fromMs = evidence.fired.findLast(({ row }) => row.kind === 'reassign-topic')?.atMs ?? 0
       const movedMs = movedTo('t', [3, 4, 5]).firstMs(evidence, fromMs) ?? 0
       const waitedMs = Math.round(movedMs - fromMs)
       return { isMet: waitedMs > 2500, detail: `the move took ${waitedMs} ms` }
     }),
-    shows('the in-sync set never falls below min.insync.replicas', (evidence) => {
+    shows('the ISR keeps min.insync.replicas', (evidence) => {
       const size = smallestIsr(evidence, 't', chaosSpan(evidence))
       return { isMet: size >= 2, detail: `the smallest ISR size was ${size}` }
     }),

@@ -40,10 +40,10 @@ export const rollingRestart = scenario('rolling-restart', {
     'cluster-recovers',
     'partitions-recover',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'without waiting',
-      says: 'Each node stops before the previous one has recovered.',
+      description: 'Each node stops before the previous one has recovered.',
       change: (plan) => ({
         ...plan,
         faults: [

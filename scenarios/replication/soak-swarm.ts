@@ -21,7 +21,7 @@ export const soakSwarm = scenario('soak-swarm', {
       const count = fired.filter(({ isIdle }) => !isIdle).length
       return { isMet: count > 0, detail: `${count} of ${fired.length} applied` }
     }),
-    shows('clients get something done', ({ history }) => {
+    shows('client operations succeed', ({ history }) => {
       const count = history.filter(({ kind }) => kind === 'ok').length
       return { isMet: count > 0, detail: `${count} operations succeeded` }
     }),

@@ -37,11 +37,11 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
   watch: { topic: 't', partition: 1 },
   chaos: '12s',
   expect: [
-    shows('no acks=all among the two', (evidence) => {
+    shows('the minority acknowledges no acks=all write', (evidence) => {
       const acked = acksIn(evidence, after(split(evidence), IN_FLIGHT_MS), isOf('left'))
       return { isMet: acked.length === 0, detail: `${acked.length} acknowledged` }
     }),
-    shows('the three go on', (evidence) => {
+    shows('the majority continues to accept writes', (evidence) => {
       const acked = acksIn(evidence, after(split(evidence), FAILOVER_MS), isOf('right'))
       return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),

@@ -57,7 +57,7 @@ export const staleHw = scenario('stale-hw', {
     sometimes('leader.began-with-uncommitted'),
     sometimes('leader.end-withheld'),
     shows(
-      'ListOffsets is told to ask again, then gets a value',
+      'ListOffsets succeeds after retries',
       (evidence) => {
         const lookups = evidence.history.filter(isLookup)
         const rejected = lookups.findIndex(isWithheld)
@@ -90,11 +90,11 @@ export const staleHw = scenario('stale-hw', {
       value: ({ events }) => Number(events.find(isNewLeader)?.event.fields['highWatermark'] ?? -1),
     },
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'the end told too early',
-      says: 'A new leader returns its stale high watermark to clients, as before KIP-207.',
-      plant: 'latest-offset-answered-too-early',
+      name: 'latest offset returned too early',
+      description: 'A new leader returns its stale high watermark to clients, as before KIP-207.',
+      mutant: 'latest-offset-answered-too-early',
       seeds: 5,
       mustFail: ['high-watermark-monotonic'],
     },

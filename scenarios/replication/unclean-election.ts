@@ -45,17 +45,17 @@ export const uncleanElection = scenario('unclean-election', {
     sometimes('controller.elected-uncleanly'),
     losesAcked(),
     sometimes('replica.truncated'),
-    shows('readers that went too far are reset', (evidence) => {
+    shows('consumers beyond the new log end are reset', (evidence) => {
       const count = resets(evidence)
       return { isMet: count > 0, detail: `${count} fetches got OFFSET_OUT_OF_RANGE` }
     }),
   ],
   invariants: ['no-phantom-reads', 'replicas-converge', 'partitions-recover', 'requests-complete'],
-  twins: [
+  negativeControls: [
     {
       name: 'unclean.leader.election.enable=false',
       // The last known leader may still be elected (KIP-966). It has every acknowledged record.
-      says: 'The partition stays offline until its last leader returns, and loses nothing.',
+      description: 'The partition stays offline until its last leader returns, and loses nothing.',
       change: withoutFlag,
       mustFail: [losesAcked().name],
       mustShow: [sometimes('leader.none'), LOSES_NOTHING],

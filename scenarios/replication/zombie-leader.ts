@@ -1,5 +1,5 @@
-import { lostValues } from '../lib/evidence.ts'
-import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
+import { leaderChange, sometimes, within } from '../lib/expectation.ts'
+import { losesAcked } from '../lib/outcome.ts'
 import {
   at,
   c3,
@@ -43,10 +43,10 @@ export const zombieLeader = scenario('zombie-leader', {
     'partitions-recover',
     'requests-complete',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'acks=1',
-      says: 'With acks=1, the stale leader acknowledges records that it later truncates.',
+      description: 'With acks=1, the stale leader acknowledges records that it later truncates.',
       change: (plan) => ({
         ...plan,
         workload: [
@@ -55,12 +55,7 @@ export const zombieLeader = scenario('zombie-leader', {
         ],
       }),
       seeds: 5,
-      mustShow: [
-        shows('acked records are lost', (evidence) => {
-          const { length } = lostValues(evidence)
-          return { isMet: length > 0, detail: `${length}` }
-        }),
-      ],
+      mustShow: [losesAcked()],
     },
   ],
 })

@@ -5,18 +5,15 @@ import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/
 import { scenario } from '../lib/scenario.ts'
 
 /** A consumer that reads the leader's corrupt segment must detect it and decode nothing. */
-const READER_REJECTS: Expectation = shows(
-  'a reader refuses what it cannot check',
-  ({ history }) => {
-    const rejected = history.filter(
-      ({ kind, operation }) =>
-        kind === 'fail' && operation.op === 'poll' && operation.error === 'CORRUPT_MESSAGE',
-    ).length
-    return { isMet: rejected > 0, detail: `${rejected} times` }
-  },
-)
+const READER_REJECTS: Expectation = shows('a consumer rejects corrupt batches', ({ history }) => {
+  const rejected = history.filter(
+    ({ kind, operation }) =>
+      kind === 'fail' && operation.op === 'poll' && operation.error === 'CORRUPT_MESSAGE',
+  ).length
+  return { isMet: rejected > 0, detail: `${rejected} times` }
+})
 
-const ONLY_WHAT_WAS_SENT: Expectation = shows('nobody reads what nobody sent', (evidence) => {
+const ONLY_WHAT_WAS_SENT: Expectation = shows('no corrupt value is read', (evidence) => {
   const unsent = unsentValues(evidence)
   return { isMet: unsent === 0, detail: `${unsent} values` }
 })
@@ -49,18 +46,18 @@ export const bitFlip = scenario('bit-flip', {
   ],
   chaos: '15s',
   expect: [
-    shows('a follower refuses what it cannot check', rejectedBatches),
+    shows('a follower rejects corrupt batches', rejectedBatches),
     READER_REJECTS,
     ONLY_WHAT_WAS_SENT,
     LOSES_NOTHING,
     sometimes('replica.caught-up'),
   ],
   invariants: ['corruption-contained', 'no-phantom-reads', 'log-matching', 'replicas-converge'],
-  twins: [
+  negativeControls: [
     {
       name: 'crc-skipped-in-replication',
-      says: 'Followers skip the CRC check and replicate the corruption.',
-      plant: 'crc-skipped-in-replication',
+      description: 'Followers skip the CRC check and replicate the corruption.',
+      mutant: 'crc-skipped-in-replication',
       seeds: 3,
       mustFail: [
         'corruption-contained',
@@ -68,7 +65,7 @@ export const bitFlip = scenario('bit-flip', {
         'replicas-agree',
         'no-phantom-reads',
         'replicas-converge',
-        'a follower refuses what it cannot check',
+        'a follower rejects corrupt batches',
       ],
     },
   ],

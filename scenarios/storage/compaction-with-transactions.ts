@@ -36,7 +36,7 @@ export const compactionWithTransactions = scenario('compaction-with-transactions
       const [left, sent] = [finalOf(evidence, 'aborts'), ackedOf(evidence, 'aborts')]
       return { isMet: left * 2 < sent, detail: `${left} of ${sent} are left` }
     }),
-    shows('and so do most of the committed', (evidence) => {
+    shows('most superseded committed values are removed', (evidence) => {
       const [left, sent] = [finalOf(evidence, 'commits'), ackedOf(evidence, 'commits')]
       // One record per key must remain, and a slow machine sends few more than that.
       const isMet = left < sent && left <= Math.max(KEYS.keys, sent / 2)
@@ -44,18 +44,19 @@ export const compactionWithTransactions = scenario('compaction-with-transactions
     }),
   ],
   invariants: ['compaction-keeps-latest', 'no-aborted-reads', 'aborted-index-matches-log'],
-  twins: [
+  negativeControls: [
     {
       name: 'a cleaner that does not wait',
-      says: 'A record of an open transaction supersedes a committed one, and is then aborted.',
-      plant: 'compaction-of-the-undecided',
+      description:
+        'A record of an open transaction supersedes a committed one, and is then aborted.',
+      mutant: 'compaction-of-the-undecided',
       seeds: 5,
       mustFail: ['compaction-keeps-latest', 'acknowledged-writes-survive'],
     },
   ],
   figures: [
     { name: 'values of aborted transactions left', value: (all) => finalOf(all, 'aborts') },
-    { name: 'values of committed ones left', value: (all) => finalOf(all, 'commits') },
+    { name: 'values of committed transactions left', value: (all) => finalOf(all, 'commits') },
   ],
 })
 

@@ -43,7 +43,7 @@ export const compaction = scenario('compaction', {
       const [kept, acked] = [finalValues(evidence).length, ackedCount(evidence)]
       return { isMet: kept * 2 < acked, detail: `${kept} of ${acked} are left` }
     }),
-    shows('the sleeper skips what was compacted', (evidence) => {
+    shows('the paused consumer skips compacted records', (evidence) => {
       const [own, all] = [readBy(evidence, 'sleeper'), readBy(evidence, 'awake')]
       return {
         isMet: own > 0 && own < all,
@@ -61,17 +61,17 @@ export const compaction = scenario('compaction', {
     { name: 'values written', value: ackedCount },
     { name: 'values left', value: (evidence) => finalValues(evidence).length },
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'a topic that keeps everything',
-      says: 'With cleanup.policy=delete, every value remains.',
+      description: 'With cleanup.policy=delete, every value remains.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1 })] }),
       mustFail: ['most old values are gone'],
     },
     {
-      name: 'a cleaner that takes too much',
-      says: 'The cleaner removes the newest record of a key along with the older ones.',
-      plant: 'compaction-takes-the-newest',
+      name: 'compaction removes the newest record',
+      description: 'The cleaner removes the newest record of a key along with the older ones.',
+      mutant: 'compaction-takes-the-newest',
       mustFail: ['compaction-keeps-latest', 'acknowledged-writes-survive'],
     },
   ],

@@ -45,10 +45,10 @@ export const crashEverywhere = scenario('crash-everywhere', {
   // Early enough to fall within the sweep even when fault times are shifted.
   faults: [at('50ms', 'recreate-topic', 'u', { params: { topic: 'u' } })],
   chaos: '1200ms',
-  simPlay: (plan, onEvent, observer) =>
+  simulate: (plan, onEvent, observer) =>
     crashSweep(plan, { node: NODE, untilMs: SCRIPT_MS, topic: 't', observer }, onEvent),
   expect: [
-    shows('it dies after every operation', (evidence) => {
+    shows('the broker crashes after every disk operation', (evidence) => {
       const { operations, crashes } = sweepOf(evidence)
       const detail = `${crashes} crashes, up to ${operations} operations`
       return { isMet: operations >= OPERATIONS_MIN && crashes >= 3 * OPERATIONS_MIN, detail }
@@ -69,10 +69,11 @@ export const crashEverywhere = scenario('crash-everywhere', {
     'no-phantom-reads',
   ],
   figures: [{ name: 'crashes', value: (evidence) => sweepOf(evidence).crashes }],
-  twins: [
+  negativeControls: [
     {
-      name: 'a disk that lies',
-      says: 'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
+      name: 'fsync without effect',
+      description:
+        'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
       change: (plan) => ({ ...plan, faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
       mustFail: [
         'replicas-converge',

@@ -32,7 +32,7 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   ],
   chaos: '10s',
   expect: [
-    shows('the topic is deleted, and made again', (evidence) => {
+    shows('the topic is deleted and re-created', (evidence) => {
       const { length } = recreations(evidence)
       return { isMet: length === 2, detail: `${length} times` }
     }),
@@ -40,7 +40,7 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
       const { length } = oldValues(evidence)
       return { isMet: length > 0, detail: `${length} records` }
     }),
-    shows('none of them is in the new one', (evidence) => {
+    shows('no old record is in the new topic', (evidence) => {
       const present = new Set(finalValues(evidence, 't'))
       const found = oldValues(evidence).filter((value) => present.has(value))
       return { isMet: found.length === 0, detail: listOf(found) }

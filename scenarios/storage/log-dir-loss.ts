@@ -49,17 +49,18 @@ export const logDirLoss = scenario('log-dir-loss', {
     LOSES_NOTHING,
   ],
   invariants: ['partitions-recover', 'replicas-converge', 'acknowledged-writes-survive'],
-  twins: [
+  negativeControls: [
     {
       name: 'one log directory',
-      says: 'With a single log directory, the fault does not apply.',
+      description: 'With a single log directory, the fault does not apply.',
       change: (plan) => ({ ...plan, cluster: c3() }),
       mustFail: ['sometimes replica.offline', LOSES_SOME.name],
     },
     {
-      name: 'nobody is told',
-      says: 'The controller never learns of the failure, so the broker remains leader of offline replicas.',
-      plant: 'offline-directory-not-heard',
+      name: 'directory failure not reported',
+      description:
+        'The controller never learns of the failure, so the broker remains leader of offline replicas.',
+      mutant: 'offline-directory-not-heard',
       mustFail: ['valid-isr-changes'],
     },
   ],

@@ -38,15 +38,15 @@ export const powerCutAll = scenario('power-cut-all', {
     'partitions-recover',
     'requests-complete',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'kill -9 of everything',
-      says: 'Killing the processes leaves the page cache intact, so nothing is lost.',
+      description: 'Killing the processes leaves the page cache intact, so nothing is lost.',
       change: (plan) => ({
         ...plan,
         faults: [at('4s', 'kill', 'all', { until: `${RESTART_MS}ms` })],
       }),
-      mustFail: ['acked records are lost, and listed'],
+      mustFail: ['acknowledged records are lost'],
       mustShow: [LOSES_NOTHING],
     },
   ],

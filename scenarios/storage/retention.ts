@@ -46,34 +46,34 @@ export const retention = scenario('retention', {
   expect: [
     sometimes('log.segments-deleted'),
     sometimes('log.start-raised'),
-    fallsOutOfRange('sleeper', 't'),
-    fallsOutOfRange('dozer', 'u'),
-    shows('who keeps up misses nothing', (evidence) => {
+    fallsOutOfRange('retention.bytes', 'sleeper', 't'),
+    fallsOutOfRange('retention.ms', 'dozer', 'u'),
+    shows('a consumer that keeps up misses nothing', (evidence) => {
       const gap = gapOf(evidence, 'awake')
       return { isMet: gap === 0, detail: `${gap} records skipped` }
     }),
   ],
   invariants: ['log-start-bounded', 'reads-in-order', 'no-phantom-reads', 'consumers-catch-up'],
   figures: [
-    { name: 'records that the sleeper missed', value: (evidence) => gapOf(evidence, 'sleeper') },
-    { name: 'records that the dozer missed', value: (evidence) => gapOf(evidence, 'dozer') },
+    { name: 'records missed (retention.bytes)', value: (evidence) => gapOf(evidence, 'sleeper') },
+    { name: 'records missed (retention.ms)', value: (evidence) => gapOf(evidence, 'dozer') },
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'no limits',
-      says: 'Without retention limits, the paused consumers miss nothing.',
+      description: 'Without retention limits, the paused consumers miss nothing.',
       change: (plan) => ({
         ...plan,
         topics: plan.topics.map(({ name }) => topic(name, { partitions: 1 })),
       }),
-      mustFail: ['sometimes log.segments-deleted', 'sleeper is told that its place is gone'],
+      mustFail: ['sometimes log.segments-deleted', 'retention.bytes causes OFFSET_OUT_OF_RANGE'],
     },
   ],
 })
 
 /** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
-function fallsOutOfRange(reader: string, topicName: string): Expectation {
-  return shows(`${reader} is told that its place is gone`, (evidence) => {
+function fallsOutOfRange(config: string, reader: string, topicName: string): Expectation {
+  return shows(`${config} causes OFFSET_OUT_OF_RANGE`, (evidence) => {
     const rejected = evidence.history.filter(
       ({ process, kind, operation }) =>
         process.startsWith(reader) &&

@@ -33,12 +33,12 @@ export const slowDisk = scenario('slow-disk', {
   ],
   chaos: '18s',
   expect: [
-    shows('acks wait for the slow one', (evidence) => {
+    shows('writes wait for the slow follower', (evidence) => {
       const waitedMs = slowestMs(evidence, stall(evidence))
       return { isMet: waitedMs > LOW_LATENCY_MS, detail: `up to ${waitedMs} ms` }
     }),
     within(`${ISR_SHRINK_MS}ms`, isrSize('t', 0, 2)),
-    shows('they are quick again while it still stalls', (evidence) => {
+    shows('latency recovers once it leaves the ISR', (evidence) => {
       const waitedMs = slowestMs(evidence, after(stall(evidence), ISR_SHRINK_MS))
       return {
         isMet: waitedMs >= 0 && waitedMs <= LOW_LATENCY_MS,

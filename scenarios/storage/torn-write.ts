@@ -49,7 +49,7 @@ export const tornWrite = scenario('torn-write', {
     sometimes('log.segment-recovered'),
     sometimes('isr.whole-again'),
     sometimes('replica.truncated'),
-    shows('no record acked by all is lost', (evidence) => {
+    shows('no record acknowledged with acks=all is lost', (evidence) => {
       const lost = lostValues(evidence, -1)
       return { isMet: lost.length === 0, detail: listOf(lost) }
     }),

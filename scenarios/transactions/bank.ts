@@ -50,11 +50,12 @@ export const bank = scenario('bank', {
     'transaction-log-valid',
     'transactions-end',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'a partition forgotten',
-      says: 'Adding a partition to a transaction replaces the earlier ones, which never get a marker.',
-      plant: 'new-partitions-replace-the-old',
+      description:
+        'Adding a partition to a transaction replaces the earlier ones, which never get a marker.',
+      mutant: 'new-partitions-replace-the-old',
       seeds: 3,
       mustFail: [
         'atomic-transactions',
@@ -66,8 +67,8 @@ export const bank = scenario('bank', {
     },
     {
       name: 'aborts that commit',
-      says: 'Aborted transactions get commit markers, so partial transfers become visible.',
-      plant: 'every-marker-commits',
+      description: 'Aborted transactions get commit markers, so partial transfers become visible.',
+      mutant: 'every-marker-commits',
       seeds: 3,
       mustFail: ['atomic-transactions', 'no-aborted-reads', 'transaction-log-valid', MONEY.name],
     },

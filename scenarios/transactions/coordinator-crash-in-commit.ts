@@ -51,18 +51,19 @@ export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', 
     'last-stable-offset-correct',
     'transactions-end',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'nobody finishes',
-      says: 'The next coordinator never completes prepared transactions.',
-      plant: 'decided-ends-not-taken-up',
+      name: 'prepared transactions not completed',
+      description: 'The next coordinator never completes prepared transactions.',
+      mutant: 'decided-ends-not-taken-up',
       seeds: 3,
       mustFail: ['transactions-end', 'requests-complete'],
     },
     {
       name: 'markers first',
-      says: 'Markers are sent before the outcome is replicated, and the next coordinator decides differently.',
-      plant: 'markers-before-the-decision',
+      description:
+        'Markers are sent before the outcome is replicated, and the next coordinator decides differently.',
+      mutant: 'markers-before-the-decision',
       seeds: 3,
       mustFail: ['transaction-log-valid', 'atomic-transactions'],
     },

@@ -55,18 +55,20 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
     'zombie-producers-fenced',
     'transactions-end',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'transaction protocol 1',
-      says: 'With clients older than 4.0, the delayed EndTxn ends the next transaction (KAFKA-17754).',
+      description:
+        'With clients older than 4.0, the delayed EndTxn ends the next transaction (KAFKA-17754).',
       change: (plan) => ({ ...plan, workload: withProtocol1(plan) }),
       seeds: 10,
       mustFail: ['atomic-transactions', 'no-aborted-reads', 'no-dirty-reads'],
     },
     {
       name: 'epochs not compared',
-      says: 'The coordinator ignores the epoch and applies the delayed EndTxn to the current transaction.',
-      plant: 'late-end-ends-the-next',
+      description:
+        'The coordinator ignores the epoch and applies the delayed EndTxn to the current transaction.',
+      mutant: 'late-end-ends-the-next',
       seeds: 10,
       mustFail: [
         'atomic-transactions',

@@ -64,17 +64,19 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
     'transactions-end',
   ],
   bulkProgram: async (records) => (await import('./transfer/transfer.ts')).transfer(records),
-  twins: [
+  negativeControls: [
     {
-      name: 'offsets that do not wait',
-      says: 'OffsetFetch returns the old offset while a transaction with a newer one is still committing.',
-      plant: 'pending-offsets-not-waited-for',
+      name: 'unstable offsets returned',
+      description:
+        'OffsetFetch returns the old offset while a transaction with a newer one is still committing.',
+      mutant: 'pending-offsets-not-waited-for',
       mustFail: ['exactly-once-processing', EXACTLY_ONCE.name],
     },
     {
-      name: 'offsets of their own',
-      says: 'Offsets take effect before the commit, so the input of an aborted transaction is skipped.',
-      plant: 'offsets-of-open-transactions-count',
+      name: 'offsets outside the transaction',
+      description:
+        'Offsets take effect before the commit, so the input of an aborted transaction is skipped.',
+      mutant: 'offsets-of-open-transactions-count',
       seeds: 5,
       mustFail: ['exactly-once-processing', EXACTLY_ONCE.name],
     },

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 1500
 const SLACK_MS = 1500
 
 /** Measured per partition, because a blocked partition does not block the others. */
-const READERS_RESUME = shows('committed readers go on after the time-out', ({ history, mode }) => {
+const READERS_RESUME = shows('read_committed resumes after the timeout', ({ history, mode }) => {
   const lastMs = new Map<number, number>()
   let longestMs = 0
   for (const { atMs, kind, operation, process } of history) {
@@ -53,11 +53,11 @@ export const hangingTransaction = scenario('hanging-transaction', {
     'no-aborted-reads',
     'transactions-end',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'writes that nobody asked for',
-      says: 'A leader accepts writes for a finished transaction, which never get a marker.',
-      plant: 'unverified-writes-taken',
+      name: 'no transaction verification',
+      description: 'A leader accepts writes for a finished transaction, which never get a marker.',
+      mutant: 'unverified-writes-taken',
       seeds: 5,
       mustFail: [
         READERS_RESUME.name,

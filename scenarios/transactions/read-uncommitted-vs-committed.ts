@@ -30,17 +30,17 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
   ],
   chaos: '8s',
   expect: [
-    shows('who reads everything sees aborted records', (evidence) => {
+    shows('read_uncommitted sees aborted records', (evidence) => {
       const seen = seenOf(evidence, EVERYTHING, 'aborts').size
       return { isMet: seen > 0, detail: `${seen}` }
     }),
-    shows('who reads committed records sees none', (evidence) => {
+    shows('read_committed sees no aborted records', (evidence) => {
       const aborted = seenOf(evidence, COMMITTED, 'aborts').size
       const others = seenOf(evidence, COMMITTED, 'commits').size
       const detail = `${aborted} aborted, ${others} committed ones`
       return { isMet: aborted === 0 && others > 0, detail }
     }),
-    shows('and waits for the slow one', (evidence) => {
+    shows('read_committed waits for the open transaction', (evidence) => {
       const waitMs = longestLead(evidence)
       const detail = `read_uncommitted was up to ${Math.round(waitMs)} ms ahead`
       return { isMet: waitMs > 500, detail }
@@ -53,18 +53,21 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
     'last-stable-offset-correct',
     'aborted-index-matches-log',
   ],
-  twins: [
+  negativeControls: [
     {
-      name: 'levels that are none',
-      says: 'read_committed fetches return everything up to the high watermark.',
-      plant: 'committed-readers-see-open-transactions',
+      name: 'isolation level ignored',
+      description: 'read_committed fetches return everything up to the high watermark.',
+      mutant: 'committed-readers-see-open-transactions',
       seeds: 2,
       mustFail: ['reads-are-stable', 'no-dirty-reads', 'no-aborted-reads'],
     },
   ],
   figures: [
-    { name: 'seen by all', value: (evidence) => seenOf(evidence, EVERYTHING, '').size },
-    { name: 'seen as committed', value: (evidence) => seenOf(evidence, COMMITTED, '').size },
+    {
+      name: 'seen with read_uncommitted',
+      value: (evidence) => seenOf(evidence, EVERYTHING, '').size,
+    },
+    { name: 'seen with read_committed', value: (evidence) => seenOf(evidence, COMMITTED, '').size },
   ],
 })
 

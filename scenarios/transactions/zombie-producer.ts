@@ -36,11 +36,11 @@ export const zombieProducer = scenario('zombie-producer', {
   chaos: '11s',
   expect: [
     sometimes('transaction.producer-fenced'),
-    shows('producers that were replaced are refused', (evidence) => {
+    shows('replaced producers are fenced', (evidence) => {
       const { failed } = transactionCounts(evidence, 'replaced')
       return { isMet: failed > 0, detail: `${failed} EndTxn requests failed` }
     }),
-    shows('nothing of them is committed', (evidence) => {
+    shows('no fenced transaction is committed', (evidence) => {
       const { history } = evidence
       const rejected = new Set<string>()
       for (const { kind, operation } of history) {
@@ -57,7 +57,7 @@ export const zombieProducer = scenario('zombie-producer', {
       )
       return { isMet: rejected.size > 0 && found.length === 0, detail: `${found.length} records` }
     }),
-    shows('kafkajs is refused as well', ({ history }) => {
+    shows('kafkajs producers are fenced too', ({ history }) => {
       const { length } = history.filter(
         ({ process, operation }) =>
           RIVALS.includes(process) && 'error' in operation && FENCED.has(operation.error ?? ''),
@@ -73,11 +73,11 @@ export const zombieProducer = scenario('zombie-producer', {
     'transactions-isolated',
     'transactions-end',
   ],
-  twins: [
+  negativeControls: [
     {
       name: 'the same epoch',
-      says: 'The new producer gets the old producer’s epoch, so both can write.',
-      plant: 'new-producer-keeps-the-epoch',
+      description: 'The new producer gets the old producer’s epoch, so both can write.',
+      mutant: 'new-producer-keeps-the-epoch',
       seeds: 5,
       mustFail: [
         'zombie-producers-fenced',

@@ -8,7 +8,7 @@ import { printSchedule } from '../../simulator/plan/plan-file.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { runScenario, type Scenario } from '../../chaos/index.ts'
 import { at, producers } from '../../scenarios/lib/plan-builders.ts'
-import { runScenario as runPlan } from '../../scenarios/lib/plan-run.ts'
+import { runPlanScenario } from '../../scenarios/lib/plan-run.ts'
 import { failover } from '../../scenarios/replication/failover.ts'
 import { RunViewer } from '../../fixture/dashboard/replay/run-viewer.ts'
 import { CliProcess, kafkette } from '../support/process/cli-process.ts'
@@ -135,7 +135,7 @@ describe.concurrent('--html and --dashboard', () => {
     const viewer = new RunViewer({ file: { path, option: 'html' } })
     const choice = { mode: 'kafka', seed: 1, bootstrapServers: k.bootstrapServers } as const
     const plan = { ...shortPlan, faults: [] }
-    await runPlan(failover, plan, { ...choice, viewer, onNotice: () => undefined })
+    await runPlanScenario(failover, plan, { ...choice, viewer, onNotice: () => undefined })
     viewer.keep()
     await viewer.publish()
     const { frames, notes } = readReplay(path)

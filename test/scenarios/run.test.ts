@@ -172,7 +172,7 @@ describe('a scenario in simulation', () => {
   it('runs a negative control, which fails as expected', { timeout: LIMIT_MS }, async () => {
     const { code, stdout } = await scenario(['failover', '--mode', 'sim', '--twins'])
     expect(stdout).toMatch(/^ok {3}Negative control "acks=1", seed \d+\n/)
-    expect(stdout).toMatch(/Observed as expected: acknowledged records are lost \(\d+\)/)
+    expect(stdout).toMatch(/Observed as expected: acknowledged records are lost \(\d+: /)
     expect(code).toBe(0)
   })
 })

@@ -3,18 +3,20 @@ import { expect, it } from 'vitest'
 import { runNegativeControl } from '../../../scenarios/lib/negative-controls.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
-const TWINS = SIMULATED.flatMap((scenario) => scenario.twins.map((twin) => ({ scenario, twin })))
+const CONTROLS = SIMULATED.flatMap((scenario) =>
+  scenario.negativeControls.map((control) => ({ scenario, control })),
+)
 
-for (const { scenario, twin } of TWINS) {
+for (const { scenario, control } of CONTROLS) {
   // A mutant runs in its own process, so these tests can run concurrently.
-  const options = { concurrent: twin.plant !== undefined }
-  it(`${scenario.name} fails with the twin "${twin.name}"`, options, async () => {
-    const { isDetected, detail } = await runNegativeControl(scenario, twin, CHOICE)
+  const options = { concurrent: control.mutant !== undefined }
+  it(`${scenario.name} fails with the negative control "${control.name}"`, options, async () => {
+    const { isDetected, detail } = await runNegativeControl(scenario, control, CHOICE)
     expect([isDetected, detail]).toEqual([true, detail])
   })
 }
 
-it('voter-disk-wiped has a twin that wipes before the election', () => {
-  const names = TWINS.map(({ scenario, twin }) => [scenario.name, twin.name])
+it('voter-disk-wiped has a negative control that wipes before the election', () => {
+  const names = CONTROLS.map(({ scenario, control }) => [scenario.name, control.name])
   expect(names).toContainEqual(['voter-disk-wiped', 'wiped before the election'])
 })

@@ -1,11 +1,11 @@
 // Every scenario that can be simulated meets its expectations with seed 1, and repeats its trace.
 import { expect, it } from 'vitest'
-import { runScenario, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
-import type { Scenario } from '../../../scenarios/lib/scenario.ts'
+import { runPlanScenario, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
+import type { PlanScenario } from '../../../scenarios/lib/scenario.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
-async function run(scenario: Scenario, seed = CHOICE.seed): Promise<PlanReport> {
-  return (await runScenario(scenario, scenario.plan(seed), { ...CHOICE, seed })).report
+async function run(scenario: PlanScenario, seed = CHOICE.seed): Promise<PlanReport> {
+  return (await runPlanScenario(scenario, scenario.plan(seed), { ...CHOICE, seed })).report
 }
 
 it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(

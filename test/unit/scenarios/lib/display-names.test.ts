@@ -10,7 +10,7 @@ it('shows a description instead of the name of each expected probe', () => {
 it('labels failed invariants and expectations', () => {
   expect(failureLabel('acknowledged-writes-survive')).toBe('acknowledged-writes-survive (D1)')
   expect(failureLabel('CRASH')).toBe('CRASH')
-  expect(failureLabel('acks=all is refused')).toBe('"acks=all writes are rejected"')
+  expect(failureLabel('sometimes isr.shrunk')).toBe('"a follower was dropped from the ISR"')
   expect(failureLabel('no send fails')).toBe('"no send fails"')
 })
 

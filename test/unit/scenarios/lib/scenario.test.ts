@@ -78,8 +78,10 @@ describe('a scenario definition', () => {
     expect(() => scenario('x', { ...definition, expect: [], figures: [] })).toThrow(
       'needs at least one expectation',
     )
-    const twins = [{ name: 'any', says: '' }]
-    expect(() => scenario('x', { ...definition, twins })).toThrow('needs mustFail or mustShow')
+    const negativeControls = [{ name: 'any', description: '' }]
+    expect(() => scenario('x', { ...definition, negativeControls })).toThrow(
+      'needs mustFail or mustShow',
+    )
   })
 
   it.each(PLANS.map((each) => [each.name, each] as const))(
@@ -224,11 +226,11 @@ describe('the timeline', () => {
     const history = [send(1, 'ok', {}), send(2, 'ok', {}), send(3, 'fail', {}), read(['v1', 'v1'])]
     const figures = STANDARD_FIGURES.map((each) => [each.name, each.value(evidence({ history }))])
     expect(Object.fromEntries(figures)).toMatchObject({
-      acked: 2,
-      refused: 1,
+      acknowledged: 2,
+      rejected: 1,
       'read back': 2,
-      'acked and lost': 1,
-      'written twice': 1,
+      lost: 1,
+      duplicated: 1,
     })
   })
 })
