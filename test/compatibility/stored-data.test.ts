@@ -1,49 +1,43 @@
-// Everything that version 0.1.0 stored must still open. write-sample.ts wrote the sample.
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+// Everything that a release stored must still open. The write-*.ts scripts wrote the samples.
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
+import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { runFeatures } from '../../cli/commands/features.ts'
 import { OffsetFile } from '../../connect/main/offset-file.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import { parseSchedule } from '../../simulator/plan/plan-file.ts'
-import { startCluster } from '../../fixture/index.ts'
+import * as chaos from '../../chaos/index.ts'
+import { linkClusters, startCluster } from '../../fixture/index.ts'
 import { LmdbStore } from '../../src/real/lmdb-store.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
 import { listTransactionsApi } from '../../src/wire/messages/66-list-transactions.ts'
+import * as streams from '../../streams/index.ts'
 import { countingTopology, StreamsThread } from '../support/broker/streams-thread.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
 import { ask } from '../support/client/raw-client.ts'
 import { sendHeartbeat, untilActive } from '../support/client/streams-heartbeats.ts'
 import { runWith } from '../support/process/tool-run.ts'
+import { chaosSchedules, clickCounter, extract, NO_RETENTION, ORDER_SCHEMAS } from './sample.ts'
 
-const SAMPLE = join(import.meta.dirname, '0.1.0')
-/** Retention is off, because the sample only gets older. */
-const OPTIONS = {
-  brokers: 1,
-  dataDir: 'data',
-  properties: { 'log.retention.ms': '-1', 'offsets.retention.minutes': '2147483647' },
-}
+const OPTIONS = { brokers: 1, dataDir: 'data', properties: NO_RETENTION }
 
 // The stored connector reads a file relative to the working directory.
 beforeEach(() => {
   const previous = process.cwd()
   const work = mkdtempSync(join(tmpdir(), 'kafkette-'))
   process.chdir(work)
-  const archive = gunzipSync(readFileSync(join(SAMPLE, 'data-directory.json.gz')))
-  for (const [path, content] of JSON.parse(archive.toString()) as [string, string][]) {
-    mkdirSync(join('data', dirname(path)), { recursive: true })
-    writeFileSync(join('data', path), content, 'base64')
-  }
   return () => {
     process.chdir(previous)
     rmSync(work, { recursive: true })
   }
 })
 
-describe('data stored by version 0.1.0', () => {
+describe.each(['0.1.0', '08c8650b'])('data stored by %s', (release) => {
+  const sample = join(import.meta.dirname, release)
+  beforeEach(() => extract(join(sample, 'data-directory.json.gz'), 'data'))
+
   it('keeps its records, topic configs, transactions and group offsets', async () => {
     const { clusterId } = JSON.parse(readFileSync('data/kafkette.json', 'utf8')) as {
       clusterId: string
@@ -80,16 +74,6 @@ describe('data stored by version 0.1.0', () => {
     expect(await k.produce('payments', ['new'])).toMatchObject([{ offset: 4 }])
   })
 
-  it('serves streams groups once streams.version is raised', async () => {
-    await using k = await startCluster(OPTIONS)
-    const topology = countingTopology('app', 'orders')
-    const thread = new StreamsThread('m', { groupId: 'app', topology })
-    expect((await sendHeartbeat(k.admin, thread)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
-    const upgrade = `--bootstrap-server ${k.bootstrapServers} upgrade --feature streams.version=1`
-    expect(await runWith(runFeatures, upgrade)).toMatchObject({ code: 0 })
-    await untilActive(k.admin, thread, 4)
-  })
-
   it("resumes a connector from Connect's internal topics", async () => {
     writeFileSync('input.txt', 'first\nsecond\nthird\n')
     await using k = await startCluster({ ...OPTIONS, connect: { workers: 1 } })
@@ -101,11 +85,11 @@ describe('data stored by version 0.1.0', () => {
     const store = LmdbStore.open('data/broker-1/.kafkette.mdb')
     const entries = Object.fromEntries(store.keys('').map((key) => [key, store.get(key)]))
     await store.closed()
-    expect(entries).toEqual(JSON.parse(readFileSync(join(SAMPLE, 'store-entries.json'), 'utf8')))
+    expect(entries).toEqual(JSON.parse(readFileSync(join(sample, 'store-entries.json'), 'utf8')))
   })
 
   it("keeps a standalone worker's source offsets", async () => {
-    copyFileSync(join(SAMPLE, 'connect.offsets'), 'connect.offsets')
+    copyFileSync(join(sample, 'connect.offsets'), 'connect.offsets')
     const file = new OffsetFile('connect.offsets')
     await file.open()
     expect(file.read('lines', { filename: 'input.txt' })).toEqual({ position: 13 })
@@ -117,9 +101,96 @@ describe('data stored by version 0.1.0', () => {
   })
 
   it('replays a saved schedule', async () => {
-    const text = readFileSync(join(SAMPLE, 'saved.schedule'), 'utf8')
+    const text = readFileSync(join(sample, 'saved.schedule'), 'utf8')
     const { plan } = parseSchedule(text)
     expect(plan).toMatchObject((JSON.parse(text) as { plan: object }).plan)
     expect(await runAnyPlan(plan)).toMatchObject({ verdict: 'pass' })
+  })
+})
+
+it('serves streams groups on the data of 0.1.0 once streams.version is raised', async () => {
+  extract(join(import.meta.dirname, '0.1.0/data-directory.json.gz'), 'data')
+  await using k = await startCluster(OPTIONS)
+  const topology = countingTopology('app', 'orders')
+  const thread = new StreamsThread('m', { groupId: 'app', topology })
+  expect((await sendHeartbeat(k.admin, thread)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+  const upgrade = `--bootstrap-server ${k.bootstrapServers} upgrade --feature streams.version=1`
+  expect(await runWith(runFeatures, upgrade)).toMatchObject({ code: 0 })
+  await untilActive(k.admin, thread, 4)
+})
+
+describe('the platform data of 08c8650b', () => {
+  const sample = join(import.meta.dirname, '08c8650b')
+  const PRIMARY = { ...OPTIONS, dataDir: 'platform/primary' }
+  const BACKUP = {
+    ...OPTIONS,
+    dataDir: 'platform/backup',
+    security: { users: { shop: 'secret' }, acls: [] },
+  }
+  beforeEach(() => extract(join(sample, 'platform.json.gz'), 'platform'))
+
+  it('keeps its schemas, their IDs and their configs', async () => {
+    await using k = await startCluster({ ...PRIMARY, registry: true })
+    for (const [index, { schema }] of ORDER_SCHEMAS.entries()) {
+      const stored = await k.registry.request('GET', `subjects/orders-value/versions/${index + 1}`)
+      expect(stored).toMatchObject({ id: index + 1, schema: JSON.stringify(schema) })
+    }
+    expect(await k.registry.request('GET', 'config/orders-value')).toEqual({
+      compatibilityLevel: 'FULL',
+    })
+    expect(await k.read('orders')).toMatchObject([{ decoded: { id: 7, note: 'gift' } }])
+  })
+
+  it('keeps its ACLs', async () => {
+    await using k = await startCluster(BACKUP)
+    const acls = await k.acls.list()
+    expect(acls).toHaveLength(2)
+    expect(acls).toEqual(
+      expect.arrayContaining([
+        { user: 'shop', allow: ['WRITE'], topic: 'primary.', prefixed: true },
+        { user: '*', deny: ['READ'], group: 'audit', host: '127.0.0.1' },
+      ]),
+    )
+  })
+
+  it.each([
+    ['local store', 0],
+    ['changelog', 2],
+  ])('resumes a Streams application from its %s', async (_, restoredRecords) => {
+    if (restoredRecords > 0) rmSync('platform/state', { recursive: true })
+    await using k = await startCluster(PRIMARY)
+    await using counter = clickCounter(streams, k.bootstrapServers)
+    await counter.start()
+    await k.produce('clicks', [{ key: 'home', value: 'click' }])
+    await k.until.lag('counter')
+    const counts = counter.store('counts', streams.QueryableStoreTypes.keyValueStore())
+    expect([counts.get('home'), counts.get('cart')]).toEqual([3, 1])
+    expect(counter.metrics()).toMatchObject({ processedRecords: 1, restoredRecords })
+  })
+
+  it('resumes mirroring without repeating a record, and keeps its checkpoints', async () => {
+    await using primary = await startCluster(PRIMARY)
+    await using backup = await startCluster(BACKUP)
+    await primary.produce('payments', ['d'])
+    // Without the group, the link cannot write a new checkpoint.
+    await using link = await linkClusters(
+      { primary, backup },
+      { topics: ['payments'], groups: ['none'] },
+    )
+    await link.caughtUp()
+    expect((await backup.read('primary.payments')).map(({ value }) => value)).toEqual([
+      'a',
+      'b',
+      'c',
+      'd',
+    ])
+    expect(await link.translateOffsets('billing')).toMatchObject([
+      { topic: 'primary.payments', partition: 0, offset: 2 },
+    ])
+  })
+
+  it('derives the same fault schedules from its chaos seeds', () => {
+    const stored: unknown = JSON.parse(readFileSync(join(sample, 'chaos-seeds.json'), 'utf8'))
+    expect(chaosSchedules(chaos)).toEqual(stored)
   })
 })

@@ -1,23 +1,16 @@
 // Writes a sample of stored data with a released version, for stored-data.test.ts.
 // Usage: node test/compatibility/write-sample.ts CHECKOUT_OF_THE_RELEASE OUTPUT_DIRECTORY
-// Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a.
-import {
-  copyFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+// Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a, and the
+// sample 08c8650b by that commit.
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { gzipSync } from 'node:zlib'
 import type * as Offsets from '../../connect/main/offset-file.ts'
 import type * as Kafkette from '../../fixture/index.ts'
 import type * as Lmdb from '../../src/real/lmdb-store.ts'
 import { kafkaOf } from '../support/client/kafkajs.ts'
+import { archive } from './sample.ts'
 
 const [release, output] = process.argv.slice(2).map((path) => resolve(path))
 if (release === undefined || output === undefined) throw new Error('Expected two directories')
@@ -88,10 +81,7 @@ await k.read('lines', { count: 2 })
 await k.connect.worker(1).stop()
 await k.stop()
 
-const files = readdirSync('data', { recursive: true, encoding: 'utf8' })
-  .filter((path) => statSync(join('data', path)).isFile())
-  .map((path) => [path, readFileSync(join('data', path), 'base64')])
-writeFileSync(join(output, 'data-directory.json.gz'), gzipSync(JSON.stringify(files)))
+archive('data', join(output, 'data-directory.json.gz'))
 
 const store = LmdbStore.open('data/broker-1/.kafkette.mdb')
 const entries = Object.fromEntries(store.keys('').map((key) => [key, store.get(key)]))

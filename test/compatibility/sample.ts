@@ -1,0 +1,53 @@
+// What the writer of a sample and the test that opens it have in common.
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type * as Chaos from '../../chaos/index.ts'
+import type * as Streams from '../../streams/index.ts'
+
+/** Retention is off, because a sample only gets older. */
+export const NO_RETENTION = { 'log.retention.ms': '-1', 'offsets.retention.minutes': '2147483647' }
+
+export const ORDER_SCHEMAS = [[], [{ name: 'note', type: 'string', default: '' }]].map((more) => ({
+  schema: { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, ...more] },
+}))
+
+export function archive(directory: string, file: string) {
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((path) => statSync(join(directory, path)).isFile())
+    .map((path) => [path, readFileSync(join(directory, path), 'base64')])
+  writeFileSync(file, gzipSync(JSON.stringify(files)))
+}
+
+export function extract(file: string, directory: string) {
+  const files = JSON.parse(gunzipSync(readFileSync(file)).toString()) as [string, string][]
+  for (const [path, content] of files) {
+    mkdirSync(join(directory, dirname(path)), { recursive: true })
+    writeFileSync(join(directory, path), content, 'base64')
+  }
+}
+
+/** Counts the records of each key of `clicks` in the store `counts`. */
+export function clickCounter(
+  { KafkaStreams, StreamsBuilder }: typeof Streams,
+  bootstrapServers: string,
+) {
+  const builder = new StreamsBuilder()
+  builder.stream('clicks').groupByKey().count({ materialized: 'counts' })
+  const options = { applicationId: 'counter', stateDir: 'platform/state', commitIntervalMs: 50 }
+  // Local state is tied to the port of a loopback address, and each start has another port.
+  const address = bootstrapServers.replace('127.0.0.1', '0.0.0.0')
+  return new KafkaStreams(builder.build(), { ...options, bootstrapServers: address })
+}
+
+/** The schedules behind `kafkette chaos --seed N`, with and without `--faults`. */
+export function chaosSchedules({ randomFaults }: typeof Chaos) {
+  const scenario = { input: 'orders', app: ['node', 'app.js'], faults: [], expect: [] } as const
+  return {
+    'seed 1': randomFaults()(1, scenario),
+    'seed 2': randomFaults()(2, scenario),
+    'seed 4000000000': randomFaults()(4_000_000_000, scenario),
+    'seed 7, two kinds': randomFaults(['network-partition', 'app-kill'])(7, scenario),
+    'seed 7, a function': randomFaults()(7, { ...scenario, app: () => undefined }),
+  }
+}
