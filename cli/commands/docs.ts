@@ -54,10 +54,13 @@ function printList(): void {
 }
 
 function printMatches(text: string): void {
-  const matches = searchPages(text)
-  if (matches.length > 0) return console.log(matches.join('\n'))
-  console.error(`No line of the manual has all the words of "${text}"`)
-  process.exitCode = 1
+  const { matches, isExact } = searchPages(text)
+  if (!isExact) {
+    const closest = matches.length > 0 ? '; these have the most' : ''
+    console.error(`No line of the manual has all of these words${closest}`)
+    process.exitCode = 1
+  }
+  if (matches.length > 0) console.log(matches.join('\n'))
 }
 
 const EXAMPLES = `

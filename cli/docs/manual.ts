@@ -30,6 +30,7 @@ const FOLDER_ORDER = ['.', 'guides', 'reference']
 /** Comments and anchors, which a Markdown viewer does not show either. */
 const INVISIBLE = /^<!--[^]*?-->\s*|<a id="[^"]*"><\/a>\s*/gm
 const EXCERPT_LENGTH = 100
+const MAX_SUGGESTIONS = 4
 
 export function listPages(): readonly Page[] {
   if (!existsSync(DOCS_FOLDER)) {
@@ -65,8 +66,17 @@ export function findPages(text: string): readonly [Page, ...Page[]] {
   const [first, ...others] = pages.filter(({ name }) => `/${name}`.endsWith(`/${wanted}`))
   if (first !== undefined) return [first, ...others]
   const names = pages.flatMap(({ name }) => [posix.basename(name), name])
+  const related = pages.flatMap(({ name, file }) =>
+    name.includes(wanted)
+      ? name
+      : sectionsOf(file).flatMap(({ anchor }) => (anchor === wanted ? `${name}#${anchor}` : [])),
+  )
+  const hint =
+    related.length > 0 && related.length <= MAX_SUGGESTIONS
+      ? ` (did you mean ${related.map((name) => `"${name}"`).join(' or ')}?)`
+      : didYouMean(wanted, names)
   throw new ConfigError(
-    `Unknown page "${text}"${didYouMean(wanted, names)}; use --list for all pages, or --search to search their text`,
+    `Unknown page "${text}"${hint}; use --list for all pages, or --search to search their text`,
   )
 }
 
@@ -74,7 +84,7 @@ export function findPages(text: string): readonly [Page, ...Page[]] {
 export function readPage(page: Page, anchor = ''): string {
   const sections = sectionsOf(page.file)
   if (anchor === '') return textOf(sections)
-  const start = sections.findIndex((section) => section.anchor === anchor.toLowerCase())
+  const start = sections.findIndex((section) => section.anchor === slugOf(anchor))
   const found = sections[start]
   if (found === undefined) {
     const anchors = sections.map((section) => section.anchor)
@@ -86,19 +96,33 @@ export function readPage(page: Page, anchor = ''): string {
   return textOf(sections.slice(start, end === -1 ? undefined : end))
 }
 
-/** Returns `page#section: excerpt` for the first line of each section that has all the words. */
-export function searchPages(text: string): readonly string[] {
-  const words = text.toLowerCase().match(/\S+/g)
+/**
+ * Returns `page#section: excerpt` for each section with a line that has all the words. A pasted
+ * message has words of its own, so failing that, it returns the lines with most of the words.
+ */
+export function searchPages(text: string): { matches: readonly string[]; isExact: boolean } {
+  const words = text.toLowerCase().match(/[^\s"',;]+/g)
   if (words === null) throw new ConfigError('--search needs at least one word')
-  return listPages().flatMap(({ name, file }) =>
+  const hits = listPages().flatMap(({ name, file }) =>
     sectionsOf(file).flatMap(({ anchor, level, lines }) => {
-      const line = lines.find((each) => words.every((word) => each.toLowerCase().includes(word)))
-      if (line === undefined) return []
-      const start = Math.max(0, line.toLowerCase().indexOf(words[0]) - EXCERPT_LENGTH / 2)
-      const excerpt = line.slice(start, start + EXCERPT_LENGTH).trim()
-      return `${name}${level > 1 ? `#${anchor}` : ''}: ${excerpt}`
+      const place = level > 1 ? `${name}#${anchor}` : name
+      return lines
+        .map((line) => ({
+          place,
+          line,
+          found: words.filter((word) => line.toLowerCase().includes(word)),
+        }))
+        .filter(({ found }) => found.length > words.length / 2)
     }),
   )
+  const most = hits.reduce((count, { found }) => Math.max(count, found.length), 0)
+  const excerpts = new Map<string, string>()
+  for (const { place, line, found } of hits) {
+    if (found.length < most || excerpts.has(place)) continue
+    const start = Math.max(0, line.toLowerCase().indexOf(found[0] ?? '') - EXCERPT_LENGTH / 2)
+    excerpts.set(place, `${place}: ${line.slice(start, start + EXCERPT_LENGTH).trim()}`)
+  }
+  return { matches: [...excerpts.values()], isExact: most === words.length }
 }
 
 /** Splits a Markdown file at its headings, and gives them the anchors that GitHub would. */
@@ -111,10 +135,7 @@ export function sectionsOf(file: string): readonly Section[] {
     if (line.startsWith('```')) isCode = !isCode
     const [, marks = '', title = ''] = (isCode ? null : /^(#+) (.+)/.exec(line)) ?? []
     if (marks !== '' || sections.length === 0) {
-      const slug = title
-        .toLowerCase()
-        .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-        .replaceAll(' ', '-')
+      const slug = slugOf(title)
       const repeats = seen.get(slug) ?? 0
       seen.set(slug, repeats + 1)
       const anchor = repeats === 0 ? slug : `${slug}-${repeats}`
@@ -123,6 +144,13 @@ export function sectionsOf(file: string): readonly Section[] {
     sections.at(-1)?.lines.push(line)
   }
   return sections
+}
+
+function slugOf(title: string): string {
+  return title
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-')
 }
 
 function textOf(sections: readonly Section[]): string {
@@ -138,6 +166,6 @@ function nameOf(path: string): string {
     .toLowerCase()
     .replaceAll('\\', '/')
     .replaceAll(/\s+/g, '-')
-    .replace(/^(\.{0,2}\/)*(docs(\/|$))?/, '')
+    .replace(/^(.*\/)?docs(\/|$)|^(\.{0,2}\/)+/, '')
     .replace(/(^|\/)readme\.md$|\.md$|\/$/, '')
 }

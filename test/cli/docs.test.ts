@@ -13,6 +13,7 @@ describe('the manual', () => {
     ['Request Faults', 'docs/guides/request-faults.md'],
     ['../reference/security.md', 'docs/reference/security.md'],
     ['docs\\guides\\checks.md', 'docs/guides/checks.md'],
+    ['node_modules/kafkette/docs/guides/chaos.md', 'docs/guides/chaos.md'],
     ['security', 'docs/guides/security.md'],
     ['settings', 'docs/reference/settings.md'],
     ['reference/', 'docs/reference/README.md'],
@@ -35,16 +36,33 @@ describe('the manual', () => {
     expect(() => findPages(name)).toThrow(`Unknown page "${name}"`)
   })
 
+  it.each([
+    ['startCluster', '"reference/api/kafkette#startcluster"'],
+    ['get-offsets', '"reference/cli#get-offsets"'],
+    ['decisions/0029', '"decisions/0029-sendfile"'],
+  ])('suggests a section or a longer name for "%s"', (name, suggestion) => {
+    expect(() => findPages(name)).toThrow(`did you mean ${suggestion}`)
+  })
+
+  it('finds the closest line for a pasted message', () => {
+    expect(
+      searchPages('client "shop" keeps requesting the topic "ordrs", which does not exist'),
+    ).toEqual({
+      isExact: false,
+      matches: expect.arrayContaining([expect.stringMatching(/^troubleshooting#a-test-hangs/)]),
+    })
+  })
+
   it('prints a section with its subsections, and takes no comment in code for a heading', () => {
     const [page] = findPages('reference/bench')
-    const text = readPage(page, 'throughput-and-latency')
+    const text = readPage(page, 'Throughput and latency')
     expect(text).toMatch(/^## Throughput and latency\n[^]*### Suites[^]*# One case per line\nsmall/)
     expect(text).not.toContain('## Method')
     expect(() => readPage(page, 'suite')).toThrow('no section "suite" (did you mean "suites"?)')
   })
 
   it('searches for literal words in any order and case', () => {
-    expect(searchPages('UNIQUE  k.topic(options)')).toEqual([
+    expect(searchPages('UNIQUE  k.topic(options)').matches).toEqual([
       expect.stringMatching(/^guides\/test-fixture#start-a-cluster: .*with a unique name/),
     ])
     expect(() => searchPages(' ')).toThrow('at least one word')
@@ -61,7 +79,7 @@ describe.concurrent('kafkette docs', () => {
     ['security#why-was-it-denied', 0, /^### Why was it denied/, /See also: reference\/security\n$/],
     ['--list', 0, /^guides\/tutorial +Tutorial/m, /^$/],
     ['--path checks', 0, /docs\/guides\/checks\.md\n$/, /^$/],
-    ['--search zzz yyy', 1, /^$/, /all the words of "zzz yyy"/],
+    ['--search zzz yyy', 1, /^$/, /has all of these words\n$/],
     ['tutoral', 2, /^$/, /^kafkette: Unknown page "tutoral" \(did you mean "tutorial"\?\).*\n$/],
     ['checks --search loss', 2, /^$/, /take no page name/],
   ])('handles %s', async (line, exitCode, output, errors) => {
