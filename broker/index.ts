@@ -56,12 +56,7 @@ export {
   type RequestInterceptor,
   type RequestOf,
 } from './server/request-exchange.ts'
-export {
-  BrokerLoggers,
-  LOGGER_NAMES,
-  type LoggerLevel,
-  type LoggerName,
-} from './telemetry/broker-loggers.ts'
+export { BrokerLoggers, LOGGER_NAMES, type LoggerName } from './telemetry/broker-loggers.ts'
 export { digestAt, digestsOf } from './server/record-digests.ts'
 export type { ScopedError } from './server/request-split.ts'
 export {
