@@ -84,16 +84,15 @@ export class TransactionVerifier {
     }
     const peer = this.#peer(coordinator)
     const earlier = peer.waiting.get(transaction.transactionalId)
-    if (earlier !== undefined) {
-      const { producerEpoch } = earlier.transaction
-      if (transaction.producerEpoch < producerEpoch) {
-        return done(errorsOf(transaction, ErrorCode.INVALID_PRODUCER_EPOCH))
-      }
-      const isSame = transaction.producerEpoch === producerEpoch
-      const error = isSame ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.INVALID_PRODUCER_EPOCH
-      earlier.done(errorsOf(earlier.transaction, error))
+    const earlierEpoch = earlier?.transaction.producerEpoch ?? -Infinity
+    if (transaction.producerEpoch < earlierEpoch) {
+      return done(errorsOf(transaction, ErrorCode.INVALID_PRODUCER_EPOCH))
     }
+    // Replace it first: its response lets its connection handle the next request, which may verify.
     peer.waiting.set(transaction.transactionalId, { transaction, done })
+    const isSame = transaction.producerEpoch === earlierEpoch
+    const error = isSame ? ErrorCode.NETWORK_EXCEPTION : ErrorCode.INVALID_PRODUCER_EPOCH
+    earlier?.done(errorsOf(earlier.transaction, error))
     this.#pump(coordinator, peer)
   }
 

@@ -22,6 +22,7 @@ interface Sketch {
   readonly epoch?: number
   readonly sequence?: number
   readonly topic?: string
+  readonly onResponse?: () => void
 }
 
 class World {
@@ -78,6 +79,7 @@ class World {
       entries: [{ topic, topicId: ZERO_UUID, partition: 0, records }],
       respond: (results) => {
         holder.results = results
+        sketch.onResponse?.()
       },
     })
     return holder
@@ -238,6 +240,20 @@ describe('a transactional Produce', () => {
     expect(second.results![0]!.error).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
     expect(third.results![0]!.error).toBe(ErrorCode.NONE)
     expect(third.results![0]!.baseOffset).toBe(0)
+  })
+
+  it('gets one response if that response lets a pipelined request start a verification', () => {
+    const world = new World().coordinate()
+    const pipelined: ReturnType<World['produce']>[] = []
+    world.produce()
+    world.produce({ onResponse: () => pipelined.push(world.produce({ sequence: 1 })) })
+    const repeated = world.produce()
+    world.cluster.until(
+      () => pipelined.some(({ results }) => results !== null),
+      'the pipelined response',
+    )
+    expect(pipelined).toHaveLength(1)
+    expect(repeated.results![0]!.error).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
   })
 })
 
