@@ -1,7 +1,7 @@
 import type { Admin, Batch, Kafka, PartitionOffset } from 'kafkajs'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { CopierPlan } from '../../simulator/plan/workload-plan.ts'
-import type { Life, LifeContext } from '../../simulator/workload/workload-actor.ts'
+import type { Incarnation, IncarnationContext } from '../../simulator/workload/workload-actor.ts'
 import { attempt } from './attempt.ts'
 import type { KafkajsSandbox } from './kafkajs-life.ts'
 import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
@@ -16,9 +16,9 @@ const RETRY_MS = 100
  * stable offsets (KIP-447), so a rejoining consumer may start before a pending commit. The copier
  * therefore fetches the offsets after fencing earlier producers, and skips records below them.
  */
-export class KafkajsCopier implements Life {
+export class KafkajsCopier implements Incarnation {
   readonly #plan: CopierPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #exit: () => void
   readonly #kafka: Kafka
   readonly #sessions: KafkajsSessions
@@ -29,7 +29,7 @@ export class KafkajsCopier implements Life {
   #isStopped = false
   #isOver = false
 
-  constructor(plan: CopierPlan, context: LifeContext, { kafkajs, exit }: KafkajsSandbox) {
+  constructor(plan: CopierPlan, context: IncarnationContext, { kafkajs, exit }: KafkajsSandbox) {
     this.#plan = plan
     this.#context = context
     this.#exit = exit

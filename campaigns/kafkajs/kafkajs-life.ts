@@ -12,7 +12,7 @@ import { assert } from '../../src/base/assert.ts'
 import type { SendOperation } from '../../simulator/history/operation.ts'
 import type { KafkajsPlan } from '../../simulator/plan/workload-plan.ts'
 import { decodePayload } from '../../simulator/history/payload.ts'
-import type { Life, LifeContext } from '../../simulator/workload/workload-actor.ts'
+import type { Incarnation, IncarnationContext } from '../../simulator/workload/workload-actor.ts'
 import { attempt, nameOf } from './attempt.ts'
 import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
 import { KafkajsSessions } from './kafkajs-sessions.ts'
@@ -52,9 +52,9 @@ const SPIN_FETCHES = 1000
  * auto-commit. Each send targets one partition, because kafkajs 2.2.4 can silently drop a partition
  * from a multi-partition send when leaders move.
  */
-export class KafkajsLife implements Life {
+export class KafkajsLife implements Incarnation {
   readonly #plan: KafkajsPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #sandbox: KafkajsSandbox
   readonly #kafka: Kafka
   readonly #consumers = new Set<Consumer>()
@@ -69,7 +69,7 @@ export class KafkajsLife implements Life {
   #idleFetches = 0
   #idleFetchMs = -1
 
-  constructor(plan: KafkajsPlan, context: LifeContext, sandbox: KafkajsSandbox) {
+  constructor(plan: KafkajsPlan, context: IncarnationContext, sandbox: KafkajsSandbox) {
     const { kafkajs } = sandbox
     this.#plan = plan
     this.#context = context

@@ -1,5 +1,5 @@
 import type { Consumer, ConsumerConfig, KafkaConfig } from 'kafkajs'
-import type { LifeContext } from '../../simulator/workload/workload-actor.ts'
+import type { IncarnationContext } from '../../simulator/workload/workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 3000
 const CONNECTION_TIMEOUT_MS = 1500
@@ -7,7 +7,7 @@ const RETRY = { initialRetryTime: 50, maxRetryTime: 500, retries: 20 }
 const HEARTBEAT_INTERVAL_MS = 500
 
 /** The default timeouts of kafkajs are too long for a chaos run. */
-export function kafkaConfigOf({ process, bootstrap }: LifeContext): KafkaConfig {
+export function kafkaConfigOf({ process, bootstrap }: IncarnationContext): KafkaConfig {
   return {
     clientId: process,
     brokers: bootstrap.map(({ host, port }) => `${host}:${port}`),
@@ -38,7 +38,7 @@ export function lastCrashOf(consumer: Consumer): Promise<void> {
   })
 }
 
-export function pauseAbout(everyMs: number, { random, ports }: LifeContext): Promise<void> {
+export function pauseAbout(everyMs: number, { random, ports }: IncarnationContext): Promise<void> {
   return new Promise((resolve) => {
     ports.clock.after(everyMs / 2 + random.below(everyMs + 1), 'kafkajs.pause', resolve)
   })

@@ -6,7 +6,7 @@ import type {
   SendOperation,
   SessionOperation,
 } from '../../simulator/history/operation.ts'
-import type { LifeContext } from '../../simulator/workload/workload-actor.ts'
+import type { IncarnationContext } from '../../simulator/workload/workload-actor.ts'
 import { attempt, nameOf } from './attempt.ts'
 
 type Recorded =
@@ -18,7 +18,7 @@ type Recorded =
 export interface KafkajsSessionsOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   readonly kafka: Kafka
   readonly partitioner: ICustomPartitioner
 }

@@ -9,8 +9,8 @@ import { ClientLink } from './client-link.ts'
 import { errorNameOf, errorOfCode, outcomeOf } from './outcome.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from './workload-actor.ts'
 
@@ -21,12 +21,16 @@ const TOPICS_MAX = 4
 const PARTITIONS_MAX = 3
 
 export function createAdminActor(plan: AdminPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(plan.name, context, (life) => new AdminLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new AdminIncarnation(plan, incarnation),
+  )
 }
 
-class AdminLife implements Life {
+class AdminIncarnation implements Incarnation {
   readonly #plan: AdminPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   /** Topics that may exist, oldest first. */
   readonly #topics: string[] = []
@@ -35,7 +39,7 @@ class AdminLife implements Life {
   #isDescribing = false
   #isStopped = false
 
-  constructor(plan: AdminPlan, context: LifeContext) {
+  constructor(plan: AdminPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#link = new ClientLink({
@@ -154,14 +158,14 @@ class AdminLife implements Life {
     else {
       const kind = outcomeOf('admin', error)
       history.end(open.index, process, kind, { ...open.operation, error: errorNameOf(error) })
-      this.#forgetRefused(open.operation, error)
+      this.#forgetRejected(open.operation, error)
     }
     this.#wait()
   }
 
-  #forgetRefused({ op, topic }: AdminOperation, error: Error): void {
-    const isMade = errorOfCode(ErrorCode.TOPIC_ALREADY_EXISTS)?.code === errorNameOf(error)
-    if (op !== 'create-topic' || isMade || outcomeOf('admin', error) !== 'fail') return
+  #forgetRejected({ op, topic }: AdminOperation, error: Error): void {
+    const exists = errorOfCode(ErrorCode.TOPIC_ALREADY_EXISTS)?.code === errorNameOf(error)
+    if (op !== 'create-topic' || exists || outcomeOf('admin', error) !== 'fail') return
     this.#topics.splice(this.#topics.indexOf(topic), 1)
   }
 

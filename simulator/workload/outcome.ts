@@ -19,22 +19,22 @@ type Reasons = ReadonlyMap<number, string>
  * - KAFKA_STORAGE_ERROR, UNKNOWN_SERVER_ERROR: the bytes may already have reached the file.
  * - DUPLICATE_SEQUENCE_NUMBER: an earlier attempt was appended at an unknown offset.
  */
-const SEND_REFUSALS: Reasons = new Map([
+const SEND_REJECTIONS: Reasons = new Map([
   [ErrorCode.NOT_ENOUGH_REPLICAS, 'checked before the append (19, not 20)'],
   [ErrorCode.CORRUPT_MESSAGE, 'the CRC is checked before the append'],
   [ErrorCode.INVALID_RECORD, 'records are validated before the append'],
   [ErrorCode.INVALID_TIMESTAMP, 'records are validated before the append'],
   [ErrorCode.MESSAGE_TOO_LARGE, 'sizes are checked before the append'],
   [ErrorCode.RECORD_LIST_TOO_LARGE, 'sizes are checked before the append'],
-  [ErrorCode.INVALID_REQUIRED_ACKS, 'the request itself is refused'],
-  [ErrorCode.INVALID_REQUEST, 'the request itself is refused'],
-  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is refused'],
-  [ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT, 'the request itself is refused'],
-  [ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, 'the request itself is refused'],
+  [ErrorCode.INVALID_REQUIRED_ACKS, 'the request itself is rejected'],
+  [ErrorCode.INVALID_REQUEST, 'the request itself is rejected'],
+  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is rejected'],
+  [ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT, 'the request itself is rejected'],
+  [ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, 'the request itself is rejected'],
   [ErrorCode.INVALID_TOPIC_EXCEPTION, 'the name is checked before the append'],
   [ErrorCode.POLICY_VIOLATION, 'checked before the append'],
-  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorised before the append'],
-  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'authorised before the append'],
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorized before the append'],
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'authorized before the append'],
   [ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 'producer state is checked before the append'],
   [ErrorCode.INVALID_PRODUCER_EPOCH, 'producer state is checked before the append'],
   [ErrorCode.PRODUCER_FENCED, 'producer state is checked before the append'],
@@ -46,7 +46,7 @@ const SEND_REFUSALS: Reasons = new Map([
  * OffsetCommit errors that leave the committed offset unchanged. NOT_COORDINATOR and
  * COORDINATOR_NOT_AVAILABLE are `info`: they can also follow an append that is not yet committed.
  */
-const COMMIT_REFUSALS: Reasons = new Map([
+const COMMIT_REJECTIONS: Reasons = new Map([
   [ErrorCode.ILLEGAL_GENERATION, 'membership is checked before the append'],
   [ErrorCode.UNKNOWN_MEMBER_ID, 'membership is checked before the append'],
   [ErrorCode.REBALANCE_IN_PROGRESS, 'membership is checked before the append'],
@@ -54,12 +54,12 @@ const COMMIT_REFUSALS: Reasons = new Map([
   [ErrorCode.FENCED_MEMBER_EPOCH, 'membership is checked before the append'],
   [ErrorCode.STALE_MEMBER_EPOCH, 'membership is checked before the append'],
   [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'nothing is written while the log is read'],
-  [ErrorCode.INVALID_GROUP_ID, 'the request itself is refused'],
-  [ErrorCode.GROUP_ID_NOT_FOUND, 'the request itself is refused'],
-  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is refused'],
-  [ErrorCode.INVALID_REQUEST, 'the request itself is refused'],
-  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'authorised before the append'],
-  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorised before the append'],
+  [ErrorCode.INVALID_GROUP_ID, 'the request itself is rejected'],
+  [ErrorCode.GROUP_ID_NOT_FOUND, 'the request itself is rejected'],
+  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is rejected'],
+  [ErrorCode.INVALID_REQUEST, 'the request itself is rejected'],
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'authorized before the append'],
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorized before the append'],
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'the topic is looked up before the append'],
   [ErrorCode.UNKNOWN_TOPIC_ID, 'the topic is looked up before the append'],
   [ErrorCode.OFFSET_METADATA_TOO_LARGE, 'checked before the append'],
@@ -70,7 +70,7 @@ const COMMIT_REFUSALS: Reasons = new Map([
  * CreateTopics and DeleteTopics errors that mean a first attempt changed nothing.
  * REQUEST_TIMED_OUT, NOT_CONTROLLER and UNKNOWN_SERVER_ERROR are `info`: they can follow the write.
  */
-const ADMIN_REFUSALS: Reasons = new Map([
+const ADMIN_REJECTIONS: Reasons = new Map([
   [ErrorCode.TOPIC_ALREADY_EXISTS, 'looked up before the change'],
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'looked up before the change'],
   [ErrorCode.UNKNOWN_TOPIC_ID, 'looked up before the change'],
@@ -79,16 +79,20 @@ const ADMIN_REFUSALS: Reasons = new Map([
   [ErrorCode.INVALID_REPLICATION_FACTOR, 'validated before the change'],
   [ErrorCode.INVALID_REPLICA_ASSIGNMENT, 'validated before the change'],
   [ErrorCode.INVALID_CONFIG, 'validated before the change'],
-  [ErrorCode.INVALID_REQUEST, 'the request itself is refused'],
-  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is refused'],
+  [ErrorCode.INVALID_REQUEST, 'the request itself is rejected'],
+  [ErrorCode.UNSUPPORTED_VERSION, 'the request itself is rejected'],
   [ErrorCode.POLICY_VIOLATION, 'validated before the change'],
   [ErrorCode.TOPIC_DELETION_DISABLED, 'validated before the change'],
-  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorised before the change'],
-  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'authorised before the change'],
-  [ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'refused before the change'],
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'authorized before the change'],
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'authorized before the change'],
+  [ErrorCode.THROTTLING_QUOTA_EXCEEDED, 'rejected before the change'],
 ])
 
-const TABLES = { send: SEND_REFUSALS, commit: COMMIT_REFUSALS, admin: ADMIN_REFUSALS } as const
+const TABLES = {
+  send: SEND_REJECTIONS,
+  commit: COMMIT_REJECTIONS,
+  admin: ADMIN_REJECTIONS,
+} as const
 
 export type OutcomeTable = keyof typeof TABLES
 

@@ -11,7 +11,7 @@ export interface WorkloadContext {
   readonly random: Random
 }
 
-export interface LifeContext extends WorkloadContext {
+export interface IncarnationContext extends WorkloadContext {
   readonly ports: NodePorts
   /** The process name in the history: `name`, then `name/2`, `name/3` after restarts. */
   readonly process: string
@@ -20,7 +20,7 @@ export interface LifeContext extends WorkloadContext {
 }
 
 /** One incarnation of an actor, from a start to the next crash. */
-export interface Life {
+export interface Incarnation {
   calm?(): void
   /** Starts no new operations. */
   stop(): void
@@ -34,14 +34,18 @@ export interface Life {
 export class WorkloadActor implements Actor {
   readonly name: string
   readonly #context: WorkloadContext
-  readonly #begin: (context: LifeContext) => Life
+  readonly #begin: (context: IncarnationContext) => Incarnation
   readonly #random: Random
-  #life: Life | null = null
-  #lives = 0
+  #incarnation: Incarnation | null = null
+  #incarnations = 0
   #isCalm = false
   #isStopped = false
 
-  constructor(name: string, context: WorkloadContext, begin: (context: LifeContext) => Life) {
+  constructor(
+    name: string,
+    context: WorkloadContext,
+    begin: (context: IncarnationContext) => Incarnation,
+  ) {
     assert(name !== '', 'an actor needs a name')
     this.name = name
     this.#context = context
@@ -50,37 +54,37 @@ export class WorkloadActor implements Actor {
   }
 
   start(ports: NodePorts): void {
-    this.#life?.abandon()
+    this.#incarnation?.abandon()
     this.#context.history.abandon(this.#process)
-    this.#lives += 1
-    const number = this.#lives
-    this.#life = this.#begin({
+    this.#incarnations += 1
+    const number = this.#incarnations
+    this.#incarnation = this.#begin({
       ...this.#context,
       random: this.#random.fork(`life ${number}`),
       ports,
       number,
       process: this.#process,
     })
-    if (this.#isCalm) this.#life.calm?.()
-    if (this.#isStopped) this.#life.stop()
+    if (this.#isCalm) this.#incarnation.calm?.()
+    if (this.#isStopped) this.#incarnation.stop()
   }
 
   get #process(): string {
-    return this.#lives <= 1 ? this.name : `${this.name}/${this.#lives}`
+    return this.#incarnations <= 1 ? this.name : `${this.name}/${this.#incarnations}`
   }
 
   calm(): void {
     this.#isCalm = true
-    this.#life?.calm?.()
+    this.#incarnation?.calm?.()
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#life?.stop()
+    this.#incarnation?.stop()
   }
 
   pending(): string | null {
-    return this.#life?.pending() ?? null
+    return this.#incarnation?.pending() ?? null
   }
 
   /**
@@ -88,6 +92,6 @@ export class WorkloadActor implements Actor {
    * by `topicPartitionKey`. Returns null if it has caught up or reads none of these partitions.
    */
   lagBehind(ends: ReadonlyMap<string, number>): string | null {
-    return this.#life?.lagBehind?.(ends) ?? null
+    return this.#incarnation?.lagBehind?.(ends) ?? null
   }
 }

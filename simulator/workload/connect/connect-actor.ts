@@ -15,8 +15,8 @@ import { StoredOffsets } from './stored-offsets.ts'
 import { topicEnds } from '../consumer/topic-ends.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -52,23 +52,27 @@ const CONSUMER_SETTINGS: Properties = {
  */
 export function createConnectActor(plan: ConnectPlan, context: WorkloadContext): Actor {
   const progress = new GroupProgress(`connect-${plan.name}-sink`, plan.topic)
-  return new WorkloadActor(plan.name, context, (life) => new ConnectLife(plan, life, progress))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new ConnectIncarnation(plan, incarnation, progress),
+  )
 }
 
-class ConnectLife implements Life {
+class ConnectIncarnation implements Incarnation {
   readonly #plan: ConnectPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #progress: GroupProgress
   #worker: StandaloneWorker | null = null
   #isStopped = false
   #isOver = false
   #isAbandoned = false
   /** Lines that the current worker has emitted but Kafka has not acknowledged. */
-  #lines = { underWay: 0 }
+  #lines = { unacknowledged: 0 }
   /** The last known reason for waiting. */
   #problem: string | null = null
 
-  constructor(plan: ConnectPlan, context: LifeContext, progress: GroupProgress) {
+  constructor(plan: ConnectPlan, context: IncarnationContext, progress: GroupProgress) {
     this.#plan = plan
     this.#context = context
     this.#progress = progress
@@ -122,8 +126,8 @@ class ConnectLife implements Life {
   async #work(worker: StandaloneWorker): Promise<boolean> {
     if (!(await this.#holds(worker, () => this.#isStopped))) return false
     const areStored = await this.#holds(worker, () => {
-      this.#problem = `${this.#lines.underWay} lines are not acknowledged`
-      return this.#lines.underWay === 0
+      this.#problem = `${this.#lines.unacknowledged} lines are not acknowledged`
+      return this.#lines.unacknowledged === 0
     })
     if (!areStored) return false
     const { topic } = this.#plan
@@ -161,7 +165,7 @@ class ConnectLife implements Life {
 
   #startWorker(): Promise<StandaloneWorker> {
     const isClosed = (): boolean => this.#isStopped
-    const lines = { underWay: 0 }
+    const lines = { unacknowledged: 0 }
     this.#lines = lines
     return startStandalone({
       workerProperties: this.#workerProperties(),
@@ -171,10 +175,10 @@ class ConnectLife implements Life {
         numberedSourcePlugin({
           isClosed,
           onEmitted: () => {
-            lines.underWay += 1
+            lines.unacknowledged += 1
           },
           onAcknowledged: () => {
-            lines.underWay -= 1
+            lines.unacknowledged -= 1
           },
         }),
         collectingSinkPlugin(({ originalPartition, offset }, line) => {

@@ -11,8 +11,8 @@ import { groupConnectors } from './group-connectors.ts'
 import { GroupLines } from '../group/group-lines.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -42,15 +42,19 @@ export function createConnectGroupActors(
   const group: Group = { script: new ConnectScript(plan), lines: new GroupLines() }
   return clientNamesOf(plan).map(
     (name, index) =>
-      new WorkloadActor(name, context, (life) => new WorkerLife(group, index + 1, life)),
+      new WorkloadActor(
+        name,
+        context,
+        (incarnation) => new WorkerIncarnation(group, index + 1, incarnation),
+      ),
   )
 }
 
-class WorkerLife implements Life {
+class WorkerIncarnation implements Incarnation {
   readonly #group: Group
   /** Starts at 1. */
   readonly #number: number
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #operator: ConnectOperator
   /** The start time of each task on this worker. */
   readonly #running = new Map<string, number>()
@@ -62,7 +66,7 @@ class WorkerLife implements Life {
   /** The last known reason for waiting. */
   #problem: string | null = null
 
-  constructor(group: Group, number: number, context: LifeContext) {
+  constructor(group: Group, number: number, context: IncarnationContext) {
     this.#number = number
     this.#group = group
     this.#context = context
@@ -110,7 +114,7 @@ class WorkerLife implements Life {
       return `connect worker ${this.#context.process} is no member${why}`
     }
     const { script, lines } = this.#group
-    return idlePartOf(worker.herder, script.plan) ?? lines.underWay()
+    return idlePartOf(worker.herder, script.plan) ?? lines.pending()
   }
 
   /** After a crash this incarnation's clock stops, so the loop never resumes. */

@@ -11,7 +11,7 @@ export class ConnectScript {
   #steps: readonly ConnectorStep[]
   readonly #restarts: Set<WorkerRestart>
   #holder: string | null = null
-  #misfortune: ConnectGroupPlan['misfortune']
+  #plannedFailure: ConnectGroupPlan['misfortune']
   #beganMs: number | null = null
   #changedMs = -Infinity
 
@@ -19,7 +19,7 @@ export class ConnectScript {
     this.plan = plan
     this.#steps = plan.steps ?? []
     this.#restarts = new Set(plan.restarts)
-    this.#misfortune = plan.misfortune
+    this.#plannedFailure = plan.misfortune
   }
 
   /** Plan times are relative to the start of the first worker. */
@@ -47,10 +47,10 @@ export class ConnectScript {
     return sinceMs >= 0 && sinceMs < sinkOutage.forMs
   }
 
-  takeMisfortune({ task, sequence }: Line): 'throw' | 'hang' | null {
-    const planned = this.#misfortune
+  takePlannedFailure({ task, sequence }: Line): 'throw' | 'hang' | null {
+    const planned = this.#plannedFailure
     if (planned === undefined || sequence < planned.line || !task.endsWith('-0')) return null
-    this.#misfortune = undefined
+    this.#plannedFailure = undefined
     return planned.how
   }
 

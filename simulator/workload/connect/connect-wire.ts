@@ -27,7 +27,7 @@ interface Request {
   readonly signature: string | null
 }
 
-interface Answer {
+interface Response {
   /** An HTTP status code; 204 on success. */
   readonly status: number
   readonly message: string
@@ -80,14 +80,14 @@ export class ConnectWire implements RestApi, InterWorkerClient {
     configs: readonly Properties[],
     signer: RequestSigner | null,
   ): Promise<void> {
-    return this.#ask(leaderUrl, connector, configs, signer)
+    return this.#forward(leaderUrl, connector, configs, signer)
   }
 
   fenceZombies(leaderUrl: string, connector: string, signer: RequestSigner | null): Promise<void> {
-    return this.#ask(leaderUrl, connector, null, signer)
+    return this.#forward(leaderUrl, connector, null, signer)
   }
 
-  async #ask(
+  async #forward(
     leaderUrl: string,
     connector: string,
     configs: readonly Properties[] | null,
@@ -95,11 +95,11 @@ export class ConnectWire implements RestApi, InterWorkerClient {
   ): Promise<void> {
     const signature = signer === null ? null : signatureOf(signer, bodyOf(configs))
     const algorithm = signer?.algorithm ?? null
-    const answer = await this.#exchange(leaderUrl, { connector, configs, algorithm, signature })
-    if (answer.status >= 400) throw new RequestError(answer.status, answer.message)
+    const response = await this.#exchange(leaderUrl, { connector, configs, algorithm, signature })
+    if (response.status >= 400) throw new RequestError(response.status, response.message)
   }
 
-  #exchange(leaderUrl: string, request: Request): Promise<Answer> {
+  #exchange(leaderUrl: string, request: Request): Promise<Response> {
     const { clock, network } = this.#ports
     const { hostname: host, port } = new URL(leaderUrl)
     return new Promise((resolve, reject) => {
@@ -109,7 +109,7 @@ export class ConnectWire implements RestApi, InterWorkerClient {
       }
       const cutter = new FrameDecoder(MAX_FRAME_BYTES, (frame) => {
         end()
-        resolve(JSON.parse(frame.toString()) as Answer)
+        resolve(JSON.parse(frame.toString()) as Response)
       })
       const connection = network.connect(
         { host, port: Number(port) },
@@ -124,7 +124,7 @@ export class ConnectWire implements RestApi, InterWorkerClient {
       )
       const timer = clock.after(TIMEOUT_MS, 'chaos.connect-request', () => {
         end()
-        reject(new ConnectError(`${leaderUrl} did not answer within ${TIMEOUT_MS} ms`))
+        reject(new ConnectError(`${leaderUrl} did not respond within ${TIMEOUT_MS} ms`))
       })
     })
   }
@@ -132,15 +132,15 @@ export class ConnectWire implements RestApi, InterWorkerClient {
   #serveOne(connection: Connection): ConnectionHandler {
     const cutter = new FrameDecoder(MAX_FRAME_BYTES, (frame) => {
       const request = JSON.parse(frame.toString()) as Request
-      void this.#answer(request).then((answer) => {
-        connection.write([frameOf(answer)])
+      void this.#respond(request).then((response) => {
+        connection.write([frameOf(response)])
         connection.close()
       })
     })
     return { onData: (bytes) => cutter.push(bytes), onClose: () => undefined }
   }
 
-  async #answer({ connector, configs, algorithm, signature }: Request): Promise<Answer> {
+  async #respond({ connector, configs, algorithm, signature }: Request): Promise<Response> {
     const herder = this.#herder
     if (herder === null) return { status: 404, message: 'HTTP 404 Not Found' }
     const signed = { algorithm, signature, body: bodyOf(configs) }
@@ -162,7 +162,7 @@ function bodyOf(configs: readonly Properties[] | null): Buffer {
   return configs === null ? Buffer.alloc(0) : Buffer.from(JSON.stringify(configs))
 }
 
-function frameOf(value: Request | Answer): Buffer {
+function frameOf(value: Request | Response): Buffer {
   const text = Buffer.from(JSON.stringify(value))
   const frame = Buffer.alloc(SIZE_BYTES + text.length)
   frame.writeInt32BE(text.length)

@@ -136,18 +136,18 @@ class GroupSourceTask implements SourceTask {
     if (this.#options.lines.isClosed || this.#context?.signal.aborted === true) return []
     const next = { task: this.#task, sequence: this.#next }
     const { script, history, process } = this.#options
-    const misfortune = script.takeMisfortune(next)
-    if (misfortune !== null) {
-      history.note(process, { op: 'task-misfortune', task: this.#task, how: misfortune })
+    const failure = script.takePlannedFailure(next)
+    if (failure !== null) {
+      history.note(process, { op: 'task-misfortune', task: this.#task, how: failure })
     }
-    if (misfortune === 'throw') throw new Error(PLANNED_FAILURE)
-    if (misfortune === 'hang') await new Promise<never>(() => undefined)
+    if (failure === 'throw') throw new Error(PLANNED_FAILURE)
+    if (failure === 'hang') await new Promise<never>(() => undefined)
     this.#polls += 1
     return Array.from({ length: 1 + (this.#polls % POLL_LINES) }, () => this.#line())
   }
 
   commitRecord(record: SourceRecord, stored: StoredAt | null): void {
-    if (this.#source !== null) this.#source.underWay -= 1
+    if (this.#source !== null) this.#source.unacknowledged -= 1
     const line = typeof record.value === 'string' ? decodeLine(record.value) : null
     if (stored !== null && line !== null) this.#options.lines.stored(line)
   }
@@ -159,7 +159,7 @@ class GroupSourceTask implements SourceTask {
   }
 
   #line(): SourceRecord {
-    if (this.#source !== null) this.#source.underWay += 1
+    if (this.#source !== null) this.#source.unacknowledged += 1
     const line = { task: this.#task, sequence: this.#next }
     this.#next += 1
     return {
@@ -206,7 +206,7 @@ class GroupSinkTask implements SinkTask {
       if (line === null || isAbandoned()) continue
       const isPoison =
         this.#poisonEvery > 0 && line.sequence % this.#poisonEvery === this.#poisonEvery - 1
-      if (isPoison) await this.#refuse(record)
+      if (isPoison) await this.#reportErrant(record)
       history.note(process, { op: isPoison ? 'line-refused' : 'line-sunk', ...line })
       lines.arrived(line)
     }
@@ -217,7 +217,7 @@ class GroupSinkTask implements SinkTask {
   }
 
   /** Resolves once the record is in the dead letter queue. */
-  async #refuse(record: SinkRecord): Promise<void> {
+  async #reportErrant(record: SinkRecord): Promise<void> {
     const error = new Error('a line that the sink cannot use')
     await this.#context?.errantRecords?.report(record, error)
   }

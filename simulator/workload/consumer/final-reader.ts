@@ -10,8 +10,8 @@ import { PartitionFetcher } from './partition-fetcher.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -37,7 +37,7 @@ type Extent = 'start' | 'end'
 
 class TopicRead {
   readonly #topic: string
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #fetcher: PartitionFetcher
   /** Null until the topic is known. Partitions added after that are not read. */
@@ -47,7 +47,7 @@ class TopicRead {
 
   constructor(
     topic: string,
-    context: LifeContext,
+    context: IncarnationContext,
     link: ClientLink,
     isolation: PollOperation['isolation'],
   ) {
@@ -99,13 +99,13 @@ class TopicRead {
       return this.#link.after(RETRY_MS, 'final.begin', () => this.#begin())
     }
     this.#partitionCount = count
-    for (let partition = 0; partition < count; partition += 1) this.#ask(partition, 'end')
+    for (let partition = 0; partition < count; partition += 1) this.#query(partition, 'end')
   }
 
   /** Queries the end offset before the start offset, to skip records deleted in between. */
-  #ask(partition: number, extent: Extent): void {
+  #query(partition: number, extent: Extent): void {
     const again = (): void => {
-      this.#link.after(RETRY_MS, 'final.ask', () => this.#ask(partition, extent))
+      this.#link.after(RETRY_MS, 'final.ask', () => this.#query(partition, extent))
     }
     const { history, process } = this.#context
     const which = extent === 'end' ? 'latest' : 'earliest'
@@ -117,13 +117,13 @@ class TopicRead {
       partition,
       which,
     } as const
-    const isAsked = queryOffset(query, (error, offset) => {
+    const isSent = queryOffset(query, (error, offset) => {
       if (error !== null) return again()
       if (extent === 'start') return this.#fetcher.assign(partition, offset)
       this.#ends.set(partition, offset)
-      this.#ask(partition, 'start')
+      this.#query(partition, 'start')
     })
-    if (!isAsked) again()
+    if (!isSent) again()
   }
 
   #onProgress(partition: number, position: number): void {
@@ -133,12 +133,12 @@ class TopicRead {
   }
 }
 
-class FinalReaderLife implements Life {
+class FinalReaderIncarnation implements Incarnation {
   readonly #link: ClientLink
   readonly #reads: readonly TopicRead[]
   #isDone = false
 
-  constructor(plan: FinalReaderPlan, context: LifeContext) {
+  constructor(plan: FinalReaderPlan, context: IncarnationContext) {
     this.#link = new ClientLink({
       clientId: context.process,
       ports: context.ports,
@@ -184,15 +184,15 @@ class FinalReaderLife implements Life {
 export class FinalReader implements Actor {
   readonly name: string
   readonly #actor: WorkloadActor
-  #life: FinalReaderLife | null = null
+  #incarnation: FinalReaderIncarnation | null = null
   #isStarted = false
   #isStopped = false
 
   constructor(plan: FinalReaderPlan, context: WorkloadContext) {
     this.name = plan.name
-    this.#actor = new WorkloadActor(plan.name, context, (life) => {
-      this.#life = new FinalReaderLife(plan, life)
-      return this.#life
+    this.#actor = new WorkloadActor(plan.name, context, (incarnation) => {
+      this.#incarnation = new FinalReaderIncarnation(plan, incarnation)
+      return this.#incarnation
     })
   }
 
@@ -212,7 +212,7 @@ export class FinalReader implements Actor {
 
   /** End offsets by `topicPartitionKey`. The map is complete once `done()` is true. */
   ends(): ReadonlyMap<string, number> {
-    return this.#life?.ends() ?? new Map()
+    return this.#incarnation?.ends() ?? new Map()
   }
 
   pending(): string | null {

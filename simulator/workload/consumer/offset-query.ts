@@ -29,7 +29,7 @@ export function queryOffset(
   if (leader === null) return false
   const operation: ListOffsetsOperation = { op: 'list-offsets', topic, partition, which }
   const index = history.invoke(process, operation)
-  const asked = {
+  const requested = {
     partitionIndex: partition,
     currentLeaderEpoch: leader.leaderEpoch,
     timestamp: TIMESTAMPS[which],
@@ -40,17 +40,17 @@ export function queryOffset(
     body: () => ({
       replicaId: -1,
       isolationLevel: 0,
-      topics: [{ name: topic, partitions: [asked] }],
+      topics: [{ name: topic, partitions: [requested] }],
       timeoutMs: link.requestTimeoutMs,
     }),
   }
   link.request(leader.brokerId, 'main', call, (error, response) => {
-    const answer = response?.topics[0]?.partitions[0]
+    const result = response?.topics[0]?.partitions[0]
     const missing =
-      answer === undefined ? new ConnectionError('an answer without the partition') : null
-    const problem = error ?? missing ?? errorOfCode(answer?.errorCode ?? 0)
+      result === undefined ? new ConnectionError('the response omits the partition') : null
+    const problem = error ?? missing ?? errorOfCode(result?.errorCode ?? 0)
     if (problem === null) {
-      const offset = answer?.offset ?? -1
+      const offset = result?.offset ?? -1
       history.end(index, process, 'ok', { ...operation, offset })
       return done(null, offset)
     }

@@ -5,8 +5,8 @@ import { queryOffset } from './offset-query.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -17,18 +17,22 @@ export function createOffsetsWatcherActor(
   plan: OffsetsWatcherPlan,
   context: WorkloadContext,
 ): Actor {
-  return new WorkloadActor(plan.name, context, (life) => new OffsetsWatcherLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new OffsetsWatcherIncarnation(plan, incarnation),
+  )
 }
 
-class OffsetsWatcherLife implements Life {
+class OffsetsWatcherIncarnation implements Incarnation {
   readonly #plan: OffsetsWatcherPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   #open = 0
   #round = 0
   #isStopped = false
 
-  constructor(plan: OffsetsWatcherPlan, context: LifeContext) {
+  constructor(plan: OffsetsWatcherPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#link = new ClientLink({
@@ -48,7 +52,7 @@ class OffsetsWatcherLife implements Life {
 
   pending(): string | null {
     if (this.#link.isClosed || this.#open === 0) return null
-    return `offsets watcher ${this.#context.process} waits for ${this.#open} answers`
+    return `offsets watcher ${this.#context.process} waits for ${this.#open} responses`
   }
 
   abandon(): void {
@@ -57,10 +61,10 @@ class OffsetsWatcherLife implements Life {
 
   #wait(): void {
     const delayMs = (this.#plan.everyMs * (500 + this.#context.random.below(1001))) / 1000
-    this.#link.after(delayMs, 'offsets.next', () => this.#ask())
+    this.#link.after(delayMs, 'offsets.next', () => this.#query())
   }
 
-  #ask(): void {
+  #query(): void {
     if (this.#isStopped) return
     this.#round += 1
     const which = this.#round % EARLIEST_EVERY === 0 ? 'earliest' : 'latest'
@@ -69,10 +73,10 @@ class OffsetsWatcherLife implements Life {
     const link = this.#link
     for (const partition of partitions) {
       const query = { link, history, process, topic, partition, which } as const
-      const isAsked = queryOffset(query, () => {
+      const isSent = queryOffset(query, () => {
         this.#open -= 1
       })
-      if (isAsked) this.#open += 1
+      if (isSent) this.#open += 1
     }
     this.#wait()
   }

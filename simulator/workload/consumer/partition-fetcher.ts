@@ -181,48 +181,48 @@ export class PartitionFetcher {
     link.request(brokerId, 'fetch', call, (error, response) => {
       this.#busyBrokers.delete(brokerId)
       const problem = error ?? errorOfCode(response?.errorCode ?? 0)
-      for (const { assigned } of list) this.#onAnswer(assigned, problem, response)
+      for (const { assigned } of list) this.#onResponse(assigned, problem, response)
     })
   }
 
-  #onAnswer(assigned: Assigned, error: Error | null, response: FetchResponse | null): void {
+  #onResponse(assigned: Assigned, error: Error | null, response: FetchResponse | null): void {
     assigned.isBusy = false
     if (this.#assigned.get(assigned.partition) !== assigned) return
     const { link, topic } = this.#options
     if (error !== null || response === null) {
-      return this.#onError(assigned, error ?? new ConnectionError('no answer'))
+      return this.#onError(assigned, error ?? new ConnectionError('no response'))
     }
-    const answer = answerOf(response, assigned.partition)
-    if (answer === null) {
-      return this.#onError(assigned, new ConnectionError('an answer without the partition'))
+    const result = resultOf(response, assigned.partition)
+    if (result === null) {
+      return this.#onError(assigned, new ConnectionError('the response omits the partition'))
     }
-    const { currentLeader } = answer
+    const { currentLeader } = result
     if (currentLeader.leaderId >= 0) {
       link.learnLeader(topic, assigned.partition, currentLeader, response.nodeEndpoints)
     }
-    const problem = errorOfCode(answer.errorCode)
-    if (problem === null && answer.preferredReadReplica >= 0) {
-      assigned.follower = answer.preferredReadReplica
+    const problem = errorOfCode(result.errorCode)
+    if (problem === null && result.preferredReadReplica >= 0) {
+      assigned.follower = result.preferredReadReplica
       return this.#hurry()
     }
-    if (problem === null) return this.#onData(assigned, answer)
+    if (problem === null) return this.#onData(assigned, result)
     const wasFollower = assigned.follower !== null
     this.#onError(assigned, problem)
     // A follower may lag behind the position, so only the leader's error triggers a reset.
     if (problem.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !wasFollower) this.#reset(assigned)
   }
 
-  #onData(assigned: Assigned, answer: PartitionData): void {
+  #onData(assigned: Assigned, result: PartitionData): void {
     const { gate } = this.#options
     let decoded: Decoded
     try {
-      decoded = decode(this.#options, assigned, answer)
+      decoded = decode(this.#options, assigned, result)
     } catch (error) {
       if (!(error instanceof WireError) && !(error instanceof KafkaError)) throw error
       return this.#onError(assigned, new KafkaError(ErrorCode.CORRUPT_MESSAGE, error.message))
     }
     if (gate === undefined || decoded.records.length === 0) {
-      return this.#take(assigned, answer, decoded)
+      return this.#take(assigned, result, decoded)
     }
     const { partition } = assigned
     const isCurrent = (): boolean => !this.#isStopped && this.#assigned.get(partition) === assigned
@@ -235,12 +235,12 @@ export class PartitionFetcher {
       proceed: () => {
         if (!isCurrent()) return
         assigned.isBusy = false
-        this.#take(assigned, answer, decoded)
+        this.#take(assigned, result, decoded)
       },
     })
   }
 
-  #take(assigned: Assigned, answer: PartitionData, { records, nextOffset }: Decoded): void {
+  #take(assigned: Assigned, result: PartitionData, { records, nextOffset }: Decoded): void {
     const { isolation, history, process, onRecords, onProgress } = this.#options
     assert(nextOffset >= assigned.position, 'the fetch position must not decrease')
     // Control and aborted records are skipped, but the history still needs the new position.
@@ -251,16 +251,16 @@ export class PartitionFetcher {
         ...this.#operation(assigned),
         records,
         ...(isPastLast && { nextOffset }),
-        highWatermark: isCommitted ? answer.lastStableOffset : answer.highWatermark,
-        logStartOffset: answer.logStartOffset,
+        highWatermark: isCommitted ? result.lastStableOffset : result.highWatermark,
+        logStartOffset: result.logStartOffset,
       })
       assigned.isFirst = false
     }
     assigned.lastError = null
     assigned.position = nextOffset
     if (records.length > 0) onRecords?.(assigned.partition, records, nextOffset)
-    onProgress?.(assigned.partition, nextOffset, answer.highWatermark)
-    if (records.length > 0 && nextOffset < answer.highWatermark) this.#hurry()
+    onProgress?.(assigned.partition, nextOffset, result.highWatermark)
+    if (records.length > 0 && nextOffset < result.highWatermark) this.#hurry()
   }
 
   #hurry(): void {
@@ -292,12 +292,12 @@ export class PartitionFetcher {
     const again = (): void => {
       if (this.#isStopped || this.#assigned.get(partition) !== assigned) return
       const query = { link, history, process, topic, partition, which: 'earliest' } as const
-      const isAsked = queryOffset(query, (error, offset) => {
+      const isSent = queryOffset(query, (error, offset) => {
         this.#openQueries -= 1
         if (error !== null) return link.after(RETRY_MS, 'reader.reset', again)
         if (this.#assigned.get(partition) === assigned) this.assign(partition, offset)
       })
-      if (isAsked) this.#openQueries += 1
+      if (isSent) this.#openQueries += 1
       else link.after(RETRY_MS, 'reader.reset', again)
     }
     // Marking the partition busy prevents fetches from the invalid position.
@@ -328,14 +328,14 @@ interface Decoded {
 function decode(
   { topic, isolation }: Pick<PartitionFetcherOptions, 'topic' | 'isolation'>,
   { partition, position }: Assigned,
-  answer: PartitionData,
+  result: PartitionData,
 ): Decoded {
   const data = new FetchedData({
     topic,
     partition,
-    records: answer.records ?? Buffer.alloc(0),
+    records: result.records ?? Buffer.alloc(0),
     fetchOffset: position,
-    abortedTransactions: isolation === 'read_committed' ? (answer.abortedTransactions ?? []) : null,
+    abortedTransactions: isolation === 'read_committed' ? (result.abortedTransactions ?? []) : null,
     checksCrcs: true,
   })
   const records = data.take(Infinity).map(({ offset, key, value }) => ({
@@ -346,9 +346,9 @@ function decode(
   return { records, nextOffset: data.nextOffset }
 }
 
-function answerOf({ responses }: FetchResponse, partition: number): PartitionData | null {
+function resultOf({ responses }: FetchResponse, partition: number): PartitionData | null {
   for (const { partitions } of responses) {
-    for (const answer of partitions) if (answer.partitionIndex === partition) return answer
+    for (const result of partitions) if (result.partitionIndex === partition) return result
   }
   return null
 }

@@ -5,8 +5,8 @@ import { ClientLink } from '../client-link.ts'
 import { PartitionFetcher } from './partition-fetcher.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -15,16 +15,20 @@ const CLOSING_MS = 100
 
 /** Consumes partitions without a group. Each incarnation starts from the beginning. */
 export function createReaderActor(plan: ReaderPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(plan.name, context, (life) => new ReaderLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new ReaderIncarnation(plan, incarnation),
+  )
 }
 
-class ReaderLife implements Life {
+class ReaderIncarnation implements Incarnation {
   readonly #plan: ReaderPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #fetcher: PartitionFetcher
 
-  constructor(plan: ReaderPlan, context: LifeContext) {
+  constructor(plan: ReaderPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#link = new ClientLink({

@@ -13,11 +13,11 @@ export async function topicEnds(
   try {
     const [described] = await admin.describeTopics([topic])
     const partitions = (described?.partitions ?? []).map(({ partition }) => partition)
-    const answers = await admin.listOffsets(
+    const results = await admin.listOffsets(
       partitions.map((partition) => ({ topic, partition, timestampMs: LATEST_TIMESTAMP })),
     )
     return new Map(
-      [...answers.values()].map(({ partition, offset }) => [
+      [...results.values()].map(({ partition, offset }) => [
         topicPartitionKey(topic, partition),
         offset,
       ]),

@@ -19,7 +19,7 @@ import { assignCooperatively } from './cooperative-assignor.ts'
 import type { GroupPartitions } from './group-partitions.ts'
 import { errorNameOf } from '../outcome.ts'
 import type { Membership } from './membership.ts'
-import type { LifeContext } from '../workload-actor.ts'
+import type { IncarnationContext } from '../workload-actor.ts'
 
 const METADATA_TIMEOUT_MS = 2000
 const RETRY_MS = 100
@@ -31,7 +31,7 @@ const FENCED = 'FENCED_INSTANCE_ID'
 export interface MembershipOptions {
   readonly plan: GroupPlan
   readonly instanceId: string | null
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   readonly link: ClientLink
   readonly coordinator: Coordinator
   readonly partitions: GroupPartitions

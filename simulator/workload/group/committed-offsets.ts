@@ -53,15 +53,15 @@ export class CommittedOffsets {
     }
     coordinator.request(this.#commitCall(offsets, identity), (error, response) => {
       if (link.isClosed) return
-      const answers = new Map(
+      const results = new Map(
         response?.topics.flatMap(({ partitions }) =>
           partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
         ),
       )
       let first: Error | null = null
       for (const [partition, each] of invoked) {
-        const code = answers.get(partition)
-        const missing = new ConnectionError('an answer without the partition')
+        const code = results.get(partition)
+        const missing = new ConnectionError('the response omits the partition')
         const problem = error ?? (code === undefined ? missing : coordinator.check(code))
         first ??= problem
         this.#end(each, problem)
@@ -81,8 +81,8 @@ export class CommittedOffsets {
       this.#open.add(each)
       return each
     })
-    const asked = partitions.map((partition) => ({ topic, partition }))
-    new GroupOffsets(link.cluster, coordinator).fetch(asked, (error, found) => {
+    const requested = partitions.map((partition) => ({ topic, partition }))
+    new GroupOffsets(link.cluster, coordinator).fetch(requested, (error, found) => {
       if (link.isClosed) return
       const offsets = new Map<number, number>()
       for (const each of invoked) {

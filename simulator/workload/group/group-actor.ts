@@ -3,12 +3,12 @@ import type { GroupPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
 import { ClientLink } from '../client-link.ts'
 import { CommittedOffsets } from './committed-offsets.ts'
-import { GROUP_REQUEST_TIMEOUT_MS, GroupMemberLife } from './group-member-life.ts'
+import { GROUP_REQUEST_TIMEOUT_MS, GroupMemberIncarnation } from './group-member-incarnation.ts'
 import { GroupProgress } from './group-progress.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -22,27 +22,28 @@ export function createGroupActors(plan: GroupPlan, context: WorkloadContext): re
     return new WorkloadActor(
       name,
       context,
-      (life) => new GroupMemberLife({ plan, number: index + 1, progress }, life),
+      (incarnation) =>
+        new GroupMemberIncarnation({ plan, number: index + 1, progress }, incarnation),
     )
   })
   const watcher = new WorkloadActor(
     `${plan.name}-watch`,
     context,
-    (life) => new GroupWatcherLife(plan, life),
+    (incarnation) => new GroupWatcherIncarnation(plan, incarnation),
   )
   return [...members, watcher]
 }
 
 /** Polls the group's committed offsets, so that the checker can compare them with the commits. */
-class GroupWatcherLife implements Life {
+class GroupWatcherIncarnation implements Incarnation {
   readonly #plan: GroupPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #offsets: CommittedOffsets
   #isOpen = false
   #isStopped = false
 
-  constructor(plan: GroupPlan, context: LifeContext) {
+  constructor(plan: GroupPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     const { history, process, ports, bootstrap } = context
@@ -76,10 +77,10 @@ class GroupWatcherLife implements Life {
 
   #wait(): void {
     const delayMs = (WATCH_MS * (500 + this.#context.random.below(1001))) / 1000
-    this.#link.after(delayMs, 'group.watch', () => this.#look())
+    this.#link.after(delayMs, 'group.watch', () => this.#poll())
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#isStopped) return
     const count = this.#link.partitionCount(this.#plan.topic)
     if (count === 0) {

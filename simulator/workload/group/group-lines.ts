@@ -3,7 +3,7 @@ import { encodeLine, type Line } from '../line.ts'
 export interface LineSource {
   readonly process: string
   /** Lines emitted but not yet acknowledged or dropped. */
-  underWay: number
+  unacknowledged: number
 }
 
 /** Tracks lines from source to sink across all workers of a Connect cluster. */
@@ -19,7 +19,7 @@ export class GroupLines {
   }
 
   begin(process: string): LineSource {
-    const source = { process, underWay: 0 }
+    const source = { process, unacknowledged: 0 }
     this.#sources.add(source)
     return source
   }
@@ -43,9 +43,9 @@ export class GroupLines {
     this.#expected.delete(text)
   }
 
-  underWay(): string | null {
-    for (const { process, underWay } of this.#sources) {
-      if (underWay > 0) return `${underWay} lines of ${process} are not acknowledged`
+  pending(): string | null {
+    for (const { process, unacknowledged } of this.#sources) {
+      if (unacknowledged > 0) return `${unacknowledged} lines of ${process} are not acknowledged`
     }
     const [line] = this.#expected
     return line === undefined ? null : `the sink has not got line ${line}`

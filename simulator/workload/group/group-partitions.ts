@@ -8,14 +8,14 @@ import { CommittedOffsets } from './committed-offsets.ts'
 import { GroupProcessing } from './group-processing.ts'
 import type { GroupProgress } from './group-progress.ts'
 import { PartitionFetcher, type GatedBatch } from '../consumer/partition-fetcher.ts'
-import type { LifeContext } from '../workload-actor.ts'
+import type { IncarnationContext } from '../workload-actor.ts'
 
 const RETRY_MS = 100
 const POLL_MS = 100
 
 export interface GroupPartitionsOptions {
   readonly plan: GroupPlan
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   readonly link: ClientLink
   readonly coordinator: Coordinator
   readonly progress: GroupProgress

@@ -5,13 +5,13 @@ import type { ClientLink } from '../client-link.ts'
 import type { GatedBatch } from '../consumer/partition-fetcher.ts'
 import { sendOnce } from '../producer/send-attempt.ts'
 import { SentBatch } from '../producer/sent-batch.ts'
-import type { LifeContext } from '../workload-actor.ts'
+import type { IncarnationContext } from '../workload-actor.ts'
 
 const RETRY_MS = 100
 
 export interface GroupProcessingOptions {
   readonly plan: GroupPlan
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   readonly link: ClientLink
   /** Commits the position after the batch, and calls `done` once the commit is acknowledged. */
   readonly commitFirst: (batch: GatedBatch, done: () => void) => void
@@ -20,7 +20,7 @@ export interface GroupProcessingOptions {
 /** Simulates the consuming application: early commits, processing time and poison records. */
 export class GroupProcessing {
   readonly #options: GroupProcessingOptions
-  #buried = 0
+  #deadLetterCount = 0
 
   constructor(options: GroupProcessingOptions) {
     this.#options = options
@@ -49,20 +49,20 @@ export class GroupProcessing {
     const bad = poison === undefined ? [] : batch.records.filter(({ value }) => isPoison(value))
     // Models a consumer that retries a poison record forever, which stalls the partition.
     if (bad.length > 0 && poison === 'block') return
-    if (poison === 'dead-letter') this.#bury(batch, bad)
+    if (poison === 'dead-letter') this.#deadLetter(batch, bad)
     else batch.proceed()
   }
 
   /** Dead-letters poison records before advancing, so they may be duplicated but are never lost. */
-  #bury(batch: GatedBatch, [record, ...others]: readonly ReadRecord[]): void {
+  #deadLetter(batch: GatedBatch, [record, ...others]: readonly ReadRecord[]): void {
     if (!batch.isCurrent()) return
     if (record === undefined) return batch.proceed()
     const { link, context } = this.#options
     const again = (): void =>
-      link.after(RETRY_MS, 'group.dead-letter', () => this.#bury(batch, [record, ...others]))
+      link.after(RETRY_MS, 'group.dead-letter', () => this.#deadLetter(batch, [record, ...others]))
     if (link.leaderOf(DEAD_LETTERS, 0) === null) return again()
     const { history, process } = context
-    this.#buried += 1
+    this.#deadLetterCount += 1
     const letter = new SentBatch(
       {
         history,
@@ -70,7 +70,9 @@ export class GroupProcessing {
         topic: DEAD_LETTERS,
         partition: 0,
         acks: -1,
-        records: [{ value: `${process}#${this.#buried}#${record.value}`, key: record.key }],
+        records: [
+          { value: `${process}#${this.#deadLetterCount}#${record.value}`, key: record.key },
+        ],
         valueBytes: 0,
         codec: 0,
         timestampMs: link.wallMs,
@@ -85,19 +87,19 @@ export class GroupProcessing {
       records: letter.bytes,
       brokerTimeoutMs: link.requestTimeoutMs,
     }
-    letter.isUnderWay = true
+    letter.isInFlight = true
     const isSent = sendOnce(link, attempt, (error, offset) => {
-      letter.isUnderWay = false
+      letter.isInFlight = false
       if (error === null) {
         letter.succeed(offset)
-        return this.#bury(batch, others)
+        return this.#deadLetter(batch, others)
       }
       letter.noteFailure(error)
       letter.giveUp()
       again()
     })
     if (isSent) return
-    letter.isUnderWay = false
+    letter.isInFlight = false
     letter.giveUp()
     again()
   }

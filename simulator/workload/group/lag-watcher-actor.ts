@@ -3,38 +3,38 @@ import type { PartitionLag } from '../../../src/client/index.ts'
 import type { CommittedOperation } from '../../history/operation.ts'
 import type { LagWatcherPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
-import { GroupToolLife, valueOrError, type GroupTool } from './group-tool-life.ts'
+import { GroupToolIncarnation, valueOrError, type GroupTool } from './group-tool.ts'
 import { errorNameOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
 /** Extra rounds after `stop`, because the members stop at the same time and commit once more. */
-const LAST_LOOKS = 5
+const FINAL_ROUNDS = 5
 
 /** Polls a group's lag, like `consumer-groups --describe`. */
 export function createLagWatcherActor(plan: LagWatcherPlan, context: WorkloadContext): Actor {
-  const act = (tool: GroupTool): Promise<void> => look(plan, tool)
+  const act = (tool: GroupTool): Promise<void> => poll(plan, tool)
   return new WorkloadActor(
     plan.name,
     context,
-    (life) => new GroupToolLife(plan.everyMs, life, act, LAST_LOOKS),
+    (incarnation) => new GroupToolIncarnation(plan.everyMs, incarnation, act, FINAL_ROUNDS),
   )
 }
 
-async function look(
+async function poll(
   { groupId: group, topic, partitions }: LagWatcherPlan,
   { admin, context, isGone }: GroupTool,
 ): Promise<void> {
   const { history, process } = context
-  const asked = partitions.map((partition) => {
+  const requested = partitions.map((partition) => {
     const operation = { op: 'committed', group, topic, partition } as const
     return { operation, index: history.invoke(process, operation) }
   })
-  const answer = await valueOrError(admin.consumerGroups.lag(group))
+  const result = await valueOrError(admin.consumerGroups.lag(group))
   if (isGone()) return
-  for (const { operation, index } of asked) {
-    if (answer instanceof Error) {
-      history.end(index, process, 'fail', { ...operation, error: errorNameOf(answer) })
-    } else history.end(index, process, 'ok', seen(operation, answer))
+  for (const { operation, index } of requested) {
+    if (result instanceof Error) {
+      history.end(index, process, 'fail', { ...operation, error: errorNameOf(result) })
+    } else history.end(index, process, 'ok', seen(operation, result))
   }
 }
 

@@ -3,7 +3,7 @@ import { OffsetSpec, type Admin } from '../../../src/client/index.ts'
 import { PROBE_OFFSET, type CommitOperation } from '../../history/operation.ts'
 import type { OffsetResetPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
-import { GroupToolLife, valueOrError, type GroupTool } from './group-tool-life.ts'
+import { GroupToolIncarnation, valueOrError, type GroupTool } from './group-tool.ts'
 import { errorNameOf, outcomeOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
@@ -18,9 +18,9 @@ type Offsets = readonly (TopicPartition & { readonly offset: number })[]
  * --reset-offsets`. Also tries to reset an active group, which must be rejected.
  */
 export function createOffsetResetActor(plan: OffsetResetPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(plan.name, context, (life) => {
+  return new WorkloadActor(plan.name, context, (incarnation) => {
     let round = 0
-    return new GroupToolLife(plan.everyMs, life, async (tool) => {
+    return new GroupToolIncarnation(plan.everyMs, incarnation, async (tool) => {
       await resetInactive(plan, tool, TARGETS[round % TARGETS.length] ?? 'earliest')
       await probeActive(plan, tool, PROBE_OFFSET + round)
       round += 1
@@ -44,13 +44,13 @@ async function resetInactive(
   const more = { resetTo: target, ...(target === 'time' ? { sinceMs } : {}) }
   if (!(await commit(groupId, offsets, more, tool))) return
   // Read the offsets back, so that the checker can compare them with the commit.
-  const asked = wanted.map((each) => {
+  const requested = wanted.map((each) => {
     const operation = { op: 'committed', group: groupId, ...each } as const
     return { operation, index: history.invoke(process, operation) }
   })
   const committed = await valueOrError(admin.groups.offsets(groupId))
   if (isGone()) return
-  for (const { operation, index } of asked) {
+  for (const { operation, index } of requested) {
     if (committed instanceof Error) {
       history.end(index, process, 'fail', { ...operation, error: errorNameOf(committed) })
       continue
@@ -90,15 +90,15 @@ async function commit(
     }
     return { operation, index: history.invoke(process, operation) }
   })
-  const answer = await valueOrError(admin.groups.alterOffsets(group, offsets))
+  const result = await valueOrError(admin.groups.alterOffsets(group, offsets))
   if (isGone()) return false
   for (const { operation, index } of invoked) {
-    if (answer instanceof Error) {
-      const error = errorNameOf(answer)
-      history.end(index, process, outcomeOf('commit', answer), { ...operation, error })
+    if (result instanceof Error) {
+      const error = errorNameOf(result)
+      history.end(index, process, outcomeOf('commit', result), { ...operation, error })
     } else history.end(index, process, 'ok', operation)
   }
-  return !(answer instanceof Error)
+  return !(result instanceof Error)
 }
 
 async function offsetsFor(
@@ -109,8 +109,8 @@ async function offsetsFor(
 ): Promise<Offsets> {
   const at = async (time: number): Promise<ReadonlyMap<string, number>> => {
     const queries = partitions.map((each) => ({ ...each, timestampMs: time }))
-    const answers = await admin.listOffsets(queries)
-    return new Map([...answers].map(([key, { offset }]) => [key, offset]))
+    const results = await admin.listOffsets(queries)
+    return new Map([...results].map(([key, { offset }]) => [key, offset]))
   }
   const first = await at(OffsetSpec.EARLIEST)
   const end = await at(OffsetSpec.LATEST)

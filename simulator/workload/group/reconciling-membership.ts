@@ -82,7 +82,7 @@ export class ReconcilingMembership implements Membership {
     const partitions = this.#partitions
     const wanted = target.map(({ partition }) => partition).sort((a, b) => a - b)
     const revoked = partitions.owned.filter((partition) => !wanted.includes(partition))
-    const goOn = (): void => {
+    const proceed = (): void => {
       this.#isReconciling = false
       if (membership !== this.#member.membership || this.#isAway) return
       const before = partitions.generation
@@ -92,8 +92,8 @@ export class ReconcilingMembership implements Membership {
       // A new target assignment may have arrived in the meantime.
       this.#reconcile()
     }
-    if (revoked.length === 0) goOn()
-    else partitions.giveUp(revoked, false, goOn)
+    if (revoked.length === 0) proceed()
+    else partitions.giveUp(revoked, false, proceed)
   }
 
   #onOut(): void {

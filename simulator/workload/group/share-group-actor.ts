@@ -12,11 +12,11 @@ import type { SharedRecordOperation } from '../../history/operation.ts'
 import { SHARE_DELIVERY_LIMIT } from '../../plan/share-group-settings.ts'
 import type { ShareGroupPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
-import { valueOrError } from './group-tool-life.ts'
+import { valueOrError } from './group-tool.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -24,7 +24,7 @@ const POLL_MS = 300
 const CLOSE_MS = 1000
 
 /** Errors that mean the leader did not apply the acknowledgement, so the record is redelivered. */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.SHARE_SESSION_NOT_FOUND,
   ErrorCode.INVALID_SHARE_SESSION_EPOCH,
   ErrorCode.INVALID_RECORD_STATE,
@@ -46,23 +46,23 @@ export function createShareGroupActors(
       new WorkloadActor(
         `${plan.name}-${index + 1}`,
         context,
-        (life) => new ShareMemberLife(plan, life),
+        (incarnation) => new ShareMemberIncarnation(plan, incarnation),
       ),
   )
 }
 
-class ShareMemberLife implements Life {
+class ShareMemberIncarnation implements Incarnation {
   readonly #plan: ShareGroupPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #properties: Properties
   readonly #consumer: ShareConsumer
   /** Accepted records whose acknowledgement has no response yet, keyed by partition and offset. */
-  readonly #unanswered = new Map<string, SharedRecordOperation>()
+  readonly #awaitingResponse = new Map<string, SharedRecordOperation>()
   #isStopped = false
   #isGone = false
   #isOver = false
 
-  constructor(plan: ShareGroupPlan, context: LifeContext) {
+  constructor(plan: ShareGroupPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     const servers = context.bootstrap.map(({ host, port }) =>
@@ -98,7 +98,7 @@ class ShareMemberLife implements Life {
   /** The leader may have applied the pending acknowledgements, so their outcome is unknown. */
   abandon(): void {
     this.#isGone = true
-    for (const operation of this.#unanswered.values()) this.#note(operation)
+    for (const operation of this.#awaitingResponse.values()) this.#note(operation)
   }
 
   async #run(): Promise<void> {
@@ -111,7 +111,7 @@ class ShareMemberLife implements Life {
         const { partition, offset, deliveryCount } = record
         const name = this.#nameOf(partition, offset)
         this.#note({ op: 'share-delivered', ...name, deliveryCount })
-        this.#unanswered.set(`${partition} ${offset}`, {
+        this.#awaitingResponse.set(`${partition} ${offset}`, {
           op: 'share-accepted',
           ...name,
           isUnknown: true,
@@ -135,16 +135,16 @@ class ShareMemberLife implements Life {
       value,
     }))
     while (!this.#isStopped) {
-      const answer = await valueOrError(admin.configs.alter(resource, alterations))
-      if (!(answer instanceof Error)) break
+      const result = await valueOrError(admin.configs.alter(resource, alterations))
+      if (!(result instanceof Error)) break
     }
     await admin.close()
   }
 
   #onAcknowledged({ partition, offsets, error }: AcknowledgementOutcome): void {
     if (this.#isGone) return
-    for (const offset of offsets) this.#unanswered.delete(`${partition} ${offset}`)
-    if (error instanceof KafkaError && REFUSALS.has(error.errorCode)) return
+    for (const offset of offsets) this.#awaitingResponse.delete(`${partition} ${offset}`)
+    if (error instanceof KafkaError && REJECTIONS.has(error.errorCode)) return
     for (const offset of offsets) {
       const operation = { op: 'share-accepted', ...this.#nameOf(partition, offset) } as const
       this.#note(error === null ? operation : { ...operation, isUnknown: true })

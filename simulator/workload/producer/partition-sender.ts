@@ -66,7 +66,7 @@ export class PartitionSender {
 
   constructor(options: PartitionSenderOptions) {
     this.#options = options
-    this.#batchesToProbe = this.#drawProbeDistance()
+    this.#batchesToProbe = this.#nextProbeDistance()
   }
 
   get openCount(): number {
@@ -103,14 +103,14 @@ export class PartitionSender {
   }
 
   #attempt(batch: SentBatch): void {
-    batch.isUnderWay = true
+    batch.isInFlight = true
     const isSent = this.#send(batch, (error, offset) => {
-      batch.isUnderWay = false
+      batch.isInFlight = false
       if (this.#options.producerId === null) this.#endPlain(batch, error, offset)
-      else this.#onAnswer(batch, error, offset)
+      else this.#onResponse(batch, error, offset)
     })
     if (isSent) return
-    batch.isUnderWay = false
+    batch.isInFlight = false
     if (this.#options.producerId === null) {
       this.#remove(batch)
       return batch.giveUp()
@@ -134,7 +134,7 @@ export class PartitionSender {
     batch.giveUp()
   }
 
-  #onAnswer(batch: SentBatch, error: Error | null, offset: number): void {
+  #onResponse(batch: SentBatch, error: Error | null, offset: number): void {
     if (error === null) {
       this.#remove(batch)
       batch.succeed(offset)
@@ -165,7 +165,7 @@ export class PartitionSender {
   }
 
   #settle(): void {
-    if (this.#window.some((batch) => batch.isUnderWay)) return
+    if (this.#window.some((batch) => batch.isInFlight)) return
     if (this.#isBroken) return this.#beginEpoch()
     if (this.#isRecovering) return this.#retryLater()
     if (this.#isProbeDue() && this.#window.length === 0 && !this.#isStopped) this.#beginProbe()
@@ -214,7 +214,7 @@ export class PartitionSender {
     return isProber && this.#batchesToProbe <= 0 && this.#newest !== null
   }
 
-  #drawProbeDistance(): number {
+  #nextProbeDistance(): number {
     return PROBE_EVERY + this.#options.random.below(PROBE_EVERY)
   }
 
@@ -222,7 +222,7 @@ export class PartitionSender {
   #beginProbe(): void {
     const newest = this.#newest
     const { random, nextRecord } = this.#options
-    this.#batchesToProbe = this.#drawProbeDistance()
+    this.#batchesToProbe = this.#nextProbeDistance()
     if (newest === null) return
     switch (random.below(4)) {
       case 0:
@@ -251,14 +251,14 @@ export class PartitionSender {
     if (link.leaderOf(plan.topic, partition) === null) return
     const probe = this.#make(more)
     this.#probe = probe
-    probe.isUnderWay = true
+    probe.isInFlight = true
     const isSent = this.#send(probe, (error, offset) => {
-      probe.isUnderWay = false
+      probe.isInFlight = false
       this.#probe = null
       this.#endPlain(probe, error, offset)
     })
     if (isSent) return
-    probe.isUnderWay = false
+    probe.isInFlight = false
     this.#probe = null
     probe.giveUp()
   }

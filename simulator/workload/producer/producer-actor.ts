@@ -8,8 +8,8 @@ import { PartitionSender } from './partition-sender.ts'
 import type { BatchRecord } from './sent-batch.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -23,12 +23,16 @@ const TRANSACTION_TIMEOUT_MS = 60_000
 export function createProducerActor(plan: ProducerPlan, context: WorkloadContext): Actor {
   assert(plan.inFlight >= 1 && plan.inFlight <= IN_FLIGHT_MAX, `inFlight is ${plan.inFlight}`)
   assert(plan.partitions.length > 0, `producer ${plan.name} has no partitions`)
-  return new WorkloadActor(plan.name, context, (life) => new ProducerLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new ProducerIncarnation(plan, incarnation),
+  )
 }
 
-class ProducerLife implements Life {
+class ProducerIncarnation implements Incarnation {
   readonly #plan: ProducerPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   #senders: readonly PartitionSender[] = []
   #turn = 0
@@ -36,7 +40,7 @@ class ProducerLife implements Life {
   #isCalm = false
   #isStopped = false
 
-  constructor(plan: ProducerPlan, context: LifeContext) {
+  constructor(plan: ProducerPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#link = new ClientLink({
@@ -47,7 +51,7 @@ class ProducerLife implements Life {
       topics: [plan.topic],
     })
     // With acks=0 a producer cannot detect a sequence gap, so Kafka disallows idempotence.
-    if (plan.idempotent && plan.acks !== 0) this.#askForId()
+    if (plan.idempotent && plan.acks !== 0) this.#requestProducerId()
     else this.#begin(null)
   }
 
@@ -72,7 +76,7 @@ class ProducerLife implements Life {
     this.#senders = []
   }
 
-  #askForId(): void {
+  #requestProducerId(): void {
     if (this.#isStopped) return
     const call = {
       api: initProducerIdApi,
@@ -83,7 +87,7 @@ class ProducerLife implements Life {
       if (error === null && response?.errorCode === ErrorCode.NONE) {
         return this.#begin(response.producerId)
       }
-      this.#link.after(RETRY_MS, 'producer.init-retry', () => this.#askForId())
+      this.#link.after(RETRY_MS, 'producer.init-retry', () => this.#requestProducerId())
     })
   }
 

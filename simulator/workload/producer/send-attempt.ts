@@ -56,10 +56,10 @@ function resultOf(
   { topic, partition }: SendAttempt,
   response: ProduceResponse | null,
 ): Error | number {
-  const answer = response?.responses[0]?.partitionResponses[0]
-  if (response === null || answer === undefined)
-    return new ConnectionError('an answer without the partition')
-  const { errorCode, baseOffset, currentLeader } = answer
+  const result = response?.responses[0]?.partitionResponses[0]
+  if (response === null || result === undefined)
+    return new ConnectionError('the response omits the partition')
+  const { errorCode, baseOffset, currentLeader } = result
   if (errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader.leaderId >= 0) {
     link.learnLeader(topic, partition, currentLeader, response.nodeEndpoints)
   }

@@ -43,7 +43,7 @@ export class SentBatch {
   readonly options: SentBatchOptions
   readonly bytes: Buffer
   readonly beganMs: number
-  isUnderWay = false
+  isInFlight = false
   readonly #invoked: readonly { readonly index: number; readonly operation: SendOperation }[]
   #mayHaveHappened = false
   #isEnded = false
@@ -82,15 +82,15 @@ export class SentBatch {
 
   giveUp(): void {
     const error = this.#lastError === null ? 'NOT_SENT' : errorNameOf(this.#lastError)
-    const isUnknown = this.#mayHaveHappened || this.isUnderWay
-    this.#endBadly(isUnknown ? 'info' : 'fail', error)
+    const isUnknown = this.#mayHaveHappened || this.isInFlight
+    this.#endWithError(isUnknown ? 'info' : 'fail', error)
   }
 
   abandon(): void {
-    if (!this.#isEnded) this.#endBadly('info', 'CLIENT_CRASHED')
+    if (!this.#isEnded) this.#endWithError('info', 'CLIENT_CRASHED')
   }
 
-  #endBadly(kind: 'fail' | 'info', error: string): void {
+  #endWithError(kind: 'fail' | 'info', error: string): void {
     this.#end(kind, (operation) => {
       operation.error = error
     })

@@ -5,8 +5,8 @@ import { sendOnce } from './send-attempt.ts'
 import { SentBatch } from './sent-batch.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -19,8 +19,8 @@ export interface VerificationPlan {
   readonly requestTimeoutMs?: number
 }
 
-class VerificationLife implements Life {
-  readonly #context: LifeContext
+class VerificationIncarnation implements Incarnation {
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #requestTimeoutMs: number
   /** The last error of each partition without an acknowledged record, and of each unknown topic. */
@@ -28,7 +28,7 @@ class VerificationLife implements Life {
   readonly #open = new Set<SentBatch>()
   #sent = 0
 
-  constructor(plan: VerificationPlan, context: LifeContext) {
+  constructor(plan: VerificationPlan, context: IncarnationContext) {
     this.#context = context
     this.#requestTimeoutMs = plan.requestTimeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#link = new ClientLink({
@@ -73,7 +73,7 @@ class VerificationLife implements Life {
     }
     this.#missing.delete(topic)
     for (let partition = 0; partition < count; partition += 1) {
-      this.#missing.set(`${topic}-${partition}`, 'no answer yet')
+      this.#missing.set(`${topic}-${partition}`, 'no response yet')
       this.#send(topic, partition)
     }
   }
@@ -87,7 +87,7 @@ class VerificationLife implements Life {
       return again()
     }
     const batch = this.#batch(topic, partition)
-    batch.isUnderWay = true
+    batch.isInFlight = true
     this.#open.add(batch)
     const attempt = {
       topic,
@@ -98,7 +98,7 @@ class VerificationLife implements Life {
     }
     const isSent = sendOnce(this.#link, attempt, (error, offset) => {
       this.#open.delete(batch)
-      batch.isUnderWay = false
+      batch.isInFlight = false
       if (error === null) {
         batch.succeed(offset)
         this.#missing.delete(`${topic}-${partition}`)
@@ -111,7 +111,7 @@ class VerificationLife implements Life {
     })
     if (isSent) return
     this.#open.delete(batch)
-    batch.isUnderWay = false
+    batch.isInFlight = false
     batch.giveUp()
     again()
   }
@@ -149,7 +149,11 @@ export class VerificationProduce implements Actor {
 
   constructor(plan: VerificationPlan, context: WorkloadContext) {
     this.name = plan.name
-    this.#actor = new WorkloadActor(plan.name, context, (life) => new VerificationLife(plan, life))
+    this.#actor = new WorkloadActor(
+      plan.name,
+      context,
+      (incarnation) => new VerificationIncarnation(plan, incarnation),
+    )
   }
 
   start(ports: NodePorts): void {

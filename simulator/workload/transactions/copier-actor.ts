@@ -9,8 +9,8 @@ import { PartitionFetcher } from '../consumer/partition-fetcher.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -20,7 +20,11 @@ const MOST_RECORDS = 200
 
 /** Copies one topic to another, committing the consumed offsets in the same transaction. */
 export function createCopierActor(plan: CopierPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(plan.name, context, (life) => new CopierLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new CopierIncarnation(plan, incarnation),
+  )
 }
 
 interface Waiting {
@@ -32,9 +36,9 @@ interface Waiting {
 /**
  * Resumes from the committed offsets after any failure. After `stop`, it drains the input topic.
  */
-class CopierLife implements Life {
+class CopierIncarnation implements Incarnation {
   readonly #plan: CopierPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #offsets: CommittedOffsets
   readonly #fetcher: PartitionFetcher
@@ -48,7 +52,7 @@ class CopierLife implements Life {
   #isStopped = false
   #isOver = false
 
-  constructor(plan: CopierPlan, context: LifeContext) {
+  constructor(plan: CopierPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     const { history, process, ports, bootstrap } = context

@@ -4,8 +4,8 @@ import type { Actor } from '../../run/stage.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
 import {
   WorkloadActor,
-  type Life,
-  type LifeContext,
+  type Incarnation,
+  type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
@@ -30,12 +30,16 @@ interface Zombie {
 /** Runs transactions sequentially, starting a new producer session when it is fenced. */
 export function createTransactionalActor(plan: TransactionalPlan, context: WorkloadContext): Actor {
   assert(plan.partitions.length > 0, `${plan.name} has no partitions`)
-  return new WorkloadActor(plan.name, context, (life) => new TransactionalLife(plan, life))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (incarnation) => new TransactionalIncarnation(plan, incarnation),
+  )
 }
 
-class TransactionalLife implements Life {
+class TransactionalIncarnation implements Incarnation {
   readonly #plan: TransactionalPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   #session: TransactionalSession | null = null
   /** The previous session, fenced by the current one during or between transactions. */
   #zombie: Zombie | null = null
@@ -46,7 +50,7 @@ class TransactionalLife implements Life {
   #isStopped = false
   #isOver = false
 
-  constructor(plan: TransactionalPlan, context: LifeContext) {
+  constructor(plan: TransactionalPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#beginSession()

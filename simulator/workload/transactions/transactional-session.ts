@@ -5,7 +5,7 @@ import type { TransactionManager } from '../../../src/client/producer/transactio
 import type { SendOperation } from '../../history/operation.ts'
 import { encodePayload } from '../../history/payload.ts'
 import { errorNameOf } from '../outcome.ts'
-import type { LifeContext } from '../workload-actor.ts'
+import type { IncarnationContext } from '../workload-actor.ts'
 
 /** The delivery timeout in request timeouts. Kafka's defaults (120 s, 30 s) have the same ratio. */
 const DELIVERY_TIMEOUTS = 4
@@ -15,7 +15,7 @@ const BATCH_BYTES = 800
 const MAX_BLOCK_MS = 3_600_000
 const CLOSE_LIMIT_MS = 4000
 /** Errors that the client raises without sending a request. */
-const REFUSED_HERE: ReadonlySet<string> = new Set([
+const LOCAL_ERRORS: ReadonlySet<string> = new Set([
   'ABORTABLE_TRANSACTION',
   'ILLEGAL_STATE',
   'TRANSACTION_ABORTED',
@@ -23,7 +23,7 @@ const REFUSED_HERE: ReadonlySet<string> = new Set([
 const NO_MEMBER = { generation: -1, memberId: '', groupInstanceId: null }
 
 export interface TransactionalSessionOptions {
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   readonly transactionalId: string
   /** Unique within a run. Also used as the client ID. */
   readonly name: string
@@ -139,7 +139,7 @@ export class TransactionalSession {
     }
     this.#producer.produce(record, (error, metadata) => {
       this.#openSends -= 1
-      if (error !== null) return endBadly(context, index, operation, error)
+      if (error !== null) return endWithError(context, index, operation, error)
       const offset = metadata?.offset ?? -1
       // The broker acknowledged a duplicate but no longer knows its offset.
       if (offset < 0) history.end(index, process, 'info', { ...operation, error: 'NO_OFFSET' })
@@ -190,7 +190,7 @@ export class TransactionalSession {
       if (error === null) history.end(index, process, 'ok', operation)
       else {
         const name = errorNameOf(error)
-        const kind = REFUSED_HERE.has(name) ? 'fail' : 'info'
+        const kind = LOCAL_ERRORS.has(name) ? 'fail' : 'info'
         history.end(index, process, kind, { ...operation, error: name })
       }
       done(this.#endingOf(error))
@@ -211,12 +211,12 @@ export class TransactionalSession {
 }
 
 /** Only a record that was never sent is known to be absent from the log. */
-function endBadly(
-  { history, process }: LifeContext,
+function endWithError(
+  { history, process }: IncarnationContext,
   index: number,
   operation: SendOperation,
   problem: Error,
 ): void {
   const error = errorNameOf(problem)
-  history.end(index, process, REFUSED_HERE.has(error) ? 'fail' : 'info', { ...operation, error })
+  history.end(index, process, LOCAL_ERRORS.has(error) ? 'fail' : 'info', { ...operation, error })
 }

@@ -7,7 +7,7 @@ import { createActors } from '../../../../simulator/workload/create-actors.ts'
 import { ChaosWorld, historyProblems } from '../../../support/simulator/chaos-world.ts'
 
 describe('admin actor', () => {
-  it('creates and deletes, and ends what it began', () => {
+  it('creates and deletes topics, and completes every operation', () => {
     const world = new ChaosWorld()
     const admin = createAdminActor({ kind: 'admin', name: 'a', everyMs: 100 }, world.context)
     world.start(admin)
@@ -25,7 +25,7 @@ describe('admin actor', () => {
     expect(world.entries('delete-topic', 'ok').length).toBeGreaterThan(5)
   })
 
-  it('ends as info what it does not know when no broker is left', () => {
+  it('records unknown outcomes as info when all brokers are down', () => {
     const world = new ChaosWorld()
     const admin = createAdminActor({ kind: 'admin', name: 'a', everyMs: 50 }, world.context)
     world.start(admin)
@@ -67,7 +67,7 @@ describe('create actors', () => {
     expect(createActors(plan, world.context).map(({ name }) => name)).toEqual(names)
   })
 
-  it('asks the factory that it was given for kafkajs', () => {
+  it('creates kafkajs actors with the injected factory', () => {
     const plan: KafkajsPlan = {
       kind: 'kafkajs',
       name: 'k',

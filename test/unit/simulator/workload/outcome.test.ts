@@ -31,7 +31,7 @@ describe('outcomes', () => {
   })
 
   it.each(['send', 'commit', 'admin'] as const)(
-    '%s without an answer is info',
+    '%s without a response is info',
     (table: OutcomeTable) => {
       const errors = [
         new TimeoutError('t'),

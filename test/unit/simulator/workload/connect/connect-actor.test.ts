@@ -70,7 +70,7 @@ describe('connect actor', () => {
     await check(world, actor)
   })
 
-  it('goes on from its stored offsets after its node crashed', async () => {
+  it('resumes from its stored offsets after its node crashes', async () => {
     const world = createWorld()
     const actor = createConnectActor(PLAN, world.context) as WorkloadActor
     world.start(actor)

@@ -19,20 +19,20 @@ function offsetOf(task: string, sequence: number): SourceOffset {
   return { connector: 'c', partition: { task }, offset: { sequence } }
 }
 
-describe('the source offsets of a worker in a world', () => {
-  it('are told when they are durable, and never an older one after a newer', async () => {
+describe('the source offsets of a simulated worker', () => {
+  it('are reported once they are durable, in order', async () => {
     const held = new HeldStore()
-    const told: unknown[] = []
-    const offsets = new StoredOffsets(held.store, ({ offset }) => told.push(offset?.sequence))
+    const reported: unknown[] = []
+    const offsets = new StoredOffsets(held.store, ({ offset }) => reported.push(offset?.sequence))
     const writes = [
       offsets.write([offsetOf('a', 1)]),
       offsets.write([offsetOf('a', 2)]),
       offsets.write([offsetOf('b', 9)]),
     ]
-    expect(told).toEqual([])
+    expect(reported).toEqual([])
     for (const index of [1, 0, 2]) held.syncs[index]!(null)
     await Promise.all(writes)
-    expect(told).toEqual([2, 9])
+    expect(reported).toEqual([2, 9])
     expect(offsets.read('c', { task: 'a' })).toEqual({ sequence: 2 })
   })
 })

@@ -93,7 +93,7 @@ describe('reader actor', () => {
     },
   )
 
-  it('begins again, marked as first, in a new life', () => {
+  it('starts a new assignment at offset 0 after a restart', () => {
     const world = createWorld()
     const producer = createProducerActor(PRODUCER, world.context)
     const reader = createReaderActor(READER, world.context)
@@ -114,7 +114,7 @@ describe('reader actor', () => {
     }
   })
 
-  it('goes to the earliest offset when its own is gone, and says so', () => {
+  it('records OFFSET_OUT_OF_RANGE and resets to the earliest offset', () => {
     const world = createWorld(1, {
       'log.retention.bytes': '1048576',
       'log.segment.bytes': '1048576',
@@ -141,7 +141,7 @@ describe('reader actor', () => {
 })
 
 describe('offsets watcher', () => {
-  it('sees ends that only grow, and ends its queries', () => {
+  it('observes end offsets that never decrease, and completes its queries', () => {
     const world = createWorld(2)
     const producer = createProducerActor(PRODUCER, world.context)
     const plan = { kind: 'offsets-watcher', name: 'w', topic: 't', partitions: [0, 1], everyMs: 40 }
@@ -182,7 +182,7 @@ describe('verification produce', () => {
     expect(historyProblems(world.history.entries)).toEqual([])
   })
 
-  it('ends as info what it gives up', () => {
+  it('leaves no operation open when it is stopped before it finishes', () => {
     const world = createWorld()
     const verification = new VerificationProduce(
       { name: 'v', topics: ['t', 'none'] },

@@ -139,7 +139,7 @@ describe('group actors', () => {
   })
 
   it.each(['range', 'cooperative-sticky'] as const)(
-    'goes on after crashes of the coordinator and of members, %s',
+    'continues after crashes of the coordinator and of members, %s',
     (assignor) => {
       const run = begin({ assignor }, 3)
       const { world, actors } = run
@@ -162,7 +162,7 @@ describe('group actors', () => {
     },
   )
 
-  it('commits a lost membership on purpose, and is refused', () => {
+  it('sends a commit with a lost membership, which is rejected', () => {
     const run = begin({ members: 2 })
     const { world, actors } = run
     // The member is unresponsive for longer than its session timeout, so the others take over
@@ -180,14 +180,14 @@ describe('group actors', () => {
     world.cluster.world.runFor(4000)
     finish(run)
     expect(world.entries('lost').map(({ process }) => process)).toContain('g-1')
-    const refused = world
+    const rejected = world
       .entries('commit', 'fail')
       .filter(({ operation }) => operation.expects === 'refused')
-    expect(refused.map(({ operation }) => operation.error)).toContain('UNKNOWN_MEMBER_ID')
+    expect(rejected.map(({ operation }) => operation.error)).toContain('UNKNOWN_MEMBER_ID')
     checkCommits(world)
   })
 
-  it('comes to an end when no broker is left', () => {
+  it('stops when all brokers are down', () => {
     const { world, actors } = begin({})
     for (const id of world.cluster.ids) world.cluster.crash(id)
     world.cluster.world.runFor(1000)

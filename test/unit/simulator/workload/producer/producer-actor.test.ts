@@ -52,7 +52,7 @@ describe('producer actor', () => {
   )
 
   it.each([1, 2, 3])(
-    'keeps order and repeats nothing through crashes of leaders, seed %i',
+    'keeps order and writes no duplicates through crashes of leaders, seed %i',
     (seed) => {
       const world = new ChaosWorld({ seed })
       world.createTopic('t', 2)
@@ -70,9 +70,9 @@ describe('producer actor', () => {
       expect(historyProblems(world.history.entries)).toEqual([])
       const logs = readAll(world)
       checkProbes(world, logs)
-      const honest = world.sends('ok').filter(({ expects }) => expects === undefined)
-      expect(honest.length).toBeGreaterThan(200)
-      for (const { partition, offset, value } of honest) {
+      const regular = world.sends('ok').filter(({ expects }) => expects === undefined)
+      expect(regular.length).toBeGreaterThan(200)
+      for (const { partition, offset, value } of regular) {
         expect(logs[partition]![offset!]).toBe(value)
       }
       for (const log of logs) {
@@ -86,7 +86,7 @@ describe('producer actor', () => {
     { acks: 1, idempotent: false },
     { acks: 0, idempotent: true },
     { acks: -1, idempotent: false },
-  ] as const)('tries once without idempotence, %o', ({ acks, idempotent }) => {
+  ] as const)('does not retry without idempotence, %o', ({ acks, idempotent }) => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor({ ...PLAN, acks, idempotent }, world.context)
@@ -106,7 +106,7 @@ describe('producer actor', () => {
     expect(new Set(values).size).toBe(values.length)
   })
 
-  it('ends what was open as info when its machine crashes, and begins a new session', () => {
+  it('records open sends as info when its machine crashes, and starts a new session', () => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor(PLAN, world.context)
@@ -129,7 +129,7 @@ describe('producer actor', () => {
     expect(later[0]!.operation.producerId).toBeGreaterThan(first!.producerId)
   })
 
-  it('comes to an end when it is stopped while its machine is down', () => {
+  it('stays stopped after a restart if it was stopped while its machine was down', () => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor(PLAN, world.context)
@@ -146,7 +146,7 @@ describe('producer actor', () => {
     expect(historyProblems(world.history.entries)).toEqual([])
   })
 
-  it('comes to an end when no broker is left', () => {
+  it('stops when all brokers are down', () => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor(PLAN, world.context)
@@ -161,7 +161,7 @@ describe('producer actor', () => {
     expect(historyProblems(world.history.entries)).toEqual([])
   })
 
-  it('probes: repeats are recognised, gaps and old epochs refused', () => {
+  it('sends probes: duplicates are detected, and gaps and stale epochs are rejected', () => {
     const world = new ChaosWorld()
     world.createTopic('t', 2)
     const producer = createProducerActor({ ...PLAN, probes: true }, world.context)
@@ -186,10 +186,12 @@ function checkProbes(
     const { expects, offset, originalOffset, error, value } = operation
     if (expects === undefined || kind === 'invoke' || kind === 'info') continue
     counts[expects] += 1
-    const isRepeat = expects === 'duplicate'
-    const seen = isRepeat ? { kind, offset } : { kind, error, isRead: logs.flat().includes(value) }
+    const isDuplicate = expects === 'duplicate'
+    const seen = isDuplicate
+      ? { kind, offset }
+      : { kind, error, isRead: logs.flat().includes(value) }
     expect(seen).toEqual(
-      isRepeat
+      isDuplicate
         ? { kind: 'ok', offset: originalOffset }
         : { kind: 'fail', error: errors[expects], isRead: false },
     )

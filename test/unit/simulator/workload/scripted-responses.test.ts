@@ -72,7 +72,7 @@ class Script {
   }
 }
 
-function answer(errorCode: number): Handler<ProduceRequest, ProduceResponse> {
+function respondWith(errorCode: number): Handler<ProduceRequest, ProduceResponse> {
   return ({ body }, reply) => {
     reply({
       responses: body.topicData.map(({ name, topicId, partitionData }) => ({
@@ -93,12 +93,12 @@ const silence: Handler<ProduceRequest, ProduceResponse> = () => undefined
 
 describe('a producer without idempotence', () => {
   it.each([
-    ['fail', 'NOT_ENOUGH_REPLICAS', answer(ErrorCode.NOT_ENOUGH_REPLICAS)],
-    ['info', 'NOT_LEADER_OR_FOLLOWER', answer(ErrorCode.NOT_LEADER_OR_FOLLOWER)],
-    ['info', 'REQUEST_TIMED_OUT', answer(ErrorCode.REQUEST_TIMED_OUT)],
+    ['fail', 'NOT_ENOUGH_REPLICAS', respondWith(ErrorCode.NOT_ENOUGH_REPLICAS)],
+    ['info', 'NOT_LEADER_OR_FOLLOWER', respondWith(ErrorCode.NOT_LEADER_OR_FOLLOWER)],
+    ['info', 'REQUEST_TIMED_OUT', respondWith(ErrorCode.REQUEST_TIMED_OUT)],
     ['info', 'DISCONNECTED', drop],
     ['info', 'TIMEOUT', silence],
-  ] as const)('ends with %s %s and tries once', (kind, error, handler) => {
+  ] as const)('records %s %s and does not retry', (kind, error, handler) => {
     const script = new Script()
     script.cluster.broker(1).next(produceApi, handler)
     script.produce({ idempotent: false }, 1500)
@@ -109,9 +109,9 @@ describe('a producer without idempotence', () => {
 
 describe('an idempotent producer', () => {
   it.each([
-    ['a retriable error', [answer(ErrorCode.NOT_LEADER_OR_FOLLOWER)]],
+    ['a retriable error', [respondWith(ErrorCode.NOT_LEADER_OR_FOLLOWER)]],
     ['a lost connection', [drop]],
-    ['no answer, twice', [silence, silence]],
+    ['two request timeouts', [silence, silence]],
   ] as const)('sends the same bytes again after %s', (_what, handlers) => {
     const script = new Script()
     script.cluster.broker(1).next(produceApi, ...handlers)
@@ -128,9 +128,9 @@ describe('an idempotent producer', () => {
     ['info', ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, [drop]],
     ['fail', ErrorCode.MESSAGE_TOO_LARGE, []],
     ['fail', ErrorCode.INVALID_PRODUCER_EPOCH, []],
-  ] as const)('ends as %s after error %i and goes on with the next epoch', (kind, code, before) => {
+  ] as const)('records %s after error %i and continues in the next epoch', (kind, code, before) => {
     const script = new Script()
-    script.cluster.broker(1).next(produceApi, ...before, answer(code))
+    script.cluster.broker(1).next(produceApi, ...before, respondWith(code))
     script.produce({}, 1500)
     expect(script.ends.get('p:0')).toMatchObject([kind, expect.any(String), 0])
     expect(script.ends.get('p:1')).toEqual(['ok', null, 1])
@@ -138,19 +138,24 @@ describe('an idempotent producer', () => {
     expect(readBatchHeader(later, 0)).toMatchObject({ producerEpoch: 1, baseSequence: 0 })
   })
 
-  it('leaves a repeat without an offset open: info, and the sequence goes on', () => {
+  it('records DUPLICATE_SEQUENCE_NUMBER as info and keeps its epoch', () => {
     const script = new Script()
-    script.cluster.broker(1).next(produceApi, answer(ErrorCode.DUPLICATE_SEQUENCE_NUMBER))
+    script.cluster.broker(1).next(produceApi, respondWith(ErrorCode.DUPLICATE_SEQUENCE_NUMBER))
     script.produce({}, 1000)
     expect(script.ends.get('p:0')).toEqual(['info', 'DUPLICATE_SEQUENCE_NUMBER', 0])
     expect(script.ends.get('p:1')).toEqual(['ok', null, 0])
   })
 
-  it('repeats in order what came behind a batch that failed', () => {
+  it('retries the batches behind a failed batch in order', () => {
     const script = new Script()
     script.cluster.dropDuplicates()
-    const outOfOrder = answer(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
-    const handlers = [answer(ErrorCode.NOT_LEADER_OR_FOLLOWER), outOfOrder, outOfOrder, outOfOrder]
+    const outOfOrder = respondWith(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+    const handlers = [
+      respondWith(ErrorCode.NOT_LEADER_OR_FOLLOWER),
+      outOfOrder,
+      outOfOrder,
+      outOfOrder,
+    ]
     script.cluster.broker(1).next(produceApi, ...handlers)
     // Sends in one burst, so that the requests are in flight together.
     script.produce({ inFlight: 5, everyMs: 1 }, 1000)
@@ -164,9 +169,9 @@ describe('an idempotent producer', () => {
     expect(sequences).toEqual(sequences.map((_, index) => index))
   })
 
-  it('gives up after four time-outs: fail if every attempt was refused, info otherwise', () => {
+  it('records an expired batch as fail if every attempt was rejected, and otherwise as info', () => {
     for (const [kind, handler] of [
-      ['fail', answer(ErrorCode.NOT_ENOUGH_REPLICAS)],
+      ['fail', respondWith(ErrorCode.NOT_ENOUGH_REPLICAS)],
       ['info', silence],
     ] as const) {
       const script = new Script()
@@ -180,7 +185,7 @@ describe('an idempotent producer', () => {
 })
 
 describe('a reader', () => {
-  it('records damaged bytes as corrupt and stays where it is', () => {
+  it('records corrupt data as CORRUPT_MESSAGE and keeps its position', () => {
     const script = new Script()
     script.produce({}, 500)
     const { batches } = script.cluster.partition('t', 0)
@@ -217,7 +222,7 @@ describe('a reader', () => {
 })
 
 describe('a workload in simulation', () => {
-  it('is the same for the same seed, and another for another', () => {
+  it('has a history that depends only on the seed', () => {
     const run = (seed: number): string => {
       const cluster = new ScriptedCluster({ brokers: 2, seed })
       cluster.createTopic('t', 2)

@@ -1,11 +1,11 @@
 import { Admin } from '../../../src/client/index.ts'
-import type { Life, LifeContext } from '../workload-actor.ts'
+import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
 
 export interface GroupTool {
   readonly admin: Admin
-  readonly context: LifeContext
+  readonly context: IncarnationContext
   /** True once the client has crashed. Nothing may be recorded after that. */
   readonly isGone: () => boolean
 }
@@ -14,7 +14,7 @@ export interface GroupTool {
  * Calls `act` periodically with an admin client, like Kafka's consumer group tools. `act` must
  * record failures in the history instead of throwing. It runs `lastRounds` more times after `stop`.
  */
-export class GroupToolLife implements Life {
+export class GroupToolIncarnation implements Incarnation {
   readonly #tool: GroupTool
   readonly #everyMs: number
   readonly #act: (tool: GroupTool) => Promise<void>
@@ -25,7 +25,7 @@ export class GroupToolLife implements Life {
 
   constructor(
     everyMs: number,
-    context: LifeContext,
+    context: IncarnationContext,
     act: (tool: GroupTool) => Promise<void>,
     lastRounds = 0,
   ) {
@@ -53,8 +53,8 @@ export class GroupToolLife implements Life {
 
   pending(): string | null {
     const { process } = this.#tool.context
-    const isAtWork = this.#isBusy || (this.#isStopped && !this.#isOver)
-    return isAtWork && !this.#isGone ? `${process} waits for an answer` : null
+    const isWorking = this.#isBusy || (this.#isStopped && !this.#isOver)
+    return isWorking && !this.#isGone ? `${process} waits for a response` : null
   }
 
   abandon(): void {
@@ -85,9 +85,9 @@ export class GroupToolLife implements Life {
   }
 }
 
-export async function valueOrError<T>(answer: Promise<T>): Promise<T | Error> {
+export async function valueOrError<T>(promise: Promise<T>): Promise<T | Error> {
   try {
-    return await answer
+    return await promise
   } catch (error) {
     if (error instanceof Error) return error
     throw error

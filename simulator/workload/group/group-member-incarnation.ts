@@ -8,7 +8,7 @@ import { GroupPartitions } from './group-partitions.ts'
 import type { GroupProgress } from './group-progress.ts'
 import type { Membership } from './membership.ts'
 import { ReconcilingMembership } from './reconciling-membership.ts'
-import type { Life, LifeContext } from '../workload-actor.ts'
+import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
 
 export const GROUP_REQUEST_TIMEOUT_MS = 2000
 
@@ -26,9 +26,9 @@ export interface MemberOfPlan {
  * Kafkette's client runs the membership protocol. The workload decides which offsets to commit,
  * when, and with which generation, and records those commits.
  */
-export class GroupMemberLife implements Life {
+export class GroupMemberIncarnation implements Incarnation {
   readonly #plan: GroupPlan
-  readonly #context: LifeContext
+  readonly #context: IncarnationContext
   readonly #progress: GroupProgress
   readonly #link: ClientLink
   readonly #membership: Membership
@@ -36,7 +36,7 @@ export class GroupMemberLife implements Life {
   #state: State = 'running'
   #isCalm = false
 
-  constructor({ plan, number, progress }: MemberOfPlan, context: LifeContext) {
+  constructor({ plan, number, progress }: MemberOfPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
     this.#progress = progress
