@@ -3,9 +3,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kafketteDistribution } from '../../launch/process/distribution.ts'
 import { holdAll } from '../comparison/sasl/conversations.ts'
-import { loginsFor, type Outcomes } from '../comparison/sasl/logins.ts'
+import { loginsFor } from '../comparison/sasl/logins.ts'
 import { logInWithNode } from '../comparison/sasl/node-logins.ts'
-import { recording } from '../comparison/sasl/recording.ts'
+import { exchanges, loginResults } from '../comparison/sasl/recordings.ts'
 import { startSecuredBroker, type SecuredBroker } from '../comparison/sasl/secured-broker.ts'
 
 let broker: SecuredBroker
@@ -17,10 +17,10 @@ beforeAll(async () => {
 afterAll(() => broker[Symbol.asyncDispose]())
 
 it('responds to SASL exchanges as Apache Kafka does', async () => {
-  expect(await holdAll(broker)).toEqual(recording('sasl'))
+  expect(await holdAll(broker)).toEqual(exchanges.require())
 })
 
 it.each(['kafkajs', 'platformatic'] as const)('%s logs in as with Apache Kafka', async (client) => {
-  const recorded = recording<Record<string, Outcomes>>('logins')
+  const recorded = loginResults.require()
   expect(await logInWithNode(client, loginsFor(broker))).toEqual(recorded[client])
 })

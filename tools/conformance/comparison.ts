@@ -1,9 +1,11 @@
+import { errorName } from '../../src/wire/error-codes.ts'
 import { apis } from '../../src/wire/messages/index.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { CASES } from './cases/index.ts'
 import type { TestCase } from './case.ts'
 import type { Difference } from './differences.ts'
-import { normalForm } from './normal-form.ts'
+import { normalForm, type Normal } from './normal-form.ts'
+import type { KafkaResponses } from './recordings.ts'
 import { judge, type Play } from './retry-differences.ts'
 import {
   hasError,
@@ -37,7 +39,9 @@ export interface Pair {
 }
 
 export interface ComparisonOptions {
-  readonly kafka: Target
+  /** Null replays `responses`. Otherwise Apache Kafka's responses are added to them. */
+  readonly kafka: Target | null
+  readonly responses: KafkaResponses
   readonly ours: Target
   readonly tolerated: ToleratedList
   /** The API keys to compare. An empty set means all. */
@@ -76,9 +80,12 @@ export class Comparison {
 
   /** Lists every API version that Apache Kafka serves, whether advertised or not. */
   async #wanted(): Promise<readonly Wanted[]> {
-    const { kafka, ours, keys, isShort } = this.#options
-    const theirs = merged(await kafka.versions('broker'), await kafka.versions('controller'))
-    const own = merged(await ours.versions('broker'), await ours.versions('controller'))
+    const { kafka, responses, ours, keys, isShort } = this.#options
+    if (kafka !== null) {
+      responses.versions = [...(await versionsOf(kafka))].map(([key, range]) => [key, { ...range }])
+    }
+    const theirs = new Map(responses.versions as [number, VersionRange][])
+    const own = await versionsOf(ours)
     const wanted: Wanted[] = []
     for (const api of apis as readonly AnyApi[]) {
       const range = theirs.get(api.key) ?? UNADVERTISED.get(api.key)
@@ -105,8 +112,17 @@ export class Comparison {
     const unsteady: FoundDifference[] = []
     let cases = 0
     for (const testCase of this.#casesOf(testCases, api, version)) {
-      const play = (): Promise<Play | null> => this.#play(testCase, api, version)
-      const first = await play()
+      const title = `${api.name} v${version}, ${testCase.name}`
+      const caseNumber = (this.#caseNumber += 1)
+      const { kafka, responses } = this.#options
+      // A recording responds the same every time, so a replay is not repeated.
+      const play = async (attempt: number): Promise<Play | null> => {
+        if (kafka === null) {
+          return attempt === 0 ? this.#replay(title, testCase, api, version, caseNumber) : null
+        }
+        return this.#play(kafka, testCase, api, version, caseNumber + attempt * RETRY_NUMBERS)
+      }
+      const first = await play(0)
       if (first === null) continue
       cases += 1
       const found = (difference: Difference): FoundDifference => {
@@ -114,6 +130,7 @@ export class Comparison {
         return { ...difference, case: testCase.name, tolerated }
       }
       const judged = await judge(first, play, (difference) => found(difference).tolerated !== null)
+      if (kafka !== null) responses.add(title, judged.play.kafka, judged.play.caseNumber)
       differences.push(...judged.differences.map(found))
       unsteady.push(...judged.unsteady.map(found))
     }
@@ -130,11 +147,37 @@ export class Comparison {
     })
   }
 
+  /** Like `#play`, with Apache Kafka's recorded response. */
+  async #replay(
+    title: string,
+    testCase: TestCase,
+    api: AnyApi,
+    version: number,
+    caseNumber: number,
+  ): Promise<Play | null> {
+    const { responses, ours } = this.#options
+    const body = await this.#bodyFor(testCase, ours, caseNumber)
+    if (!isEncodable(api, version, body)) return null
+    const kafka = responses.take(title, caseNumber)
+    for (let attempt = 0; ; attempt += 1) {
+      const outcome = await ours.send(api, version, body, testCase.listener)
+      if (outcome.kind === 'silent') ours.close()
+      const own = normalForm(api, version, outcome, ours, caseNumber, testCase.isOrdered)
+      const isFinal = !isNotReady(own) || isNotReady(kafka) || attempt === MAX_RETRIES
+      if (isFinal) return { caseNumber, kafka, ours: own }
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
+    }
+  }
+
   /** Returns null if the body cannot be encoded in this version. */
-  async #play(testCase: TestCase, api: AnyApi, version: number): Promise<Play | null> {
-    this.#caseNumber += 1
-    const caseNumber = this.#caseNumber
-    const { kafka, ours } = this.#options
+  async #play(
+    kafka: Target,
+    testCase: TestCase,
+    api: AnyApi,
+    version: number,
+    caseNumber: number,
+  ): Promise<Play | null> {
+    const { ours } = this.#options
     const bodies = await Promise.all(
       this.#targets.map((target) => this.#bodyFor(testCase, target, caseNumber)),
     )
@@ -183,7 +226,7 @@ export class Comparison {
   }
 
   get #targets(): readonly Target[] {
-    return [this.#options.kafka, this.#options.ours]
+    return [this.#options.kafka, this.#options.ours].filter((target) => target !== null)
   }
 }
 
@@ -193,8 +236,16 @@ const UNADVERTISED: ReadonlyMap<number, VersionRange> = new Map(
 )
 
 const MAX_RETRIES = 40
+/** A repeated case gets new names, without changing the numbers of later cases. */
+const RETRY_NUMBERS = 100_000
 /** NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS. */
-const NOT_READY = /"errorCode":(6|14|51)\b/
+const NOT_READY_CODES = [6, 14, 51]
+const NOT_READY = new RegExp(`"errorCode":(${NOT_READY_CODES.join('|')})\\b`)
+
+function isNotReady(response: Normal): boolean {
+  const text = JSON.stringify(response)
+  return NOT_READY_CODES.some((code) => text.includes(`"errorCode":"${errorName(code)}"`))
+}
 
 function stateOf(differences: readonly FoundDifference[]): PairState {
   if (differences.length === 0) return 'equal'
@@ -202,12 +253,10 @@ function stateOf(differences: readonly FoundDifference[]): PairState {
   return differences.some(({ tolerated }) => tolerated?.isOpen === true) ? 'open' : 'tolerated'
 }
 
-function merged(
-  one: ReadonlyMap<number, VersionRange>,
-  other: ReadonlyMap<number, VersionRange>,
-): ReadonlyMap<number, VersionRange> {
-  const both = new Map(one)
-  for (const [key, range] of other) {
+/** The versions that either listener advertises. */
+async function versionsOf(target: Target): Promise<ReadonlyMap<number, VersionRange>> {
+  const both = new Map(await target.versions('broker'))
+  for (const [key, range] of await target.versions('controller')) {
     const known = both.get(key)
     both.set(key, {
       min: Math.min(range.min, known?.min ?? range.min),

@@ -10,6 +10,8 @@ import { kafkaVersion } from '../../launch/apache-kafka/jars.ts'
 import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
 import { kafketteDistribution } from '../../launch/process/distribution.ts'
 import { LocalCluster } from '../../launch/process/local-cluster.ts'
+import { currentMain } from '../build/current-main.ts'
+import type { Recording } from '../recording.ts'
 import { compareMatrix } from './authorization/compare-matrix.ts'
 import {
   CLIENT_PROGRAMS,
@@ -20,6 +22,8 @@ import {
 import { PROPERTIES } from './cluster-properties.ts'
 import { Comparison, type Pair } from './comparison.ts'
 import { runFuzz } from './fuzz/run.ts'
+import type { Normal } from './normal-form.ts'
+import { KafkaResponses, recordingOf } from './recordings.ts'
 import { isGood, printed, record, type ConformanceResult } from './report.ts'
 import { addressesOf, Target } from './target.ts'
 import { ToleratedList } from './tolerated.ts'
@@ -50,7 +54,7 @@ async function main(args: readonly string[]): Promise<void> {
     .option('--only <name...>', 'run only these APIs (by key or name) or clients', [])
     .option(
       '--short',
-      'run only hand-written cases, on the oldest and newest version of each API, and the authorization matrix',
+      'run only hand-written cases, on the oldest and newest version of each API, and the authorization matrix; without --only, replay the recorded responses of Apache Kafka',
       false,
     )
     .option('--json', 'print the result as JSON', false)
@@ -74,14 +78,27 @@ async function main(args: readonly string[]): Promise<void> {
   }
   const kafka = await findKafka()
   const tolerated = ToleratedList.read()
-  const skipped = 'missing' in kafka ? [`the comparison with Apache Kafka. ${kafka.missing}`] : []
-  const pairs = await compare(kafka, selection, options, tolerated)
+  // Cases depend on the state that earlier ones leave, so a recording fits only one selection.
+  const isRecorded = options.short && selection.isFull
+  const isSkipped = 'missing' in kafka && !isRecorded
+  const skipped = isSkipped ? [`the comparison with Apache Kafka. ${kafka.missing}`] : []
+  const requireKafka = (): ApacheKafka => {
+    if ('missing' in kafka) throw new MissingRequirementError(kafka.missing)
+    return kafka
+  }
+  const { keys, isFull } = selection
+  const recording = (name: Parameters<typeof recordingOf>[0]) =>
+    isRecorded ? recordingOf(name) : null
+  const pairs =
+    isSkipped || (keys.size === 0 && !isFull)
+      ? []
+      : await compare(requireKafka, recording('conformance'), keys, options, tolerated)
   const authorization =
-    'missing' in kafka || pairs.length === 0
+    pairs.length === 0
       ? null
-      : await compareMatrix(kafka, selection.keys, tolerated)
+      : await compareMatrix(requireKafka, recording('authorization'), keys, tolerated)
   const clients = await runClients(kafka, selection, options)
-  const isFullComparison = selection.isFull && !options.short && pairs.length > 0
+  const isFullComparison = isFull && !options.short && pairs.length > 0
   const result: ConformanceResult = {
     kafkaVersion: kafkaVersion(),
     pairs,
@@ -105,29 +122,35 @@ async function findKafka(): Promise<KafkaOrMissing> {
 }
 
 async function compare(
-  kafka: KafkaOrMissing,
-  { keys, isFull }: Selection,
+  requireKafka: () => ApacheKafka,
+  recording: Recording<Normal> | null,
+  keys: ReadonlySet<number>,
   options: Options,
   tolerated: ToleratedList,
 ): Promise<readonly Pair[]> {
-  if ('missing' in kafka || (keys.size === 0 && !isFull)) return []
-  await using ours = await LocalCluster.start(kafketteDistribution(), { properties: PROPERTIES })
-  await using theirs = await LocalCluster.start(kafka, { properties: PROPERTIES })
-  const kafkaTarget = new Target('Apache Kafka', addressesOf(theirs))
+  const recorded = recording?.load() ?? undefined
+  const responses = new KafkaResponses(recorded)
+  const cluster = { properties: PROPERTIES }
+  await using theirs = recorded ? null : await LocalCluster.start(requireKafka(), cluster)
+  await using ours = await LocalCluster.start(kafketteDistribution(currentMain()), cluster)
+  const kafkaTarget = theirs && new Target('Apache Kafka', addressesOf(theirs))
   const ourTarget = new Target('Kafkette', addressesOf(ours))
   try {
     const comparison = new Comparison({
       kafka: kafkaTarget,
+      responses,
       ours: ourTarget,
       tolerated,
       keys,
       isShort: options.short,
       onPair: (done, of, { api, version }) => showProgress(done, of, `${api} v${version}`),
     })
-    return await comparison.run()
+    const pairs = await comparison.run()
+    if (theirs !== null) recording?.save(responses.responses)
+    return pairs
   } finally {
     logUpdate.clear()
-    kafkaTarget.close()
+    kafkaTarget?.close()
     ourTarget.close()
     if (!ours.process().isRunning) process.stderr.write(`${ours.process().exitError().message}\n`)
   }

@@ -1,7 +1,9 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
+import { crc32c } from '../../src/wire/crc32c.ts'
 import { isInVersions } from '../../src/wire/field.ts'
 import { errorName } from '../../src/wire/error-codes.ts'
 import type { Api, Field } from '../../src/wire/schema.ts'
+import { TIME_MS } from './cases/data-cases.ts'
 import type { Outcome, Target } from './target.ts'
 
 /** A response without the values that necessarily differ between two clusters. */
@@ -17,6 +19,10 @@ export type Normal =
 type Identity = Pick<Target, 'addresses' | 'placeholders'>
 
 const SMALLEST_TIME = 1_500_000_000_000
+const CRC_AT = 17
+/** The positions of `baseTimestamp` and `maxTimestamp` in a record batch. */
+const TIMESTAMPS_AT = [27, 35]
+const TIMESTAMPS_END = 43
 const UUID = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
 const OWN_DIRECTORY = /\/[\w/.-]*kafkette-\w+/g
 const SHORT_UUID = /(?<![\w-])[\w-]{22}(?![\w-])/g
@@ -74,8 +80,10 @@ function struct(
 
 function valueOf(field: Field, value: unknown, scope: Scope): Normal {
   if (value === null || value === undefined) return null
-  if (Buffer.isBuffer(value))
-    return value.length > 200 ? `${value.length} bytes` : value.toString('hex')
+  if (Buffer.isBuffer(value)) {
+    if (value.length > 200) return `${value.length} bytes`
+    return (field.type === 'records' ? withRelativeTimes(value) : value).toString('hex')
+  }
   const { fields } = field
   if (Array.isArray(value)) {
     const elements = value as readonly unknown[]
@@ -88,6 +96,28 @@ function valueOf(field: Field, value: unknown, scope: Scope): Normal {
   }
   if (fields !== undefined) return struct(fields, value as Record<string, unknown>, scope)
   return scalar(field, value, scope)
+}
+
+/**
+ * Subtracts `TIME_MS` from the timestamps of each batch and clears its CRC, unless the CRC is wrong.
+ * The size limit of a fetch can truncate the last batch.
+ */
+function withRelativeTimes(records: Buffer): Buffer {
+  const copy = Buffer.from(records)
+  for (let start = 0; start + TIMESTAMPS_END <= copy.length;) {
+    const size = 12 + copy.readUInt32BE(start + 8)
+    const batch = copy.subarray(start, start + size)
+    if (size < TIMESTAMPS_END) break
+    const isTruncated = batch.length < size
+    if (!isTruncated && batch.readUInt32BE(CRC_AT) !== crc32c(batch.subarray(CRC_AT + 4))) break
+    batch.writeUInt32BE(0, CRC_AT)
+    for (const at of TIMESTAMPS_AT) {
+      const timeMs = batch.readBigInt64BE(at)
+      if (timeMs > SMALLEST_TIME) batch.writeBigInt64BE(timeMs - BigInt(TIME_MS), at)
+    }
+    start += batch.length
+  }
+  return copy
 }
 
 /** Listings include resources from earlier cases, whose differences have already been reported. */

@@ -1,5 +1,6 @@
 import { differencesOf, type Difference } from './differences.ts'
 import type { Normal } from './normal-form.ts'
+import { unnumbered } from './recordings.ts'
 
 const MAX_REPLAYS = 2
 
@@ -11,6 +12,8 @@ export interface Play {
 }
 
 export interface Judgement {
+  /** The run that the differences come from. */
+  readonly play: Play
   readonly differences: readonly Difference[]
   /** Differences that disappeared when the case was repeated. */
   readonly unsteady: readonly Difference[]
@@ -22,20 +25,20 @@ export interface Judgement {
  */
 export async function judge(
   first: Play,
-  replay: () => Promise<Play | null>,
+  replay: (attempt: number) => Promise<Play | null>,
   isTolerated: (difference: Difference) => boolean,
 ): Promise<Judgement> {
   const differences = differencesOf(first.kafka, first.ours)
   const disputed = differences.filter((difference) => !isTolerated(difference))
   for (let count = 0; disputed.length > 0 && count < MAX_REPLAYS; count += 1) {
-    const next = await replay()
+    const next = await replay(count + 1)
     if (next === null || ourResponse(next) !== ourResponse(first)) break
     const left = differencesOf(next.kafka, next.ours)
-    if (left.every(isTolerated)) return { differences: left, unsteady: disputed }
+    if (left.every(isTolerated)) return { play: next, differences: left, unsteady: disputed }
   }
-  return { differences, unsteady: [] }
+  return { play: first, differences, unsteady: [] }
 }
 
 function ourResponse({ ours, caseNumber }: Play): string {
-  return JSON.stringify(ours).replaceAll(new RegExp(`(?<=[a-z][-._])${caseNumber}\\b`, 'gi'), '{c}')
+  return unnumbered(ours, caseNumber)
 }

@@ -1,18 +1,19 @@
 import { createClient, type Admin, type Client, type Consumer } from '../../../src/client/index.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
+import { realPorts } from '../../../launch/real-ports.ts'
 import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { until } from '../../../src/real/until.ts'
 import type { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import { countingTopology, StreamsThread } from '../../support/broker/streams-thread.ts'
+import { sendHeartbeat, untilActive } from '../../support/client/streams-heartbeats.ts'
 
 const POLL_MS = 200
 const PARTITIONS = 2
+const STREAMS_TASKS = 4
 const STABLE_TIMEOUT_MS = 30_000
 
 /**
  * Groups for the tools to inspect. `classic`, `modern` and `shared` have active members.
- * `empty-NAME` and `gone-NAME` exist for each implementation and have only committed offsets.
+ * `empty-own` and `gone-own` have only committed offsets.
  */
 export class LiveGroups {
   readonly #client: Client
@@ -29,25 +30,19 @@ export class LiveGroups {
   /** Resolves when all members have their partitions. */
   static async start(
     bootstrapServers: string,
-    names: readonly string[],
     runtime: ApacheKafka,
     directory: string,
   ): Promise<LiveGroups> {
     const main = 'org.apache.kafka.tools.consumer.ConsoleShareConsumer'
     const args = ['--bootstrap-server', bootstrapServers, '--topic', 'counted', '--group', 'shared']
     const sharing = new LaunchedProcess([...runtime.javaCommand(main), ...args], { cwd: directory })
-    const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
-    const client = createClient({ bootstrapServers, ports })
+    const client = createClient({ bootstrapServers, ports: realPorts() })
     const admin = client.admin()
     const offsets = [
       { topic: 'counted', partition: 0, offset: 1 },
       { topic: 'counted', partition: 1, offset: 0 },
     ]
-    for (const name of names) {
-      for (const group of ['empty', 'gone']) {
-        await admin.groups.alterOffsets(`${group}-${name}`, offsets)
-      }
-    }
+    for (const group of ['empty-own', 'gone-own']) await admin.groups.alterOffsets(group, offsets)
     const join = (group: string, member: string, more: Record<string, string>): Consumer => {
       const consumer = client.consumer({
         'group.id': group,
@@ -82,6 +77,21 @@ export class LiveGroups {
   async #read(consumer: Consumer): Promise<void> {
     while (!this.#isOver) await consumer.poll(POLL_MS)
   }
+}
+
+/**
+ * Creates the streams group `running`, whose member stays until its session expires, and an empty
+ * group `stopped-own`. Both read `counted`.
+ */
+export async function createStreamsGroups(admin: Admin): Promise<void> {
+  const start = async (groupId: string): Promise<void> => {
+    const topology = countingTopology(groupId, 'counted')
+    const thread = new StreamsThread('thread', { groupId, topology })
+    await admin.groups.alterOffsets(groupId, [{ topic: 'counted', partition: 0, offset: 1 }])
+    await untilActive(admin, thread, STREAMS_TASKS)
+    if (groupId !== 'running') await sendHeartbeat(admin, thread, { memberEpoch: -1 })
+  }
+  await Promise.all(['running', 'stopped-own'].map(start))
 }
 
 /** Whether the group is stable, every member has partitions and all offsets are committed. */

@@ -16,15 +16,12 @@ import type { ToolName } from './kafka-tools.ts'
 export function normalizeOutput(
   outcome: ToolOutcome,
   tool: ToolName,
-  names: readonly string[],
   isList: boolean,
 ): ToolOutcome {
   const isArgparse = ['cluster', 'metadata-quorum', 'transactions', 'features'].includes(tool)
   const tidy = (text: string): string => {
     const plain = inOrder(withoutTraces(withoutHelp(text), tool === 'configs'))
-      .replaceAll(new RegExp(`-(?:${names.join('|')})\\b`, 'g'), '-NAME')
       .replaceAll(/,\n\t\w+\(9[34]\): UNSUPPORTED/g, '')
-      .replaceAll(/(?<=-NAME +)\S+:\d+ {1,2}\(\d+\)/g, 'COORDINATOR')
       .replaceAll(/(TopicId: )\S{22}/g, '$1ID')
       .trimEnd()
     if (tool === 'acls') return acls(plain)
@@ -79,7 +76,6 @@ function argparse(text: string, tool: ToolName): string {
   return text
     .replaceAll(`kafkette ${tool}`, `kafka-${tool}`)
     .replaceAll(`kafka-${tool}.sh`, `kafka-${tool}`)
-    .replaceAll(/^\d+(?= *\t\S+-NAME)/gm, 'COORDINATOR')
     .replace(/Did you mean:[\s\S]*$/, '')
     .replace(/usage:[\s\S]*?(?=kafka-[a-z-]+:\s+error)/, '')
     .replace(/usage:[\s\S]*$/, 'HELP')

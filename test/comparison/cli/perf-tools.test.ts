@@ -1,5 +1,6 @@
 // Runs the performance tools of Apache Kafka and Kafkette against one broker, and compares exit
-// codes and output. Measured values are masked, but their number of decimals is kept.
+// codes and output. Measured values are masked, but their number of decimals is kept. The
+// lines that Apache Kafka's tools reject are replayed from a recording.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import { consumerPerfTestTool } from '../../../cli/commands/consumer-perf-test.t
 import { e2eLatencyTool } from '../../../cli/commands/e2e-latency.ts'
 import { runProducerPerfTest } from '../../../cli/commands/producer-perf-test.ts'
 import { startCluster } from '../../../fixture/index.ts'
+import { Recording, type Responses } from '../../../tools/recording.ts'
 import { runPlainLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
 import { findKafka } from '../find-kafka.ts'
 import { isWanted, KafkaTools, type PerfToolName } from './kafka-tools.ts'
@@ -88,6 +90,12 @@ const CASES: Readonly<Record<PerfToolName, readonly string[]>> = {
 
 const runtime = await findKafka()
 const tools = (Object.keys(CASES) as PerfToolName[]).filter(isWanted)
+const recording = new Recording<ToolOutcome>({
+  name: 'cli-perf-tools',
+  command: 'npm run compare:cli',
+  sources: ['test/comparison/cli/{perf-tools.test.ts,normalize-output.ts,ToolRunner.java}'],
+})
+let rejections: Responses<ToolOutcome>
 let directory: string
 let cluster: Awaited<ReturnType<typeof startCluster>>
 let kafkaTools: KafkaTools
@@ -104,6 +112,7 @@ function lineFor(line: string, side: string): string {
 function mask({ code, out, err }: ToolOutcome) {
   const [results = '', table = ''] = out.split(/\nMetric Name +Value\n/)
   const masked = results
+    .replaceAll(directory, '{d}')
     .replaceAll(/ping-\w+/g, 'ping')
     .replaceAll(/^0\t.*/gm, '0\tLATENCY')
     .replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d:\d{3}/g, 'TIME')
@@ -118,11 +127,23 @@ function mask({ code, out, err }: ToolOutcome) {
     false,
   )
     .replace(/^usage:[\s\S]*?error:/, '')
+    .replaceAll(directory, '{d}')
     .replaceAll(/\s/g, '')
   return {
     outcome: { code, out: masked, err: message },
     metrics: table.match(/^\S+(?= +: )/gm) ?? [],
   }
+}
+
+async function recordRejections(): Promise<Responses<ToolOutcome>> {
+  const outcomes: Record<string, ToolOutcome> = {}
+  for (const tool of Object.keys(CASES) as PerfToolName[]) {
+    for (const line of CASES[tool]) {
+      const { outcome } = mask(await kafkaTools.run(tool, lineFor(line, 'recorded')))
+      if (outcome.code !== 0) outcomes[`${tool} ${line}`] = outcome
+    }
+  }
+  return outcomes
 }
 
 describe.skipIf(runtime === null || tools.length === 0)('the performance tools', () => {
@@ -132,6 +153,7 @@ describe.skipIf(runtime === null || tools.length === 0)('the performance tools',
     kafkaTools = new KafkaTools(runtime!)
     cluster = await startCluster({ brokers: 1, properties: { 'auto.create.topics.enable': true } })
     await runWith(runProducerPerfTest, lineFor(`${READ} --throughput -1 --record-size 1000`, ''))
+    rejections = await recording.replay(recordRejections)
   })
 
   afterAll(async () => {
@@ -142,7 +164,10 @@ describe.skipIf(runtime === null || tools.length === 0)('the performance tools',
 
   describe.each(tools)('%s', (tool) => {
     it.each(CASES[tool])('%s', async (line) => {
-      const kafka = mask(await kafkaTools.run(tool, lineFor(line, 'kafka')))
+      const rejection = rejections[`${tool} ${line}`]
+      const kafka = rejection
+        ? { outcome: rejection, metrics: [] }
+        : mask(await kafkaTools.run(tool, lineFor(line, 'kafka')))
       const ours = mask(await OURS[tool](lineFor(line, 'ours')))
       expect(ours.outcome).toEqual(kafka.outcome)
       expect(ours.metrics.length > 0).toBe(kafka.metrics.length > 0)

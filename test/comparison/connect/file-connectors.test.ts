@@ -28,6 +28,8 @@ describe.skipIf(kafka === null)("Apache Kafka's file connectors", () => {
       'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
       'offset.storage.file.filename': join(directory, 'offsets'),
       'offset.flush.interval.ms': '500',
+      // Scanning the jars would take most of a Java worker's startup time.
+      'plugin.discovery': 'service_load',
     }
     const port = await findFreePort()
     worker = await ConnectWorker.start(kafka!, {

@@ -1,3 +1,4 @@
+import { digest } from '../../../tools/recording.ts'
 import type { Answer, Place } from './play.ts'
 
 /** A response without addresses, IDs, timestamps and project-specific wording. */
@@ -90,7 +91,7 @@ function isMore(item: unknown): boolean {
   return MORE_PLUGINS.test(String(item.class))
 }
 
-/** Shortens a validation response to the settings that have errors, for the vector file. */
+/** Shortens a validation response to its errors and a digest of all settings, for the recording. */
 export function brief(answer: NormalizedResponse): NormalizedResponse {
   const { body } = answer
   if (typeof body !== 'object' || body === null || !('error_count' in body)) return answer
@@ -101,7 +102,7 @@ export function brief(answer: NormalizedResponse): NormalizedResponse {
     ([, { value }]) => (value['errors'] as readonly string[]).length > 0,
   )
   const errors = Object.fromEntries(wrong.map(([name, { value }]) => [name, value['errors']]))
-  return { ...answer, body: { ...body, configs: errors } }
+  return { ...answer, body: { ...body, configs: errors, digest: digest(configs) } }
 }
 
 function byText(a: unknown, b: unknown): number {

@@ -5,28 +5,35 @@
 // and no request reveals when a restart has ended. So our workers run once, and Java's run up to
 // JAVA_RUNS times. Each of our cases must equal that case in a single Java run.
 //
-// Run with `npm run compare:connect`. KAFKETTE_CASE=offsets selects the cases that contain that
-// word, and KAFKETTE_RECORD=1 saves Java's responses for test/wire/connect-rest.test.ts.
-import { writeFileSync } from 'node:fs'
+// Java's responses are recorded, and its workers run only when the calls or the release change. If
+// only the digest of a validation differs, KAFKETTE_RECORD=1 shows the whole difference.
+//
+// Run with `npm run compare:connect`. KAFKETTE_CASE=offsets selects the cases that contain that word.
 import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { findKafka } from '../find-kafka.ts'
+import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
+import { Recording } from '../../../tools/recording.ts'
 import { callsFor, CASES } from './calls.ts'
-import { EXCEPTIONS, exceptionFor, textOf, type WorkerKind } from './exceptions.ts'
+import { EXCEPTIONS, exceptionFor, textOf } from './exceptions.ts'
 import { brief, type NormalizedResponse } from './normalize-response.ts'
 import { javaWorkerStarter, playCases, startOurWorker, type Transcript } from './transcript.ts'
 
 const JAVA_RUNS = 4
-const RUN_TIMEOUT_MS = 300_000
-const kafka = await findKafka()
 const wanted = process.env['KAFKETTE_CASE'] ?? ''
 const testCases = Object.keys(CASES).filter((testCase) => testCase.includes(wanted))
+let liveRun = Promise.resolve()
 
-describe.skipIf(kafka === null).each([
-  ['a standalone worker', 'standalone', 1],
-  ['the leader of a group', 'distributed', 1],
-  ['a follower in a group', 'distributed', 2],
-] as const)('the REST API of %s, compared with Apache Kafka', (_, kind, workers) => {
+describe.concurrent.each([
+  ['a standalone worker', 'standalone', 'standalone', 1],
+  ['the leader of a group', 'leader', 'distributed', 1],
+  ['a follower in a group', 'follower', 'distributed', 2],
+] as const)('the REST API of %s, compared with Apache Kafka', (_, role, kind, workers) => {
+  const recording = new Recording<NormalizedResponse>({
+    name: `connect-rest-${role}`,
+    command: 'npm run compare:connect',
+    sources: ['test/comparison/connect/{normalize-response,play,transcript}.ts'],
+    cases: [workers, Object.keys(CASES).map((testCase) => [testCase, callsFor(testCase, kind)])],
+  })
   let ours: Transcript
   const java: Transcript = {}
 
@@ -46,28 +53,50 @@ describe.skipIf(kafka === null).each([
     return theirs.filter(([call, answer]) => !isDeepStrictEqual(answer, own[call]))
   }
 
-  beforeAll(
-    async () => {
-      // Both runs mostly wait for rebalances and offset commits, so they can overlap.
-      const ownRun = playCases(startOurWorker, kind, workers, testCases)
-      let open = testCases
-      for (let run = 1; run <= JAVA_RUNS && open.length > 0; run += 1) {
-        // A case can depend on the topics and offsets that earlier cases created.
-        const prefix = testCases.slice(0, testCases.indexOf(open.at(-1)!) + 1)
-        const javaRun = playCases(javaWorkerStarter(kafka!), kind, workers, prefix)
-        const [own, transcript] = await Promise.all([ownRun, javaRun])
-        ours = own
-        for (const testCase of open) java[testCase] = transcript[testCase]!
-        open = open.filter((testCase) => differingCalls(testCase).length > 0)
-        for (const testCase of open) {
-          const [call, answer] = differingCalls(testCase)[0]!
-          console.warn(`Java run ${run} differs in "${testCase}": ${call}`, JSON.stringify(answer))
-        }
+  function titlesOf(testCase: string): string[] {
+    return callsFor(testCase, kind).map(
+      ({ method, path }, at) => `${testCase}, ${at}: ${method} ${path}`,
+    )
+  }
+
+  async function runBoth(): Promise<void> {
+    const startJavaWorker = javaWorkerStarter(await ApacheKafka.find())
+    // Both runs mostly wait for rebalances and offset commits, so they can overlap.
+    const ownRun = playCases(startOurWorker, kind, workers, testCases)
+    let open = testCases
+    for (let run = 1; run <= JAVA_RUNS && open.length > 0; run += 1) {
+      // A case can depend on the topics and offsets that earlier cases created.
+      const prefix = testCases.slice(0, testCases.indexOf(open.at(-1)!) + 1)
+      const javaRun = playCases(startJavaWorker, kind, workers, prefix)
+      const [own, transcript] = await Promise.all([ownRun, javaRun])
+      ours = own
+      for (const testCase of open) java[testCase] = transcript[testCase]!
+      open = open.filter((testCase) => differingCalls(testCase).length > 0)
+      for (const testCase of open) {
+        const [call, answer] = differingCalls(testCase)[0]!
+        console.warn(`Java run ${run} differs in "${testCase}": ${call}`, JSON.stringify(answer))
       }
-      if (process.env['KAFKETTE_RECORD'] === '1' && workers === 1) saveVectors(kind, java)
-    },
-    (1 + JAVA_RUNS) * RUN_TIMEOUT_MS,
-  )
+    }
+    if (wanted !== '') return
+    const responses = testCases.flatMap((testCase) =>
+      titlesOf(testCase).map((title, at) => [title, brief(java[testCase]![at]!)] as const),
+    )
+    recording.save(Object.fromEntries(responses))
+  }
+
+  beforeAll(async () => {
+    const recorded = wanted === '' ? recording.load() : null
+    if (recorded === null) {
+      // Java's workers vary more under load, so one group of them runs at a time.
+      liveRun = liveRun.then(runBoth, runBoth)
+      return liveRun
+    }
+    ours = await playCases(startOurWorker, kind, workers, testCases)
+    for (const testCase of testCases) {
+      ours[testCase] = ours[testCase]!.map(brief)
+      java[testCase] = titlesOf(testCase).map((title) => recorded[title]!)
+    }
+  })
 
   it.each(testCases)('%s', (testCase) => {
     expect(compared(ours, testCase)).toEqual(compared(java, testCase))
@@ -92,16 +121,4 @@ describe.skipIf(kafka === null).each([
 
 function contains(answer: NormalizedResponse, text: string | undefined): boolean {
   return text !== undefined && JSON.stringify(answer).includes(text)
-}
-
-/** Writes one response per line, so that diffs are readable. An exception is saved as null. */
-function saveVectors(kind: WorkerKind, transcript: Transcript): void {
-  const blocks = Object.entries(transcript).map(([testCase, answers]) => {
-    const lines = callsFor(testCase, kind).map(
-      (call, at) => `  ${JSON.stringify(exceptionFor(call, kind) ? null : brief(answers[at]!))}`,
-    )
-    return ` ${JSON.stringify(testCase)}: [\n${lines.join(',\n')}\n ]`
-  })
-  const file = new URL(`../../vectors/connect-rest-${kind}.json`, import.meta.url)
-  writeFileSync(file, `{\n${blocks.join(',\n')}\n}\n`)
 }

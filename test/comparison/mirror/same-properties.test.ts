@@ -1,13 +1,15 @@
 // Apache Kafka's MirrorMaker and Kafkette's run the same mm2.properties on two copies of the same
-// clusters, and then take over from each other. The tests build on one another. Skipped without
-// Java and Maven.
+// clusters, and then take over from each other. The tests build on one another. The state of Java's
+// copy is recorded, so a replay has only Kafkette's copy. Skipped without Java and Maven.
 import { join } from 'node:path'
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { kafketteDistribution } from '../../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'
 import { aclKey } from '../../../src/base/acl.ts'
 import { AlterOperation, ConfigResourceType } from '../../../src/client/index.ts'
+import { currentMain } from '../../../tools/build/current-main.ts'
+import { Recording, type Responses } from '../../../tools/recording.ts'
 import { eventually } from '../../support/eventually.ts'
 import { findKafka } from '../find-kafka.ts'
 import { DELETED_RECORDS, Deployment, SLOW_OFFSET } from './deployment.ts'
@@ -36,29 +38,44 @@ const BILLING_OFFSETS = {
 
 const kafka = await findKafka()
 const startedMs = Date.now()
+const kafkette = kafketteDistribution(currentMain())
+const recording = new Recording<unknown>({
+  name: 'mirror',
+  command: 'npm run compare:mirror',
+  sources: ['test/comparison/mirror/{deployment,internal-topics,records,same-properties.test}.ts'],
+})
+/** Null if Java's deployment runs, and its states are collected in `observed`. */
+let recorded: Responses<unknown> | null
+const observed: Record<string, unknown> = {}
 /** Named after the MirrorMaker that runs first. */
-let java: Deployment
+let java: Deployment | undefined
 let ours: Deployment
 
-function inBoth(action: (deployment: Deployment) => Promise<unknown>): Promise<unknown> {
-  return Promise.all([java, ours].map(action))
+function deployments(): readonly Deployment[] {
+  return java === undefined ? [ours] : [java, ours]
+}
+
+function inEach(action: (deployment: Deployment) => Promise<unknown>): Promise<unknown> {
+  return Promise.all(deployments().map(action))
 }
 
 /** Waits until Java's result passes `check`, which rules out an early match, and ours equals it. */
 async function expectSame<T>(
+  name: string,
   observe: (deployment: Deployment) => Promise<T>,
   check: (result: T) => void,
 ): Promise<void> {
   await eventually(async () => {
-    const expected = await observe(java)
+    const expected = java === undefined ? (recorded![name] as T) : await observe(java)
     check(expected)
     expect(await observe(ours)).toEqual(expected)
+    observed[name] = expected
   })
 }
 
 /** Waits until the remote topic has exactly the records of the source topic, in the same order. */
 async function expectCopied(topic: string, { source, target } = FLOWS[0]!): Promise<void> {
-  await inBoth(async (deployment) => {
+  await inEach(async (deployment) => {
     const records = await deployment[source].contents(topic)
     await eventually(async () => {
       expect(await deployment[target].contents(`${source}.${topic}`)).toEqual(records)
@@ -76,18 +93,26 @@ async function advanceBilling({ east, west }: Deployment): Promise<void> {
 
 describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () => {
   beforeAll(async () => {
-    java = await Deployment.create()
-    ours = await java.fork()
-    java.launch(kafka!)
-    ours.launch(kafketteDistribution())
-    return () => inBoth((deployment) => deployment[Symbol.asyncDispose]())
+    recorded = recording.load()
+    ours = await Deployment.create()
+    if (recorded === null) java = await ours.fork()
+    java?.launch(kafka!)
+    ours.launch(kafkette)
+    return () => inEach((deployment) => deployment[Symbol.asyncDispose]())
   })
 
   beforeEach(({ onTestFailed }) => {
-    onTestFailed(() => console.error(java.output, ours.output))
+    onTestFailed(() => console.error(java?.output, ours.output))
   })
 
   describe('with the same mm2.properties', () => {
+    // A test that failed or was filtered out has not seen Java's final state.
+    // oxlint-disable-next-line no-empty-pattern -- vitest requires a destructured context
+    afterAll(({}, { tasks }) => {
+      const isComplete = tasks.every(({ result }) => result?.state === 'pass')
+      if (recorded === null && isComplete) recording.save(observed)
+    })
+
     it('copy partitions, keys, values, headers, timestamps and tombstones', async () => {
       for (const topic of EAST_TOPICS) await expectCopied(topic)
       await expectCopied('orders', FLOWS[1])
@@ -95,6 +120,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
 
     it('write the same checkpoints and sync the same group offsets', async () => {
       await expectSame(
+        'committed offsets',
         async ({ east, west }) => [
           await west.committed('billing'),
           await east.committed('shipping'),
@@ -103,6 +129,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
           expect(offsets).toEqual([BILLING_OFFSETS, { 'west.orders-0': 5, 'west.orders-1': 5 }]),
       )
       await expectSame(
+        'offsets of billing',
         async ({ west }) => [...(await west.admin.groups.offsets('billing'))].toSorted(byName),
         (offsets) => expect(offsets[0]?.[1].metadata).toBe('by billing'),
       )
@@ -110,6 +137,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
       const slow = Buffer.from('slow').toString('hex')
       for (const { source, target } of FLOWS) {
         await expectSame(
+          `checkpoints of ${source}`,
           async (deployment) => {
             const latest = await deployment[target].latest(`${source}.checkpoints.internal`, 'hex')
             return Object.entries(latest)
@@ -122,7 +150,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
     })
 
     it('translate the offset of a lagging group without skipping a record', async () => {
-      await inBoth(({ west }) =>
+      await inEach(({ west }) =>
         eventually(async () => {
           const { 'east.orders-0': offset } = await west.committed('slow')
           expect(offset).toBeGreaterThan(0)
@@ -133,6 +161,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
 
     it('create the same topics, with the same partition counts and configs', async () => {
       await expectSame(
+        'topics on west',
         ({ west }) => west.topics(),
         (topics) => {
           expect(Object.keys(topics).filter((name) => name.startsWith('east.'))).toEqual(
@@ -148,6 +177,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
         },
       )
       await expectSame(
+        'topics on east',
         ({ east }) => east.topics(),
         (topics) => {
           expect(Object.keys(topics).filter((name) => name.startsWith('west.'))).toEqual([
@@ -166,6 +196,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
         { user: 'west-reader', allow: 'READ', topic: 'west.orders' },
       ]).map(aclKey)
       await expectSame(
+        'ACLs',
         async ({ east, west }) => ({ east: await east.acls(), west: await west.acls() }),
         ({ east, west }) => {
           expect(west).toContain(owner)
@@ -178,14 +209,17 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
       const partitions = flow.source === 'east' ? 9 : 2
       const checkpoints = flow.source === 'east' ? 5 : 2
       await expectSame(
+        `offset syncs of ${flow.source}`,
         (deployment) => offsetSyncs(deployment, flow),
         (syncs) => expect(Object.keys(syncs)).toHaveLength(partitions),
       )
       await expectSame(
+        `source offsets of ${flow.source}`,
         (deployment) => sourceOffsets(deployment, flow),
         (offsets) => expect(Object.keys(offsets)).toHaveLength(partitions + checkpoints + 1),
       )
       await expectSame(
+        `heartbeat of ${flow.source}`,
         async (deployment) => {
           const [first] = await deployment[flow.target].contents('heartbeats')
           // The last eight bytes are the time.
@@ -197,10 +231,12 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
 
     it.each(FLOWS)('store the same configs and states for $source->$target', async (flow) => {
       await expectSame(
+        `configs of ${flow.source}`,
         (deployment) => storedConfigs(deployment, flow),
         (configs) => expect(configs['assigned']).toContain('task.assigned.partitions heartbeats-0'),
       )
       await expectSame(
+        `states of ${flow.source}`,
         (deployment) => states(deployment, flow),
         (found) => expect(new Set(Object.values(found))).toEqual(new Set(['RUNNING'])),
       )
@@ -208,7 +244,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
 
     it('look the same to RemoteClusterUtils', async () => {
       const program = kafka!.javaCommand(join(import.meta.dirname, 'RemoteClusterReader.java'))
-      const targets = [java, ours].map(({ west }) => west.bootstrapServers)
+      const targets = deployments().map(({ west }) => west.bootstrapServers)
       await using reader = new LaunchedProcess([...program, 'east', 'billing', ...targets])
       await reader.succeeded()
       const offsets = Object.entries(BILLING_OFFSETS).map(([name, at]) => [
@@ -229,11 +265,11 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
           ) as number,
         },
       }
-      expect(JSON.parse(reader.stdout)).toEqual([view, view])
+      expect(JSON.parse(reader.stdout)).toEqual(targets.map(() => view))
     })
 
     it('follow new topics, partitions, configs and ACLs', async () => {
-      await inBoth(async ({ east }) => {
+      await inEach(async ({ east }) => {
         await east.admin.createTopics([{ name: 'orders-new', partitions: 2 }])
         await east.admin.createPartitions('profiles', 3)
         await east.admin.configs.alter({ type: ConfigResourceType.TOPIC, name: 'orders' }, [
@@ -248,6 +284,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
       })
       for (const topic of ['orders-new', 'profiles']) await expectCopied(topic)
       await expectSame(
+        'topics and ACLs after the changes',
         async ({ west }) => ({ topics: await west.topics(), acls: await west.acls() }),
         ({ topics, acls }) => {
           const configs = { 'compression.type': 'gzip', 'retention.ms': '-1' }
@@ -259,6 +296,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
 
     it('checkpoint the same groups, and write nothing back to the origin of a topic', async () => {
       await expectSame(
+        'checkpointed groups',
         async ({ east, west }) => [
           Object.keys(await checkpointHistory(west, 'east')).toSorted(),
           Object.keys(await checkpointHistory(east, 'west')).toSorted(),
@@ -272,16 +310,21 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
             ['shipping west.orders-0', 'shipping west.orders-1'],
           ]),
       )
-      await inBoth(async ({ east, west }) => {
+      await inEach(async ({ east, west }) => {
         expect(await east.endOffsets('orders')).toEqual([250, 257, 250])
         expect(await west.endOffsets('orders')).toEqual([5, 5])
       })
     })
   })
 
-  describe('after a clean stop', () => {
-    it('resume where the other stopped, without gaps or duplicates', async () => {
-      await inBoth(async (deployment) => {
+  // In Java's own deployment, Java's MirrorMaker already runs in the first round.
+  describe.each([
+    ["Java's", kafka!],
+    ["Kafkette's", kafkette],
+  ])('when %s takes over after a clean stop', (_, successor) => {
+    it('leave no gaps or duplicates', async () => {
+      await inEach(async (deployment) => {
+        if (deployment === java && successor === kafka) return
         const { east, west } = deployment
         const copyMore = async (): Promise<void> => {
           const [from = 0] = await east.endOffsets('orders')
@@ -294,7 +337,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
           await copyMore()
           await deployment.stopMirrorMaker()
           await west.produce(numberedRecords('orders', 2, 6))
-          deployment.launch(deployment === java ? kafketteDistribution() : kafka!)
+          deployment.launch(successor)
           await copyMore()
         } finally {
           await stopProducing()
@@ -305,7 +348,7 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
     })
 
     it("continue the other's checkpoints, which never go backwards", async () => {
-      await inBoth(async (deployment) => {
+      await inEach(async (deployment) => {
         await advanceBilling(deployment)
         const history = await checkpointHistory(deployment.west, 'east')
         for (const [name, offsets] of Object.entries(history)) {

@@ -16,6 +16,7 @@ import { addScramUsers } from '../../../fixture/security/scram-users.ts'
 import { aclKey } from '../../../src/base/acl.ts'
 import type { IsolationLevel } from '../../../src/client/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
+import { currentMain } from '../../../tools/build/current-main.ts'
 import { jaasLine } from '../../support/client/sasl-properties.ts'
 import { eventually, PATIENCE_MS } from '../../support/eventually.ts'
 import { findKafka } from '../find-kafka.ts'
@@ -109,7 +110,11 @@ async function createLink(alias: string): Promise<Link> {
   }
   const launch = (more: Properties = {}): LaunchedProcess => {
     const properties = { ...mm2Properties(alias, local), ...more }
-    const mirrorMaker = launchMirrorMaker(kafketteDistribution(), directory, properties)
+    const mirrorMaker = launchMirrorMaker(
+      kafketteDistribution(currentMain()),
+      directory,
+      properties,
+    )
     onTestFinished(() => mirrorMaker.stop('SIGKILL'))
     onTestFailed(() => console.error(mirrorMaker.output))
     return mirrorMaker

@@ -1,12 +1,14 @@
 // Sends the same requests over quota to Apache Kafka and Kafkette, and compares the outcomes.
+// Apache Kafka's are recorded.
 import { expect, it, vi } from 'vitest'
+import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 import { LocalCluster } from '../../../launch/process/local-cluster.ts'
 import { startCluster } from '../../../fixture/index.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
 import { createPartitionsApi } from '../../../src/wire/messages/37-create-partitions.ts'
+import { Recording } from '../../../tools/recording.ts'
 import { QuotaClient } from '../../support/client/quota-client.ts'
-import { findKafka } from '../find-kafka.ts'
 
 type Connect = (clientId: string) => QuotaClient
 type Outcome = { readonly throttleTimeMs: number } & Record<string, unknown>
@@ -15,7 +17,11 @@ type Result = { readonly errorCode: number; readonly errorMessage: string | null
 /** Throttle times shrink as real time passes between two requests. */
 const TOLERANCE_MS = 2000
 const WAIT = { timeout: 20_000, interval: 50 }
-const kafka = await findKafka()
+const recording = new Recording<Outcome>({
+  name: 'quotas',
+  command: 'npm run compare:quotas',
+  sources: ['test/comparison/quotas/quotas.test.ts'],
+})
 
 async function prepare(connect: Connect): Promise<void> {
   const admin = connect('admin')
@@ -99,11 +105,14 @@ async function observe(bootstrapServers: string): Promise<Record<string, Outcome
   }
 }
 
-it.skipIf(kafka === null)('throttles and rejects requests as Apache Kafka does', async () => {
-  await using theirs = await LocalCluster.start(kafka!)
+it('throttles and rejects requests as Apache Kafka does', async () => {
+  const expected = await recording.replay(async () => {
+    await using theirs = await LocalCluster.start(await ApacheKafka.find())
+    return await observe(theirs.bootstrapServers)
+  })
   await using ours = await startCluster()
-  const expected = await observe(theirs.bootstrapServers)
   const actual = await observe(ours.bootstrapServers)
+  expect(Object.keys(actual)).toEqual(Object.keys(expected))
   for (const [name, { throttleTimeMs, ...rest }] of Object.entries(expected)) {
     const { throttleTimeMs: ourTimeMs, ...ourRest } = actual[name]!
     expect.soft(ourRest, name).toEqual(rest)

@@ -1,16 +1,22 @@
-// Compares compatibility verdicts and canonical texts with Apache Avro's Java library.
+// Compares compatibility verdicts and canonical texts with Apache Avro's Java library. A digest of its
+// verdicts is recorded, and it runs again to explain a difference.
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { downloadJars } from '../../../launch/apache-kafka/jars.ts'
-import { findJava, MissingRequirementError } from '../../../launch/apache-kafka/requirements.ts'
-import { LaunchedProcess, type Command } from '../../../launch/process/launched-process.ts'
+import { findJava } from '../../../launch/apache-kafka/requirements.ts'
+import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { parseAvroSchema } from '../../../registry/formats/avro/avro-schema.ts'
 import { InvalidSchemaError, type ParsedSchema } from '../../../registry/formats/schema-format.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
+import { digest, Recording } from '../../../tools/recording.ts'
 import { PairGenerator } from './avro-pairs.ts'
 
 const SEED = 1
 const PAIRS = 3000
+const POM = fileURLToPath(new URL('avro-pom.xml', import.meta.url))
+const CHECKER = fileURLToPath(new URL('AvroChecker.java', import.meta.url))
 
 interface Verdict {
   /** The canonical text of the reader and the writer, or `invalid`. */
@@ -19,9 +25,7 @@ interface Verdict {
   readonly errors: readonly (readonly string[])[]
 }
 
-const checker = await findChecker()
-
-describe.skipIf(checker === null)('Avro compatibility', () => {
+describe('Avro compatibility', () => {
   it(`agrees with Apache Avro on generated schema pairs (seed ${SEED})`, async () => {
     const generator = new PairGenerator(SimRandom.ofSeed(SEED))
     const pairs: (readonly string[])[] = []
@@ -29,18 +33,32 @@ describe.skipIf(checker === null)('Avro compatibility', () => {
       const pair = generator.next()
       if (!pair.some(requiresItself)) pairs.push(pair)
     }
-    await using java = new LaunchedProcess(checker!, { maxOutputChars: 100_000_000 })
-    java.child.stdin.end(pairs.map((pair) => JSON.stringify(pair)).join('\n'))
+    const [, version] = /avro<\/artifactId>\s*<version>([\d.]+\.\d+)</.exec(
+      readFileSync(POM, 'utf8'),
+    )!
+    const recording = new Recording<string>({
+      name: 'avro',
+      command: 'npm run compare:registry',
+      sources: ['test/comparison/registry/{AvroChecker.java,avro-pom.xml}'],
+      cases: pairs,
+      release: `Apache Avro ${version}`,
+    })
     const ours = pairs.map(check)
-    await java.succeeded()
-    const lines = java.stdout.trim().split('\n')
-    const theirs = lines.map((line) => JSON.parse(line) as Verdict)
+    let theirs: readonly Verdict[] | undefined
+    const recorded = await recording.replay(async () => {
+      theirs = await checkWithJava(pairs)
+      return { verdicts: digest(theirs) }
+    })
+    const expected =
+      digest(ours) === recorded['verdicts'] ? ours : (theirs ?? (await checkWithJava(pairs)))
+    const first = ours.findIndex((verdict, index) => !isDeepStrictEqual(verdict, expected[index]))
+    expect({ pair: pairs[first], ...ours[first] }).toEqual({
+      pair: pairs[first],
+      ...expected[first],
+    })
+    expect(digest(ours)).toBe(recorded['verdicts'])
 
-    expect(theirs).toHaveLength(PAIRS)
-    for (const [index, pair] of pairs.entries()) {
-      expect({ pair, ...ours[index] }).toEqual({ pair, ...theirs[index] })
-    }
-    const valid = theirs.filter(({ texts }) => !texts.includes('invalid'))
+    const valid = ours.filter(({ texts }) => !texts.includes('invalid'))
     const compatible = valid.filter(({ errors }) => errors.length === 0)
     expect(valid.length).toBeGreaterThanOrEqual(2000)
     expect(PAIRS - valid.length).toBeGreaterThan(50)
@@ -89,16 +107,14 @@ function parse(text: string): ParsedSchema | InvalidSchemaError {
   }
 }
 
-/** Prints a warning and returns null if Java or Maven is not installed. */
-async function findChecker(): Promise<Command | null> {
-  const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
-  try {
-    const java = findJava(process.env)
-    const jars = await downloadJars(path('avro-pom.xml'), 'Apache Avro', process.env, console.warn)
-    return [java, '-XX:TieredStopAtLevel=1', '-cp', `${jars}/*`, path('AvroChecker.java')]
-  } catch (error) {
-    if (!(error instanceof MissingRequirementError)) throw error
-    console.warn(`Skipped: ${error.message}`)
-    return null
-  }
+async function checkWithJava(pairs: readonly (readonly string[])[]): Promise<readonly Verdict[]> {
+  const jars = await downloadJars(POM, 'Apache Avro', process.env, console.warn)
+  await using java = new LaunchedProcess(
+    [findJava(process.env), '-XX:TieredStopAtLevel=1', '-cp', `${jars}/*`, CHECKER],
+    { maxOutputChars: 100_000_000 },
+  )
+  java.child.stdin.end(pairs.map((pair) => JSON.stringify(pair)).join('\n'))
+  await java.succeeded()
+  const lines = java.stdout.trim().split('\n')
+  return lines.map((line) => JSON.parse(line) as Verdict)
 }

@@ -1,6 +1,5 @@
-// Four clients log in to Apache Kafka with each mechanism, and their results are recorded
-// (KAFKETTE_RECORD=1). The Java client and librdkafka must get the same results from Kafkette;
-// test/wire/sasl.test.ts checks that for the Node clients. Needs confluent-kafka for python3.
+// Kafkette must respond to SASL exchanges, and to the logins of four clients with each mechanism, as
+// Apache Kafka does. Apache Kafka's side is recorded. Needs confluent-kafka for python3.
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,11 +12,13 @@ import {
   librdkafkaAccess,
   type ClientAccess,
 } from '../../../fixture/security/client-access.ts'
+import { currentMain } from '../../../tools/build/current-main.ts'
 import { OAUTH_MODULE } from '../../support/client/oauth-tokens.ts'
 import { findKafka } from '../find-kafka.ts'
+import { holdAll } from './conversations.ts'
 import { loginsFor, normalize, type Login, type Outcomes } from './logins.ts'
 import { logInWithNode } from './node-logins.ts'
-import { recording } from './recording.ts'
+import { exchanges, loginResults } from './recordings.ts'
 import { startSecuredBroker, startSecuredKafka, type SecuredBroker } from './secured-broker.ts'
 
 const kafka = await findKafka()
@@ -73,51 +74,63 @@ function librdkafkaConfig(login: Login): object {
   }
 }
 
-describe.skipIf(!isRunnable)('logins', () => {
-  let brokers: readonly SecuredBroker[] = []
+/** Runs all logins in one process. */
+async function logInWith(
+  command: Command,
+  configOf: typeof javaConfig,
+  broker: SecuredBroker,
+): Promise<Outcomes> {
+  const logins = loginsFor(broker)
+  const configs = Object.entries(logins).map(([name, login]) => [
+    name,
+    { 'bootstrap.servers': `127.0.0.1:${login.port}`, ...configOf(login, broker) },
+  ])
+  await using client = new LaunchedProcess(command)
+  client.child.stdin.end(JSON.stringify(Object.fromEntries(configs)))
+  await client.succeeded()
+  const outcomes = JSON.parse(client.stdout) as Outcomes
+  return normalize(
+    logins,
+    Object.fromEntries(Object.keys(logins).map((name) => [name, outcomes[name]!])),
+  )
+}
+
+async function logInWithEachClient(broker: SecuredBroker): Promise<Record<string, Outcomes>> {
+  const path = (name: string): string => join(import.meta.dirname, name)
+  const kafkajs = await logInWithNode('kafkajs', loginsFor(broker))
+  const platformatic = await logInWithNode('platformatic', loginsFor(broker))
+  const [java, librdkafka] = await Promise.all([
+    logInWith(kafka!.javaCommand(path('Logins.java'), 'off'), javaConfig, broker),
+    logInWith(['python3', path('logins.py')], librdkafkaConfig, broker),
+  ])
+  return { kafkajs, platformatic, java, librdkafka }
+}
+
+describe.skipIf(!isRunnable)('Apache Kafka and Kafkette', () => {
+  let ours: SecuredBroker
+  let started: Promise<SecuredBroker> | undefined
+  const theirs = () => (started ??= startSecuredKafka(kafka!))
 
   beforeAll(async () => {
-    brokers = await Promise.all([
-      startSecuredKafka(kafka!),
-      startSecuredBroker(() => kafketteDistribution()),
-    ])
+    ours = await startSecuredBroker(() => kafketteDistribution(currentMain()))
   })
 
-  afterAll(() => Promise.all(brokers.map((broker) => broker[Symbol.asyncDispose]())))
+  afterAll(async () => {
+    await ours[Symbol.asyncDispose]()
+    await (await started)?.[Symbol.asyncDispose]()
+  })
 
-  /** Runs all logins on both brokers in one process, and returns the outcomes by broker. */
-  async function run(command: Command, configOf: typeof javaConfig): Promise<Outcomes[]> {
-    const logins = brokers.map(loginsFor)
-    const configs = brokers.flatMap((broker, index) =>
-      Object.entries(logins[index]!).map(([name, login]) => [
-        `${index} ${name}`,
-        { 'bootstrap.servers': `127.0.0.1:${login.port}`, ...configOf(login, broker) },
-      ]),
-    )
-    await using client = new LaunchedProcess(command)
-    client.child.stdin.end(JSON.stringify(Object.fromEntries(configs)))
-    await client.succeeded()
-    const outcomes = JSON.parse(client.stdout) as Outcomes
-    return logins.map((each, index) => {
-      const own = Object.keys(each).map((name) => [name, outcomes[`${index} ${name}`]])
-      return normalize(each, Object.fromEntries(own) as Outcomes)
-    })
-  }
+  it('respond alike to SASL exchanges', async () => {
+    const expected = await exchanges.replay(async () => holdAll(await theirs()))
+    expect(await holdAll(ours)).toEqual(expected)
+  })
 
-  it('have the same results with Apache Kafka and Kafkette', async () => {
-    const path = (name: string): string => join(import.meta.dirname, name)
-    const logins = loginsFor(brokers[0]!)
-    const kafkajs = await logInWithNode('kafkajs', logins)
-    const platformatic = await logInWithNode('platformatic', logins)
-    const [java, librdkafka] = await Promise.all([
-      run(kafka!.javaCommand(path('Logins.java'), 'off'), javaConfig),
-      run(['python3', path('logins.py')], librdkafkaConfig),
-    ])
-    const ofKafka = { kafkajs, platformatic, java: java[0]!, librdkafka: librdkafka[0]! }
-    expect(ofKafka).toEqual(recording('logins', ofKafka))
-    expect({ ...ofKafka, java: java[1], librdkafka: librdkafka[1] }).toEqual(ofKafka)
+  it('accept and reject the same logins', async () => {
+    const expected = await loginResults.replay(async () => logInWithEachClient(await theirs()))
+    expect(await logInWithEachClient(ours)).toEqual(expected)
+    const logins = loginsFor(ours)
     const valid = Object.keys(logins).filter((name) => logins[name]?.isValid)
-    for (const outcomes of Object.values(ofKafka)) {
+    for (const outcomes of Object.values(expected)) {
       expect(Object.keys(outcomes).filter((name) => outcomes[name] === 'ok')).toEqual(valid)
     }
   })

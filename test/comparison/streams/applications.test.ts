@@ -9,6 +9,7 @@ import { startCluster } from '../../../fixture/index.ts'
 import { removeDirectory, temporaryDirectory } from '../../../src/real/data-directory.ts'
 import { SimRandom } from '../../../src/sim/sim-random.ts'
 import { KafkaStreams } from '../../../streams/index.ts'
+import { Recording } from '../../../tools/recording.ts'
 import { eventually } from '../../support/eventually.ts'
 import { runKillWorkload } from '../../support/streams/kill-workload.ts'
 import { findKafka } from '../find-kafka.ts'
@@ -70,6 +71,7 @@ async function createTopics(
 /** By name, without the application ID. */
 function internalTopics(topics: Record<string, TopicLayout>, applicationId: string) {
   const own = Object.entries(topics).filter(([name]) => name.startsWith(`${applicationId}-`))
+  own.sort(([a], [b]) => (a < b ? -1 : 1))
   return Object.fromEntries(own.map(([name, layout]) => [name.slice(applicationId.length), layout]))
 }
 
@@ -109,20 +111,28 @@ describe.skipIf(kafka === null)('KafkaStreams', () => {
 
     it('creates the same internal topics as Java', async () => {
       await using probe = new ClusterProbe(cluster)
-      await createTopics(probe, { a: 3, b: 3, t: 2, u: 1, g: 2, out: 1 })
+      const partitions = { a: 3, b: 3, t: 2, u: 1, g: 2, out: 1 }
+      await createTopics(probe, partitions)
       const spec = { topology: ALL_INTERNAL_TOPICS, naming: 'generated', tickMs: 1000 } as const
       const properties = {
         'topic.segment.ms': '3600000',
         'windowstore.changelog.additional.retention.ms': '7200000',
       }
-      await java.start(spec, { 'bootstrap.servers': cluster.bootstrapServers, ...properties })
-      await java.close()
+      const recording = new Recording<TopicLayout>({
+        name: 'streams-internal-topics',
+        command: 'npm run compare:streams',
+        sources: ['test/comparison/streams/TopologyRunner.java'],
+        cases: [spec, properties, partitions, BROKERS, BROKER_PROPERTIES],
+      })
+      const expected = await recording.replay(async () => {
+        await java.start(spec, { 'bootstrap.servers': cluster.bootstrapServers, ...properties })
+        await java.close()
+        return internalTopics(await probe.topics(), APPLICATION_ID)
+      })
       await (await startOurs(spec, probe, properties, 'ours')).close()
 
-      const topics = await probe.topics()
-      const expected = internalTopics(topics, APPLICATION_ID)
       expect(Object.keys(expected).length).toBeGreaterThan(20)
-      expect(internalTopics(topics, 'ours')).toEqual(expected)
+      expect(internalTopics(await probe.topics(), 'ours')).toEqual(expected)
     })
 
     it(

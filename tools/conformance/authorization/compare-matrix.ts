@@ -1,9 +1,14 @@
 import { kafketteDistribution, type Distribution } from '../../../launch/process/distribution.ts'
+import { currentMain } from '../../build/current-main.ts'
+import type { Recording } from '../../recording.ts'
+import type { ListenerName } from '../case.ts'
 import type { FoundDifference } from '../comparison.ts'
 import { differencesOf, type Difference } from '../differences.ts'
+import type { Normal } from '../normal-form.ts'
+import { KafkaResponses } from '../recordings.ts'
 import { apiOf } from '../setup-steps.ts'
 import type { ToleratedList } from '../tolerated.ts'
-import { planMatrix } from './plan.ts'
+import { planMatrix, type MatrixPlan } from './plan.ts'
 import { ROWS } from './rows/index.ts'
 import {
   runMatrix,
@@ -31,28 +36,33 @@ export interface MatrixResult {
   readonly problems: readonly string[]
 }
 
-/** Runs the matrix on both implementations. An empty `keys` selects every API. */
+type ServedEntries = Readonly<Record<ListenerName, [key: number, version: number][]>>
+
+/**
+ * Runs the matrix on Kafkette, and on Apache Kafka unless `recording` has its responses. An empty
+ * `keys` selects every API.
+ */
 export async function compareMatrix(
-  kafka: Distribution,
+  requireKafka: () => Distribution,
+  recording: Recording<Normal> | null,
   keys: ReadonlySet<number>,
   tolerated: ToleratedList,
 ): Promise<MatrixResult> {
   const plan = planMatrix(ROWS.filter(({ key }) => keys.size === 0 || keys.has(key)))
   if (plan.cases.length === 0) return { apis: [], differences: [], problems: [] }
-  await using ours = await SecuredCluster.start(kafketteDistribution(), plan.users)
-  await using theirs = await SecuredCluster.start(kafka, plan.users)
-  const served = await servedApis(theirs)
+  const record = () => runOnKafka(requireKafka(), plan)
+  const theirs = new KafkaResponses(await (recording?.replay(record) ?? record()))
+  const { broker, controller } = theirs.versions as ServedEntries
+  await using ours = await SecuredCluster.start(kafketteDistribution(currentMain()), plan.users)
   const uncovered = keys.size === 0 ? uncoveredApis(plan, await servedApis(ours)) : []
-  const cases = plan.cases.filter(({ row }) => row.isBrokenInKafka !== true)
-  const [expected, actual] = await Promise.all([
-    runMatrix(theirs, { ...plan, cases }, served),
-    runMatrix(ours, plan, served),
-  ])
-  const ourResults = new Map(actual.map((result) => [result.testCase, result]))
-  const compared = expected.map((result) => ({
-    ...result,
-    differences: differencesIn(result, ourResults.get(result.testCase)!, tolerated),
-  }))
+  const served = { broker: new Map(broker), controller: new Map(controller) }
+  const actual = await runMatrix(ours, plan, served)
+  const compared = actual
+    .filter(({ testCase }) => testCase.row.isBrokenInKafka !== true)
+    .map((own) => {
+      const result = { ...own, response: theirs.take(titleOf(own), own.testCase.number) }
+      return { ...result, differences: differencesIn(result, own, tolerated) }
+    })
   const apiKeys = new Set(compared.map(({ testCase }) => testCase.row.key))
   const apis = [...apiKeys].map((key) => {
     const own = compared.filter(({ testCase }) => testCase.row.key === key)
@@ -73,6 +83,18 @@ export async function compareMatrix(
       ...violationsOf(actual).map((line) => `on Kafkette, ${line}`),
     ],
   }
+}
+
+async function runOnKafka(kafka: Distribution, plan: MatrixPlan): Promise<Record<string, Normal>> {
+  await using cluster = await SecuredCluster.start(kafka, plan.users)
+  const served = await servedApis(cluster)
+  const cases = plan.cases.filter(({ row }) => row.isBrokenInKafka !== true)
+  const theirs = new KafkaResponses()
+  theirs.versions = { broker: [...served.broker], controller: [...served.controller] }
+  for (const result of await runMatrix(cluster, { ...plan, cases }, served)) {
+    theirs.add(titleOf(result), result.response, result.testCase.number)
+  }
+  return theirs.responses
 }
 
 /** An entry of tolerated.json never excuses a difference that mentions authorization. */

@@ -3,7 +3,7 @@ import type { Body, NeededTopic, TestCase, Step } from '../case.ts'
 import { withPayload } from '../fuzz/bombs.ts'
 
 /** The current time, because retention would delete older records. */
-const TIME_MS = Date.now()
+export const TIME_MS = Date.now()
 /** These topics are created first, and no case modifies them. */
 export const DATA_TOPIC: NeededTopic = { name: 'data', partitions: 1 }
 export const WIDE_TOPIC: NeededTopic = { name: 'wide', partitions: 3 }

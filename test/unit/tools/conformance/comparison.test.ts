@@ -2,9 +2,13 @@
 import { describe, expect, it } from 'vitest'
 import { metadataApi } from '../../../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../../../src/wire/messages/19-create-topics.ts'
+import { fetchApi } from '../../../../src/wire/messages/01-fetch.ts'
+import { writeBatch } from '../../../../src/wire/record-batch.ts'
+import { TIME_MS } from '../../../../tools/conformance/cases/data-cases.ts'
 import { CASES } from '../../../../tools/conformance/cases/index.ts'
 import { differencesOf } from '../../../../tools/conformance/differences.ts'
 import { normalForm } from '../../../../tools/conformance/normal-form.ts'
+import { KafkaResponses } from '../../../../tools/conformance/recordings.ts'
 import { isGood, verdict, type ConformanceResult } from '../../../../tools/conformance/report.ts'
 import { bothOutcomes, Target, type Outcome } from '../../../../tools/conformance/target.ts'
 import { ToleratedList, type Tolerated } from '../../../../tools/conformance/tolerated.ts'
@@ -87,6 +91,20 @@ describe('the normal form', () => {
     })
   })
 
+  it("has a batch's timestamps relative to the start of the run, unless its CRC is wrong", () => {
+    const batchAt = (timestampMs: number) =>
+      writeBatch({ records: [{ key: null, value: null }], timestampMs })
+    const fetched = (records: Buffer) => {
+      const body = { responses: [{ partitions: [{ records }] }] }
+      return JSON.stringify(normalForm(fetchApi, 4, answer(body), target(1), 1))
+    }
+    expect(fetched(batchAt(TIME_MS + 7))).toContain(batchAt(7).fill(0, 17, 21).toString('hex'))
+    const truncated = batchAt(7).fill(0, 17, 21).toString('hex', 0, 50)
+    expect(fetched(batchAt(TIME_MS + 7).subarray(0, 50))).toContain(truncated)
+    const corrupt = batchAt(TIME_MS).fill(0, 17, 21)
+    expect(fetched(corrupt)).toContain(corrupt.toString('hex'))
+  })
+
   it('tells an answer from an end and from silence', () => {
     const kinds = (['closed', 'silent'] as const).map((kind) =>
       normalForm(metadataApi, 1, { kind }, target(1), 1),
@@ -101,6 +119,18 @@ describe('the normal form', () => {
     expect(await bothOutcomes(never, never)).toEqual([{ kind: 'silent' }, { kind: 'silent' }])
     const closed = Promise.resolve<Outcome>({ kind: 'closed' })
     expect(await bothOutcomes(closed, closed)).toEqual([{ kind: 'closed' }, { kind: 'closed' }])
+  })
+})
+
+describe('recorded responses', () => {
+  it('get the number of the case that replays them, and keep their order', () => {
+    const live = new KafkaResponses()
+    live.add('a case', { name: 't-7', offset: 7 }, 7)
+    live.add('a case', { name: 't-8', offset: 8 }, 8)
+    const replayed = new KafkaResponses(live.responses)
+    expect(replayed.take('a case', 20)).toEqual({ name: 't-20', offset: 7 })
+    expect(replayed.take('a case', 21)).toEqual({ name: 't-21', offset: 8 })
+    expect(() => replayed.take('a case', 22)).toThrow('no recorded response to "a case"')
   })
 })
 

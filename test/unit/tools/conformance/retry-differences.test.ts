@@ -9,8 +9,12 @@ async function judged(...codes: readonly (readonly [kafka: number, ours: number]
     return { caseNumber, kafka: { group, code: kafka }, ours: { group, code: ours } }
   })
   const replay = () => Promise.resolve(plays.shift() ?? null)
-  const judgement = await judge(plays.shift()!, replay, ({ kafka }) => kafka === TOLERATED)
-  return { ...judgement, left: plays.length }
+  const { differences, unsteady } = await judge(
+    plays.shift()!,
+    replay,
+    ({ kafka }) => kafka === TOLERATED,
+  )
+  return { differences, unsteady, left: plays.length }
 }
 
 const TOLERATED = 9
