@@ -4,7 +4,7 @@ import { WorkloadActor, type WorkloadContext } from '../../simulator/workload/wo
 import { CommonjsPackage } from './commonjs-package.ts'
 import { addCodecs } from './kafkajs-codecs.ts'
 import { KafkajsCopier } from './kafkajs-copier.ts'
-import { KafkajsLife, type KafkajsExports } from './kafkajs-life.ts'
+import { KafkajsIncarnation, type KafkajsExports } from './kafkajs-incarnation.ts'
 import { SANDBOX_GLOBALS, sandboxNames } from './sandbox-globals.ts'
 import { SandboxProcess } from './sandbox-process.ts'
 
@@ -15,13 +15,13 @@ export type KafkajsFactory = (plan: KafkajsProgramPlan, context: WorkloadContext
 export function createKafkajsFactory(): KafkajsFactory {
   const library = new CommonjsPackage('kafkajs', SANDBOX_GLOBALS)
   return (plan, context) =>
-    new WorkloadActor(plan.name, context, (life) => {
-      const program = new SandboxProcess(life.ports)
+    new WorkloadActor(plan.name, context, (incarnation) => {
+      const program = new SandboxProcess(incarnation.ports)
       const kafkajs = library.instantiate(sandboxNames(program.ports)) as KafkajsExports
       addCodecs(kafkajs)
       const sandbox = { kafkajs, exit: () => program.exit() }
       return plan.kind === 'copier'
-        ? new KafkajsCopier(plan, life, sandbox)
-        : new KafkajsLife(plan, life, sandbox)
+        ? new KafkajsCopier(plan, incarnation, sandbox)
+        : new KafkajsIncarnation(plan, incarnation, sandbox)
     })
 }

@@ -1,5 +1,5 @@
 import { compress, decompress } from '../../src/wire/compression/index.ts'
-import type { KafkajsCodec, KafkajsExports } from './kafkajs-life.ts'
+import type { KafkajsCodec, KafkajsExports } from './kafkajs-incarnation.ts'
 
 /** Registers the codecs that kafkajs lacks. It includes only gzip. */
 export function addCodecs({ CompressionTypes, CompressionCodecs }: KafkajsExports): void {

@@ -3,7 +3,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { CopierPlan } from '../../simulator/plan/workload-plan.ts'
 import type { Incarnation, IncarnationContext } from '../../simulator/workload/workload-actor.ts'
 import { attempt } from './attempt.ts'
-import type { KafkajsSandbox } from './kafkajs-life.ts'
+import type { KafkajsSandbox } from './kafkajs-incarnation.ts'
 import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
 import { KafkajsSessions } from './kafkajs-sessions.ts'
 
@@ -115,7 +115,7 @@ export class KafkajsCopier implements Incarnation {
     this.#next = null
     while (!this.#isOver) {
       if (await this.#sessions.begin()) {
-        this.#next = await this.#askOffsets(async (admin) => {
+        this.#next = await this.#queryOffsets(async (admin) => {
           const topics = await admin.fetchOffsets({ groupId, topics: [topic] })
           return topics.flatMap(({ partitions }) => partitions)
         })
@@ -128,7 +128,7 @@ export class KafkajsCopier implements Incarnation {
   async #drain(): Promise<void> {
     const { topic, partitions } = this.#plan
     while (!this.#isOver) {
-      const ends = await this.#askOffsets((admin) => admin.fetchTopicOffsets(topic))
+      const ends = await this.#queryOffsets((admin) => admin.fetchTopicOffsets(topic))
       const isAtEnd = (each: number): boolean =>
         (this.#next?.get(each) ?? -1) >= (ends?.get(each) ?? Infinity)
       if (partitions.every(isAtEnd)) break
@@ -138,13 +138,13 @@ export class KafkajsCopier implements Incarnation {
     this.#exit()
   }
 
-  async #askOffsets(
-    ask: (admin: Admin) => Promise<readonly PartitionOffset[]>,
+  async #queryOffsets(
+    query: (admin: Admin) => Promise<readonly PartitionOffset[]>,
   ): Promise<Map<number, number> | null> {
     const admin = this.#kafka.admin()
     try {
       await admin.connect()
-      const found = await ask(admin)
+      const found = await query(admin)
       return new Map(found.map(({ partition, offset }) => [partition, Math.max(0, Number(offset))]))
     } catch {
       return null

@@ -86,11 +86,11 @@ export class KafkajsSessions {
     const transaction = await producer.transaction().catch(() => null)
     if (transaction === null) return false
     this.#transactions += 1
-    let isWhole = true
-    for (const send of sends) isWhole &&= await this.#send(transaction, send)
-    if (offset !== undefined) isWhole &&= await this.#sendOffset(transaction, offset)
-    const hasEnded = await this.#end(transaction, isWhole && isCommit)
-    return isWhole && hasEnded
+    let areAllSent = true
+    for (const send of sends) areAllSent &&= await this.#send(transaction, send)
+    if (offset !== undefined) areAllSent &&= await this.#sendOffset(transaction, offset)
+    const hasEnded = await this.#end(transaction, areAllSent && isCommit)
+    return areAllSent && hasEnded
   }
 
   /** Does not wait for the disconnect, which can hang if a broker does not respond. */
@@ -131,9 +131,9 @@ export class KafkajsSessions {
     })
     return this.#record(operations, async (indexes) => {
       const messages = operations.map(({ value }) => ({ value, key: null, partition }))
-      const [answer] = await transaction.send({ topic, messages, acks: -1 })
+      const [response] = await transaction.send({ topic, messages, acks: -1 })
       // kafkajs reports no offset for a duplicate batch whose offset the broker no longer knows.
-      const base = Number(answer?.baseOffset ?? -1)
+      const base = Number(response?.baseOffset ?? -1)
       for (const [place, index] of indexes.entries()) {
         this.#settle(index, base < 0 ? { error: 'NO_OFFSET' } : { offset: base + place })
       }

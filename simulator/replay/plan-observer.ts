@@ -7,13 +7,13 @@ import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import type { Backend } from '../run/stage.ts'
 
-/** Builds the frames and the feed of a plan's run, on any stage. */
+/** Builds the frames and the feed of a plan's run, on any backend. */
 export class PlanObserver {
   readonly #backend: Backend
   readonly #feed: RunFeed
   readonly #observer: ClusterObserver
   readonly #nodeIds: ReadonlyMap<string, number>
-  /** Indexes into `stage.fired`. */
+  /** Indexes into `backend.fired`. */
   readonly #active = new Set<number>()
   #reported = 0
 

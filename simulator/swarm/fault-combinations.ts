@@ -4,6 +4,7 @@ import { aClient, aController, aPartition, followerOf, type FaultScope } from '.
 
 /** Two or three related faults, timed from the start of their round. */
 export interface FaultCombination {
+  /** Also the label of its random stream, so a new name changes the plans of seeds. */
   readonly name: string
   /** The kinds that must be enabled for the pair to be chosen. */
   readonly kinds: readonly Fault['kind'][]

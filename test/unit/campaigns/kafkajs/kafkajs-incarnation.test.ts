@@ -3,7 +3,10 @@
 import type { Consumer, KafkaConfig, LogEntry, Producer } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { History } from '../../../../simulator/history/history.ts'
-import { KafkajsLife, type KafkajsExports } from '../../../../campaigns/kafkajs/kafkajs-life.ts'
+import {
+  KafkajsIncarnation,
+  type KafkajsExports,
+} from '../../../../campaigns/kafkajs/kafkajs-incarnation.ts'
 import type { KafkajsPlan } from '../../../../simulator/plan/workload-plan.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { settleFor } from '../../../support/sim/sim-promise.ts'
@@ -65,7 +68,7 @@ async function stopped(fetches: number) {
   const world = new SimWorld({ seed: 1 })
   const { state, kafkajs } = libraryThatSpins(fetches)
   let exits = 0
-  const life = new KafkajsLife(
+  const incarnation = new KafkajsIncarnation(
     PLAN,
     {
       history: new History(() => world.scheduler.nowMs),
@@ -78,23 +81,23 @@ async function stopped(fetches: number) {
     { kafkajs: { ...kafkajs, Partitioners: {} as never }, exit: () => (exits += 1) },
   )
   await settleFor(world, 100)
-  life.stop()
+  incarnation.stop()
   await settleFor(world, 100)
-  return { life, exits, fetched: state.fetched }
+  return { incarnation, exits, fetched: state.fetched }
 }
 
 describe('a program with kafkajs', () => {
   it('is killed when its consumer loops without a pause', async () => {
-    const { life, exits, fetched } = await stopped(1_000_000)
+    const { incarnation, exits, fetched } = await stopped(1_000_000)
     expect(fetched).toBe(999)
     expect(exits).toBe(1)
-    expect(life.pending()).toBeNull()
+    expect(incarnation.pending()).toBeNull()
   })
 
   it('is not killed for a few empty fetches', async () => {
-    const { life, exits, fetched } = await stopped(500)
+    const { incarnation, exits, fetched } = await stopped(500)
     expect(fetched).toBe(500)
     expect(exits).toBe(0)
-    expect(life.pending()).toBe('k: kafkajs awaits a send')
+    expect(incarnation.pending()).toBe('k: kafkajs awaits a send')
   })
 })

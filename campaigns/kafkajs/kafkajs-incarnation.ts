@@ -52,7 +52,7 @@ const SPIN_FETCHES = 1000
  * auto-commit. Each send targets one partition, because kafkajs 2.2.4 can silently drop a partition
  * from a multi-partition send when leaders move.
  */
-export class KafkajsLife implements Incarnation {
+export class KafkajsIncarnation implements Incarnation {
   readonly #plan: KafkajsPlan
   readonly #context: IncarnationContext
   readonly #sandbox: KafkajsSandbox
@@ -222,8 +222,8 @@ export class KafkajsLife implements Incarnation {
     this.#open = { of: history.invoke(process, operation), operation }
     try {
       const messages = [{ value: operation.value, key: null, partition }]
-      const answers = await producer.send({ topic, messages, acks: -1 })
-      const offset = Number(answers[0]?.baseOffset ?? -1)
+      const responses = await producer.send({ topic, messages, acks: -1 })
+      const offset = Number(responses[0]?.baseOffset ?? -1)
       // kafkajs reports no offset for a duplicate batch whose offset the broker no longer knows.
       this.#endOpen(offset >= 0 ? 'ok' : 'info', offset >= 0 ? { offset } : { error: 'NO_OFFSET' })
       return true
