@@ -39,11 +39,10 @@ const DEFAULT_PROJECTS = [
     setupFiles: ['test/support/property-seed.ts'],
   }),
   project('sim', ['test/sim/*.test.ts'], SIMULATION),
-  project('integration', ['test/{cli,compatibility,fixture,scenarios,wire}/**/*.test.ts'], {
-    ...WAITING,
-    exclude: OWN_PROCESS,
-  }),
+  // A group's projects start in alphabetical order, so the long command-line tests are not last.
+  project('cli', ['test/{cli,compatibility,scenarios}/**/*.test.ts'], WAITING),
   project('own-process', OWN_PROCESS, { ...WAITING, isolate: true }),
+  project('wire', ['test/{fixture,wire}/**/*.test.ts'], { ...WAITING, exclude: OWN_PROCESS }),
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.

@@ -5,7 +5,8 @@ import { delimiter, dirname, join } from 'node:path'
 import { ROOT } from '../../../tools/build/manifest.ts'
 import { nodeDirectory, TOOLS, workspace, type NodeMajor } from './workspace.ts'
 
-const COMMAND_TIMEOUT_MS = 300_000
+/** An install from git builds the package, while other suites may be using the cores. */
+const COMMAND_TIMEOUT_MS = 540_000
 /** Variables that `npm run` and vitest set, and that a user's shell does not have. */
 const RUNNER_VARIABLE =
   /^(npm_(?!config_)|npm_config_(local_prefix|loglevel)$|VITEST|NODE_(ENV|PATH|OPTIONS)$|FORCE_COLOR$|INIT_CWD$)/
