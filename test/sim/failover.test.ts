@@ -2,7 +2,7 @@
 // seed produces the same trace.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { withForbiddenGlobals } from '../../src/sim/forbidden-globals.ts'
+import { withForbiddenGlobals } from '../support/sim/forbidden-globals.ts'
 import { simFailover } from '../support/sim/sim-failover.ts'
 
 describe('failover in simulation', () => {

@@ -2,7 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { SIM_EPOCH_MS } from '../../../../src/sim/sim-clock.ts'
-import { withForbiddenGlobals } from '../../../../src/sim/forbidden-globals.ts'
+import { withForbiddenGlobals } from '../../../support/sim/forbidden-globals.ts'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { emitUntyped } from '../../../support/untyped-events.ts'
