@@ -1,4 +1,4 @@
-import type { BrokerId, Offset } from '../../src/base/ids.ts'
+import type { BrokerId } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { ConfigResource } from './configs-image.ts'
 import type { ImageObserver, MetadataImage } from './image.ts'
@@ -15,10 +15,6 @@ export interface MetadataDelta {
   /** Brokers that were registered, changed or unregistered. */
   readonly changedBrokers: ReadonlySet<BrokerId>
   readonly changedConfigs: readonly ConfigResource[]
-  readonly changedFeatures: ReadonlySet<string>
-  /** The first and last offsets published. */
-  readonly fromOffset: Offset
-  readonly toOffset: Offset
 }
 
 /** Collects the changes that an image applies during one publication. */
@@ -28,7 +24,6 @@ export class DeltaBuilder implements ImageObserver {
   readonly #removedTopics: TopicImage[] = []
   readonly #brokers = new Set<BrokerId>()
   readonly #configs = new Map<string, ConfigResource>()
-  readonly #features = new Set<string>()
 
   onTopicAdded(name: string): void {
     this.#addedTopics.add(name)
@@ -53,26 +48,19 @@ export class DeltaBuilder implements ImageObserver {
     this.#configs.set(`${resourceType}:${resourceName}`, { resourceType, resourceName })
   }
 
-  onFeature(name: string): void {
-    this.#features.add(name)
-  }
-
-  build(fromOffset: Offset, toOffset: Offset): MetadataDelta {
+  build(): MetadataDelta {
     return {
       changedPartitions: [...this.#partitions.values()],
       addedTopics: this.#addedTopics,
       removedTopics: this.#removedTopics,
       changedBrokers: this.#brokers,
       changedConfigs: [...this.#configs.values()],
-      changedFeatures: this.#features,
-      fromOffset,
-      toOffset,
     }
   }
 }
 
 /**
- * The delta for loading a snapshot. All brokers, configs and features are reported as changed, so
+ * The delta for loading a snapshot. All brokers and configs are reported as changed, so
  * listeners must handle them idempotently.
  */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
@@ -89,10 +77,9 @@ export function deltaBetween(before: MetadataImage, after: MetadataImage): Metad
   }
   for (const image of [before, after]) {
     for (const id of image.brokers.keys()) changes.onBroker(id)
-    for (const name of image.features.keys()) changes.onFeature(name)
     for (const { resourceType, resourceName } of image.configs.resources()) {
       changes.onConfig(resourceType, resourceName)
     }
   }
-  return changes.build(before.lastOffset + 1, after.lastOffset)
+  return changes.build()
 }

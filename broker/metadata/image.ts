@@ -29,7 +29,6 @@ export interface ImageObserver {
   onTopicRemoved(topic: TopicImage): void
   onBroker(id: BrokerId): void
   onConfig(resourceType: number, resourceName: string): void
-  onFeature(name: string): void
 }
 
 interface BufferedRecord {
@@ -202,7 +201,6 @@ export class MetadataImage {
         return
       case 'FeatureLevelRecord':
         this.#setFeature(record.data.name, record.data.featureLevel)
-        observer?.onFeature(record.data.name)
         return
       default:
         this.#replayOther(record)

@@ -45,7 +45,7 @@ export class MetadataPublisher {
     })
     this.image.lastOffset = batch.lastOffset
     this.image.lastEpoch = batch.epoch
-    this.#notify(changes.build(batch.baseOffset, batch.lastOffset))
+    this.#notify(changes.build())
   }
 
   /** Replaces the image with a newer snapshot. */

@@ -217,7 +217,6 @@ export class MetadataWatch implements StateCheck {
     onTopicRemoved: (): void => {},
     onBroker: (): void => {},
     onConfig: (): void => {},
-    onFeature: (): void => {},
     onTopicAdded: (): void => {},
   }
 }

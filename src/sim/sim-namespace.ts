@@ -36,10 +36,6 @@ export class SimNamespace {
     return this.#operationCount
   }
 
-  get pendingCount(): number {
-    return this.#pending.length
-  }
-
   /** Makes the operations on `directory` before `mark` durable, along with their prerequisites. */
   settle(directory: SimDirectory, mark: number): void {
     const touched = new Set([directory])

@@ -16,6 +16,7 @@ export class Follower {
   readonly leaderId: BrokerId
   readonly votedKey: ReplicaKey | null
   #fetchDeadlineMs: number
+  /** Whether the last fetch from the leader succeeded. */
   #hasLeaderContact = false
   #failedFetches = 0
 
@@ -32,11 +33,6 @@ export class Follower {
 
   get fetchDeadlineMs(): number {
     return this.#fetchDeadlineMs
-  }
-
-  /** Whether the last fetch from the leader succeeded. */
-  get hasLeaderContact(): boolean {
-    return this.#hasLeaderContact
   }
 
   /** The number of consecutive fetches that were rejected or lost their connection. */

@@ -64,8 +64,7 @@ export class ApiWorld {
     for (const record of records) {
       this.image.apply(record, this.image.lastOffset + 1, 1, changes)
     }
-    const end = this.image.lastOffset
-    this.brokerConfigs.apply(changes.build(end, end), this.image)
+    this.brokerConfigs.apply(changes.build(), this.image)
     return this
   }
 

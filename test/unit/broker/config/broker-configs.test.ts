@@ -28,7 +28,7 @@ class Bench {
     const changes = new DeltaBuilder()
     const data = { resourceType: BROKER, resourceName, name, value }
     this.#image.apply(metadataRecord('ConfigRecord', data), undefined, undefined, changes)
-    return this.configs.apply(changes.build(0, 0), this.#image)
+    return this.configs.apply(changes.build(), this.#image)
   }
 
   described(name: string) {

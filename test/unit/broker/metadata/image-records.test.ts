@@ -110,7 +110,6 @@ describe('the records of an image', () => {
       ['topic-2', 1],
     ])
     expect(delta!.removedTopics.map(({ name }) => name)).toEqual(['topic-3'])
-    expect([delta!.fromOffset, delta!.toOffset]).toEqual([6, 39])
     expect([...delta!.changedBrokers]).toEqual([1])
   })
 })

@@ -45,7 +45,7 @@ describe('MetadataPublisher', () => {
   it('reports new and changed partitions once, in their latest state', () => {
     const fixture = new Fixture()
     fixture.publish(...topicRecords('a', 1, 2))
-    const { changedPartitions, fromOffset, toOffset } = fixture.publish(
+    const { changedPartitions } = fixture.publish(
       metadataRecord('PartitionChangeRecord', {
         topicId: uuidOf(0x70, 1),
         partitionId: 1,
@@ -64,7 +64,6 @@ describe('MetadataPublisher', () => {
       'b-0',
     ])
     expect(changedPartitions[0]).toMatchObject({ leader: 2, leaderEpoch: 1, partitionEpoch: 2 })
-    expect([fromOffset, toOffset]).toEqual([3, 6])
   })
 
   it('reports a removed topic separately from a new one with the same name', () => {
@@ -83,7 +82,7 @@ describe('MetadataPublisher', () => {
     expect(fixture.publisher.image.topicsByName.size).toBe(0)
   })
 
-  it('reports which brokers, configs and features changed', () => {
+  it('reports which brokers and configs changed', () => {
     const fixture = new Fixture()
     const config = { resourceType: 4, resourceName: '1', name: 'a', value: 'x' }
     const delta = fixture.publish(
@@ -95,13 +94,12 @@ describe('MetadataPublisher', () => {
     )
     expect([...delta.changedBrokers]).toEqual([1])
     expect(delta.changedConfigs).toEqual([{ resourceType: 4, resourceName: '1' }])
-    expect([...delta.changedFeatures]).toEqual(['metadata.version'])
   })
 
   it('moves its offset over batches without records', () => {
     const fixture = new Fixture()
     const delta = fixture.publish()
-    expect(delta).toMatchObject({ changedPartitions: [], fromOffset: 0, toOffset: 0 })
+    expect(delta).toMatchObject({ changedPartitions: [] })
     const { image } = fixture.publisher
     expect([image.lastOffset, image.lastEpoch]).toEqual([0, 2])
   })

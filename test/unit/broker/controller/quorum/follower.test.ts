@@ -45,6 +45,6 @@ describe('a follower', () => {
     const role = follower()
     role.onFetched(900)
     role.onLeaderResigned(250)
-    expect([role.fetchDeadlineMs, role.hasLeaderContact]).toEqual([250, false])
+    expect([role.fetchDeadlineMs, role.canGrant(CANDIDATE, true, true)]).toEqual([250, true])
   })
 })
