@@ -6,7 +6,6 @@ import type { LogConfig } from '../log/log-config.ts'
 export interface TopicConfig {
   readonly log: LogConfig
   readonly minInsyncReplicas: number
-  readonly isUncleanLeaderElectionEnabled: boolean
   readonly fileDeleteDelayMs: number
 }
 
@@ -19,91 +18,57 @@ const HOUR_MS = 3_600_000
  * that still cannot be parsed falls back to the default.
  */
 export function topicConfigOf(config: Config, overrides: ReadonlyMap<string, string>): TopicConfig {
-  const own = new Overrides(overrides)
-  const segmentBytes = own.number('segment.bytes', 'int', config.int('log.segment.bytes'))
+  const own = new TopicSettings(overrides, config)
+  const segmentBytes = own.int('segment.bytes', 'log.segment.bytes')
   const log: LogConfig = {
     segmentBytes: own.number('internal.segment.bytes', 'int', segmentBytes),
     segmentMs: own.number('segment.ms', 'long', rollMs(config)),
     segmentJitterMs: own.number('segment.jitter.ms', 'long', rollJitterMs(config)),
-    indexIntervalBytes: own.number(
-      'index.interval.bytes',
-      'int',
-      config.int('log.index.interval.bytes'),
-    ),
-    segmentIndexBytes: own.number(
-      'segment.index.bytes',
-      'int',
-      config.int('log.index.size.max.bytes'),
-    ),
-    maxMessageBytes: own.number('max.message.bytes', 'int', config.int('message.max.bytes')),
-    maxDecompressedMessageBytes: own.number(
-      'max.decompressed.message.bytes',
-      'int',
-      config.int('max.decompressed.message.bytes'),
-    ),
-    ...compressionOf(own, config),
+    indexIntervalBytes: own.int('index.interval.bytes', 'log.index.interval.bytes'),
+    segmentIndexBytes: own.int('segment.index.bytes', 'log.index.size.max.bytes'),
+    maxMessageBytes: own.int('max.message.bytes', 'message.max.bytes'),
+    maxDecompressedMessageBytes: own.int('max.decompressed.message.bytes'),
+    ...compressionOf(own),
     messageTimestampType: timestampType(
-      own.string('message.timestamp.type', config.string('log.message.timestamp.type')),
+      own.string('message.timestamp.type', 'log.message.timestamp.type'),
     ),
-    messageTimestampBeforeMaxMs: own.number(
+    messageTimestampBeforeMaxMs: own.long(
       'message.timestamp.before.max.ms',
-      'long',
-      config.long('log.message.timestamp.before.max.ms'),
+      'log.message.timestamp.before.max.ms',
     ),
-    messageTimestampAfterMaxMs: own.number(
+    messageTimestampAfterMaxMs: own.long(
       'message.timestamp.after.max.ms',
-      'long',
-      config.long('log.message.timestamp.after.max.ms'),
+      'log.message.timestamp.after.max.ms',
     ),
-    cleanupPolicy: own.list('cleanup.policy', config.list('log.cleanup.policy')),
+    cleanupPolicy: own.list('cleanup.policy', 'log.cleanup.policy'),
     retentionMs: own.number('retention.ms', 'long', retentionMs(config)),
-    retentionBytes: own.number('retention.bytes', 'long', config.long('log.retention.bytes')),
+    retentionBytes: own.long('retention.bytes', 'log.retention.bytes'),
     producerIdExpirationMs: config.int('producer.id.expiration.ms'),
     transactionVerificationEnabled: config.boolean('transaction.partition.verification.enable'),
-    ...cleaningOf(own, config),
+    minCleanableDirtyRatio: own.double(
+      'min.cleanable.dirty.ratio',
+      'log.cleaner.min.cleanable.ratio',
+    ),
+    minCompactionLagMs: own.long('min.compaction.lag.ms', 'log.cleaner.min.compaction.lag.ms'),
+    maxCompactionLagMs: own.long('max.compaction.lag.ms', 'log.cleaner.max.compaction.lag.ms'),
+    deleteRetentionMs: own.long('delete.retention.ms', 'log.cleaner.delete.retention.ms'),
     ...flushingOf(own, config),
   }
   return {
     log,
-    fileDeleteDelayMs: own.number(
-      'file.delete.delay.ms',
-      'long',
-      config.long('log.segment.delete.delay.ms'),
-    ),
-    minInsyncReplicas: own.number('min.insync.replicas', 'int', config.int('min.insync.replicas')),
-    isUncleanLeaderElectionEnabled: own.boolean(
-      'unclean.leader.election.enable',
-      config.boolean('unclean.leader.election.enable'),
-    ),
+    fileDeleteDelayMs: own.long('file.delete.delay.ms', 'log.segment.delete.delay.ms'),
+    minInsyncReplicas: own.int('min.insync.replicas'),
   }
 }
 
-type CleaningSettings =
-  | 'minCleanableDirtyRatio'
-  | 'minCompactionLagMs'
-  | 'maxCompactionLagMs'
-  | 'deleteRetentionMs'
-
-function cleaningOf(own: Overrides, config: Config): Pick<LogConfig, CleaningSettings> {
-  const long = (name: string, brokerName: string): number =>
-    own.number(name, 'long', config.long(brokerName))
-  return {
-    minCleanableDirtyRatio: own.number(
-      'min.cleanable.dirty.ratio',
-      'double',
-      config.double('log.cleaner.min.cleanable.ratio'),
-    ),
-    minCompactionLagMs: long('min.compaction.lag.ms', 'log.cleaner.min.compaction.lag.ms'),
-    maxCompactionLagMs: long('max.compaction.lag.ms', 'log.cleaner.max.compaction.lag.ms'),
-    deleteRetentionMs: long('delete.retention.ms', 'log.cleaner.delete.retention.ms'),
-  }
-}
-
-function flushingOf(own: Overrides, config: Config): Pick<LogConfig, 'flushMessages' | 'flushMs'> {
+function flushingOf(
+  own: TopicSettings,
+  config: Config,
+): Pick<LogConfig, 'flushMessages' | 'flushMs'> {
   const schedulerMs = config.long('log.flush.scheduler.interval.ms')
   const flushMs = config.nullableNumber('log.flush.interval.ms') ?? schedulerMs
   return {
-    flushMessages: own.number('flush.messages', 'long', config.long('log.flush.interval.messages')),
+    flushMessages: own.long('flush.messages', 'log.flush.interval.messages'),
     flushMs: own.number('flush.ms', 'long', flushMs),
   }
 }
@@ -139,23 +104,37 @@ const CODECS: ReadonlyMap<string, CodecId> = new Map([
 ])
 
 function compressionOf(
-  own: Overrides,
-  config: Config,
+  own: TopicSettings,
 ): Pick<LogConfig, 'compressionCodec' | 'compressionLevel'> {
-  const type = own.string('compression.type', config.string('compression.type'))
+  const type = own.string('compression.type')
   const name = `compression.${type}.level`
   const hasLevel = type === 'gzip' || type === 'lz4' || type === 'zstd'
   return {
     compressionCodec: CODECS.get(type) ?? null,
-    compressionLevel: hasLevel ? own.number(name, 'int', config.int(name)) : null,
+    compressionLevel: hasLevel ? own.int(name) : null,
   }
 }
 
-class Overrides {
+/** Reads a topic's override of a setting, or else the broker's synonym. */
+class TopicSettings {
   readonly #texts: ReadonlyMap<string, string>
+  readonly #broker: Config
 
-  constructor(texts: ReadonlyMap<string, string>) {
+  constructor(texts: ReadonlyMap<string, string>, broker: Config) {
     this.#texts = texts
+    this.#broker = broker
+  }
+
+  int(name: string, synonym = name): number {
+    return this.number(name, 'int', this.#broker.int(synonym))
+  }
+
+  long(name: string, synonym: string): number {
+    return this.number(name, 'long', this.#broker.long(synonym))
+  }
+
+  double(name: string, synonym: string): number {
+    return this.number(name, 'double', this.#broker.double(synonym))
   }
 
   number(name: string, type: 'int' | 'long' | 'double', fallback: number): number {
@@ -163,19 +142,14 @@ class Overrides {
     return typeof value === 'number' ? value : fallback
   }
 
-  boolean(name: string, fallback: boolean): boolean {
-    const value = this.#value(name, 'boolean')
-    return typeof value === 'boolean' ? value : fallback
-  }
-
-  string(name: string, fallback: string): string {
+  string(name: string, synonym = name): string {
     const value = this.#value(name, 'string')
-    return typeof value === 'string' ? value : fallback
+    return typeof value === 'string' ? value : this.#broker.string(synonym)
   }
 
-  list(name: string, fallback: readonly string[]): readonly string[] {
+  list(name: string, synonym: string): readonly string[] {
     const value = this.#value(name, 'list')
-    return typeof value === 'object' && value !== null ? value : fallback
+    return typeof value === 'object' && value !== null ? value : this.#broker.list(synonym)
   }
 
   #value(name: string, type: ConfigType): ConfigValue {

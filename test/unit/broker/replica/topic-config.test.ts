@@ -17,7 +17,6 @@ describe('topicConfigOf', () => {
   it('has the defaults of Kafka', () => {
     expect(configOf({})).toEqual({
       minInsyncReplicas: 1,
-      isUncleanLeaderElectionEnabled: false,
       fileDeleteDelayMs: 60_000,
       log: {
         segmentBytes: 1_073_741_824,
@@ -144,7 +143,6 @@ describe('topicConfigOf', () => {
       { 'min.insync.replicas': '1' },
       {
         'min.insync.replicas': '2',
-        'unclean.leader.election.enable': 'true',
         'cleanup.policy': 'compact',
         'retention.ms': '-1',
         'segment.bytes': '1048576',
@@ -153,7 +151,6 @@ describe('topicConfigOf', () => {
       },
     )
     expect(config.minInsyncReplicas).toBe(2)
-    expect(config.isUncleanLeaderElectionEnabled).toBe(true)
     expect(config.log).toMatchObject({
       cleanupPolicy: ['compact'],
       retentionMs: -1,
