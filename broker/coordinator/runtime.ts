@@ -10,13 +10,17 @@ import type { Outcome } from './outcome.ts'
 import type { CoordinatorShard, ShardPartition, ShardPorts } from './shard.ts'
 import { ShardTimers, type TimedOperation } from './timer.ts'
 
-export interface RuntimeOptions<Shard extends CoordinatorShard> {
-  /** The name used in events: `group`, `transaction` or `share`. */
-  readonly name: string
+/** The node's services that every coordinator needs. */
+export interface CoordinatorPorts {
   readonly log: CoordinatorLog
   readonly clock: Clock
   readonly random: Random
   readonly events: EventSink
+}
+
+export interface RuntimeOptions<Shard extends CoordinatorShard> extends CoordinatorPorts {
+  /** The name used in events: `group`, `transaction` or `share`. */
+  readonly name: string
   /** Maximum time that a response waits for a commit, such as offsets.commit.timeout.ms. */
   readonly commitTimeoutMs: number
   /** Bytes read in each load step, such as offsets.load.buffer.size. */

@@ -1,6 +1,3 @@
-import type { Clock } from '../../src/ports/clock.ts'
-import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import type {
   OffsetCommitRequest,
@@ -52,8 +49,8 @@ import type { DescribedGroup as DescribedStreamsGroup } from '../../src/wire/mes
 import type { Input } from '../../src/wire/schema.ts'
 import { coordinatorError } from '../coordinator/append-error.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
-import type { CoordinatorLog } from '../coordinator/log-port.ts'
 import type { TransactionEnd } from '../coordinator/outcome.ts'
+import type { CoordinatorPorts } from '../coordinator/runtime.ts'
 import type { ShardRequest } from '../coordinator/shard-host.ts'
 import { gather } from '../coordinator/gather.ts'
 import { describeConsumerGroup } from './consumer/consumer-group-view.ts'
@@ -98,11 +95,7 @@ const IMPLICIT_TRANSACTION_VERSION = 5
 /** First DeleteGroups version with error messages. */
 const DELETE_MESSAGE_VERSION = 3
 
-export interface GroupCoordinatorOptions {
-  readonly log: CoordinatorLog
-  readonly clock: Clock
-  readonly random: Random
-  readonly events: EventSink
+export interface GroupCoordinatorOptions extends CoordinatorPorts {
   readonly config: GroupConfig
   readonly settingOf: GroupSetting
   readonly topics: TopicDirectory
@@ -147,18 +140,14 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   readonly shareOffsets: ShareOffsetRequests
 
   constructor(options: GroupCoordinatorOptions) {
-    const { log, clock, random, events, config, settingOf, topics, partitionCount } = options
+    const { config, settingOf, topics } = options
     const hashes = new TopicHashes(topics)
     super({
+      ...options,
       name: 'group',
-      log,
-      clock,
-      random,
-      events,
       commitTimeoutMs: config.offsetsCommitTimeoutMs,
       loadStepBytes: config.offsetsLoadBufferBytes,
       createShard: (ports) => new GroupShard(ports, { config, settingOf, topics, hashes }),
-      partitionCount,
     })
     this.#options = options
     this.#hashes = hashes

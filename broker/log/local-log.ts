@@ -1,6 +1,6 @@
 import { assert } from '../../src/base/assert.ts'
 import { CorruptionError, DiskError } from '../../src/base/errors.ts'
-import type { Offset, TimestampMs } from '../../src/base/ids.ts'
+import type { Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { EventSink, ScopedFields, ScopedKind, SinkEvents } from '../../src/ports/events.ts'
@@ -11,29 +11,19 @@ import type { LogConfig } from './log-config.ts'
 import { LogFlusher } from './log-flusher.ts'
 import type { ProducerSnapshots } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
-import type { RecoveredLog } from './recovery.ts'
+import type { RecoveredLog, RecoveryOptions } from './recovery.ts'
 import type { SegmentList } from './segment-list.ts'
 
-export interface PartitionLogOptions {
-  readonly disk: Disk
-  /** `<log dir>/<topic>-<partition>`. */
-  readonly directory: string
-  readonly topic: string
-  readonly partition: number
+export interface PartitionLogOptions extends Omit<
+  RecoveryOptions,
+  'logStartOffset' | 'compactedTo'
+> {
   readonly topicId: Uuid
-  readonly config: LogConfig
-  /** The checkpointed recovery point; 0 if there is none. */
-  readonly recoveryPoint: Offset
-  readonly isCleanShutdown: boolean
-  /** The caller knows that the directory does not exist yet, which saves looking for files. */
-  readonly isNew?: boolean
   /** The checkpointed log start offset. The first segment's base offset applies if larger. */
   readonly logStartOffset?: Offset
   /** The checkpointed offsets of `LogCompactor`. Both default to 0. */
   readonly cleanedTo?: Offset
   readonly compactedTo?: Offset
-  readonly nowMs: TimestampMs
-  readonly events: EventSink
   /** Required for segment.jitter.ms to take effect. */
   readonly random?: Random
 }

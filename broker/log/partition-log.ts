@@ -19,23 +19,10 @@ import { readPartitionMetadata, writePartitionMetadata } from './partition-metad
 import type { ProducerSnapshot } from './producer-snapshot.ts'
 import type { CachedBatch } from './producer-state.ts'
 import { recoverLog, type RecoveredLog } from './recovery.ts'
-import { EMPTY, type Segment } from './segment.ts'
+import { EMPTY, type ReadRequest, type Segment } from './segment.ts'
 import { findByTimestamp, findLargestTimestamp, type FoundRecord } from './timestamp-search.ts'
 import type { VerificationGuard, VerificationRequest } from './verification-states.ts'
 import { runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
-
-export interface ReadRequest {
-  readonly offset: Offset
-  readonly maxBytes: number
-  /** Return the first batch also when it is larger than `maxBytes`. */
-  readonly minOneBatch: boolean
-  /** After one or more complete batches, fill `maxBytes` with part of the next batch. */
-  readonly allowsPartialBatch?: boolean
-  /** The records may be in a buffer from `bufferPool`, which the caller may then release. */
-  readonly isPooled?: boolean
-  /** Only batches that end before this offset are returned. */
-  readonly endOffset: Offset
-}
 
 export interface ReadResult {
   /** NONE, OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR. */

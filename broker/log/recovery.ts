@@ -21,14 +21,15 @@ const INDEX_ENTRY_COST_BYTES = 32
 
 export interface RecoveryOptions {
   readonly disk: Disk
+  /** `<log dir>/<topic>-<partition>`. */
   readonly directory: string
   readonly topic: string
   readonly partition: number
   readonly config: LogConfig
-  /** All offsets below this were synced. */
+  /** The checkpointed offset below which everything was synced; 0 if there is none. */
   readonly recoveryPoint: Offset
   readonly isCleanShutdown: boolean
-  /** The directory was just created, so it need not be listed. */
+  /** The caller knows that the directory is new, so it need not be listed. */
   readonly isNew?: boolean
   readonly logStartOffset: Offset
   /** Compaction may have left gaps between segments below this offset. */

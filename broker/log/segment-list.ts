@@ -1,7 +1,7 @@
 import { assert, present } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import type { AbortedTransaction } from './aborted-transactions.ts'
-import { EMPTY, type Segment, type SegmentRead } from './segment.ts'
+import { EMPTY, type Segment, type ReadRequest } from './segment.ts'
 
 /** A log's segments in offset order. The last is active, so an open log has at least one. */
 export class SegmentList {
@@ -52,7 +52,7 @@ export class SegmentList {
   }
 
   /** Reads from the first batch that reaches `offset`. May stop at the end of a segment. */
-  read(request: SegmentRead): Buffer {
+  read(request: ReadRequest): Buffer {
     const endOffset = Math.min(request.endOffset, this.active.endOffset)
     if (request.offset >= endOffset) return EMPTY
     return this.containing(request.offset)?.read({ ...request, endOffset }) ?? EMPTY

@@ -58,13 +58,16 @@ export interface RollParams {
   readonly nowMs: TimestampMs
 }
 
-export interface SegmentRead {
+export interface ReadRequest {
   readonly offset: Offset
   readonly maxBytes: number
+  /** Return the first batch also when it is larger than `maxBytes`. */
   readonly minOneBatch: boolean
+  /** After one or more complete batches, fill `maxBytes` with part of the next batch. */
   readonly allowsPartialBatch?: boolean
+  /** The records may be in a buffer from `bufferPool`, which the caller may then release. */
   readonly isPooled?: boolean
-  /** Batches that reach this offset are excluded. */
+  /** Only batches that end before this offset are returned. */
   readonly endOffset: Offset
 }
 
@@ -264,7 +267,7 @@ export class Segment {
   }
 
   /** Reads from the first batch that reaches `offset`. */
-  read(request: SegmentRead): Buffer {
+  read(request: ReadRequest): Buffer {
     const start = this.positionOf(request.offset)
     const available = this.sizeBytes - start
     if (available <= 0 || request.offset >= request.endOffset) return EMPTY
@@ -277,7 +280,7 @@ export class Segment {
     return this.#endsBefore(start + complete.length, request.endOffset) ? bytes : complete
   }
 
-  findRegion({ offset, endOffset, maxBytes, minOneBatch }: SegmentRead): FileRegion | null {
+  findRegion({ offset, endOffset, maxBytes, minOneBatch }: ReadRequest): FileRegion | null {
     const start = this.positionOf(offset)
     // A following `read` then needs no second search.
     this.#hints.put(offset, start)
@@ -517,7 +520,7 @@ export class Segment {
     return sizeBytes > bytes.length ? this.#readAt(start, sizeBytes) : bytes
   }
 
-  #completeBatches(bytes: Buffer, start: number, { offset, endOffset }: SegmentRead): Buffer {
+  #completeBatches(bytes: Buffer, start: number, { offset, endOffset }: ReadRequest): Buffer {
     const bounds = { offset, endOffset, segmentEnd: this.endOffset }
     const { sizeBytes, nextOffset, problem } = measureCompleteBatches(bytes, bounds)
     if (problem !== null) throw this.#corrupt(start + sizeBytes, problem)

@@ -1,8 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
-import type { Clock } from '../../src/ports/clock.ts'
-import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { sharePartitionKey } from '../../src/wire/share-state.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type {
@@ -28,8 +25,8 @@ import type {
 import type { Input } from '../../src/wire/schema.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
 import { gather } from '../coordinator/gather.ts'
-import type { CoordinatorLog } from '../coordinator/log-port.ts'
 import type { Outcome } from '../coordinator/outcome.ts'
+import type { CoordinatorPorts } from '../coordinator/runtime.ts'
 import type { ShareKey } from './records.ts'
 import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
 import { shareError, ShareShard, type ShareError, type ReadStateResult } from './share-shard.ts'
@@ -37,11 +34,7 @@ import { shareError, ShareShard, type ShareError, type ReadStateResult } from '.
 const NO_EPOCH = 0
 const NO_OFFSET = -1
 
-export interface ShareCoordinatorOptions {
-  readonly log: CoordinatorLog
-  readonly clock: Clock
-  readonly random: Random
-  readonly events: EventSink
+export interface ShareCoordinatorOptions extends CoordinatorPorts {
   readonly config: ShareCoordinatorConfig
   /** Partition count of `__share_group_state`; 0 until the topic exists. */
   readonly partitionCount: () => number
@@ -80,13 +73,10 @@ interface ResponseTopic<Output> {
  */
 export class ShareCoordinator extends Coordinator<ShareShard> {
   constructor(options: ShareCoordinatorOptions) {
-    const { log, clock, random, events, config, partitionCount, hasPartition, prune } = options
+    const { config, hasPartition, prune } = options
     super({
+      ...options,
       name: 'share',
-      log,
-      clock,
-      random,
-      events,
       commitTimeoutMs: config.writeTimeoutMs,
       loadStepBytes: config.loadBufferBytes,
       createShard: (ports) =>
@@ -96,7 +86,6 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
           hasPartition,
           prune: (offset) => prune(ports.partition, offset),
         }),
-      partitionCount,
     })
   }
 

@@ -16,7 +16,7 @@ export type FetchedBatch = Pick<
   readonly isAbort: boolean
 }
 
-export interface Acquisition {
+export interface AcquireRequest {
   readonly memberId: string
   /** If true, `maxRecords` is a hard limit (KIP-1206). Otherwise the last batch may exceed it. */
   readonly isStrict: boolean
@@ -26,6 +26,9 @@ export interface Acquisition {
   readonly fetchOffset: Offset
   /** The batches that were read from the log. */
   readonly fetched: readonly FetchedBatch[]
+}
+
+export interface Acquisition extends AcquireRequest {
   readonly lockedUntilMs: number
   /** share.delivery.count.limit */
   readonly countLimit: number

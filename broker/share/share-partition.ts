@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import { DeliveryState, type StateBatch } from '../../src/wire/share-state.ts'
 import { acknowledge, stateOf, type Acknowledgement, type ShareProblem } from './acknowledgement.ts'
-import { acquire, withoutAborted, type AcquiredRange, type FetchedBatch } from './acquisition.ts'
+import { acquire, withoutAborted, type AcquireRequest, type AcquiredRange } from './acquisition.ts'
 import type { SharePartitionId, StatePersister } from './persister.ts'
 import type { ShareGroupSettings } from './share-group-settings.ts'
 import { ShareWindow } from './share-window.ts'
@@ -23,13 +23,7 @@ export interface SharePartitionOptions {
   readonly onChange: () => void
 }
 
-export interface FetchedRecords {
-  readonly memberId: string
-  readonly isStrict: boolean
-  readonly maxRecords: number
-  readonly batchSize: number
-  readonly fetchOffset: Offset
-  readonly fetched: readonly FetchedBatch[]
+export interface FetchedRecords extends AcquireRequest {
   /** The aborted transactions; null with read_uncommitted. */
   readonly aborted:
     | readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[]

@@ -1,14 +1,11 @@
 import type { LeaderEpoch, ProducerId } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Clock } from '../../src/ports/clock.ts'
-import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { TransactionState as DescribedTransaction } from '../../src/wire/messages/65-describe-transactions.ts'
 import type { ListTransactionsResponse } from '../../src/wire/messages/66-list-transactions.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
-import type { CoordinatorLog } from '../coordinator/log-port.ts'
+import type { CoordinatorPorts } from '../coordinator/runtime.ts'
 import { decideAddPartitions, type AddPartitions } from './add-partitions.ts'
 import { NO_IDENTITY, respondWith, type Decision, type DecisionContext } from './decision.ts'
 import { decideEnd, fenceAndAbort, type EndTransaction } from './end-transaction.ts'
@@ -19,11 +16,7 @@ import type { TransactionConfig } from './transaction-config.ts'
 import { TransactionShard } from './transaction-shard.ts'
 import { describeTransaction, listTransactions, type ListFilter } from './transaction-views.ts'
 
-export interface TransactionCoordinatorOptions {
-  readonly log: CoordinatorLog
-  readonly clock: Clock
-  readonly random: Random
-  readonly events: EventSink
+export interface TransactionCoordinatorOptions extends CoordinatorPorts {
   readonly config: TransactionConfig
   readonly markers: MarkerSender
   /** Allocates producer IDs from the blocks that the controller assigns. */
@@ -53,18 +46,14 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
   #isClosed = false
 
   constructor(options: TransactionCoordinatorOptions) {
-    const { log, clock, random, events, config, markers, level, partitionCount } = options
+    const { config, markers, level } = options
     super({
+      ...options,
       name: 'transaction',
-      log,
-      clock,
-      random,
-      events,
       commitTimeoutMs: config.requestTimeoutMs,
       loadStepBytes: config.loadBufferBytes,
       createShard: (ports, partition) =>
         new TransactionShard({ ports, partition, config, markers, level }),
-      partitionCount,
     })
     this.#options = options
   }

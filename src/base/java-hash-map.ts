@@ -16,12 +16,10 @@ export function hashMapOrder<T>(
   let capacity = 1
   while (capacity < initialCapacity) capacity *= 2
   while (keys.length > capacity * LOAD_FACTOR) capacity *= 2
-  const buckets = new Map<number, T[]>()
-  for (const key of keys) {
+  const buckets = Map.groupBy(keys, (key) => {
     const hash = hashOf(key)
-    const bucket = (hash ^ (hash >>> 16)) & (capacity - 1)
-    buckets.set(bucket, [...(buckets.get(bucket) ?? []), key])
-  }
+    return (hash ^ (hash >>> 16)) & (capacity - 1)
+  })
   return [...buckets].sort(([a], [b]) => a - b).flatMap(([, bucket]) => bucket)
 }
 

@@ -9,7 +9,7 @@ import type {
   Network,
 } from '../ports/network.ts'
 import { LoopbackConnection } from './loopback-connection.ts'
-import { setImmediate } from './system-timers.ts'
+import { setImmediate, nextTurn } from './system-timers.ts'
 
 const DEFAULT_VIRTUAL_HOST = 'loopback'
 const HIGH_WATER_BYTES = 1024 * 1024
@@ -94,9 +94,7 @@ export class LoopbackNetwork implements Network {
   async quiet(): Promise<void> {
     let [seen, quietTurns] = [this.#turns, 0]
     for (let turn = 0; turn < MAX_TURNS && quietTurns < QUIET_TURNS; turn += 1) {
-      await new Promise((resolve) => {
-        setImmediate(resolve)
-      })
+      await nextTurn()
       quietTurns = this.#turns === seen ? quietTurns + 1 : 0
       seen = this.#turns
     }
