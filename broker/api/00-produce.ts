@@ -26,7 +26,7 @@ import type { AppendEntry } from '../replica/produce/produce-service.ts'
 import type { TransactionSupport } from '../replica/produce/transaction-verifier.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { mergedTopics } from './shared/repeated-topics.ts'
 import { leaderEndpoints, resolveTopic } from './shared/topic-lookup.ts'
 
@@ -43,7 +43,7 @@ const ZSTD_VERSION = 7
 const ZSTD = 4
 const ADMIN_CLIENT_ID = '__admin_client'
 
-export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
+export const produceHandler: HandlerOf<typeof produceApi> = {
   api: produceApi,
   minVersion: 3,
   maxVersion: 13,

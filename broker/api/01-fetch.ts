@@ -25,7 +25,7 @@ import type { PartitionRef, SessionPartition } from '../replica/fetch/fetch-sess
 import type { FetchContext, FetchSessionResponse } from '../replica/fetch/fetch-sessions.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { depending, IN_HANDLER, onCluster } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { leaderEndpoints } from './shared/topic-lookup.ts'
 
 type TopicResponse = NonNullable<Input<FetchResponse>['responses']>[number]
@@ -40,7 +40,7 @@ const NODE_ENDPOINTS_VERSION = 16
 const UNKNOWN_OFFSET = -1
 const NONE_FORGOTTEN: readonly PartitionRef[] = []
 
-export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
+export const fetchHandler: HandlerOf<typeof fetchApi> = {
   api: fetchApi,
   minVersion: 4,
   maxVersion: 18,

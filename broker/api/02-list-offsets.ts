@@ -5,20 +5,16 @@
 // Added: v2 isolation level; v4 leader epochs; v7 max timestamp; v8, v9 and v11 special timestamps
 //   for tiered storage; v10 timeout.
 // Not done: tiered storage, so lookups of tiered offsets return -1.
-import {
-  listOffsetsApi,
-  type ListOffsetsRequest,
-  type ListOffsetsResponse,
-} from '../../src/wire/messages/02-list-offsets.ts'
+import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { ListOffsetsResult } from '../replica/offset-lookup.ts'
 import { listOffsetsRule } from './authorization/topic-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { mergedTopics } from './shared/repeated-topics.ts'
 
 const LEADER_EPOCH_VERSION = 4
 
-export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsResponse> = {
+export const listOffsetsHandler: HandlerOf<typeof listOffsetsApi> = {
   api: listOffsetsApi,
   minVersion: 1,
   maxVersion: 11,

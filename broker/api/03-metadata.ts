@@ -26,7 +26,7 @@ import {
   DENIED,
 } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<MetadataResponse>
@@ -36,7 +36,7 @@ type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 
 const BY_ID_VERSION = 12
 
-export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
+export const metadataHandler: HandlerOf<typeof metadataApi> = {
   api: metadataApi,
   minVersion: 0,
   maxVersion: 13,

@@ -6,13 +6,12 @@
 import {
   offsetCommitApi,
   type OffsetCommitRequest,
-  type OffsetCommitResponse,
 } from '../../src/wire/messages/08-offset-commit.ts'
 import { offsetCommitRule } from './authorization/offset-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
-export const offsetCommitHandler: ApiHandler<OffsetCommitRequest, OffsetCommitResponse> = {
+export const offsetCommitHandler: HandlerOf<typeof offsetCommitApi> = {
   api: offsetCommitApi,
   minVersion: 2,
   maxVersion: 10,

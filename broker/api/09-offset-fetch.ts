@@ -3,15 +3,11 @@
 //   partition with a pending transactional offset gets UNSTABLE_OFFSET_COMMIT.
 // Added: v2 all topics; v5 leader epochs; v7 require stable; v8 batched groups; v10 topic IDs.
 // Not done: nothing.
-import {
-  offsetFetchApi,
-  type OffsetFetchRequest,
-  type OffsetFetchResponse,
-} from '../../src/wire/messages/09-offset-fetch.ts'
+import { offsetFetchApi } from '../../src/wire/messages/09-offset-fetch.ts'
 import { offsetFetchRule } from './authorization/offset-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const offsetFetchHandler: ApiHandler<OffsetFetchRequest, OffsetFetchResponse> = {
+export const offsetFetchHandler: HandlerOf<typeof offsetFetchApi> = {
   api: offsetFetchApi,
   minVersion: 1,
   maxVersion: 10,

@@ -7,11 +7,7 @@
 // Not done: nothing.
 import { CLUSTER_RESOURCE } from '../../src/base/acl.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
-import {
-  findCoordinatorApi,
-  type FindCoordinatorRequest,
-  type FindCoordinatorResponse,
-} from '../../src/wire/messages/10-find-coordinator.ts'
+import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
 import { readSharePartitionKey } from '../../src/wire/share-state.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import {
@@ -21,7 +17,7 @@ import {
 } from '../metadata/topic-name.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
 const GROUP = 0
 const TRANSACTION = 1
@@ -36,7 +32,7 @@ interface Found {
   readonly port: number
 }
 
-export const findCoordinatorHandler: ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse> = {
+export const findCoordinatorHandler: HandlerOf<typeof findCoordinatorApi> = {
   api: findCoordinatorApi,
   minVersion: 0,
   maxVersion: 6,

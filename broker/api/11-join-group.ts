@@ -4,15 +4,11 @@
 // Added: v1 rebalance timeout; v5 static members (KIP-345); v7 protocol type; v8 reason; v9 skip
 //   assignment (KIP-814).
 // Not done: nothing.
-import {
-  joinGroupApi,
-  type JoinGroupRequest,
-  type JoinGroupResponse,
-} from '../../src/wire/messages/11-join-group.ts'
+import { joinGroupApi } from '../../src/wire/messages/11-join-group.ts'
 import { onGroup } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const joinGroupHandler: ApiHandler<JoinGroupRequest, JoinGroupResponse> = {
+export const joinGroupHandler: HandlerOf<typeof joinGroupApi> = {
   api: joinGroupApi,
   minVersion: 0,
   maxVersion: 9,

@@ -2,15 +2,11 @@
 // Behaviour: extends a member's session and notifies it of a rebalance.
 // Added: v3 static members.
 // Not done: nothing.
-import {
-  heartbeatApi,
-  type HeartbeatRequest,
-  type HeartbeatResponse,
-} from '../../src/wire/messages/12-heartbeat.ts'
+import { heartbeatApi } from '../../src/wire/messages/12-heartbeat.ts'
 import { onGroup } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const heartbeatHandler: ApiHandler<HeartbeatRequest, HeartbeatResponse> = {
+export const heartbeatHandler: HandlerOf<typeof heartbeatApi> = {
   api: heartbeatApi,
   minVersion: 0,
   maxVersion: 4,

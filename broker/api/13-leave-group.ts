@@ -2,15 +2,11 @@
 // Behaviour: removes members from a group, with a result for each.
 // Added: v3 batched members; v5 reason.
 // Not done: nothing.
-import {
-  leaveGroupApi,
-  type LeaveGroupRequest,
-  type LeaveGroupResponse,
-} from '../../src/wire/messages/13-leave-group.ts'
+import { leaveGroupApi } from '../../src/wire/messages/13-leave-group.ts'
 import { onGroup } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const leaveGroupHandler: ApiHandler<LeaveGroupRequest, LeaveGroupResponse> = {
+export const leaveGroupHandler: HandlerOf<typeof leaveGroupApi> = {
   api: leaveGroupApi,
   minVersion: 0,
   maxVersion: 5,

@@ -2,15 +2,11 @@
 // Behaviour: persists the leader's assignment, then returns each member's own assignment.
 // Added: v3 static members; v5 protocol type and name.
 // Not done: nothing.
-import {
-  syncGroupApi,
-  type SyncGroupRequest,
-  type SyncGroupResponse,
-} from '../../src/wire/messages/14-sync-group.ts'
+import { syncGroupApi } from '../../src/wire/messages/14-sync-group.ts'
 import { syncGroupRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> = {
+export const syncGroupHandler: HandlerOf<typeof syncGroupApi> = {
   api: syncGroupApi,
   minVersion: 0,
   maxVersion: 5,

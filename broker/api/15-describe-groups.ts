@@ -3,16 +3,12 @@
 //   v6, has the error GROUP_ID_NOT_FOUND.
 // Added: v3 authorized operations; v4 static members; v6 error message.
 // Not done: nothing.
-import {
-  describeGroupsApi,
-  type DescribeGroupsRequest,
-  type DescribeGroupsResponse,
-} from '../../src/wire/messages/15-describe-groups.ts'
+import { describeGroupsApi } from '../../src/wire/messages/15-describe-groups.ts'
 import { withGroupOperations } from './authorization/access.ts'
 import { describeGroupsRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const describeGroupsHandler: ApiHandler<DescribeGroupsRequest, DescribeGroupsResponse> = {
+export const describeGroupsHandler: HandlerOf<typeof describeGroupsApi> = {
   api: describeGroupsApi,
   minVersion: 0,
   maxVersion: 6,

@@ -4,15 +4,11 @@
 // Added: v1 tokens are sent in SaslAuthenticate requests instead of raw frames.
 // Not done: GSSAPI (Kerberos); a broker configured with it fails to start.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  saslHandshakeApi,
-  type SaslHandshakeRequest,
-  type SaslHandshakeResponse,
-} from '../../src/wire/messages/17-sasl-handshake.ts'
+import { saslHandshakeApi } from '../../src/wire/messages/17-sasl-handshake.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse> = {
+export const saslHandshakeHandler: HandlerOf<typeof saslHandshakeApi> = {
   api: saslHandshakeApi,
   minVersion: 0,
   maxVersion: 1,

@@ -14,7 +14,7 @@ import {
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { SUPPORTED_FEATURES } from '../metadata/features.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import type { HandlerOf, RequestContext, Respond } from './request-context.ts'
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /**
@@ -23,7 +23,7 @@ const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 const PRODUCE_ADVERTISED_MIN = 0
 const ANY_NODE = -1
 
-export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsResponse> = {
+export const apiVersionsHandler: HandlerOf<typeof apiVersionsApi> = {
   api: apiVersionsApi,
   minVersion: 0,
   maxVersion: 5,

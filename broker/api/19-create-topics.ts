@@ -4,16 +4,12 @@
 // Added: v4 -1 selects the broker's defaults; v5 partition count, replication factor and configs in
 //   the response; v7 topic IDs.
 // Not done: create.topic.policy.class.name.
-import {
-  createTopicsApi,
-  type CreateTopicsRequest,
-  type CreateTopicsResponse,
-} from '../../src/wire/messages/19-create-topics.ts'
+import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { createTopicsRule } from './authorization/topic-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const createTopicsHandler: ApiHandler<CreateTopicsRequest, CreateTopicsResponse> = {
+export const createTopicsHandler: HandlerOf<typeof createTopicsApi> = {
   api: createTopicsApi,
   minVersion: 2,
   maxVersion: 7,

@@ -6,13 +6,12 @@
 import {
   deleteTopicsApi,
   type DeleteTopicsRequest,
-  type DeleteTopicsResponse,
 } from '../../src/wire/messages/20-delete-topics.ts'
 import { deleteTopicsRule } from './authorization/topic-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const deleteTopicsHandler: ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse> = {
+export const deleteTopicsHandler: HandlerOf<typeof deleteTopicsApi> = {
   api: deleteTopicsApi,
   minVersion: 1,
   maxVersion: 6,

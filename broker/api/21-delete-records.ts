@@ -14,7 +14,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import { deleteRecordsRule } from './authorization/topic-rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
 interface Entry {
   readonly topic: string
@@ -29,7 +29,7 @@ interface Result {
   readonly lowWatermark: number
 }
 
-export const deleteRecordsHandler: ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse> = {
+export const deleteRecordsHandler: HandlerOf<typeof deleteRecordsApi> = {
   api: deleteRecordsApi,
   minVersion: 0,
   maxVersion: 2,

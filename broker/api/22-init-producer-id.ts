@@ -6,18 +6,14 @@
 // Not done: v6 (two-phase commit, KIP-939), which Kafka serves only if unstable API
 //   versions are enabled.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  initProducerIdApi,
-  type InitProducerIdRequest,
-  type InitProducerIdResponse,
-} from '../../src/wire/messages/22-init-producer-id.ts'
+import { initProducerIdApi } from '../../src/wire/messages/22-init-producer-id.ts'
 import { initProducerIdRule } from './authorization/transaction-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 4
 
-export const initProducerIdHandler: ApiHandler<InitProducerIdRequest, InitProducerIdResponse> = {
+export const initProducerIdHandler: HandlerOf<typeof initProducerIdApi> = {
   api: initProducerIdApi,
   minVersion: 0,
   maxVersion: 5,

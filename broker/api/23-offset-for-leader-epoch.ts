@@ -3,18 +3,11 @@
 //   KIP-320).
 // Added: v3 replica ID; v4 flexible.
 // Not done: nothing.
-import {
-  offsetForLeaderEpochApi,
-  type OffsetForLeaderEpochRequest,
-  type OffsetForLeaderEpochResponse,
-} from '../../src/wire/messages/23-offset-for-leader-epoch.ts'
+import { offsetForLeaderEpochApi } from '../../src/wire/messages/23-offset-for-leader-epoch.ts'
 import { offsetForLeaderEpochRule } from './authorization/topic-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const offsetForLeaderEpochHandler: ApiHandler<
-  OffsetForLeaderEpochRequest,
-  OffsetForLeaderEpochResponse
-> = {
+export const offsetForLeaderEpochHandler: HandlerOf<typeof offsetForLeaderEpochApi> = {
   api: offsetForLeaderEpochApi,
   minVersion: 2,
   maxVersion: 4,

@@ -10,7 +10,6 @@ import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   addPartitionsToTxnApi,
-  type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponse,
   type AddPartitionsToTxnTransaction,
 } from '../../src/wire/messages/24-add-partitions-to-txn.ts'
@@ -18,7 +17,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { depending, IN_HANDLER, onCluster } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
@@ -30,10 +29,7 @@ type Transaction = Omit<AddPartitionsToTxnTransaction, 'topics'> & {
 type TopicResults = NonNullable<Input<AddPartitionsToTxnResponse>['resultsByTopicV3AndBelow']>
 type ErrorOf = (partition: TopicPartition) => ErrorCode
 
-export const addPartitionsToTxnHandler: ApiHandler<
-  AddPartitionsToTxnRequest,
-  AddPartitionsToTxnResponse
-> = {
+export const addPartitionsToTxnHandler: HandlerOf<typeof addPartitionsToTxnApi> = {
   api: addPartitionsToTxnApi,
   minVersion: 0,
   maxVersion: 5,

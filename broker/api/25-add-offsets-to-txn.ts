@@ -3,20 +3,16 @@
 // Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v3 flexible; v4
 //   TRANSACTION_ABORTABLE, never sent.
 // Not done: nothing.
-import {
-  addOffsetsToTxnApi,
-  type AddOffsetsToTxnRequest,
-  type AddOffsetsToTxnResponse,
-} from '../../src/wire/messages/25-add-offsets-to-txn.ts'
+import { addOffsetsToTxnApi } from '../../src/wire/messages/25-add-offsets-to-txn.ts'
 import { coordinatorPartition } from '../../src/base/java-hash.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
 import { allOf, onGroup, onTransaction } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
 
-export const addOffsetsToTxnHandler: ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> = {
+export const addOffsetsToTxnHandler: HandlerOf<typeof addOffsetsToTxnApi> = {
   api: addOffsetsToTxnApi,
   minVersion: 0,
   maxVersion: 4,

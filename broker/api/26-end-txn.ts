@@ -5,19 +5,15 @@
 //   TRANSACTION_ABORTABLE, never sent; v5 transaction version 2, which bumps the epoch and returns
 //   the new producer ID and epoch (KIP-890).
 // Not done: two-phase commit (KIP-939).
-import {
-  endTxnApi,
-  type EndTxnRequest,
-  type EndTxnResponse,
-} from '../../src/wire/messages/26-end-txn.ts'
+import { endTxnApi } from '../../src/wire/messages/26-end-txn.ts'
 import { onTransaction } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
 const EPOCH_BUMP_VERSION = 5
 
-export const endTxnHandler: ApiHandler<EndTxnRequest, EndTxnResponse> = {
+export const endTxnHandler: HandlerOf<typeof endTxnApi> = {
   api: endTxnApi,
   minVersion: 0,
   maxVersion: 5,

@@ -11,7 +11,6 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   writeTxnMarkersApi,
   type WritableTxnMarker,
-  type WriteTxnMarkersRequest,
   type WriteTxnMarkersResponse,
 } from '../../src/wire/messages/27-write-txn-markers.ts'
 import { writeBatch } from '../../src/wire/record-batch.ts'
@@ -19,12 +18,12 @@ import type { Input } from '../../src/wire/schema.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
 import { gather } from '../coordinator/gather.ts'
 import { writeTxnMarkersRule } from './authorization/transaction-rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
 /** Errors by `topic-partition`. */
 type Results = Map<string, number>
 
-export const writeTxnMarkersHandler: ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> = {
+export const writeTxnMarkersHandler: HandlerOf<typeof writeTxnMarkersApi> = {
   api: writeTxnMarkersApi,
   minVersion: 1,
   maxVersion: 2,

@@ -7,13 +7,12 @@
 import {
   txnOffsetCommitApi,
   type TxnOffsetCommitRequest,
-  type TxnOffsetCommitResponse,
 } from '../../src/wire/messages/28-txn-offset-commit.ts'
 import { txnOffsetCommitRule } from './authorization/offset-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
-export const txnOffsetCommitHandler: ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = {
+export const txnOffsetCommitHandler: HandlerOf<typeof txnOffsetCommitApi> = {
   api: txnOffsetCommitApi,
   minVersion: 0,
   maxVersion: 6,

@@ -4,16 +4,12 @@
 // Added: v2 flexible; v3 resource type USER.
 // Not done: nothing.
 import { matchesAclFilter } from '../../src/base/acl.ts'
-import {
-  describeAclsApi,
-  type DescribeAclsRequest,
-  type DescribeAclsResponse,
-} from '../../src/wire/messages/29-describe-acls.ts'
+import { describeAclsApi } from '../../src/wire/messages/29-describe-acls.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { hasUnknownCode, NO_AUTHORIZER, toAclFilter } from './shared/acl-request.ts'
 
-export const describeAclsHandler: ApiHandler<DescribeAclsRequest, DescribeAclsResponse> = {
+export const describeAclsHandler: HandlerOf<typeof describeAclsApi> = {
   api: describeAclsApi,
   minVersion: 1,
   maxVersion: 3,

@@ -4,18 +4,14 @@
 // Added: v2 flexible; v3 resource type USER.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  createAclsApi,
-  type CreateAclsRequest,
-  type CreateAclsResponse,
-} from '../../src/wire/messages/30-create-acls.ts'
+import { createAclsApi } from '../../src/wire/messages/30-create-acls.ts'
 import { hasFilterCode } from '../controller/acl-changes.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const createAclsHandler: ApiHandler<CreateAclsRequest, CreateAclsResponse> = {
+export const createAclsHandler: HandlerOf<typeof createAclsApi> = {
   api: createAclsApi,
   minVersion: 1,
   maxVersion: 3,
@@ -32,8 +28,7 @@ export const createAclsHandler: ApiHandler<CreateAclsRequest, CreateAclsResponse
       results: acls.map(() => ({ errorCode, errorMessage: message })),
     })
     if (listener === 'broker') {
-      const timeoutMs = services.config.int('request.timeout.ms')
-      forwardToController({ api: createAclsApi, context, request, timeoutMs, respond, failure })
+      forwardToController({ api: createAclsApi, context, request, respond, failure })
     } else if (services.authorizer === null) respond({ results: acls.map(() => NO_AUTHORIZER) })
     else if (acls.some(hasFilterCode)) {
       respond(failure(ErrorCode.UNKNOWN_SERVER_ERROR, null))

@@ -3,17 +3,13 @@
 //   Returns SECURITY_DISABLED if there is no authorizer.
 // Added: v2 flexible; v3 resource type USER.
 // Not done: nothing.
-import {
-  deleteAclsApi,
-  type DeleteAclsRequest,
-  type DeleteAclsResponse,
-} from '../../src/wire/messages/31-delete-acls.ts'
+import { deleteAclsApi } from '../../src/wire/messages/31-delete-acls.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { hasUnknownCode, NO_AUTHORIZER, toAclFilter } from './shared/acl-request.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const deleteAclsHandler: ApiHandler<DeleteAclsRequest, DeleteAclsResponse> = {
+export const deleteAclsHandler: HandlerOf<typeof deleteAclsApi> = {
   api: deleteAclsApi,
   minVersion: 1,
   maxVersion: 3,
@@ -28,7 +24,6 @@ export const deleteAclsHandler: ApiHandler<DeleteAclsRequest, DeleteAclsResponse
         api: deleteAclsApi,
         context,
         request,
-        timeoutMs: services.config.int('request.timeout.ms'),
         respond,
         failure: (errorCode, errorMessage) => ({
           filterResults: filters.map(() => ({ errorCode, errorMessage })),

@@ -25,7 +25,7 @@ import { findDocumentation } from '../config/config-documentation.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import { describeConfigsRule } from './authorization/config-rules.ts'
-import type { ApiHandler, NodeServices } from './request-context.ts'
+import type { HandlerOf, NodeServices } from './request-context.ts'
 import { invalidRequest, type ResourceResult } from './shared/config-preparation.ts'
 
 /** An unknown resource type fails every resource in the request. */
@@ -34,7 +34,7 @@ const RESOURCE_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
 type Result = NonNullable<Input<DescribeConfigsResponse>['results']>[number]
 type Resource = DescribeConfigsRequest['resources'][number]
 
-export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse> = {
+export const describeConfigsHandler: HandlerOf<typeof describeConfigsApi> = {
   api: describeConfigsApi,
   minVersion: 1,
   maxVersion: 4,

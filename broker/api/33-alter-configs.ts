@@ -8,11 +8,10 @@
 import {
   alterConfigsApi,
   type AlterConfigsRequest,
-  type AlterConfigsResponse,
 } from '../../src/wire/messages/33-alter-configs.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import { alterConfigsRule } from './authorization/config-rules.ts'
-import type { ApiHandler, NodeServices } from './request-context.ts'
+import type { HandlerOf, NodeServices } from './request-context.ts'
 import {
   alterResources,
   invalidRequest,
@@ -24,7 +23,7 @@ import {
 
 type Resource = AlterConfigsRequest['resources'][number]
 
-export const alterConfigsHandler: ApiHandler<AlterConfigsRequest, AlterConfigsResponse> = {
+export const alterConfigsHandler: HandlerOf<typeof alterConfigsApi> = {
   api: alterConfigsApi,
   minVersion: 0,
   maxVersion: 2,

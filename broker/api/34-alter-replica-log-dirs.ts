@@ -3,18 +3,11 @@
 //   yet will be created in that directory (KIP-113).
 // Added: v2 flexible.
 // Not done: nothing.
-import {
-  alterReplicaLogDirsApi,
-  type AlterReplicaLogDirsRequest,
-  type AlterReplicaLogDirsResponse,
-} from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
+import { alterReplicaLogDirsApi } from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const alterReplicaLogDirsHandler: ApiHandler<
-  AlterReplicaLogDirsRequest,
-  AlterReplicaLogDirsResponse
-> = {
+export const alterReplicaLogDirsHandler: HandlerOf<typeof alterReplicaLogDirsApi> = {
   api: alterReplicaLogDirsApi,
   minVersion: 1,
   maxVersion: 2,

@@ -13,7 +13,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import type { FutureLog } from '../replica/log-manager/future-log.ts'
 import type { Partition } from '../replica/partition.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
 const UNKNOWN_BYTES = -1
 
@@ -26,7 +26,7 @@ interface Described {
   readonly described: PartitionResponse
 }
 
-export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> = {
+export const describeLogDirsHandler: HandlerOf<typeof describeLogDirsApi> = {
   api: describeLogDirsApi,
   minVersion: 1,
   maxVersion: 5,

@@ -4,18 +4,11 @@
 // Added: v1 session lifetime (KIP-368); v2 flexible.
 // Not done: SCRAM with delegation tokens.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  saslAuthenticateApi,
-  type SaslAuthenticateRequest,
-  type SaslAuthenticateResponse,
-} from '../../src/wire/messages/36-sasl-authenticate.ts'
+import { saslAuthenticateApi } from '../../src/wire/messages/36-sasl-authenticate.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const saslAuthenticateHandler: ApiHandler<
-  SaslAuthenticateRequest,
-  SaslAuthenticateResponse
-> = {
+export const saslAuthenticateHandler: HandlerOf<typeof saslAuthenticateApi> = {
   api: saslAuthenticateApi,
   minVersion: 0,
   maxVersion: 2,

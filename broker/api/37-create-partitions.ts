@@ -3,19 +3,12 @@
 //   topic.
 // Added: v2 flexible; v3 quota errors.
 // Not done: nothing.
-import {
-  createPartitionsApi,
-  type CreatePartitionsRequest,
-  type CreatePartitionsResponse,
-} from '../../src/wire/messages/37-create-partitions.ts'
+import { createPartitionsApi } from '../../src/wire/messages/37-create-partitions.ts'
 import { createPartitionsRule } from './authorization/topic-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const createPartitionsHandler: ApiHandler<
-  CreatePartitionsRequest,
-  CreatePartitionsResponse
-> = {
+export const createPartitionsHandler: HandlerOf<typeof createPartitionsApi> = {
   api: createPartitionsApi,
   minVersion: 0,
   maxVersion: 3,

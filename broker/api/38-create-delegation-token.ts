@@ -8,18 +8,14 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   createDelegationTokenApi,
   type CreateDelegationTokenRequest,
-  type CreateDelegationTokenResponse,
 } from '../../src/wire/messages/38-create-delegation-token.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { NO_TIME, tokenError } from './shared/delegation-tokens.ts'
 
 const REQUESTER_VERSION = 3
 
-export const createDelegationTokenHandler: ApiHandler<
-  CreateDelegationTokenRequest,
-  CreateDelegationTokenResponse
-> = {
+export const createDelegationTokenHandler: HandlerOf<typeof createDelegationTokenApi> = {
   api: createDelegationTokenApi,
   minVersion: 1,
   maxVersion: 3,

@@ -3,19 +3,12 @@
 //   unauthenticated client, as Kafka does without a token secret (KIP-48).
 // Added: v2 flexible.
 // Not done: delegation tokens, so the result is always an error.
-import {
-  renewDelegationTokenApi,
-  type RenewDelegationTokenRequest,
-  type RenewDelegationTokenResponse,
-} from '../../src/wire/messages/39-renew-delegation-token.ts'
+import { renewDelegationTokenApi } from '../../src/wire/messages/39-renew-delegation-token.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { expiryResponse } from './shared/delegation-tokens.ts'
 
-export const renewDelegationTokenHandler: ApiHandler<
-  RenewDelegationTokenRequest,
-  RenewDelegationTokenResponse
-> = {
+export const renewDelegationTokenHandler: HandlerOf<typeof renewDelegationTokenApi> = {
   api: renewDelegationTokenApi,
   minVersion: 1,
   maxVersion: 2,

@@ -3,19 +3,12 @@
 //   unauthenticated client, as Kafka does without a token secret (KIP-48).
 // Added: v2 flexible.
 // Not done: delegation tokens, so the result is always an error.
-import {
-  expireDelegationTokenApi,
-  type ExpireDelegationTokenRequest,
-  type ExpireDelegationTokenResponse,
-} from '../../src/wire/messages/40-expire-delegation-token.ts'
+import { expireDelegationTokenApi } from '../../src/wire/messages/40-expire-delegation-token.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { expiryResponse } from './shared/delegation-tokens.ts'
 
-export const expireDelegationTokenHandler: ApiHandler<
-  ExpireDelegationTokenRequest,
-  ExpireDelegationTokenResponse
-> = {
+export const expireDelegationTokenHandler: HandlerOf<typeof expireDelegationTokenApi> = {
   api: expireDelegationTokenApi,
   minVersion: 1,
   maxVersion: 2,

@@ -3,19 +3,12 @@
 //   unauthenticated client, as Kafka does without a token secret (KIP-48).
 // Added: v2 flexible; v3 token requester (KIP-373).
 // Not done: delegation tokens, so the result is always an error.
-import {
-  describeDelegationTokenApi,
-  type DescribeDelegationTokenRequest,
-  type DescribeDelegationTokenResponse,
-} from '../../src/wire/messages/41-describe-delegation-token.ts'
+import { describeDelegationTokenApi } from '../../src/wire/messages/41-describe-delegation-token.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { tokenError } from './shared/delegation-tokens.ts'
 
-export const describeDelegationTokenHandler: ApiHandler<
-  DescribeDelegationTokenRequest,
-  DescribeDelegationTokenResponse
-> = {
+export const describeDelegationTokenHandler: HandlerOf<typeof describeDelegationTokenApi> = {
   api: describeDelegationTokenApi,
   minVersion: 1,
   maxVersion: 3,

@@ -3,15 +3,11 @@
 //   GROUP_ID_NOT_FOUND.
 // Added: v2 flexible; v3 error message.
 // Not done: nothing.
-import {
-  deleteGroupsApi,
-  type DeleteGroupsRequest,
-  type DeleteGroupsResponse,
-} from '../../src/wire/messages/42-delete-groups.ts'
+import { deleteGroupsApi } from '../../src/wire/messages/42-delete-groups.ts'
 import { deleteGroupsRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const deleteGroupsHandler: ApiHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
+export const deleteGroupsHandler: HandlerOf<typeof deleteGroupsApi> = {
   api: deleteGroupsApi,
   minVersion: 0,
   maxVersion: 3,

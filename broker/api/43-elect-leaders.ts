@@ -2,16 +2,12 @@
 // Behaviour: runs a preferred or unclean election for some or all partitions (KIP-183, KIP-460).
 // Added: v1 election type and top-level error.
 // Not done: nothing.
-import {
-  electLeadersApi,
-  type ElectLeadersRequest,
-  type ElectLeadersResponse,
-} from '../../src/wire/messages/43-elect-leaders.ts'
+import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const electLeadersHandler: ApiHandler<ElectLeadersRequest, ElectLeadersResponse> = {
+export const electLeadersHandler: HandlerOf<typeof electLeadersApi> = {
   api: electLeadersApi,
   minVersion: 0,
   maxVersion: 2,

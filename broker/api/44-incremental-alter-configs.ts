@@ -10,12 +10,11 @@
 import {
   incrementalAlterConfigsApi,
   type IncrementalAlterConfigsRequest,
-  type IncrementalAlterConfigsResponse,
 } from '../../src/wire/messages/44-incremental-alter-configs.ts'
 import { brokerConfigDef } from '../config/config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import { incrementalAlterConfigsRule } from './authorization/config-rules.ts'
-import type { ApiHandler, NodeServices } from './request-context.ts'
+import type { HandlerOf, NodeServices } from './request-context.ts'
 import {
   alterResources,
   DONE,
@@ -36,10 +35,7 @@ const SUBTRACT = 3
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 type Change = Resource['configs'][number]
 
-export const incrementalAlterConfigsHandler: ApiHandler<
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse
-> = {
+export const incrementalAlterConfigsHandler: HandlerOf<typeof incrementalAlterConfigsApi> = {
   api: incrementalAlterConfigsApi,
   minVersion: 0,
   maxVersion: 1,

@@ -2,22 +2,15 @@
 // Behaviour: lists the reassignments in progress for some or all partitions (KIP-455).
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  listPartitionReassignmentsApi,
-  type ListPartitionReassignmentsRequest,
-  type ListPartitionReassignmentsResponse,
-} from '../../src/wire/messages/46-list-partition-reassignments.ts'
+import { listPartitionReassignmentsApi } from '../../src/wire/messages/46-list-partition-reassignments.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
 /** Lets a request with a zero timeout succeed. */
 const SHORTEST_TIMEOUT_MS = 1000
 
-export const listPartitionReassignmentsHandler: ApiHandler<
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse
-> = {
+export const listPartitionReassignmentsHandler: HandlerOf<typeof listPartitionReassignmentsApi> = {
   api: listPartitionReassignmentsApi,
   minVersion: 0,
   maxVersion: 0,

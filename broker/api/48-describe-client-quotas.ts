@@ -7,11 +7,10 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClientQuotasApi,
   type DescribeClientQuotasRequest,
-  type DescribeClientQuotasResponse,
 } from '../../src/wire/messages/48-describe-client-quotas.ts'
 import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '../metadata/client-quotas-image.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
 const EXACT = 0
 const DEFAULT = 1
@@ -30,10 +29,7 @@ interface FilterError {
   readonly errorMessage: string
 }
 
-export const describeClientQuotasHandler: ApiHandler<
-  DescribeClientQuotasRequest,
-  DescribeClientQuotasResponse
-> = {
+export const describeClientQuotasHandler: HandlerOf<typeof describeClientQuotasApi> = {
   api: describeClientQuotasApi,
   minVersion: 0,
   maxVersion: 1,

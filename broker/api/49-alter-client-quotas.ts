@@ -3,19 +3,12 @@
 //   (KIP-546).
 // Added: v1 flexible.
 // Not done: host names are checked for syntax but not resolved.
-import {
-  alterClientQuotasApi,
-  type AlterClientQuotasRequest,
-  type AlterClientQuotasResponse,
-} from '../../src/wire/messages/49-alter-client-quotas.ts'
+import { alterClientQuotasApi } from '../../src/wire/messages/49-alter-client-quotas.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const alterClientQuotasHandler: ApiHandler<
-  AlterClientQuotasRequest,
-  AlterClientQuotasResponse
-> = {
+export const alterClientQuotasHandler: HandlerOf<typeof alterClientQuotasApi> = {
   api: alterClientQuotasApi,
   minVersion: 0,
   maxVersion: 1,
@@ -30,7 +23,6 @@ export const alterClientQuotasHandler: ApiHandler<
       api: alterClientQuotasApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) => ({
         entries: request.entries.map(({ entity }) => ({ errorCode, errorMessage, entity })),

@@ -6,19 +6,17 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeUserScramCredentialsApi,
-  type DescribeUserScramCredentialsRequest,
   type DescribeUserScramCredentialsResponse,
 } from '../../src/wire/messages/50-describe-user-scram-credentials.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
 type Result = Input<DescribeUserScramCredentialsResponse['results'][number]>
 
-export const describeUserScramCredentialsHandler: ApiHandler<
-  DescribeUserScramCredentialsRequest,
-  DescribeUserScramCredentialsResponse
+export const describeUserScramCredentialsHandler: HandlerOf<
+  typeof describeUserScramCredentialsApi
 > = {
   api: describeUserScramCredentialsApi,
   minVersion: 0,

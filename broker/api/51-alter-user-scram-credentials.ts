@@ -2,20 +2,13 @@
 // Behaviour: sets and removes users' SCRAM credentials in the metadata log (KIP-554).
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  alterUserScramCredentialsApi,
-  type AlterUserScramCredentialsRequest,
-  type AlterUserScramCredentialsResponse,
-} from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
+import { alterUserScramCredentialsApi } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
 import { alterScramErrorResponse } from '../controller/scram-changes.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const alterUserScramCredentialsHandler: ApiHandler<
-  AlterUserScramCredentialsRequest,
-  AlterUserScramCredentialsResponse
-> = {
+export const alterUserScramCredentialsHandler: HandlerOf<typeof alterUserScramCredentialsApi> = {
   api: alterUserScramCredentialsApi,
   minVersion: 0,
   maxVersion: 0,
@@ -30,7 +23,6 @@ export const alterUserScramCredentialsHandler: ApiHandler<
       api: alterUserScramCredentialsApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) =>
         alterScramErrorResponse(request, { errorCode, errorMessage }),

@@ -3,11 +3,11 @@
 //   to date. The vote is persisted before the response (KIP-595).
 // Added: v1 voter IDs and directory IDs (KIP-853); v2 pre-vote (KIP-996).
 // Not done: nothing.
-import { voteApi, type VoteRequest, type VoteResponse } from '../../src/wire/messages/52-vote.ts'
+import { voteApi } from '../../src/wire/messages/52-vote.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const voteHandler: ApiHandler<VoteRequest, VoteResponse> = {
+export const voteHandler: HandlerOf<typeof voteApi> = {
   api: voteApi,
   minVersion: 0,
   maxVersion: 2,

@@ -3,18 +3,11 @@
 //   (KIP-595).
 // Added: v1 voter IDs and leader endpoints (KIP-853).
 // Not done: nothing.
-import {
-  beginQuorumEpochApi,
-  type BeginQuorumEpochRequest,
-  type BeginQuorumEpochResponse,
-} from '../../src/wire/messages/53-begin-quorum-epoch.ts'
+import { beginQuorumEpochApi } from '../../src/wire/messages/53-begin-quorum-epoch.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const beginQuorumEpochHandler: ApiHandler<
-  BeginQuorumEpochRequest,
-  BeginQuorumEpochResponse
-> = {
+export const beginQuorumEpochHandler: HandlerOf<typeof beginQuorumEpochApi> = {
   api: beginQuorumEpochApi,
   minVersion: 0,
   maxVersion: 1,

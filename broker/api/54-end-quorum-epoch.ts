@@ -3,15 +3,11 @@
 //   without waiting for a timeout (KIP-595).
 // Added: v1 candidates with directory IDs (KIP-853).
 // Not done: nothing.
-import {
-  endQuorumEpochApi,
-  type EndQuorumEpochRequest,
-  type EndQuorumEpochResponse,
-} from '../../src/wire/messages/54-end-quorum-epoch.ts'
+import { endQuorumEpochApi } from '../../src/wire/messages/54-end-quorum-epoch.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const endQuorumEpochHandler: ApiHandler<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
+export const endQuorumEpochHandler: HandlerOf<typeof endQuorumEpochApi> = {
   api: endQuorumEpochApi,
   minVersion: 0,
   maxVersion: 1,

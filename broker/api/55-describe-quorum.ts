@@ -4,16 +4,12 @@
 // Added: v1 last fetch and caught-up times; v2 directory IDs and nodes.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  describeQuorumApi,
-  type DescribeQuorumRequest,
-  type DescribeQuorumResponse,
-} from '../../src/wire/messages/55-describe-quorum.ts'
+import { describeQuorumApi } from '../../src/wire/messages/55-describe-quorum.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const describeQuorumHandler: ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse> = {
+export const describeQuorumHandler: HandlerOf<typeof describeQuorumApi> = {
   api: describeQuorumApi,
   minVersion: 0,
   maxVersion: 2,
@@ -28,7 +24,6 @@ export const describeQuorumHandler: ApiHandler<DescribeQuorumRequest, DescribeQu
       api: describeQuorumApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) => ({
         errorCode: errorCode === ErrorCode.NONE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode,

@@ -3,15 +3,11 @@
 //   persists it (KIP-497).
 // Added: v3 broker epochs of the proposed members (KIP-903).
 // Not done: nothing.
-import {
-  alterPartitionApi,
-  type AlterPartitionRequest,
-  type AlterPartitionResponse,
-} from '../../src/wire/messages/56-alter-partition.ts'
+import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const alterPartitionHandler: ApiHandler<AlterPartitionRequest, AlterPartitionResponse> = {
+export const alterPartitionHandler: HandlerOf<typeof alterPartitionApi> = {
   api: alterPartitionApi,
   minVersion: 2,
   maxVersion: 3,

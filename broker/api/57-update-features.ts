@@ -4,19 +4,15 @@
 // Added: v1 upgrade type and validate-only; v2 removes the per-feature results.
 // Not done: changing metadata.version; older formats cannot be written, so a downgrade
 //   is rejected as lossy.
-import {
-  updateFeaturesApi,
-  type UpdateFeaturesRequest,
-  type UpdateFeaturesResponse,
-} from '../../src/wire/messages/57-update-features.ts'
+import { updateFeaturesApi } from '../../src/wire/messages/57-update-features.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
 /** Lets a request with a zero timeout succeed. */
 const SHORTEST_TIMEOUT_MS = 1000
 
-export const updateFeaturesHandler: ApiHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
+export const updateFeaturesHandler: HandlerOf<typeof updateFeaturesApi> = {
   api: updateFeaturesApi,
   minVersion: 0,
   maxVersion: 2,

@@ -8,19 +8,15 @@ import { WireError } from '../../src/base/errors.ts'
 import { formatIpAddress } from '../../src/base/ip-address.ts'
 import { ANONYMOUS } from '../../src/base/principal.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  envelopeApi,
-  type EnvelopeRequest,
-  type EnvelopeResponse,
-} from '../../src/wire/messages/58-envelope.ts'
+import { envelopeApi } from '../../src/wire/messages/58-envelope.ts'
 import { apiByKey } from '../../src/wire/messages/index.ts'
 import { decodeRequestHeader, decodeResponse } from '../../src/wire/request.ts'
 import { hasNotControllerError } from '../../src/wire/not-controller.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { decodeClient } from './shared/forwarded-client.ts'
 
-export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
+export const envelopeHandler: HandlerOf<typeof envelopeApi> = {
   api: envelopeApi,
   minVersion: 0,
   maxVersion: 0,

@@ -4,15 +4,11 @@
 //   returns UNKNOWN_SERVER_ERROR.
 // Added: v1 directory IDs and endpoints (KIP-853).
 // Not done: nothing.
-import {
-  fetchSnapshotApi,
-  type FetchSnapshotRequest,
-  type FetchSnapshotResponse,
-} from '../../src/wire/messages/59-fetch-snapshot.ts'
+import { fetchSnapshotApi } from '../../src/wire/messages/59-fetch-snapshot.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const fetchSnapshotHandler: ApiHandler<FetchSnapshotRequest, FetchSnapshotResponse> = {
+export const fetchSnapshotHandler: HandlerOf<typeof fetchSnapshotApi> = {
   api: fetchSnapshotApi,
   minVersion: 0,
   maxVersion: 1,

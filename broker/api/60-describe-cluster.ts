@@ -7,19 +7,18 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClusterApi,
-  type DescribeClusterRequest,
   type DescribeClusterResponse,
 } from '../../src/wire/messages/60-describe-cluster.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import { clusterOperations } from './authorization/access.ts'
 import { depending, onCluster, UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
 const BROKERS = 1
 const CONTROLLERS = 2
 
-export const describeClusterHandler: ApiHandler<DescribeClusterRequest, DescribeClusterResponse> = {
+export const describeClusterHandler: HandlerOf<typeof describeClusterApi> = {
   api: describeClusterApi,
   minVersion: 0,
   maxVersion: 2,

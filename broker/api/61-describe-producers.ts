@@ -4,19 +4,12 @@
 // Added: nothing since v0.
 // Not done: nothing.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
-import {
-  describeProducersApi,
-  type DescribeProducersRequest,
-  type DescribeProducersResponse,
-} from '../../src/wire/messages/61-describe-producers.ts'
+import { describeProducersApi } from '../../src/wire/messages/61-describe-producers.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
 import { describeProducersRule } from './authorization/topic-rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
-export const describeProducersHandler: ApiHandler<
-  DescribeProducersRequest,
-  DescribeProducersResponse
-> = {
+export const describeProducersHandler: HandlerOf<typeof describeProducersApi> = {
   api: describeProducersApi,
   minVersion: 0,
   maxVersion: 0,

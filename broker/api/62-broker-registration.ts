@@ -3,18 +3,11 @@
 //   A second live incarnation gets DUPLICATE_BROKER_REGISTRATION (KIP-631).
 // Added: v2 log directories; v3 previous broker epoch (KIP-966); v4 no new fields.
 // Not done: ZooKeeper migration (the v1 flag is ignored).
-import {
-  brokerRegistrationApi,
-  type BrokerRegistrationRequest,
-  type BrokerRegistrationResponse,
-} from '../../src/wire/messages/62-broker-registration.ts'
+import { brokerRegistrationApi } from '../../src/wire/messages/62-broker-registration.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const brokerRegistrationHandler: ApiHandler<
-  BrokerRegistrationRequest,
-  BrokerRegistrationResponse
-> = {
+export const brokerRegistrationHandler: HandlerOf<typeof brokerRegistrationApi> = {
   api: brokerRegistrationApi,
   minVersion: 0,
   maxVersion: 4,

@@ -4,15 +4,11 @@
 // Added: v1 offline log directories, whose replicas lose leadership and leave the ISR (KIP-858); v2
 //   cordoned log directories, which get no new replicas (KIP-1066).
 // Not done: nothing.
-import {
-  brokerHeartbeatApi,
-  type BrokerHeartbeatRequest,
-  type BrokerHeartbeatResponse,
-} from '../../src/wire/messages/63-broker-heartbeat.ts'
+import { brokerHeartbeatApi } from '../../src/wire/messages/63-broker-heartbeat.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const brokerHeartbeatHandler: ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
+export const brokerHeartbeatHandler: HandlerOf<typeof brokerHeartbeatApi> = {
   api: brokerHeartbeatApi,
   minVersion: 0,
   maxVersion: 2,

@@ -2,19 +2,12 @@
 // Behaviour: removes a broker's registration (KIP-631).
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  unregisterBrokerApi,
-  type UnregisterBrokerRequest,
-  type UnregisterBrokerResponse,
-} from '../../src/wire/messages/64-unregister-broker.ts'
+import { unregisterBrokerApi } from '../../src/wire/messages/64-unregister-broker.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-export const unregisterBrokerHandler: ApiHandler<
-  UnregisterBrokerRequest,
-  UnregisterBrokerResponse
-> = {
+export const unregisterBrokerHandler: HandlerOf<typeof unregisterBrokerApi> = {
   api: unregisterBrokerApi,
   minVersion: 0,
   maxVersion: 0,
@@ -29,7 +22,6 @@ export const unregisterBrokerHandler: ApiHandler<
       api: unregisterBrokerApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) => ({ errorCode, errorMessage }),
     })

@@ -5,20 +5,16 @@
 // Not done: nothing.
 import {
   describeTransactionsApi,
-  type DescribeTransactionsRequest,
   type DescribeTransactionsResponse,
 } from '../../src/wire/messages/65-describe-transactions.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import { describeTransactionsRule } from './authorization/transaction-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
 type Described = NonNullable<Input<DescribeTransactionsResponse>['transactionStates']>[number]
 
-export const describeTransactionsHandler: ApiHandler<
-  DescribeTransactionsRequest,
-  DescribeTransactionsResponse
-> = {
+export const describeTransactionsHandler: HandlerOf<typeof describeTransactionsApi> = {
   api: describeTransactionsApi,
   minVersion: 0,
   maxVersion: 0,

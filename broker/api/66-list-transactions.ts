@@ -6,18 +6,11 @@
 import { PatternError } from '../../src/base/patterns/pattern-error.ts'
 import { compileRe2 } from '../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  listTransactionsApi,
-  type ListTransactionsRequest,
-  type ListTransactionsResponse,
-} from '../../src/wire/messages/66-list-transactions.ts'
+import { listTransactionsApi } from '../../src/wire/messages/66-list-transactions.ts'
 import { listTransactionsRule } from './authorization/transaction-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const listTransactionsHandler: ApiHandler<
-  ListTransactionsRequest,
-  ListTransactionsResponse
-> = {
+export const listTransactionsHandler: HandlerOf<typeof listTransactionsApi> = {
   api: listTransactionsApi,
   minVersion: 0,
   maxVersion: 2,

@@ -2,18 +2,11 @@
 // Behaviour: allocates the next block of producer IDs to a broker with a current epoch (KIP-730).
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  allocateProducerIdsApi,
-  type AllocateProducerIdsRequest,
-  type AllocateProducerIdsResponse,
-} from '../../src/wire/messages/67-allocate-producer-ids.ts'
+import { allocateProducerIdsApi } from '../../src/wire/messages/67-allocate-producer-ids.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const allocateProducerIdsHandler: ApiHandler<
-  AllocateProducerIdsRequest,
-  AllocateProducerIdsResponse
-> = {
+export const allocateProducerIdsHandler: HandlerOf<typeof allocateProducerIdsApi> = {
   api: allocateProducerIdsApi,
   minVersion: 0,
   maxVersion: 0,

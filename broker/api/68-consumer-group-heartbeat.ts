@@ -5,20 +5,13 @@
 // Added: v1 regex subscriptions, client-generated member IDs (KIP-1082).
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  consumerGroupHeartbeatApi,
-  type ConsumerGroupHeartbeatRequest,
-  type ConsumerGroupHeartbeatResponse,
-} from '../../src/wire/messages/68-consumer-group-heartbeat.ts'
+import { consumerGroupHeartbeatApi } from '../../src/wire/messages/68-consumer-group-heartbeat.ts'
 import { allows } from './authorization/access.ts'
 import { heartbeatRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
-export const consumerGroupHeartbeatHandler: ApiHandler<
-  ConsumerGroupHeartbeatRequest,
-  ConsumerGroupHeartbeatResponse
-> = {
+export const consumerGroupHeartbeatHandler: HandlerOf<typeof consumerGroupHeartbeatApi> = {
   api: consumerGroupHeartbeatApi,
   minVersion: 0,
   maxVersion: 1,

@@ -4,20 +4,13 @@
 // Added: v1 member type (classic or consumer).
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  consumerGroupDescribeApi,
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponse,
-} from '../../src/wire/messages/69-consumer-group-describe.ts'
+import { consumerGroupDescribeApi } from '../../src/wire/messages/69-consumer-group-describe.ts'
 import { withGroupOperations } from './authorization/access.ts'
 import { consumerGroupDescribeRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
-export const consumerGroupDescribeHandler: ApiHandler<
-  ConsumerGroupDescribeRequest,
-  ConsumerGroupDescribeResponse
-> = {
+export const consumerGroupDescribeHandler: HandlerOf<typeof consumerGroupDescribeApi> = {
   api: consumerGroupDescribeApi,
   minVersion: 0,
   maxVersion: 1,

@@ -3,18 +3,11 @@
 //   (KIP-919).
 // Added: nothing since v0.
 // Not done: ZooKeeper migration (the flag is ignored).
-import {
-  controllerRegistrationApi,
-  type ControllerRegistrationRequest,
-  type ControllerRegistrationResponse,
-} from '../../src/wire/messages/70-controller-registration.ts'
+import { controllerRegistrationApi } from '../../src/wire/messages/70-controller-registration.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const controllerRegistrationHandler: ApiHandler<
-  ControllerRegistrationRequest,
-  ControllerRegistrationResponse
-> = {
+export const controllerRegistrationHandler: HandlerOf<typeof controllerRegistrationApi> = {
   api: controllerRegistrationApi,
   minVersion: 0,
   maxVersion: 0,

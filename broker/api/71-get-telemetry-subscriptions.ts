@@ -6,21 +6,14 @@
 // Not done: matching on client software name or version; a subscription that uses either matches no
 //   client.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  getTelemetrySubscriptionsApi,
-  type GetTelemetrySubscriptionsRequest,
-  type GetTelemetrySubscriptionsResponse,
-} from '../../src/wire/messages/71-get-telemetry-subscriptions.ts'
+import { getTelemetrySubscriptionsApi } from '../../src/wire/messages/71-get-telemetry-subscriptions.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
 /** zstd, lz4, gzip and snappy, in the order in which Kafka prefers them. */
 const COMPRESSION_TYPES = [4, 3, 1, 2]
 
-export const getTelemetrySubscriptionsHandler: ApiHandler<
-  GetTelemetrySubscriptionsRequest,
-  GetTelemetrySubscriptionsResponse
-> = {
+export const getTelemetrySubscriptionsHandler: HandlerOf<typeof getTelemetrySubscriptionsApi> = {
   api: getTelemetrySubscriptionsApi,
   minVersion: 0,
   maxVersion: 0,

@@ -3,15 +3,11 @@
 // Behaviour: accepts metrics for the client's current subscription and emits an event (KIP-714).
 // Added: nothing since v0.
 // Not done: decoding or exporting the metrics.
-import {
-  pushTelemetryApi,
-  type PushTelemetryRequest,
-  type PushTelemetryResponse,
-} from '../../src/wire/messages/72-push-telemetry.ts'
+import { pushTelemetryApi } from '../../src/wire/messages/72-push-telemetry.ts'
 import { UNRESTRICTED } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const pushTelemetryHandler: ApiHandler<PushTelemetryRequest, PushTelemetryResponse> = {
+export const pushTelemetryHandler: HandlerOf<typeof pushTelemetryApi> = {
   api: pushTelemetryApi,
   minVersion: 0,
   maxVersion: 0,

@@ -3,18 +3,11 @@
 //   from replicas in offline directories (KIP-858).
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  assignReplicasToDirsApi,
-  type AssignReplicasToDirsRequest,
-  type AssignReplicasToDirsResponse,
-} from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
+import { assignReplicasToDirsApi } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const assignReplicasToDirsHandler: ApiHandler<
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse
-> = {
+export const assignReplicasToDirsHandler: HandlerOf<typeof assignReplicasToDirsApi> = {
   api: assignReplicasToDirsApi,
   minVersion: 0,
   maxVersion: 0,

@@ -4,15 +4,11 @@
 // Added: v1 resource types (KIP-1142); an unknown type gets UNSUPPORTED_VERSION.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  listConfigResourcesApi,
-  type ListConfigResourcesRequest,
-  type ListConfigResourcesResponse,
-} from '../../src/wire/messages/74-list-config-resources.ts'
+import { listConfigResourcesApi } from '../../src/wire/messages/74-list-config-resources.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 
 /** Kafka's order. */
 const TYPES: readonly number[] = [
@@ -23,10 +19,7 @@ const TYPES: readonly number[] = [
   ResourceType.TOPIC,
 ]
 
-export const listConfigResourcesHandler: ApiHandler<
-  ListConfigResourcesRequest,
-  ListConfigResourcesResponse
-> = {
+export const listConfigResourcesHandler: HandlerOf<typeof listConfigResourcesApi> = {
   api: listConfigResourcesApi,
   minVersion: 0,
   maxVersion: 1,

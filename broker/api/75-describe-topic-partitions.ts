@@ -15,7 +15,7 @@ import type { PartitionState, TopicImage } from '../metadata/image.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
 import { allows, authorize, authorizedOperations, DENIED } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<DescribeTopicPartitionsResponse>
@@ -23,10 +23,7 @@ type TopicResponse = NonNullable<Response['topics']>[number]
 type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 type Cursor = NonNullable<DescribeTopicPartitionsRequest['cursor']>
 
-export const describeTopicPartitionsHandler: ApiHandler<
-  DescribeTopicPartitionsRequest,
-  DescribeTopicPartitionsResponse
-> = {
+export const describeTopicPartitionsHandler: HandlerOf<typeof describeTopicPartitionsApi> = {
   api: describeTopicPartitionsApi,
   minVersion: 0,
   maxVersion: 0,

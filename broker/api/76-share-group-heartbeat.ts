@@ -4,20 +4,13 @@
 // Added: nothing since v1, the first stable version.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  shareGroupHeartbeatApi,
-  type ShareGroupHeartbeatRequest,
-  type ShareGroupHeartbeatResponse,
-} from '../../src/wire/messages/76-share-group-heartbeat.ts'
+import { shareGroupHeartbeatApi } from '../../src/wire/messages/76-share-group-heartbeat.ts'
 import { heartbeatRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { isMemberId } from './shared/share-acknowledgements.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
-export const shareGroupHeartbeatHandler: ApiHandler<
-  ShareGroupHeartbeatRequest,
-  ShareGroupHeartbeatResponse
-> = {
+export const shareGroupHeartbeatHandler: HandlerOf<typeof shareGroupHeartbeatApi> = {
   api: shareGroupHeartbeatApi,
   minVersion: 1,
   maxVersion: 1,

@@ -2,20 +2,13 @@
 // Behaviour: returns the members and assignments of share groups.
 // Added: nothing since v1, the first stable version.
 // Not done: nothing.
-import {
-  shareGroupDescribeApi,
-  type ShareGroupDescribeRequest,
-  type ShareGroupDescribeResponse,
-} from '../../src/wire/messages/77-share-group-describe.ts'
+import { shareGroupDescribeApi } from '../../src/wire/messages/77-share-group-describe.ts'
 import { withGroupOperations } from './authorization/access.ts'
 import { shareGroupDescribeRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
-export const shareGroupDescribeHandler: ApiHandler<
-  ShareGroupDescribeRequest,
-  ShareGroupDescribeResponse
-> = {
+export const shareGroupDescribeHandler: HandlerOf<typeof shareGroupDescribeApi> = {
   api: shareGroupDescribeApi,
   minVersion: 1,
   maxVersion: 1,

@@ -13,7 +13,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { allOf, checkedByHandler, onShareGroup } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import type { HandlerOf, RequestContext, Respond } from './request-context.ts'
 import { responseBytesOf } from '../replica/fetch/fetch-result.ts'
 import type { RequestedPartition, ShareFetchResult } from '../share/share-fetch.ts'
 import {
@@ -43,7 +43,7 @@ interface Member {
   readonly memberId: string
 }
 
-export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse> = {
+export const shareFetchHandler: HandlerOf<typeof shareFetchApi> = {
   api: shareFetchApi,
   minVersion: 1,
   maxVersion: 2,

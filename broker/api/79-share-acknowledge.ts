@@ -4,21 +4,14 @@
 // Added: v2 lock renewal (KIP-1222), lock timeout in the response.
 // Not done: nothing.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  shareAcknowledgeApi,
-  type ShareAcknowledgeRequest,
-  type ShareAcknowledgeResponse,
-} from '../../src/wire/messages/79-share-acknowledge.ts'
+import { shareAcknowledgeApi } from '../../src/wire/messages/79-share-acknowledge.ts'
 import { allOf, checkedByHandler, onShareGroup } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
 import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
 import { areSharesEnabled, byTopic, leaderHints } from './shared/share-responses.ts'
 
-export const shareAcknowledgeHandler: ApiHandler<
-  ShareAcknowledgeRequest,
-  ShareAcknowledgeResponse
-> = {
+export const shareAcknowledgeHandler: HandlerOf<typeof shareAcknowledgeApi> = {
   api: shareAcknowledgeApi,
   minVersion: 1,
   maxVersion: 2,

@@ -6,16 +6,15 @@
 import {
   addRaftVoterApi,
   type AddRaftVoterRequest,
-  type AddRaftVoterResponse,
 } from '../../src/wire/messages/80-add-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { rejectVoterChange } from '../controller/quorum/voter-changes.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 import { quorumOf } from './shared/quorum-target.ts'
 
-export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterResponse> = {
+export const addRaftVoterHandler: HandlerOf<typeof addRaftVoterApi> = {
   api: addRaftVoterApi,
   minVersion: 0,
   maxVersion: 1,
@@ -39,7 +38,6 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
       api: addRaftVoterApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) => ({ errorCode, errorMessage }),
     })

@@ -3,19 +3,15 @@
 //   static (KIP-853).
 // Added: nothing since v0.
 // Not done: dynamic quorums (kraft.version 1).
-import {
-  removeRaftVoterApi,
-  type RemoveRaftVoterRequest,
-  type RemoveRaftVoterResponse,
-} from '../../src/wire/messages/81-remove-raft-voter.ts'
+import { removeRaftVoterApi } from '../../src/wire/messages/81-remove-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { rejectVoterChange } from '../controller/quorum/voter-changes.ts'
 import { atController, onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 import { quorumOf } from './shared/quorum-target.ts'
 
-export const removeRaftVoterHandler: ApiHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = {
+export const removeRaftVoterHandler: HandlerOf<typeof removeRaftVoterApi> = {
   api: removeRaftVoterApi,
   minVersion: 0,
   maxVersion: 0,
@@ -34,7 +30,6 @@ export const removeRaftVoterHandler: ApiHandler<RemoveRaftVoterRequest, RemoveRa
       api: removeRaftVoterApi,
       context,
       request,
-      timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) => ({ errorCode, errorMessage }),
     })

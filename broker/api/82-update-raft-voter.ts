@@ -6,14 +6,13 @@
 import {
   updateRaftVoterApi,
   type UpdateRaftVoterRequest,
-  type UpdateRaftVoterResponse,
 } from '../../src/wire/messages/82-update-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler, NodeServices } from './request-context.ts'
+import type { HandlerOf, NodeServices } from './request-context.ts'
 
-export const updateRaftVoterHandler: ApiHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse> = {
+export const updateRaftVoterHandler: HandlerOf<typeof updateRaftVoterApi> = {
   api: updateRaftVoterApi,
   minVersion: 0,
   maxVersion: 0,

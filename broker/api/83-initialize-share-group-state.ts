@@ -3,18 +3,11 @@
 //   another offset. A lower state epoch is fenced.
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  initializeShareGroupStateApi,
-  type InitializeShareGroupStateRequest,
-  type InitializeShareGroupStateResponse,
-} from '../../src/wire/messages/83-initialize-share-group-state.ts'
+import { initializeShareGroupStateApi } from '../../src/wire/messages/83-initialize-share-group-state.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const initializeShareGroupStateHandler: ApiHandler<
-  InitializeShareGroupStateRequest,
-  InitializeShareGroupStateResponse
-> = {
+export const initializeShareGroupStateHandler: HandlerOf<typeof initializeShareGroupStateApi> = {
   api: initializeShareGroupStateApi,
   minVersion: 0,
   maxVersion: 0,

@@ -3,18 +3,11 @@
 //   fences earlier leaders.
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  readShareGroupStateApi,
-  type ReadShareGroupStateRequest,
-  type ReadShareGroupStateResponse,
-} from '../../src/wire/messages/84-read-share-group-state.ts'
+import { readShareGroupStateApi } from '../../src/wire/messages/84-read-share-group-state.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const readShareGroupStateHandler: ApiHandler<
-  ReadShareGroupStateRequest,
-  ReadShareGroupStateResponse
-> = {
+export const readShareGroupStateHandler: HandlerOf<typeof readShareGroupStateApi> = {
   api: readShareGroupStateApi,
   minVersion: 0,
   maxVersion: 0,

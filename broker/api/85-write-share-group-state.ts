@@ -3,18 +3,11 @@
 //   fenced.
 // Added: v1 delivery complete count (KIP-1226).
 // Not done: nothing.
-import {
-  writeShareGroupStateApi,
-  type WriteShareGroupStateRequest,
-  type WriteShareGroupStateResponse,
-} from '../../src/wire/messages/85-write-share-group-state.ts'
+import { writeShareGroupStateApi } from '../../src/wire/messages/85-write-share-group-state.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const writeShareGroupStateHandler: ApiHandler<
-  WriteShareGroupStateRequest,
-  WriteShareGroupStateResponse
-> = {
+export const writeShareGroupStateHandler: HandlerOf<typeof writeShareGroupStateApi> = {
   api: writeShareGroupStateApi,
   minVersion: 0,
   maxVersion: 1,

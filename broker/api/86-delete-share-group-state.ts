@@ -2,18 +2,11 @@
 // Behaviour: deletes the state of share partitions. An uninitialized partition is not an error.
 // Added: nothing since v0.
 // Not done: nothing.
-import {
-  deleteShareGroupStateApi,
-  type DeleteShareGroupStateRequest,
-  type DeleteShareGroupStateResponse,
-} from '../../src/wire/messages/86-delete-share-group-state.ts'
+import { deleteShareGroupStateApi } from '../../src/wire/messages/86-delete-share-group-state.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const deleteShareGroupStateHandler: ApiHandler<
-  DeleteShareGroupStateRequest,
-  DeleteShareGroupStateResponse
-> = {
+export const deleteShareGroupStateHandler: HandlerOf<typeof deleteShareGroupStateApi> = {
   api: deleteShareGroupStateApi,
   minVersion: 0,
   maxVersion: 0,

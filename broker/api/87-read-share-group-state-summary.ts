@@ -2,18 +2,11 @@
 // Behaviour: returns the start offsets of share partitions, or -1 for an uninitialized partition.
 // Added: v1 delivery complete count (KIP-1226).
 // Not done: nothing.
-import {
-  readShareGroupStateSummaryApi,
-  type ReadShareGroupStateSummaryRequest,
-  type ReadShareGroupStateSummaryResponse,
-} from '../../src/wire/messages/87-read-share-group-state-summary.ts'
+import { readShareGroupStateSummaryApi } from '../../src/wire/messages/87-read-share-group-state-summary.ts'
 import { onCluster } from './authorization/rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 
-export const readShareGroupStateSummaryHandler: ApiHandler<
-  ReadShareGroupStateSummaryRequest,
-  ReadShareGroupStateSummaryResponse
-> = {
+export const readShareGroupStateSummaryHandler: HandlerOf<typeof readShareGroupStateSummaryApi> = {
   api: readShareGroupStateSummaryApi,
   minVersion: 0,
   maxVersion: 1,

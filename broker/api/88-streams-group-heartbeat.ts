@@ -17,15 +17,12 @@ import { namedTopicsOf, type InternalTopic } from '../group/streams/topology.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { allOf, checkedByHandler, onGroup } from './authorization/rules.ts'
-import type { ApiHandler, RequestContext } from './request-context.ts'
+import type { HandlerOf, RequestContext } from './request-context.ts'
 import { servesStreamsGroups } from './shared/rebalance-protocols.ts'
 
 type Response = Input<StreamsGroupHeartbeatResponse>
 
-export const streamsGroupHeartbeatHandler: ApiHandler<
-  StreamsGroupHeartbeatRequest,
-  StreamsGroupHeartbeatResponse
-> = {
+export const streamsGroupHeartbeatHandler: HandlerOf<typeof streamsGroupHeartbeatApi> = {
   api: streamsGroupHeartbeatApi,
   minVersion: 0,
   maxVersion: 0,

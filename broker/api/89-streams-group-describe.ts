@@ -4,20 +4,13 @@
 // Added: nothing since v0.
 // Not done: v1 (Kafka 4.4).
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import {
-  streamsGroupDescribeApi,
-  type StreamsGroupDescribeRequest,
-  type StreamsGroupDescribeResponse,
-} from '../../src/wire/messages/89-streams-group-describe.ts'
+import { streamsGroupDescribeApi } from '../../src/wire/messages/89-streams-group-describe.ts'
 import { withGroupOperations } from './authorization/access.ts'
 import { streamsGroupDescribeRule } from './authorization/group-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { servesStreamsGroups } from './shared/rebalance-protocols.ts'
 
-export const streamsGroupDescribeHandler: ApiHandler<
-  StreamsGroupDescribeRequest,
-  StreamsGroupDescribeResponse
-> = {
+export const streamsGroupDescribeHandler: HandlerOf<typeof streamsGroupDescribeApi> = {
   api: streamsGroupDescribeApi,
   minVersion: 0,
   maxVersion: 0,

@@ -6,20 +6,15 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeShareGroupOffsetsApi,
-  type DescribeShareGroupOffsetsRequest,
-  type DescribeShareGroupOffsetsResponse,
   type DescribeShareGroupOffsetsResponseGroup,
 } from '../../src/wire/messages/90-describe-share-group-offsets.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import { describeShareGroupOffsetsRule } from './authorization/offset-rules.ts'
-import type { ApiHandler } from './request-context.ts'
+import type { HandlerOf } from './request-context.ts'
 import { areSharesEnabled } from './shared/share-responses.ts'
 
-export const describeShareGroupOffsetsHandler: ApiHandler<
-  DescribeShareGroupOffsetsRequest,
-  DescribeShareGroupOffsetsResponse
-> = {
+export const describeShareGroupOffsetsHandler: HandlerOf<typeof describeShareGroupOffsetsApi> = {
   api: describeShareGroupOffsetsApi,
   minVersion: 0,
   maxVersion: 1,

@@ -173,6 +173,9 @@ export interface ApiHandler<Req, Res> extends RequestHandler<Req, Res> {
   readonly authorization: Authorization<Req, Res>
 }
 
+/** The handler type for an API descriptor, as in `HandlerOf<typeof fetchApi>`. */
+export type HandlerOf<A> = A extends Api<infer Req, infer Res> ? ApiHandler<Req, Res> : never
+
 /** A topic as a request identifies it, by name or by ID. */
 export interface TopicRef {
   readonly name: string

@@ -13,7 +13,8 @@ export interface Forwarding<Req, Res> {
   readonly api: Api<Req, Res>
   readonly context: RequestContext
   readonly request: Req
-  readonly timeoutMs: number
+  /** Default: request.timeout.ms. */
+  readonly timeoutMs?: number
   readonly respond: Respond<Res>
   /** Builds the error response for a request that could not be forwarded. */
   readonly failure: (errorCode: number, message: string | null) => Input<Res>
@@ -21,8 +22,9 @@ export interface Forwarding<Req, Res> {
 
 /** Forwards a request to the active controller in an Envelope and relays the response (KIP-590). */
 export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>): void {
-  const { api, context, request, timeoutMs, respond, failure } = forwarding
+  const { api, context, request, respond, failure } = forwarding
   const { apiVersion, clientId, services } = context
+  const timeoutMs = forwarding.timeoutMs ?? services.config.int('request.timeout.ms')
   const id = isExemptListener(services.config, context.listenerName) ? EXEMPT_CORRELATION_ID : 0
   const frame = Buffer.concat(encodeRequest(api, apiVersion, id, clientId, request as Input<Req>))
   const envelope = {
