@@ -49,13 +49,11 @@ export {
   API_NAMES,
   ERROR_CODES,
   isNodeClient,
-  type ResponseOf,
-  type ApiName,
   type ErrorName,
   type RequestExchange,
   type RequestInterceptor,
-  type RequestOf,
 } from './server/request-exchange.ts'
+export type { ApiName, RequestOf, ResponseOf } from '../src/wire/request.ts'
 export { BrokerLoggers, LOGGER_NAMES, type LoggerName } from './telemetry/broker-loggers.ts'
 export { digestAt, digestsOf } from './server/record-digests.ts'
 export type { ScopedError } from './server/request-split.ts'

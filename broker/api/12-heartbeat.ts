@@ -12,7 +12,7 @@ export const heartbeatHandler: HandlerOf<typeof heartbeatApi> = {
   maxVersion: 4,
   listeners: ['broker'],
   authorization: onGroup('READ'),
-  handle({ services, apiVersion }, request, respond) {
-    services.groups.heartbeat(apiVersion, request, respond)
+  handle({ services }, request, respond) {
+    services.groups.heartbeat(request, respond)
   },
 }

@@ -12,7 +12,7 @@ export const listGroupsHandler: HandlerOf<typeof listGroupsApi> = {
   maxVersion: 5,
   listeners: ['broker'],
   authorization: listGroupsRule,
-  handle({ services, apiVersion }, request, respond) {
-    services.groups.listGroups(apiVersion, request, respond)
+  handle({ services }, request, respond) {
+    services.groups.listGroups(request, respond)
   },
 }

@@ -17,7 +17,7 @@ export const createTopicsHandler: HandlerOf<typeof createTopicsApi> = {
   authorization: createTopicsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.createTopics(context.apiVersion, request, respond, context.quota)
+      context.services.controller.createTopics(request, respond, context.quota)
       return
     }
     forwardToController({

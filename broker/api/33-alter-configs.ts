@@ -30,9 +30,9 @@ export const alterConfigsHandler: HandlerOf<typeof alterConfigsApi> = {
   listeners: ['broker', 'controller'],
   authorization: alterConfigsRule,
   handle(context, request, respond) {
-    const { services, apiVersion } = context
+    const { services } = context
     if (context.listener === 'controller') {
-      services.controller.alterConfigs(apiVersion, request, respond)
+      services.controller.alterConfigs(request, respond)
       return
     }
     const preprocess = (resource: Resource) => validateResource(services, resource)

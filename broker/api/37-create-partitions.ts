@@ -16,12 +16,7 @@ export const createPartitionsHandler: HandlerOf<typeof createPartitionsApi> = {
   authorization: createPartitionsRule,
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.createPartitions(
-        context.apiVersion,
-        request,
-        respond,
-        context.quota,
-      )
+      context.services.controller.createPartitions(request, respond, context.quota)
       return
     }
     forwardToController({

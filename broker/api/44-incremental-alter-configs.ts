@@ -42,9 +42,9 @@ export const incrementalAlterConfigsHandler: HandlerOf<typeof incrementalAlterCo
   listeners: ['broker', 'controller'],
   authorization: incrementalAlterConfigsRule,
   handle(context, request, respond) {
-    const { services, apiVersion } = context
+    const { services } = context
     if (context.listener === 'controller') {
-      services.controller.incrementalAlterConfigs(apiVersion, request, respond)
+      services.controller.incrementalAlterConfigs(request, respond)
       return
     }
     const preprocess = (resource: Resource) =>

@@ -17,11 +17,7 @@ export const alterPartitionReassignmentsHandler: HandlerOf<typeof alterPartition
     authorization: atController(onCluster('ALTER')),
     handle(context, request, respond) {
       if (context.listener === 'controller') {
-        context.services.controller.alterPartitionReassignments(
-          context.apiVersion,
-          request,
-          respond,
-        )
+        context.services.controller.alterPartitionReassignments(request, respond)
         return
       }
       forwardToController({

@@ -18,7 +18,7 @@ export const listPartitionReassignmentsHandler: HandlerOf<typeof listPartitionRe
   authorization: atController(onCluster('DESCRIBE')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.listPartitionReassignments(context.apiVersion, request, respond)
+      context.services.controller.listPartitionReassignments(request, respond)
       return
     }
     forwardToController({

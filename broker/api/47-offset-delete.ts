@@ -12,7 +12,7 @@ export const offsetDeleteHandler: HandlerOf<typeof offsetDeleteApi> = {
   maxVersion: 0,
   listeners: ['broker'],
   authorization: offsetDeleteRule,
-  handle({ services, apiVersion }, request, respond) {
-    services.groups.offsetDelete(apiVersion, request, respond)
+  handle({ services }, request, respond) {
+    services.groups.offsetDelete(request, respond)
   },
 }

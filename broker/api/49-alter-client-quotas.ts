@@ -16,7 +16,7 @@ export const alterClientQuotasHandler: HandlerOf<typeof alterClientQuotasApi> = 
   authorization: atController(onCluster('ALTER_CONFIGS')),
   handle(context, request, respond) {
     if (context.listener === 'controller') {
-      context.services.controller.alterClientQuotas(context.apiVersion, request, respond)
+      context.services.controller.alterClientQuotas(request, respond)
       return
     }
     forwardToController({

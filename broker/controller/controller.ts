@@ -6,81 +6,8 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { RequestOf, ResponseOf } from '../../src/wire/request.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type {
-  AllocateProducerIdsRequest,
-  AllocateProducerIdsResponse,
-} from '../../src/wire/messages/67-allocate-producer-ids.ts'
-import type {
-  AlterPartitionRequest,
-  AlterPartitionResponse,
-} from '../../src/wire/messages/56-alter-partition.ts'
-import type {
-  BrokerHeartbeatRequest,
-  BrokerHeartbeatResponse,
-} from '../../src/wire/messages/63-broker-heartbeat.ts'
-import type {
-  BrokerRegistrationRequest,
-  BrokerRegistrationResponse,
-} from '../../src/wire/messages/62-broker-registration.ts'
-import type {
-  CreatePartitionsRequest,
-  CreatePartitionsResponse,
-} from '../../src/wire/messages/37-create-partitions.ts'
-import type {
-  CreateTopicsRequest,
-  CreateTopicsResponse,
-} from '../../src/wire/messages/19-create-topics.ts'
-import type {
-  DeleteTopicsRequest,
-  DeleteTopicsResponse,
-} from '../../src/wire/messages/20-delete-topics.ts'
-import type {
-  ElectLeadersRequest,
-  ElectLeadersResponse,
-} from '../../src/wire/messages/43-elect-leaders.ts'
-import type {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-} from '../../src/wire/messages/44-incremental-alter-configs.ts'
-import type {
-  UnregisterBrokerRequest,
-  UnregisterBrokerResponse,
-} from '../../src/wire/messages/64-unregister-broker.ts'
-import type {
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-} from '../../src/wire/messages/45-alter-partition-reassignments.ts'
-import type {
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
-} from '../../src/wire/messages/46-list-partition-reassignments.ts'
-import type {
-  UpdateFeaturesRequest,
-  UpdateFeaturesResponse,
-} from '../../src/wire/messages/57-update-features.ts'
-import type {
-  AlterClientQuotasRequest,
-  AlterClientQuotasResponse,
-} from '../../src/wire/messages/49-alter-client-quotas.ts'
-import type {
-  AlterUserScramCredentialsRequest,
-  AlterUserScramCredentialsResponse,
-} from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
-import type {
-  ControllerRegistrationRequest,
-  ControllerRegistrationResponse,
-} from '../../src/wire/messages/70-controller-registration.ts'
-import type {
-  AlterConfigsRequest,
-  AlterConfigsResponse,
-} from '../../src/wire/messages/33-alter-configs.ts'
-import type {
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse,
-} from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
-import type { CreateAclsResponse } from '../../src/wire/messages/30-create-acls.ts'
-import type { DeleteAclsResponse } from '../../src/wire/messages/31-delete-acls.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { createAcls, deleteAcls } from './acl-changes.ts'
@@ -193,8 +120,8 @@ export class Controller {
   }
 
   registerBroker(
-    request: BrokerRegistrationRequest,
-    respond: Respond<BrokerRegistrationResponse>,
+    request: RequestOf<'BrokerRegistration'>,
+    respond: Respond<ResponseOf<'BrokerRegistration'>>,
   ): void {
     this.#perform(
       ({ context, sessions, nextOffset }) => registerBroker(context, sessions, request, nextOffset),
@@ -203,7 +130,10 @@ export class Controller {
     )
   }
 
-  heartbeat(request: BrokerHeartbeatRequest, respond: Respond<BrokerHeartbeatResponse>): void {
+  heartbeat(
+    request: RequestOf<'BrokerHeartbeat'>,
+    respond: Respond<ResponseOf<'BrokerHeartbeat'>>,
+  ): void {
     this.#perform(
       ({ context, sessions }) => heartbeat(context, sessions, request),
       (errorCode) => ({ errorCode }),
@@ -212,8 +142,8 @@ export class Controller {
   }
 
   unregisterBroker(
-    request: UnregisterBrokerRequest,
-    respond: Respond<UnregisterBrokerResponse>,
+    request: RequestOf<'UnregisterBroker'>,
+    respond: Respond<ResponseOf<'UnregisterBroker'>>,
   ): void {
     this.#perform(
       ({ context, sessions }) => unregisterBroker(context, sessions, request),
@@ -223,9 +153,8 @@ export class Controller {
   }
 
   createTopics(
-    _version: number,
-    request: CreateTopicsRequest,
-    respond: Respond<CreateTopicsResponse>,
+    request: RequestOf<'CreateTopics'>,
+    respond: Respond<ResponseOf<'CreateTopics'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -237,8 +166,8 @@ export class Controller {
 
   deleteTopics(
     version: number,
-    request: DeleteTopicsRequest,
-    respond: Respond<DeleteTopicsResponse>,
+    request: RequestOf<'DeleteTopics'>,
+    respond: Respond<ResponseOf<'DeleteTopics'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -249,9 +178,8 @@ export class Controller {
   }
 
   createPartitions(
-    _version: number,
-    request: CreatePartitionsRequest,
-    respond: Respond<CreatePartitionsResponse>,
+    request: RequestOf<'CreatePartitions'>,
+    respond: Respond<ResponseOf<'CreatePartitions'>>,
     quota?: MutationQuota,
   ): void {
     this.#perform(
@@ -262,9 +190,8 @@ export class Controller {
   }
 
   incrementalAlterConfigs(
-    _version: number,
-    request: IncrementalAlterConfigsRequest,
-    respond: Respond<IncrementalAlterConfigsResponse>,
+    request: RequestOf<'IncrementalAlterConfigs'>,
+    respond: Respond<ResponseOf<'IncrementalAlterConfigs'>>,
   ): void {
     this.#perform(
       ({ context }) => incrementalAlterConfigs(context, request),
@@ -274,9 +201,8 @@ export class Controller {
   }
 
   alterConfigs(
-    _version: number,
-    request: AlterConfigsRequest,
-    respond: Respond<AlterConfigsResponse>,
+    request: RequestOf<'AlterConfigs'>,
+    respond: Respond<ResponseOf<'AlterConfigs'>>,
   ): void {
     this.#perform(
       ({ context }) => alterConfigs(context, request),
@@ -287,8 +213,8 @@ export class Controller {
 
   electLeaders(
     version: number,
-    request: ElectLeadersRequest,
-    respond: Respond<ElectLeadersResponse>,
+    request: RequestOf<'ElectLeaders'>,
+    respond: Respond<ResponseOf<'ElectLeaders'>>,
   ): void {
     this.#perform(
       ({ context }) => electLeaders(context, version, request),
@@ -299,8 +225,8 @@ export class Controller {
 
   alterPartition(
     version: number,
-    request: AlterPartitionRequest,
-    respond: Respond<AlterPartitionResponse>,
+    request: RequestOf<'AlterPartition'>,
+    respond: Respond<ResponseOf<'AlterPartition'>>,
   ): void {
     this.#perform(
       ({ context }) => alterPartition(context, version, request),
@@ -310,8 +236,8 @@ export class Controller {
   }
 
   assignReplicasToDirs(
-    request: AssignReplicasToDirsRequest,
-    respond: Respond<AssignReplicasToDirsResponse>,
+    request: RequestOf<'AssignReplicasToDirs'>,
+    respond: Respond<ResponseOf<'AssignReplicasToDirs'>>,
   ): void {
     this.#perform(
       ({ context }) => assignReplicasToDirs(context, request),
@@ -321,9 +247,8 @@ export class Controller {
   }
 
   alterPartitionReassignments(
-    _version: number,
-    request: AlterPartitionReassignmentsRequest,
-    respond: Respond<AlterPartitionReassignmentsResponse>,
+    request: RequestOf<'AlterPartitionReassignments'>,
+    respond: Respond<ResponseOf<'AlterPartitionReassignments'>>,
   ): void {
     this.#perform(
       ({ context }) => alterPartitionReassignments(context, request),
@@ -333,9 +258,8 @@ export class Controller {
   }
 
   listPartitionReassignments(
-    _version: number,
-    request: ListPartitionReassignmentsRequest,
-    respond: Respond<ListPartitionReassignmentsResponse>,
+    request: RequestOf<'ListPartitionReassignments'>,
+    respond: Respond<ResponseOf<'ListPartitionReassignments'>>,
   ): void {
     this.#perform(
       ({ context }) => listPartitionReassignments(context, request),
@@ -346,8 +270,8 @@ export class Controller {
 
   updateFeatures(
     version: number,
-    request: UpdateFeaturesRequest,
-    respond: Respond<UpdateFeaturesResponse>,
+    request: RequestOf<'UpdateFeatures'>,
+    respond: Respond<ResponseOf<'UpdateFeatures'>>,
   ): void {
     this.#perform(
       ({ context }) => updateFeatures(context, version, request),
@@ -357,9 +281,8 @@ export class Controller {
   }
 
   alterClientQuotas(
-    _version: number,
-    request: AlterClientQuotasRequest,
-    respond: Respond<AlterClientQuotasResponse>,
+    request: RequestOf<'AlterClientQuotas'>,
+    respond: Respond<ResponseOf<'AlterClientQuotas'>>,
   ): void {
     this.#perform(
       ({ context }) => alterClientQuotas(context, request),
@@ -369,8 +292,8 @@ export class Controller {
   }
 
   alterUserScramCredentials(
-    request: AlterUserScramCredentialsRequest,
-    respond: Respond<AlterUserScramCredentialsResponse>,
+    request: RequestOf<'AlterUserScramCredentials'>,
+    respond: Respond<ResponseOf<'AlterUserScramCredentials'>>,
   ): void {
     this.#perform(
       ({ context }) => alterUserScramCredentials(context, request),
@@ -379,7 +302,7 @@ export class Controller {
     )
   }
 
-  createAcls(acls: readonly AclBinding[], respond: Respond<CreateAclsResponse>): void {
+  createAcls(acls: readonly AclBinding[], respond: Respond<ResponseOf<'CreateAcls'>>): void {
     this.#perform(
       ({ context }) => createAcls(context, acls),
       (errorCode) => ({ results: acls.map(() => apiError(errorCode)) }),
@@ -387,7 +310,7 @@ export class Controller {
     )
   }
 
-  deleteAcls(filters: readonly AclFilter[], respond: Respond<DeleteAclsResponse>): void {
+  deleteAcls(filters: readonly AclFilter[], respond: Respond<ResponseOf<'DeleteAcls'>>): void {
     this.#perform(
       ({ context }) => deleteAcls(context, filters),
       (errorCode) => ({ filterResults: filters.map(() => apiError(errorCode)) }),
@@ -396,8 +319,8 @@ export class Controller {
   }
 
   registerController(
-    request: ControllerRegistrationRequest,
-    respond: Respond<ControllerRegistrationResponse>,
+    request: RequestOf<'ControllerRegistration'>,
+    respond: Respond<ResponseOf<'ControllerRegistration'>>,
   ): void {
     this.#perform(
       () => registerController(request),
@@ -407,8 +330,8 @@ export class Controller {
   }
 
   allocateProducerIds(
-    request: AllocateProducerIdsRequest,
-    respond: Respond<AllocateProducerIdsResponse>,
+    request: RequestOf<'AllocateProducerIds'>,
+    respond: Respond<ResponseOf<'AllocateProducerIds'>>,
   ): void {
     this.#perform(
       ({ context }) => allocateProducerIds(context, request),

@@ -1,20 +1,5 @@
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import type {
-  OffsetCommitRequest,
-  OffsetCommitResponse,
-} from '../../src/wire/messages/08-offset-commit.ts'
-import type {
-  OffsetFetchRequest,
-  OffsetFetchResponse,
-} from '../../src/wire/messages/09-offset-fetch.ts'
-import type { JoinGroupRequest, JoinGroupResponse } from '../../src/wire/messages/11-join-group.ts'
-import type { HeartbeatRequest, HeartbeatResponse } from '../../src/wire/messages/12-heartbeat.ts'
-import type {
-  LeaveGroupRequest,
-  LeaveGroupResponse,
-} from '../../src/wire/messages/13-leave-group.ts'
-import type { SyncGroupRequest, SyncGroupResponse } from '../../src/wire/messages/14-sync-group.ts'
-import type {
   DescribedGroup,
   DescribeGroupsRequest,
   DescribeGroupsResponse,
@@ -25,27 +10,12 @@ import type {
   ListGroupsResponse,
 } from '../../src/wire/messages/16-list-groups.ts'
 import type {
-  TxnOffsetCommitRequest,
-  TxnOffsetCommitResponse,
-} from '../../src/wire/messages/28-txn-offset-commit.ts'
-import type {
-  DeleteGroupsRequest,
-  DeleteGroupsResponse,
-} from '../../src/wire/messages/42-delete-groups.ts'
-import type {
-  OffsetDeleteRequest,
-  OffsetDeleteResponse,
-} from '../../src/wire/messages/47-offset-delete.ts'
-import type {
-  ConsumerGroupHeartbeatRequest,
-  ConsumerGroupHeartbeatResponse,
-} from '../../src/wire/messages/68-consumer-group-heartbeat.ts'
-import type {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
   DescribedGroup as DescribedConsumerGroup,
 } from '../../src/wire/messages/69-consumer-group-describe.ts'
 import type { DescribedGroup as DescribedStreamsGroup } from '../../src/wire/messages/89-streams-group-describe.ts'
+import type { RequestOf, ResponseOf } from '../../src/wire/request.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { coordinatorError } from '../coordinator/append-error.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
@@ -170,8 +140,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   joinGroup(
     version: number,
     client: GroupClient,
-    request: JoinGroupRequest,
-    respond: Respond<JoinGroupResponse>,
+    request: RequestOf<'JoinGroup'>,
+    respond: Respond<ResponseOf<'JoinGroup'>>,
   ): void {
     const { groupId, sessionTimeoutMs, memberId } = request
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#options.config
@@ -181,7 +151,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       version < REBALANCE_TIMEOUT_VERSION
         ? { ...request, rebalanceTimeoutMs: sessionTimeoutMs }
         : request
-    this.#request<JoinGroupResponse>(groupId, {
+    this.#request<ResponseOf<'JoinGroup'>>(groupId, {
       validationError: isOutside ? ErrorCode.INVALID_SESSION_TIMEOUT : ErrorCode.NONE,
       run: (shard, reply) => shard.join({ version, ...client, request: full }, reply),
       onError: (error) => joinErrorWith(error, memberId),
@@ -195,8 +165,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   consumerGroupHeartbeat(
     version: number,
     client: Omit<ConsumerHeartbeat, 'request'>,
-    request: ConsumerGroupHeartbeatRequest,
-    respond: Respond<ConsumerGroupHeartbeatResponse>,
+    request: RequestOf<'ConsumerGroupHeartbeat'>,
+    respond: Respond<ResponseOf<'ConsumerGroupHeartbeat'>>,
   ): void {
     const { consumerAssignors } = this.#options.config
     const validationError = validateHeartbeat(version, request, consumerAssignors)
@@ -204,7 +174,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       respond({ errorCode: validationError.errorCode, errorMessage: validationError.errorMessage })
       return
     }
-    this.#request<Input<ConsumerGroupHeartbeatResponse>>(request.groupId, {
+    this.#request<Input<ResponseOf<'ConsumerGroupHeartbeat'>>>(request.groupId, {
       run: (shard) => shard.consumer.heartbeat({ ...client, request }),
       onError: (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
       respond,
@@ -245,11 +215,15 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     this.#describeEach(groupIds, describeStreamsGroup, respond)
   }
 
-  syncGroup(version: number, request: SyncGroupRequest, respond: Respond<SyncGroupResponse>): void {
+  syncGroup(
+    version: number,
+    request: RequestOf<'SyncGroup'>,
+    respond: Respond<ResponseOf<'SyncGroup'>>,
+  ): void {
     const { protocolType, protocolName } = request
     const lacksProtocol =
       version >= SYNC_PROTOCOL_VERSION && (protocolType === null || protocolName === null)
-    this.#request<SyncGroupResponse>(request.groupId, {
+    this.#request<ResponseOf<'SyncGroup'>>(request.groupId, {
       validationError: lacksProtocol ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : ErrorCode.NONE,
       run: (shard, reply) => shard.sync(request, reply),
       onError: syncError,
@@ -258,11 +232,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   /** Returns NONE while the partition is loading, so that members do not rejoin. */
-  heartbeat(
-    _version: number,
-    request: HeartbeatRequest,
-    respond: Respond<HeartbeatResponse>,
-  ): void {
+  heartbeat(request: RequestOf<'Heartbeat'>, respond: Respond<ResponseOf<'Heartbeat'>>): void {
     this.#request<ErrorCode>(request.groupId, {
       run: (shard) => ({ records: [], response: shard.heartbeat(request) }),
       onError: (error) =>
@@ -273,14 +243,14 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   leaveGroup(
     version: number,
-    request: LeaveGroupRequest,
-    respond: Respond<LeaveGroupResponse>,
+    request: RequestOf<'LeaveGroup'>,
+    respond: Respond<ResponseOf<'LeaveGroup'>>,
   ): void {
     const isSingle = version < LEAVE_MEMBERS_VERSION
     const leaving = isSingle
       ? [{ memberId: request.memberId, groupInstanceId: null, reason: null }]
       : request.members
-    this.#request<Input<LeaveGroupResponse>>(request.groupId, {
+    this.#request<Input<ResponseOf<'LeaveGroup'>>>(request.groupId, {
       run: (shard) => {
         const { response: members = [], ...outcome } = shard.leave(request.groupId, leaving)
         const errorCode = isSingle ? members[0]?.errorCode : ErrorCode.NONE
@@ -293,8 +263,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   offsetCommit(
     version: number,
-    request: OffsetCommitRequest,
-    respond: Respond<OffsetCommitResponse>,
+    request: RequestOf<'OffsetCommit'>,
+    respond: Respond<ResponseOf<'OffsetCommit'>>,
   ): void {
     const { commit, toResponse } = splitCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
@@ -312,8 +282,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   txnOffsetCommit(
     version: number,
-    request: TxnOffsetCommitRequest,
-    respond: Respond<TxnOffsetCommitResponse>,
+    request: RequestOf<'TxnOffsetCommit'>,
+    respond: Respond<ResponseOf<'TxnOffsetCommit'>>,
   ): void {
     const { commit, toResponse } = splitTransactionalCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
@@ -361,8 +331,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   offsetFetch(
     version: number,
-    request: OffsetFetchRequest,
-    respond: Respond<OffsetFetchResponse>,
+    request: RequestOf<'OffsetFetch'>,
+    respond: Respond<ResponseOf<'OffsetFetch'>>,
   ): void {
     const groups = splitFetch(version, request, this.#options.topics)
     const put = gather<ReturnType<GroupFetch['fail']>>(groups.length, (results) =>
@@ -412,11 +382,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   /** The groups of all partitions that this broker leads. */
-  listGroups(
-    _version: number,
-    request: ListGroupsRequest,
-    respond: Respond<ListGroupsResponse>,
-  ): void {
+  listGroups(request: ListGroupsRequest, respond: Respond<ListGroupsResponse>): void {
     if (this.runtime.loadingPartitions.length > 0) {
       respond({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
       return
@@ -444,8 +410,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   deleteGroups(
     version: number,
-    request: DeleteGroupsRequest,
-    respond: Respond<DeleteGroupsResponse>,
+    request: RequestOf<'DeleteGroups'>,
+    respond: Respond<ResponseOf<'DeleteGroups'>>,
   ): void {
     // A group that is listed twice is deleted and reported once.
     const groupsNames = [...new Set(request.groupsNames)]
@@ -476,9 +442,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   offsetDelete(
-    _version: number,
-    request: OffsetDeleteRequest,
-    respond: Respond<OffsetDeleteResponse>,
+    request: RequestOf<'OffsetDelete'>,
+    respond: Respond<ResponseOf<'OffsetDelete'>>,
   ): void {
     const { known, toResponse } = splitDelete(request, this.#options.topics)
     this.#request<CommitResult>(request.groupId, {

@@ -4,24 +4,16 @@ import type { Clock } from '../../src/ports/clock.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import { errorResponse, errorCodesIn } from '../../src/wire/error-response.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
-import { apis, type ApiTypes } from '../../src/wire/messages/index.ts'
+import { apis } from '../../src/wire/messages/index.ts'
 import { ErrorMerger, hasTopicResults, type ErrorFor } from '../../src/wire/partial-errors.ts'
-import { decodeRequestHeader } from '../../src/wire/request.ts'
-import { decodeFromBuffer, decodeMessage, encodeToBuffer, type Api } from '../../src/wire/schema.ts'
+import { decodeRequestHeader, type ApiName, type RequestOf } from '../../src/wire/request.ts'
+import { decodeFromBuffer, decodeMessage, encodeToBuffer } from '../../src/wire/schema.ts'
 import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
 import type { RequestHandler, RequestContext, Respond } from '../api/request-context.ts'
 
-/** The name of a Kafka API, such as `Produce`, `Fetch` or `OffsetCommit`. */
-export type ApiName = keyof ApiTypes
-/** The request body of an API. One type covers all versions. */
-export type RequestOf<Name extends ApiName> =
-  ApiTypes[Name] extends Api<infer Req, unknown> ? Req : never
-/** The response body of an API. One type covers all versions. */
-export type ResponseOf<Name extends ApiName> =
-  ApiTypes[Name] extends Api<unknown, infer Res> ? Res : never
 /** The name of a Kafka protocol error. */
 export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
 

@@ -1,27 +1,8 @@
 import type { Offset } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
+import type { RequestOf, ResponseOf } from '../../src/wire/request.ts'
 import { sharePartitionKey } from '../../src/wire/share-state.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type {
-  InitializeShareGroupStateRequest,
-  InitializeShareGroupStateResponse,
-} from '../../src/wire/messages/83-initialize-share-group-state.ts'
-import type {
-  ReadShareGroupStateRequest,
-  ReadShareGroupStateResponse,
-} from '../../src/wire/messages/84-read-share-group-state.ts'
-import type {
-  WriteShareGroupStateRequest,
-  WriteShareGroupStateResponse,
-} from '../../src/wire/messages/85-write-share-group-state.ts'
-import type {
-  DeleteShareGroupStateRequest,
-  DeleteShareGroupStateResponse,
-} from '../../src/wire/messages/86-delete-share-group-state.ts'
-import type {
-  ReadShareGroupStateSummaryRequest,
-  ReadShareGroupStateSummaryResponse,
-} from '../../src/wire/messages/87-read-share-group-state-summary.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
 import { gather } from '../coordinator/gather.ts'
@@ -94,8 +75,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   initializeState(
-    { groupId, topics }: InitializeShareGroupStateRequest,
-    respond: Respond<InitializeShareGroupStateResponse>,
+    { groupId, topics }: RequestOf<'InitializeShareGroupState'>,
+    respond: Respond<ResponseOf<'InitializeShareGroupState'>>,
   ): void {
     this.#handlePartitions({
       verb: 'initialize',
@@ -109,8 +90,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   readState(
-    { groupId, topics }: ReadShareGroupStateRequest,
-    respond: Respond<ReadShareGroupStateResponse>,
+    { groupId, topics }: RequestOf<'ReadShareGroupState'>,
+    respond: Respond<ResponseOf<'ReadShareGroupState'>>,
   ): void {
     this.#handlePartitions({
       verb: 'read',
@@ -129,8 +110,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   writeState(
-    { groupId, topics }: WriteShareGroupStateRequest,
-    respond: Respond<WriteShareGroupStateResponse>,
+    { groupId, topics }: RequestOf<'WriteShareGroupState'>,
+    respond: Respond<ResponseOf<'WriteShareGroupState'>>,
   ): void {
     this.#handlePartitions({
       verb: 'write',
@@ -145,8 +126,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   deleteState(
-    { groupId, topics }: DeleteShareGroupStateRequest,
-    respond: Respond<DeleteShareGroupStateResponse>,
+    { groupId, topics }: RequestOf<'DeleteShareGroupState'>,
+    respond: Respond<ResponseOf<'DeleteShareGroupState'>>,
   ): void {
     this.#handlePartitions({
       verb: 'delete',
@@ -160,8 +141,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   readStateSummary(
-    { groupId, topics }: ReadShareGroupStateSummaryRequest,
-    respond: Respond<ReadShareGroupStateSummaryResponse>,
+    { groupId, topics }: RequestOf<'ReadShareGroupStateSummary'>,
+    respond: Respond<ResponseOf<'ReadShareGroupStateSummary'>>,
   ): void {
     this.#handlePartitions({
       verb: 'read',

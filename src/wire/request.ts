@@ -1,9 +1,19 @@
+import type { ApiTypes } from './messages/index.ts'
 import type { Api, Input } from './schema.ts'
 import { requestFlexibleFrom } from './messages/flexible-from.ts'
 import { requestHeader, responseHeader } from './messages/header.ts'
 import { Reader } from './reader.ts'
 import { decodeMessage, encodeMessage, isFlexible } from './schema.ts'
 import { Writer } from './writer.ts'
+
+/** The name of a Kafka API, such as `Produce`, `Fetch` or `OffsetCommit`. */
+export type ApiName = keyof ApiTypes
+/** The request body of an API. One type covers all versions. */
+export type RequestOf<Name extends ApiName> =
+  ApiTypes[Name] extends Api<infer Req, unknown> ? Req : never
+/** The response body of an API. One type covers all versions. */
+export type ResponseOf<Name extends ApiName> =
+  ApiTypes[Name] extends Api<unknown, infer Res> ? Res : never
 
 const API_VERSIONS_KEY = 18
 

@@ -9,27 +9,10 @@ import {
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import type { FetchRequest, FetchResponse } from '../../../src/wire/messages/01-fetch.ts'
-import type { VoteRequest, VoteResponse } from '../../../src/wire/messages/52-vote.ts'
-import type {
-  BeginQuorumEpochRequest,
-  BeginQuorumEpochResponse,
-} from '../../../src/wire/messages/53-begin-quorum-epoch.ts'
-import type {
-  EndQuorumEpochRequest,
-  EndQuorumEpochResponse,
-} from '../../../src/wire/messages/54-end-quorum-epoch.ts'
-import type {
-  DescribeQuorumRequest,
-  DescribeQuorumResponse,
-} from '../../../src/wire/messages/55-describe-quorum.ts'
 import { encodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
-import type {
-  FetchSnapshotRequest,
-  FetchSnapshotResponse,
-} from '../../../src/wire/messages/59-fetch-snapshot.ts'
+import type { RequestOf, ResponseOf } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import { CommitFeed } from './commit-feed.ts'
 import { NO_NODE } from './election-state.ts'
@@ -285,7 +268,10 @@ export class Raft {
     }
   }
 
-  handleVote(request: VoteRequest, respond: (response: Input<VoteResponse>) => void): void {
+  handleVote(
+    request: RequestOf<'Vote'>,
+    respond: (response: Input<ResponseOf<'Vote'>>) => void,
+  ): void {
     this.#handle(respond, () => {
       const response = this.#elections.handleVote(request)
       this.#context.output(() => respond(response))
@@ -293,8 +279,8 @@ export class Raft {
   }
 
   handleBeginQuorumEpoch(
-    request: BeginQuorumEpochRequest,
-    respond: (response: Input<BeginQuorumEpochResponse>) => void,
+    request: RequestOf<'BeginQuorumEpoch'>,
+    respond: (response: Input<ResponseOf<'BeginQuorumEpoch'>>) => void,
   ): void {
     this.#handle(respond, () => {
       const response = this.#announcer.handleBegin(request)
@@ -303,8 +289,8 @@ export class Raft {
   }
 
   handleEndQuorumEpoch(
-    request: EndQuorumEpochRequest,
-    respond: (response: Input<EndQuorumEpochResponse>) => void,
+    request: RequestOf<'EndQuorumEpoch'>,
+    respond: (response: Input<ResponseOf<'EndQuorumEpoch'>>) => void,
   ): void {
     this.#handle(respond, () => {
       const response = this.#announcer.handleEnd(request)
@@ -315,16 +301,16 @@ export class Raft {
   /** Handles a Fetch of the metadata partition. The response may take up to `maxWaitMs`. */
   handleFetch(
     version: number,
-    request: FetchRequest,
-    respond: (response: Input<FetchResponse>) => void,
+    request: RequestOf<'Fetch'>,
+    respond: (response: Input<ResponseOf<'Fetch'>>) => void,
   ): void {
     this.#handle(respond, () => this.#fetchServer.handle(version, request, respond))
   }
 
   handleFetchSnapshot(
     version: number,
-    request: FetchSnapshotRequest,
-    respond: (response: Input<FetchSnapshotResponse>) => void,
+    request: RequestOf<'FetchSnapshot'>,
+    respond: (response: Input<ResponseOf<'FetchSnapshot'>>) => void,
   ): void {
     this.#handle(respond, () => {
       const response = fetchSnapshot(this.#context, version, request)
@@ -333,7 +319,7 @@ export class Raft {
   }
 
   /** Handles DescribeQuorum. The default version omits the fields added in version 2. */
-  describe(request: DescribeQuorumRequest, version = 0): Input<DescribeQuorumResponse> {
+  describe(request: RequestOf<'DescribeQuorum'>, version = 0): Input<ResponseOf<'DescribeQuorum'>> {
     return describeQuorum(this.#context, version, request)
   }
 

@@ -227,7 +227,7 @@ export class ControlWorld {
   ): NonNullable<Input<CreateTopicsResponse>['topics']> {
     const request = fullRequest(createTopicsApi, version, given)
     const reply = responseOf<CreateTopicsResponse>((respond) => {
-      this.controller.createTopics(version, request, respond)
+      this.controller.createTopics(request, respond)
     })
     return present(reply.topics, 'the topics of the response')
   }

@@ -266,7 +266,7 @@ export class GroupWorld {
       heartbeatApi,
       version,
       { groupId: 'g', ...request },
-      (coordinator, decoded, respond) => coordinator.heartbeat(version, decoded, respond),
+      (coordinator, decoded, respond) => coordinator.heartbeat(decoded, respond),
     )
   }
 

@@ -36,7 +36,7 @@ function alterOr(
 ) {
   const request = fullRequest(incrementalAlterConfigsApi, 1, { resources, validateOnly })
   const { responses } = responseOf<IncrementalAlterConfigsResponse>((respond) => {
-    world.controller.incrementalAlterConfigs(1, request, respond)
+    world.controller.incrementalAlterConfigs(request, respond)
   })
   return responses!
 }
@@ -145,7 +145,7 @@ describe('AlterConfigs', () => {
     const resources = [{ resourceType, resourceName, configs: listed }]
     const request = fullRequest(alterConfigsApi, 2, { resources })
     const { responses } = responseOf<AlterConfigsResponse>((respond) => {
-      world.controller.alterConfigs(2, request, respond)
+      world.controller.alterConfigs(request, respond)
     })
     const { errorCode, errorMessage } = responses![0]!
     return { errorCode, errorMessage }

@@ -265,7 +265,6 @@ class Model {
   #create(step: Extract<Operation, { kind: 'create' }>): void {
     this.#sendRequest((respond) => {
       this.world.controller.createTopics(
-        7,
         {
           topics: [
             {

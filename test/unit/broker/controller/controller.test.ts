@@ -17,7 +17,7 @@ const topicRequest = fullRequest(createTopicsApi, 7, {
 /** Requests creation of topic `t`. The returned array collects the response's error codes. */
 function requestTopic(world: ControlWorld): number[] {
   const replies: number[] = []
-  world.controller.createTopics(7, topicRequest, ({ topics }) => {
+  world.controller.createTopics(topicRequest, ({ topics }) => {
     replies.push(topics?.[0]?.errorCode ?? -99)
   })
   return replies
@@ -171,7 +171,7 @@ describe('responses', () => {
     isFull = true
     const replies: unknown[] = []
     const request = { ...topicRequest, topics: [] }
-    controller.createTopics(7, request, (response) => replies.push(response))
+    controller.createTopics(request, (response) => replies.push(response))
     controller.onCommitted(offset)
     expect(replies).toEqual([{ topics: [] }])
     controller.registerBroker(
@@ -253,17 +253,13 @@ describe('an inactive controller', () => {
     }
     const errorCode = ErrorCode.NOT_CONTROLLER
     const errorMessage = expect.any(String)
-    controller.createTopics(7, topicRequest, respond)
+    controller.createTopics(topicRequest, respond)
     const deletion = { topics: [{ name: 't' }] }
     controller.deleteTopics(6, fullRequest(deleteTopicsApi, 6, deletion), respond)
     const growth = { topics: [{ name: 't', count: 2, assignments: null }] }
-    controller.createPartitions(3, fullRequest(createPartitionsApi, 3, growth), respond)
+    controller.createPartitions(fullRequest(createPartitionsApi, 3, growth), respond)
     const change = { resources: [{ resourceType: 2, resourceName: 't' }] }
-    controller.incrementalAlterConfigs(
-      1,
-      fullRequest(incrementalAlterConfigsApi, 1, change),
-      respond,
-    )
+    controller.incrementalAlterConfigs(fullRequest(incrementalAlterConfigsApi, 1, change), respond)
     controller.allocateProducerIds({ brokerId: 1, brokerEpoch: 1 }, respond)
     controller.alterPartition(3, { brokerId: 1, brokerEpoch: 1, topics: [] }, respond)
     controller.unregisterBroker({ brokerId: 1 }, respond)

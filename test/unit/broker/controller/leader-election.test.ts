@@ -122,7 +122,6 @@ function allowUnclean(world: ControlWorld, topic: string): void {
   const configs = [{ name: 'unclean.leader.election.enable', configOperation: 0, value: ' TRUE' }]
   const resources = [{ resourceType: 2, resourceName: topic, configs }]
   world.controller.incrementalAlterConfigs(
-    1,
     fullRequest(incrementalAlterConfigsApi, 1, { resources }),
     () => {},
   )

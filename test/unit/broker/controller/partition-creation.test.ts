@@ -11,7 +11,7 @@ import { responseOf, ControlWorld, fullRequest } from '../../../support/broker/c
 function createPartitions(world: ControlWorld, given: Input<CreatePartitionsRequest>) {
   const request = fullRequest(createPartitionsApi, 3, given)
   const { results } = responseOf<CreatePartitionsResponse>((respond) => {
-    world.controller.createPartitions(3, request, respond)
+    world.controller.createPartitions(request, respond)
   })
   return results!
 }

@@ -24,7 +24,7 @@ function alter(world: ControlWorld, entries: readonly [Entity, Values][], valida
     })),
   })
   const response = responseOf<AlterClientQuotasResponse>((respond) => {
-    world.controller.alterClientQuotas(1, request, respond)
+    world.controller.alterClientQuotas(request, respond)
   })
   return response.entries!.map(({ errorMessage }) => errorMessage)
 }

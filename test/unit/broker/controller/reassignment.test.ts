@@ -27,7 +27,7 @@ function move(
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
   })
   const response = responseOf<AlterPartitionReassignmentsResponse>((respond) => {
-    world.controller.alterPartitionReassignments(1, request, respond)
+    world.controller.alterPartitionReassignments(request, respond)
   })
   const { errorCode, errorMessage } = response.responses![0]!.partitions![0]!
   return { errorCode, errorMessage }
@@ -39,7 +39,7 @@ function listed(
 ) {
   const request = fullRequest(listPartitionReassignmentsApi, 0, { topics })
   const response = responseOf<ListPartitionReassignmentsResponse>((respond) => {
-    world.controller.listPartitionReassignments(0, request, respond)
+    world.controller.listPartitionReassignments(request, respond)
   })
   expect(response.errorCode).toBe(ErrorCode.NONE)
   return response.topics

@@ -19,7 +19,7 @@ function describeGroups(world: GroupWorld, version: number, groups: readonly str
 
 function listGroups(world: GroupWorld, version = 5, filter: Input<ListGroupsRequest> = {}) {
   return world.call(listGroupsApi, version, filter, (coordinator, decoded, respond) =>
-    coordinator.listGroups(version, decoded, respond),
+    coordinator.listGroups(decoded, respond),
   )
 }
 

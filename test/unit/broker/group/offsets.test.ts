@@ -36,7 +36,7 @@ function deleteOffsets(world: GroupWorld, topics: readonly string[], groupId = '
     topics: topics.map((name) => ({ name, partitions: [{ partitionIndex: 0 }] })),
   }
   return world.call(offsetDeleteApi, 0, request, (coordinator, decoded, respond) =>
-    coordinator.offsetDelete(0, decoded, respond),
+    coordinator.offsetDelete(decoded, respond),
   )
 }
 

@@ -228,7 +228,7 @@ describe('a group with offsets in an open transaction', () => {
     commit(world, 7, 43, { partition: 1 })
     const topics = [{ name: 'foo', partitions: [{ partitionIndex: 0 }] }]
     world.call(offsetDeleteApi, 0, { groupId: 'g', topics }, (coordinator, decoded, respond) =>
-      coordinator.offsetDelete(0, decoded, respond),
+      coordinator.offsetDelete(decoded, respond),
     )
     end(world, 7, true)
     expect(sendRequest(world, true)).toEqual([-1, ErrorCode.NONE])

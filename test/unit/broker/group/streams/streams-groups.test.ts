@@ -61,7 +61,7 @@ describe('reconciliation', () => {
     expect([a.active, world.state]).toEqual([[], 'NotReady'])
     for (const state of ['NotReady', 'not_ready']) {
       const listed = world.call(listGroupsApi, 5, { statesFilter: [state] }, (groups, ...rest) =>
-        groups.listGroups(5, ...rest),
+        groups.listGroups(...rest),
       )
       expect(listed.response.groups).toMatchObject([{ groupId: 'g', groupType: 'streams' }])
     }
