@@ -1,7 +1,7 @@
 import type { Properties } from '../connect/api/plugin-types.ts'
 import { topicPartitionKey, type TopicPartition } from '../src/base/topic-partition.ts'
 import { OffsetSpec, type Admin, type IsolationLevel } from '../src/client/index.ts'
-import { readCheckpoints } from './checkpoint/read-checkpoints.ts'
+import { readCheckpoints } from './checkpoint/checkpoint-store.ts'
 import { SourceGroups } from './checkpoint/source-groups.ts'
 import { checkpointIntervalMs, groupSyncIntervalMs, policyOf, replicatedTopics } from './flow.ts'
 import type { Checkpoint } from './records.ts'

@@ -8,10 +8,9 @@ import type {
 } from '../connect/api/plugin-types.ts'
 import { present } from '../src/base/assert.ts'
 import { intervalMs } from './flow.ts'
-import { internalRecord } from './internal-record.ts'
-import { encodeHeartbeat } from './records.ts'
+import { encodeHeartbeat, internalRecord } from './records.ts'
 import { HEARTBEATS_TOPIC } from './replication-policy.ts'
-import { SessionUser } from './session-user.ts'
+import { SessionUser } from './session.ts'
 import { heartbeatSettings, type HeartbeatValues } from './settings.ts'
 
 /** As in Kafka, `enabled=false` does not stop heartbeats: other flows replicate them. */

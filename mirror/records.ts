@@ -1,4 +1,7 @@
 // The records of MirrorMaker's internal topics. A string is an INT16 length and UTF-8 bytes.
+import { BYTES_SCHEMA } from '../connect/api/data/schema.ts'
+import type { SourceMap, SourceRecord } from '../connect/api/plugin-types.ts'
+import { sourceRecord } from '../connect/api/source-record.ts'
 import { WireError } from '../src/base/errors.ts'
 import type { TopicPartition } from '../src/base/topic-partition.ts'
 import { Reader } from '../src/wire/reader.ts'
@@ -97,4 +100,23 @@ function readPosition(key: Reader, value: Reader): OffsetSync {
     upstreamOffset: value.int64(),
     downstreamOffset: value.int64(),
   }
+}
+
+/** Wraps a checkpoint or heartbeat for the worker. Neither has a position to resume from. */
+export function internalRecord(
+  topic: string,
+  sourcePartition: SourceMap,
+  encoded: EncodedRecord,
+  timestampMs: number,
+): SourceRecord {
+  return sourceRecord({
+    ...encoded,
+    topic,
+    kafkaPartition: 0,
+    keySchema: BYTES_SCHEMA,
+    valueSchema: BYTES_SCHEMA,
+    timestampMs,
+    sourcePartition,
+    sourceOffset: { offset: 0 },
+  })
 }

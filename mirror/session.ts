@@ -131,3 +131,24 @@ function isTransient(error: unknown): boolean {
   const isOutage = error instanceof TimeoutError || error instanceof ConnectionError
   return isOutage || isRetriableError(error) || isTransient(error.cause)
 }
+
+/** The base of the connectors and tasks, whose session ends when they are stopped or killed. */
+export class SessionUser {
+  #session: Session | null = null
+
+  async stop(): Promise<void> {
+    await this.#session?.close()
+  }
+
+  onWorkerKill(): void {
+    void this.#session?.close()
+  }
+
+  protected openSession(
+    properties: Properties,
+    values: CommonValues,
+    context: Pick<ConnectorContext, 'ports' | 'warn'>,
+  ): Session {
+    return (this.#session = new Session(properties, values, context))
+  }
+}

@@ -1,9 +1,12 @@
+import { ConfigError } from '../src/base/errors.ts'
 import type { Offset, TimestampMs } from '../src/base/ids.ts'
+import { cacheByName } from '../src/base/patterns/java-pattern.ts'
+import { PatternError } from '../src/base/patterns/pattern-error.ts'
+import { compileRe2, type Re2Pattern } from '../src/base/patterns/re2.ts'
 import { topicPartitionKey, type TopicPartition } from '../src/base/topic-partition.ts'
 import type { Uuid } from '../src/base/uuid.ts'
 import type { Clock } from '../src/ports/clock.ts'
 import type { Commit, PartitionWindow } from './evaluator.ts'
-import { createGroupFilter } from './group-filter.ts'
 import { GroupMembers } from './group-members.ts'
 import type { Settings } from './settings.ts'
 
@@ -194,4 +197,19 @@ export class OffsetStore {
   #append<T>(window: T[], entry: T): void {
     if (window.push(entry) > this.#settings.intervals) window.shift()
   }
+}
+
+/** Returns a test for whether a group is monitored. Throws `ConfigError` for an invalid pattern. */
+function createGroupFilter(settings: Settings): (group: string) => boolean {
+  const allowed = compile('allowlist', settings.groupAllowlist)
+  const denied = compile('denylist', settings.groupDenylist)
+  return cacheByName((group) => allowed?.test(group) !== false && denied?.test(group) !== true)
+}
+
+/** As in Burrow, an empty pattern is the same as none. */
+function compile(list: string, source: string | null): Re2Pattern | null {
+  if (source === null || source === '') return null
+  const pattern = compileRe2(source)
+  if (!(pattern instanceof PatternError)) return pattern
+  throw new ConfigError(`The group ${list} "${source}" is not an RE2 pattern: ${pattern.message}`)
 }

@@ -1,6 +1,8 @@
 import { messageOf } from '../src/base/errors.ts'
+import { LOG_LEVELS, type LogFormat, type LogLevel } from '../src/base/log-options.ts'
 import type { ClientPorts } from '../src/client/index.ts'
 import { within } from '../src/client/topic-log/deadline.ts'
+import { LogWriter } from '../src/real/log-writer.ts'
 import { RegistryError } from './client/registry-types.ts'
 import { LeaderElection, urlOf, type Identity, type Leader } from './leader-election.ts'
 import type { RegistryConfig } from './registry-config.ts'
@@ -134,5 +136,14 @@ export class RegistryNode {
   #repair(): void {
     if (!this.isLeader) return
     this.store.write(() => ({ records: [], result: undefined })).catch(() => undefined)
+  }
+}
+
+/** Writes an instance's messages to standard error, in the format of the brokers' log. */
+export function registryLog(node: string, minLevel: LogLevel, format: LogFormat): RegistryLog {
+  const writer = new LogWriter(format)
+  return (level, message) => {
+    if (LOG_LEVELS.indexOf(level) < LOG_LEVELS.indexOf(minLevel)) return
+    writer.write({ level, node, logger: 'schema-registry', event: 'registry', message, fields: {} })
   }
 }

@@ -52,8 +52,11 @@ export type { OffsetReset } from './topology/topology-graph.ts'
 export { Serdes } from './serdes/serdes.ts'
 export type { StructuredSerdeOptions } from './serdes/structured-serdes.ts'
 export { WindowedSerdes } from './serdes/windowed-serdes.ts'
-export type { NodeDescription, SubtopologyDescription } from './topology/node-description.ts'
-export type { TopologyDescription } from './topology/topology-description.ts'
+export type {
+  NodeDescription,
+  SubtopologyDescription,
+  TopologyDescription,
+} from './topology/topology-description.ts'
 export type {
   TestInputTopic,
   TestInputTopicOptions,
@@ -65,8 +68,11 @@ export {
   TopologyTestDriver,
   type TopologyTestDriverOptions,
 } from './testing/topology-test-driver.ts'
-export { KafkaStreams } from './runtime/kafka-streams.ts'
-export { QueryableStoreTypes, type QueryableStoreType } from './runtime/queryable-store-types.ts'
+export {
+  KafkaStreams,
+  QueryableStoreTypes,
+  type QueryableStoreType,
+} from './runtime/kafka-streams.ts'
 export type {
   CommitEvent,
   LocalTask,

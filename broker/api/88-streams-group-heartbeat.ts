@@ -12,7 +12,7 @@ import {
   type StreamsGroupHeartbeatResponse,
 } from '../../src/wire/messages/88-streams-group-heartbeat.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import { LISTED_TOPICS, StatusCode } from '../group/streams/status.ts'
+import { LISTED_TOPICS, StatusCode } from '../group/streams/configured-topology.ts'
 import { namedTopicsOf, type InternalTopic } from '../group/streams/topology.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
 import { authorize, DENIED } from './authorization/access.ts'

@@ -1,7 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'
-import { nodeRoles, type NodeRoles } from '../node/node-roles.ts'
 
 /** One entry of `listeners`: `NAME://host:port`. */
 export interface NamedListener {
@@ -34,6 +33,11 @@ const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
 const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+)$/
 const MAX_PORT = 65_535
 const PLAINTEXT = 'PLAINTEXT'
+
+export interface NodeRoles {
+  readonly isBroker: boolean
+  readonly isController: boolean
+}
 
 /** Parses a node's roles and listeners. Throws `ConfigError` with Kafka's messages. */
 export function listenerPlan(config: Config): ListenerPlan {
@@ -320,4 +324,18 @@ function parseVoters(config: Config): ListenerPlan['voters'] {
 
 function unbracketed(host: string): string {
   return host.startsWith('[') ? host.slice(1, -1) : host
+}
+
+/** Reads `process.roles`, whose values the config parser has checked. Throws `ConfigError`. */
+function nodeRoles(config: Config): NodeRoles {
+  const names = config.list('process.roles')
+  if (names.length === 0) {
+    throw new ConfigError(
+      "Configuration 'process.roles' must not be empty. Valid values include: [broker, controller]",
+    )
+  }
+  if (new Set(names).size < names.length) {
+    throw new ConfigError(`process.roles: a role is listed twice in "${names.join(',')}"`)
+  }
+  return { isBroker: names.includes('broker'), isController: names.includes('controller') }
 }

@@ -1,10 +1,10 @@
+import { listenerPrefix, withPrefix } from '../../src/base/with-prefix.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Connection, ListenAddress } from '../../src/ports/network.ts'
 import type { NamedListener } from './listener-config.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
-import { listenerSettings } from '../security/listener-settings.ts'
 import { PrincipalMapping } from '../security/principal-mapping.ts'
 import { saslMechanisms } from '../security/sasl-mechanisms.ts'
 import { SecuritySettings, type WarnOfSetting } from '../security/security-settings.ts'
@@ -30,6 +30,8 @@ export interface ListenerSecurity {
   /** Wraps the route of one connection. */
   readonly guard: (next: FrameRoute, connection: Connection) => FrameRoute
 }
+
+type Settings = Readonly<Record<string, string>>
 
 /** Throws `ConfigError` for invalid authentication configs. TLS is validated when the listener opens. */
 export function listenerSecurity(options: ListenerSecurityOptions): ListenerSecurity {
@@ -105,4 +107,9 @@ function clientAuthOf(
     )
   }
   return 'none'
+}
+
+/** The configs for one listener: `listener.name.{lowercase name}.x` overrides `x` (KIP-103). */
+function listenerSettings(settings: Settings, listener: string): Settings {
+  return { ...settings, ...withPrefix(settings, listenerPrefix(listener)) }
 }

@@ -29,6 +29,11 @@ export interface ApiError {
 
 export const NO_ERROR: ApiError = { errorCode: ErrorCode.NONE, errorMessage: null }
 
+/** The controller_mutation_rate quota of the client that sent a request (KIP-599). */
+export interface MutationQuota {
+  admitMutation(partitions: number): boolean
+}
+
 /** The message defaults to the standard text of the error code. */
 export function apiError(errorCode: ErrorCode, message?: string): ApiError {
   return { errorCode, errorMessage: message ?? errorMessage(errorCode) }
@@ -43,4 +48,13 @@ export function dedupe<T>(entries: readonly T[], keyOf: (entry: T) => string) {
     else earlier.isRepeated = true
   }
   return [...seen.values()]
+}
+
+/** Charges a valid change of this many partitions. Returns an error if it must be rejected. */
+export function chargeMutation(
+  quota: MutationQuota | undefined,
+  partitions: number,
+): ApiError | null {
+  if (quota === undefined || quota.admitMutation(partitions)) return null
+  return { errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED, errorMessage: null }
 }

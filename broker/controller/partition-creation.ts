@@ -12,10 +12,11 @@ import {
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
+  chargeMutation,
   type ApiError,
   type ControllerResult,
+  type MutationQuota,
 } from './controller-result.ts'
-import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 import {
   initialIsr,
   partitionRecord,

@@ -14,10 +14,11 @@ import {
   apiError,
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
+  chargeMutation,
   type ApiError,
   type ControllerResult,
+  type MutationQuota,
 } from './controller-result.ts'
-import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 import {
   initialIsr,
   partitionRecord,

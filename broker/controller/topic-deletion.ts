@@ -14,10 +14,11 @@ import {
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
+  chargeMutation,
   type ApiError,
   type ControllerResult,
+  type MutationQuota,
 } from './controller-result.ts'
-import { chargeMutation, type MutationQuota } from './mutation-quota.ts'
 
 /** First version that supports the TOPIC_DELETION_DISABLED error. */
 const DELETION_DISABLED_SINCE = 3

@@ -4,8 +4,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import { endTxnMarkerRecord } from '../../src/wire/control-record.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { BATCH_HEADER_BYTES, writeBatch } from '../../src/wire/record-batch.ts'
-import { coordinatorError } from './append-error.ts'
-import type { CoordinatorLog } from './log-port.ts'
+import { coordinatorError, type CoordinatorLog } from './log-port.ts'
 import {
   PendingReply,
   type QueuedResponse,

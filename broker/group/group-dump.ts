@@ -1,10 +1,30 @@
+import type { Offset } from '../../src/base/ids.ts'
 import { decodeCoordinatorValue } from '../../src/wire/coordinator-record.ts'
 import { groupMetadataValue } from '../../src/wire/records/group-coordinator.ts'
+import { idlePorts, replayLog, type ReadBatches } from '../coordinator/log-replay.ts'
 import { ClassicGroup } from './classic-group.ts'
-import type { GroupShard } from './group-shard.ts'
+import { DEFAULT_GROUP_CONFIG } from './group-config.ts'
+import { GroupShard } from './group-shard.ts'
 import type { Member } from './member.ts'
 import { ModernGroup } from './modern/modern-group.ts'
+import { TopicHashes } from './modern/topic-hash.ts'
 import type { CommittedOffset, TopicOffsets } from './offset-store.ts'
+import type { CoordinatorContext } from './group.ts'
+import type { TopicDirectory } from './topic-directory.ts'
+
+/** Replay does not look up topics. */
+const NO_TOPICS: TopicDirectory = {
+  byName: () => null,
+  byId: () => null,
+  names: () => [],
+  version: () => -1,
+}
+const WITHOUT_TOPICS: CoordinatorContext = {
+  config: DEFAULT_GROUP_CONFIG,
+  settingOf: () => 0,
+  topics: NO_TOPICS,
+  hashes: new TopicHashes(NO_TOPICS),
+}
 
 /**
  * Canonical text of a shard's persistent state, one sorted line per group, member and offset. The
@@ -85,4 +105,11 @@ function text(value: string | null): string {
 
 function sorted(names: Iterable<string>): readonly string[] {
   return [...names].sort()
+}
+
+/** The dump of a fresh shard into which the records of [from, upTo) were replayed. */
+export function dumpOfReplay(read: ReadBatches, from: Offset, upTo: Offset): string {
+  const shard = new GroupShard(idlePorts(), WITHOUT_TOPICS)
+  replayLog(shard, read, from, upTo)
+  return dumpOfGroups(shard)
 }

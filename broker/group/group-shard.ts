@@ -18,7 +18,7 @@ import {
 import { ClassicGroup } from './classic-group.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { ConsumerGroups } from './consumer/consumer-groups.ts'
-import type { Group, GroupKind } from './group.ts'
+import type { CoordinatorContext, Group, GroupKind, ShardContext } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { JoinHandler, type Join } from './join.ts'
 import { MembershipHandler } from './membership.ts'
@@ -27,7 +27,6 @@ import { committedOffsetOf, OffsetStore, type TopicOffsets } from './offset-stor
 import { OffsetHandler, type DeletedTopic } from './offsets.ts'
 import { Rebalance, syncError } from './rebalance.ts'
 import { decodeGroupRecord } from './records.ts'
-import type { CoordinatorContext, ShardContext } from './shard-context.ts'
 import { ShareGroups } from './share/share-groups.ts'
 import { StreamsGroups } from './streams/streams-groups.ts'
 

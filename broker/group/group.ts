@@ -1,6 +1,10 @@
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { CoordinatorRecord, Outcome } from '../coordinator/outcome.ts'
+import type { ShardPorts } from '../coordinator/shard.ts'
+import type { GroupConfig, GroupSetting } from './group-config.ts'
+import type { TopicHashes } from './modern/topic-hash.ts'
 import type { CommittedOffset } from './offset-store.ts'
+import type { TopicDirectory } from './topic-directory.ts'
 
 /** The type names that ListGroups returns. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams'
@@ -57,4 +61,21 @@ export interface GroupKind {
   readonly replays: ReadonlyMap<number, (record: CoordinatorRecord) => void>
   /** Called after loading. Timers start here. */
   onLoaded(): Outcome<never>
+}
+
+/** Dependencies that all shards of a group coordinator share. */
+export interface CoordinatorContext {
+  readonly config: GroupConfig
+  readonly settingOf: GroupSetting
+  readonly topics: TopicDirectory
+  readonly hashes: TopicHashes
+}
+
+/**
+ * Everything that a `GroupKind` may use of its shard. Group types depend on this interface and
+ * never import `GroupShard`, which imports them.
+ */
+export interface ShardContext extends CoordinatorContext, ShardPorts {
+  /** Every group in the shard, of any type. Only replay adds or removes entries. */
+  readonly groups: Map<string, Group>
 }

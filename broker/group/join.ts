@@ -11,8 +11,7 @@ import {
 } from '../coordinator/outcome.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { GroupConfig } from './group-config.ts'
-import { memberIdFor } from './member-id.ts'
-import { Member, copyProtocols, type MemberProtocol } from './member.ts'
+import { Member, copyProtocols, memberIdFor, type MemberProtocol } from './member.ts'
 import {
   joinedMembers,
   joinErrorWith,

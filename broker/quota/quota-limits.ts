@@ -1,6 +1,6 @@
+import { javaHostAddress } from '../../src/base/ip-address.ts'
 import type { ClientQuotasImage } from '../metadata/client-quotas-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { canonicalAddress } from './ip-address.ts'
 
 export type ClientQuotaName =
   | 'producer_byte_rate'
@@ -82,4 +82,24 @@ export class QuotaLimits {
       this.#byUser.set(entity.get('user'), byClient.set(entity.get('client-id'), values))
     }
   }
+}
+
+/**
+ * One spelling for each address, so that a setting matches the address of a socket. The core does
+ * not use DNS, so the only host name that it resolves is localhost.
+ */
+export function canonicalAddress(host: string): string {
+  const address = host.toLowerCase().replace(/^\[(.*)\]$/, '$1')
+  return address === 'localhost' ? '127.0.0.1' : javaHostAddress(address)
+}
+
+/** The entry of a canonical address in max.connections.per.ip.overrides (`address:count,...`). */
+export function connectionOverrideOf(address: string, overrides: string): number | null {
+  for (const entry of overrides.split(',')) {
+    const at = entry.lastIndexOf(':')
+    if (at > 0 && canonicalAddress(entry.slice(0, at).trim()) === address) {
+      return Number(entry.slice(at + 1))
+    }
+  }
+  return null
 }

@@ -3,7 +3,7 @@ import { SwitchableConnection, type ClientConnection } from '../../src/client/ne
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { hasNotControllerError } from '../../src/wire/not-controller.ts'
+import { hasNotControllerError } from '../../src/wire/error-response.ts'
 import type { ControllerSender } from '../api/request-context.ts'
 
 export interface ControllerChannelOptions {

@@ -1,4 +1,4 @@
-import { registryLog } from '../../registry/registry-log.ts'
+import { registryLog } from '../../registry/registry-node.ts'
 import { parseRegistryConfig } from '../../registry/registry-config.ts'
 import { BasicAuth } from '../../registry/rest/basic-auth.ts'
 import { RegistryServer } from '../../registry/rest/registry-server.ts'

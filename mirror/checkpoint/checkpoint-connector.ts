@@ -1,7 +1,7 @@
 import type { TaskPlanner } from '../../connect/api/lazy-plugins.ts'
 import type { ConnectorContext, Properties } from '../../connect/api/plugin-types.ts'
 import { checkpointIntervalMs, intervalMs, policyOf, spread } from '../flow.ts'
-import { SessionUser } from '../session-user.ts'
+import { SessionUser } from '../session.ts'
 import { checkpointSettings } from '../settings.ts'
 import { SourceGroups } from './source-groups.ts'
 

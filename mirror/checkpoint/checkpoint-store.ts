@@ -1,5 +1,7 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Checkpoint } from '../records.ts'
+import type { ClusterClients } from '../cluster-clients.ts'
+import { decodeCheckpoint, type Checkpoint } from '../records.ts'
+import { openInternalLog } from './internal-log.ts'
 import type { OffsetSyncStore } from './offset-sync-store.ts'
 
 /** A group's committed offset on the source, under the name of the remote topic. */
@@ -43,4 +45,19 @@ export class CheckpointStore {
   #last(group: string, { topic, partition }: TopicPartition): Checkpoint | undefined {
     return this.#groups.get(group)?.get(topicPartitionKey(topic, partition))
   }
+}
+
+/** Reads the latest checkpoints of some groups from the target cluster. */
+export async function readCheckpoints(
+  target: ClusterClients,
+  topic: string,
+  groups: ReadonlySet<string>,
+): Promise<CheckpointStore> {
+  const store = new CheckpointStore()
+  const log = await openInternalLog(target, topic, (record) => {
+    const checkpoint = decodeCheckpoint(record)
+    if (groups.has(checkpoint.group)) store.add(checkpoint)
+  })
+  await log.stop()
+  return store
 }

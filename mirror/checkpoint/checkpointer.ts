@@ -5,10 +5,9 @@ import { decodeOffsetSync, type Checkpoint } from '../records.ts'
 import type { ReplicationPolicy } from '../replication-policy.ts'
 import type { Session } from '../session.ts'
 import type { CheckpointValues } from '../settings.ts'
-import { CheckpointStore } from './checkpoint-store.ts'
+import { CheckpointStore, readCheckpoints } from './checkpoint-store.ts'
 import { openInternalLog } from './internal-log.ts'
 import { OffsetSyncStore } from './offset-sync-store.ts'
-import { readCheckpoints } from './read-checkpoints.ts'
 import { SourceGroups } from './source-groups.ts'
 
 /** Turns the committed offsets of some groups into checkpoints. */

@@ -3,8 +3,7 @@ import type { ConnectorContext, Properties } from '../../connect/api/plugin-type
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { intervalMs, offsetSyncsLocation, spread } from '../flow.ts'
-import { SessionUser } from '../session-user.ts'
-import type { Session } from '../session.ts'
+import { SessionUser, type Session } from '../session.ts'
 import { sourceSettings, type SourceValues } from '../settings.ts'
 import { RemoteTopics } from './remote-topics.ts'
 

@@ -1,4 +1,4 @@
-import { dumpOfReplay } from '../../broker/group/group-replay.ts'
+import { dumpOfReplay } from '../../broker/group/group-dump.ts'
 import type { NodeView } from '../../broker/index.ts'
 import { dumpOfShareReplay } from '../../broker/share-coordinator/share-dump.ts'
 import { dumpOfTransactionReplay } from '../../broker/transaction/transaction-dump.ts'

@@ -4,12 +4,11 @@ import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import type { Directory, FileTree } from '../base/file-tree.ts'
 import type { NodeEvent } from '../ports/events.ts'
 import type { Corruption } from './corruption-overlay.ts'
-import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { PowerCutMode } from './power-cut.ts'
 import type { Scheduler } from './scheduler.ts'
 import { SimFile } from './sim-file.ts'
 import { SimNamespace } from './sim-namespace.ts'
-import type { SimRandom } from './sim-random.ts'
+import { sampleLatencyUs, type Latency, type SimRandom } from './sim-random.ts'
 
 export type DiskOperation =
   | 'open'

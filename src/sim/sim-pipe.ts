@@ -1,5 +1,4 @@
 import { present } from '../base/assert.ts'
-import { isBlocked, type SimLink } from './sim-link.ts'
 import type { ScheduledEvent, Scheduler } from './scheduler.ts'
 import type { SimRandom } from './sim-random.ts'
 
@@ -34,6 +33,21 @@ interface InFlightItem {
 }
 
 const RESET: PipeItem = { kind: 'reset' }
+
+export interface SimHost {
+  readonly name: string
+  /** A host without power does not respond at all, not even with a reset. */
+  isPoweredOff: boolean
+  latencyFactor: number
+}
+
+/** One direction between two hosts. */
+export interface SimLink {
+  readonly from: SimHost
+  readonly to: SimHost
+  /** Whether a network partition blocks this link. */
+  isCut: boolean
+}
 
 /** One direction of a simulated connection. Items arrive in order, unless the link is blocked. */
 export class SimPipe {
@@ -179,4 +193,13 @@ export class SimPipe {
 
 export function sizeOf({ bytes, rest }: DataItem): number {
   return rest === null ? bytes.length : bytes.length + rest.length
+}
+
+function isBlocked(link: SimLink): boolean {
+  return link.isCut || link.to.isPoweredOff
+}
+
+/** The latency multiplier of a link. A host's traffic to itself is not slowed down. */
+export function latencyFactor({ from, to }: SimLink): number {
+  return from === to ? 1 : from.latencyFactor * to.latencyFactor
 }

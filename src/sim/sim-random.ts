@@ -4,6 +4,15 @@ import type { Random } from '../ports/random.ts'
 
 const WARM_UP_ROUNDS = 12
 
+/** A uniform latency distribution with a rare long tail. */
+export interface Latency {
+  readonly minUs: number
+  readonly maxUs: number
+  /** The samples per thousand that are multiplied by `tailFactor`. */
+  readonly tailPermille: number
+  readonly tailFactor: number
+}
+
 /** A seeded generator (sfc32). It uses only integer arithmetic, so all platforms agree. */
 export class SimRandom implements Random {
   readonly #seedHigh: number
@@ -74,4 +83,10 @@ function fnv1a(text: string, basis: number): number {
     hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193)
   }
   return hash >>> 0
+}
+
+export function sampleLatencyUs(latency: Latency, random: SimRandom): number {
+  const usual = latency.minUs + random.below(latency.maxUs - latency.minUs + 1)
+  if (latency.tailPermille === 0 || !random.chance(latency.tailPermille)) return usual
+  return usual * latency.tailFactor
 }

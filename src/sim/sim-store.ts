@@ -2,10 +2,9 @@ import { assert } from '../base/assert.ts'
 import { clonePlainData } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
 import type { Lifetime } from '../base/lifetime.ts'
-import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { Scheduler } from './scheduler.ts'
 import type { SimCpu } from './sim-cpu.ts'
-import type { SimRandom } from './sim-random.ts'
+import { sampleLatencyUs, type Latency, type SimRandom } from './sim-random.ts'
 
 /** A put, or a delete if `value` is undefined. */
 interface Change {

@@ -15,8 +15,7 @@ import {
 } from './batch-header.ts'
 import { compress, decompress } from './compression/index.ts'
 import { Reader } from './reader.ts'
-import { varintBytes, varlongBytes } from './varint.ts'
-import { Writer } from './writer.ts'
+import { Writer, varintBytes, varlongBytes } from './writer.ts'
 
 /** The size of a record with no key, value or headers. */
 const RECORD_BYTES_MIN = 7

@@ -1,3 +1,4 @@
+import { ErrorCode } from './error-codes.ts'
 import { isArray, isInVersions } from './field.ts'
 import type { Api, Field, Input, MessageSchema } from './schema.ts'
 import type { Struct } from './topic-layout.ts'
@@ -142,4 +143,15 @@ function finder(fields: readonly Field[]): Find {
       }
     }
   }
+}
+
+/**
+ * Whether a response contains NOT_CONTROLLER at any level, as found by Kafka's `errorCounts`. If
+ * so, the request must be retried on the new active controller.
+ */
+export function hasNotControllerError(response: unknown): boolean {
+  if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return false
+  if (Array.isArray(response)) return response.some(hasNotControllerError)
+  const hasCode = 'errorCode' in response && response.errorCode === ErrorCode.NOT_CONTROLLER
+  return hasCode || Object.values(response).some(hasNotControllerError)
 }

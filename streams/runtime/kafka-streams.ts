@@ -3,11 +3,15 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../src/base/option-checks.ts'
 import { saveCodeCache } from '../../src/real/code-cache.ts'
 import { StreamsError } from '../api/errors.ts'
+import type {
+  ReadOnlyKeyValueStore,
+  ReadOnlySessionStore,
+  ReadOnlyWindowStore,
+} from '../api/stores.ts'
 import { queryStore } from '../state/store-queries.ts'
 import { planTopology, type PlannedStore, type TopologyPlan } from '../topology/topology-plan.ts'
 import { graphOf, type Topology } from '../topology/topology.ts'
 import { InstanceContext } from './instance-context.ts'
-import type { QueryableStoreType } from './queryable-store-types.ts'
 import { Reporter } from './reporter.ts'
 import { removeLocalState, StateDirectory } from './state-directory.ts'
 import { StreamLoop } from './stream-loop.ts'
@@ -18,6 +22,26 @@ import type { KafkaStreamsOptions } from './streams-options.ts'
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
 /** By then, the code that the next start needs has been compiled. */
 const CODE_CACHE_DELAY_MS = 5000
+
+/** The interface `S` that `KafkaStreams.store` returns. */
+export interface QueryableStoreType<S> {
+  readonly type: 'keyValue' | 'window' | 'session'
+  /** Never set. It only carries the type. */
+  readonly store?: S
+}
+
+/** Values are returned without their timestamps. The type arguments are not checked. */
+export const QueryableStoreTypes = {
+  keyValueStore: <K = string, V = unknown>(): QueryableStoreType<ReadOnlyKeyValueStore<K, V>> => ({
+    type: 'keyValue',
+  }),
+  windowStore: <K = string, V = unknown>(): QueryableStoreType<ReadOnlyWindowStore<K, V>> => ({
+    type: 'window',
+  }),
+  sessionStore: <K = string, V = unknown>(): QueryableStoreType<ReadOnlySessionStore<K, V>> => ({
+    type: 'session',
+  }),
+}
 
 /** One instance of a Streams application. Instances with the same `applicationId` share its tasks. */
 export class KafkaStreams {

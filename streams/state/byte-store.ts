@@ -1,3 +1,5 @@
+import { checkOptionNames } from '../../src/base/option-checks.ts'
+import type { ScanOptions } from '../api/stores.ts'
 import { keyAfter } from './byte-strings.ts'
 
 const FIRST_PAGE_ENTRIES = 8
@@ -47,6 +49,8 @@ export interface BackingStore extends ByteStore {
   /** Deletes the keys below `key`, possibly later. The caller must not use those keys again. */
   deleteBefore(key: string): void
 }
+
+const OPTION_NAMES = ['reverse']
 
 /**
  * Iterates over a range page by page. No cursor stays open between pages, so the store may be
@@ -102,4 +106,10 @@ export function withoutKeyPrefix({ entries, lastKey }: Page, length: number): Pa
 /** By how much writing `value` changes the number of entries, if the key had `oldValue`. */
 export function countChange(oldValue: string | null, value: string | null): number {
   return Number(value !== null) - Number(oldValue !== null)
+}
+
+export function isReverseScan(options: ScanOptions | undefined): boolean {
+  if (options === undefined) return false
+  checkOptionNames('for a scan', options, OPTION_NAMES)
+  return options.reverse === true
 }

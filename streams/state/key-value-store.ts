@@ -1,9 +1,8 @@
 import type { KeyValue } from '../api/record.ts'
 import type { OpenStore, StoreContext } from '../api/store-builder.ts'
 import type { KeyValueStore, ScanOptions } from '../api/stores.ts'
-import { scanBytes, type ByteRange, type ByteStore } from './byte-store.ts'
+import { scanBytes, isReverseScan, type ByteRange, type ByteStore } from './byte-store.ts'
 import { keyAfter, keyAfterPrefix, toByteString } from './byte-strings.ts'
-import { isReverseScan } from './scan-options.ts'
 import type { EntryCodec } from './store-codec.ts'
 import { StoreStack, type StoreSpec } from './store-stack.ts'
 

@@ -1,9 +1,8 @@
 import type { KeyValue, Windowed } from '../api/record.ts'
 import type { OpenStore, StoreContext } from '../api/store-builder.ts'
 import type { ScanOptions, SessionStore } from '../api/stores.ts'
-import { scanBytes, type ByteEntry, type ByteRange } from './byte-store.ts'
+import { scanBytes, isReverseScan, type ByteEntry, type ByteRange } from './byte-store.ts'
 import { decodeInt64, encodeInt64, INT64_BYTES } from './byte-strings.ts'
-import { isReverseScan } from './scan-options.ts'
 import { StoreStack, type StoreSpec } from './store-stack.ts'
 import { checkBound, isWindowTime, keyPrefix, SESSION_KEYS, timeRange } from './windowed-keys.ts'
 

@@ -1,9 +1,8 @@
 import type { KeyValue, Windowed } from '../api/record.ts'
 import type { OpenStore, StoreContext } from '../api/store-builder.ts'
 import type { ScanOptions, WindowStore } from '../api/stores.ts'
-import { scanBytes } from './byte-store.ts'
+import { scanBytes, isReverseScan } from './byte-store.ts'
 import { decodeInt32, encodeInt32, encodeInt64 } from './byte-strings.ts'
-import { isReverseScan } from './scan-options.ts'
 import { StoreStack, type StoreSpec } from './store-stack.ts'
 import {
   isWindowTime,

@@ -1,8 +1,28 @@
 import { present } from '../../src/base/assert.ts'
 import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
-import { toMermaid } from './mermaid.ts'
-import type { NodeDescription, SubtopologyDescription } from './node-description.ts'
 import type { TopologyGraph, TopologyNode } from './topology-graph.ts'
+
+const SHAPES = { node: ['(', ')'], topic: ['[[', ']]'], store: ['[(', ')]'] } as const
+
+/** A node of a topology. `predecessors` and `successors` are node names. */
+export type NodeDescription = {
+  readonly name: string
+  readonly predecessors: readonly string[]
+  readonly successors: readonly string[]
+} & (
+  | { readonly kind: 'source'; readonly topics: readonly string[]; readonly pattern: string | null }
+  | { readonly kind: 'processor'; readonly stores: readonly string[] }
+  /** The topic is null if a `TopicNameExtractor` chooses it. */
+  | { readonly kind: 'sink'; readonly topic: string | null }
+)
+
+export interface SubtopologyDescription {
+  /** The first part of the IDs of its tasks. */
+  readonly id: number
+  /** A global store's sub-topology runs on every instance and has no tasks. */
+  readonly isGlobal: boolean
+  readonly nodes: readonly NodeDescription[]
+}
 
 /** The structure of a topology. Internal topics appear without the application ID prefix. */
 export class TopologyDescription {
@@ -109,4 +129,46 @@ function formatNode(node: NodeDescription): string {
   const target =
     node.topic === null ? 'extractor class: TopicNameExtractor' : `topic: ${node.topic}`
   return `Sink: ${node.name} (${target})${into}`
+}
+
+/** Draws each sub-topology as a subgraph with its stores, and the topics between them. */
+function toMermaid(subtopologies: readonly SubtopologyDescription[]): string {
+  const ids = new Map<string, string>()
+  const topics: string[] = []
+  const subgraphs: string[] = []
+  const edges: string[] = []
+  // IDs are generated, so that user text appears only in quoted labels.
+  const declare = (kind: keyof typeof SHAPES, name: string): string => {
+    const known = ids.get(`${kind} ${name}`)
+    if (known !== undefined) return known
+    const id = `${kind}${ids.size}`
+    ids.set(`${kind} ${name}`, id)
+    const [open, close] = SHAPES[kind]
+    const line = `${id}${open}"${escapeLabel(name)}"${close}`
+    if (kind === 'topic') topics.push(`  ${line}`)
+    else subgraphs.push(`    ${line}`)
+    return id
+  }
+  for (const { id, isGlobal, nodes } of subtopologies) {
+    subgraphs.push(
+      `  subgraph subtopology${id}["Sub-topology ${id}${isGlobal ? ' (global)' : ''}"]`,
+    )
+    for (const node of nodes) {
+      const self = declare('node', node.name)
+      if (node.kind === 'source') {
+        for (const topic of node.pattern === null ? node.topics : [`/${node.pattern}/`]) {
+          edges.push(`  ${declare('topic', topic)} --> ${self}`)
+        }
+      } else if (node.kind === 'processor') {
+        for (const store of node.stores) edges.push(`  ${self} -.- ${declare('store', store)}`)
+      } else if (node.topic !== null) edges.push(`  ${self} --> ${declare('topic', node.topic)}`)
+      for (const next of node.successors) edges.push(`  ${self} --> ${declare('node', next)}`)
+    }
+    subgraphs.push('  end')
+  }
+  return `${['flowchart TD', ...topics, ...subgraphs, ...edges].join('\n')}\n`
+}
+
+function escapeLabel(text: string): string {
+  return text.replaceAll(/[^\p{L}\p{N} ./_-]/gu, (character) => `#${character.codePointAt(0)};`)
 }

@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { electionOf, NO_NODE, type ElectionState } from './election-state.ts'
-import type { ReplicaKey } from './replica-key.ts'
+import type { ReplicaKey } from './voter-set.ts'
 import type { VoteTally } from './vote-tally.ts'
 
 /** A voter that has started a new epoch and requests votes. Its own vote counts once durable. */

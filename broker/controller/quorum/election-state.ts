@@ -1,7 +1,7 @@
 import { CorruptionError } from '../../../src/base/errors.ts'
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { isUuid, ZERO_UUID, type Uuid } from '../../../src/base/uuid.ts'
-import type { ReplicaKey } from './replica-key.ts'
+import type { ReplicaKey } from './voter-set.ts'
 
 export const NO_NODE = -1
 const DATA_VERSION = 1

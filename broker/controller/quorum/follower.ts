@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { electionOf, type ElectionState } from './election-state.ts'
-import type { ReplicaKey } from './replica-key.ts'
+import type { ReplicaKey } from './voter-set.ts'
 
 export interface FollowerFields {
   readonly epoch: LeaderEpoch

@@ -2,9 +2,8 @@ import { assert, present } from '../../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { electionOf, type ElectionState } from './election-state.ts'
-import type { ReplicaKey } from './replica-key.ts'
 import { ReplicaProgress, type FetchObservation } from './replica-progress.ts'
-import type { VoterSet } from './voter-set.ts'
+import type { ReplicaKey, VoterSet } from './voter-set.ts'
 
 const MAX_OBSERVERS = 1000
 const OBSERVER_SESSION_MS = 300_000

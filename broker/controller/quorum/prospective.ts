@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { electionOf, NO_NODE, type ElectionState } from './election-state.ts'
-import { isSameReplica, type ReplicaKey } from './replica-key.ts'
+import { isSameReplica, type ReplicaKey } from './voter-set.ts'
 import type { VoteTally } from './vote-tally.ts'
 
 export interface ProspectiveFields {

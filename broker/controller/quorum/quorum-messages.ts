@@ -12,8 +12,7 @@ import type {
 import type { VoteRequest, VoteResponse } from '../../../src/wire/messages/52-vote.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
-import type { ReplicaKey } from './replica-key.ts'
-import type { VoterEndpoint } from './voter-set.ts'
+import type { ReplicaKey, VoterEndpoint } from './voter-set.ts'
 
 export const METADATA_PARTITION = 0
 export const VOTE_VERSION = 2

@@ -17,12 +17,11 @@ import {
 import { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
 import { Prospective, type ProspectiveFields } from './prospective.ts'
-import type { RaftConfig } from './raft-config.ts'
-import type { ReplicaKey } from './replica-key.ts'
+import type { RaftConfig } from './raft-options.ts'
 import { Resigned } from './resigned.ts'
 import { Unattached } from './unattached.ts'
 import { VoteTally } from './vote-tally.ts'
-import type { VoterSet } from './voter-set.ts'
+import type { ReplicaKey, VoterSet } from './voter-set.ts'
 
 export const QUORUM_STATE_KEY = 'quorum-state'
 const MAX_EPOCH = 0x7fff_ffff

@@ -6,7 +6,7 @@ import type { EventSink } from '../../../src/ports/events.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { QuorumState } from './quorum-state.ts'
-import type { RaftConfig } from './raft-config.ts'
+import type { RaftConfig } from './raft-options.ts'
 import type { RaftLog } from './raft-log.ts'
 import type { VoterSet } from './voter-set.ts'
 

@@ -8,7 +8,6 @@ import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import type { CommittedBatch } from './committed-batch.ts'
-import type { RaftConfig } from './raft-config.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
 import type { Voter } from './voter-set.ts'
 
@@ -60,4 +59,18 @@ export interface RaftOptions {
   readonly snapshots: SnapshotFiles
   readonly transport: RaftTransport
   readonly listener: RaftListener
+}
+
+/** Quorum timing, from Kafka's `controller.quorum.*` configs. */
+export interface RaftConfig {
+  /** A voter without a leader starts an election after a random time in [t, 2t). */
+  readonly electionTimeoutMs: number
+  /** The maximum backoff after a lost election. */
+  readonly electionBackoffMaxMs: number
+  /** A follower starts a pre-vote after this long without a fetch; a leader resigns at 1.5x. */
+  readonly fetchTimeoutMs: number
+  readonly requestTimeoutMs: number
+  readonly retryBackoffMs: number
+  /** How long the leader may hold a fetch that has nothing to return. */
+  readonly fetchMaxWaitMs: number
 }

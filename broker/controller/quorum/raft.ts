@@ -32,7 +32,7 @@ import type { RaftOptions } from './raft-options.ts'
 import { VoterSet } from './voter-set.ts'
 
 export type { CommittedBatch } from './committed-batch.ts'
-export type { RaftConfig } from './raft-config.ts'
+export type { RaftConfig } from './raft-options.ts'
 export type { CommittedSnapshot, RaftListener, RaftOptions, RaftTransport } from './raft-options.ts'
 
 /** The largest atomic batch, as in Kafka's raft client. */

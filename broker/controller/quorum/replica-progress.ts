@@ -1,5 +1,5 @@
 import type { Offset, TimestampMs } from '../../../src/base/ids.ts'
-import type { ReplicaKey } from './replica-key.ts'
+import type { ReplicaKey } from './voter-set.ts'
 
 export interface FetchObservation {
   readonly fetchOffset: Offset

@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { electionOf, NO_NODE, type ElectionState } from './election-state.ts'
-import { isSameReplica, type ReplicaKey } from './replica-key.ts'
+import { isSameReplica, type ReplicaKey } from './voter-set.ts'
 
 /** Knows no leader for its epoch, but may have voted. A voter starts a pre-vote at the deadline. */
 export class Unattached {

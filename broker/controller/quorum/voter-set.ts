@@ -1,5 +1,6 @@
 import { assert, present } from '../../../src/base/assert.ts'
 import type { BrokerId } from '../../../src/base/ids.ts'
+import { ZERO_UUID, type Uuid } from '../../../src/base/uuid.ts'
 
 export interface Voter {
   readonly nodeId: BrokerId
@@ -12,6 +13,13 @@ export interface VoterEndpoint extends Voter {
 }
 
 const LISTENER_NAME = 'CONTROLLER'
+
+/** Identifies a replica of the metadata log by node id and directory id (KIP-853). */
+export interface ReplicaKey {
+  readonly id: BrokerId
+  /** `ZERO_UUID` when unknown, as in a static voter set. */
+  readonly directoryId: Uuid
+}
 
 /** The static voter set from `controller.quorum.voters` (kraft.version 0). */
 export class VoterSet {
@@ -53,4 +61,11 @@ export class VoterSet {
   othersThan(id: BrokerId): readonly BrokerId[] {
     return this.#others.get(id) ?? this.ids
   }
+}
+
+/** An unknown directory id matches every directory of the same node. */
+export function isSameReplica(a: ReplicaKey, b: ReplicaKey): boolean {
+  if (a.id !== b.id) return false
+  if (a.directoryId === ZERO_UUID || b.directoryId === ZERO_UUID) return true
+  return a.directoryId === b.directoryId
 }

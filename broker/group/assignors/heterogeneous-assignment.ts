@@ -1,6 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
-import type { Assignment } from '../modern/assignment.ts'
-import type { GroupSpec } from '../modern/assignor.ts'
+import type { Assignment, GroupSpec } from '../modern/assignment.ts'
 
 /** Overlapping subscriptions can converge slowly. Each round roughly halves the imbalance. */
 const MAX_ROUNDS = 16

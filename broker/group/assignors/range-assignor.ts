@@ -1,6 +1,5 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
-import type { Assignment } from '../modern/assignment.ts'
-import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
+import type { Assignment, Assignor, AssignorMember, GroupSpec } from '../modern/assignment.ts'
 
 /** The progress of one topic's assignment. */
 interface TopicRanges {

@@ -8,7 +8,7 @@ import type {
 } from '../../../src/wire/messages/14-sync-group.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
 import { readSubscription, writeAssignment } from '../embedded-protocol.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { ShardContext } from '../group.ts'
 import type { Join } from '../join.ts'
 import { joinErrorWith } from '../rebalance.ts'
 import { copyProtocols } from '../member.ts'

@@ -8,9 +8,13 @@ import {
   ModernGroup,
   PARTITION_TARGETS,
 } from '../modern/modern-group.ts'
-import { regexOf, type ConsumerMember, type OwnedPartitions } from './consumer-member.ts'
+import {
+  regexOf,
+  type ConsumerMember,
+  type OwnedPartitions,
+  type ResolvedRegex,
+} from './consumer-member.ts'
 import { consumerGroupTombstones } from './consumer-records.ts'
-import type { ResolvedRegex } from './resolved-regex.ts'
 
 /**
  * A group that uses the consumer protocol (KIP-848). A partition has one owner at a time: the new

@@ -24,6 +24,14 @@ export interface ConsumerMember extends ModernMember {
   readonly classic: ClassicMemberMetadata | null
 }
 
+/** The topics that a regex matched when it was last resolved. */
+export interface ResolvedRegex {
+  readonly topics: ReadonlySet<string>
+  /** The metadata offset at that time. */
+  readonly version: number
+  readonly timestampMs: number
+}
+
 export function newMember(memberId: string): ConsumerMember {
   return {
     memberId,

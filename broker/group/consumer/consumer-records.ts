@@ -19,8 +19,7 @@ import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import { topicPartitionsOf, type Assignment } from '../modern/assignment.ts'
 import type { MemberState } from '../modern/modern-group.ts'
 import { recordOf } from '../records.ts'
-import type { ConsumerMember, OwnedPartitions } from './consumer-member.ts'
-import type { ResolvedRegex } from './resolved-regex.ts'
+import type { ConsumerMember, OwnedPartitions, ResolvedRegex } from './consumer-member.ts'
 
 export const GROUP = { key: consumerGroupMetadataKey, value: consumerGroupMetadataValue }
 export const MEMBER = {

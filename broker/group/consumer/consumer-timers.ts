@@ -1,5 +1,5 @@
 import type { ShardTimers } from '../../coordinator/timer.ts'
-import type { GroupSetting } from '../group-settings.ts'
+import type { GroupSetting } from '../group-config.ts'
 import { MemberTimers, type FenceMember } from '../modern/member-timers.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 

@@ -1,7 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { ShardContext } from '../group.ts'
 import type { Rebalance } from '../rebalance.ts'
 import { groupMetadataRecord } from '../records.ts'
 import type { ConsumerGroup } from './consumer-group.ts'

@@ -3,9 +3,13 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import { rangeAssignor } from '../assignors/range-assignor.ts'
 import { uniformAssignor } from '../assignors/uniform-assignor.ts'
-import type { ShardContext } from '../shard-context.ts'
-import { isSameSet, type Assignment, type TopicPartitions } from '../modern/assignment.ts'
-import type { Assignor } from '../modern/assignor.ts'
+import type { ShardContext } from '../group.ts'
+import {
+  isSameSet,
+  type Assignment,
+  type Assignor,
+  type TopicPartitions,
+} from '../modern/assignment.ts'
 import { changedTargets, computeTarget, idsOf } from '../modern/target-assignment.ts'
 import { topicsOfMembers, type ConsumerGroup } from './consumer-group.ts'
 import { hasSameMetadata, isSameOwned, regexOf, type ConsumerMember } from './consumer-member.ts'

@@ -2,13 +2,12 @@ import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 import { compileRe2, re2Problem } from '../../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { ShardContext } from '../group.ts'
 import { isSameSet } from '../modern/assignment.ts'
 import { ConsumerGroup, topicsOfMembers } from './consumer-group.ts'
-import { regexOf, type ConsumerMember } from './consumer-member.ts'
+import { regexOf, type ConsumerMember, type ResolvedRegex } from './consumer-member.ts'
 import { groupEpochRecord, regexRecord, regexTombstone } from './consumer-records.ts'
 import { GroupError } from '../modern/group-error.ts'
-import type { ResolvedRegex } from './resolved-regex.ts'
 
 const MIN_REFRESH_INTERVAL_MS = 10_000
 

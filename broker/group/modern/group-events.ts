@@ -1,6 +1,5 @@
 import type { Outcome } from '../../coordinator/outcome.ts'
-import type { ShardContext } from '../shard-context.ts'
-import type { GroupType } from '../group.ts'
+import type { GroupType, ShardContext } from '../group.ts'
 import type { GroupError } from './group-error.ts'
 
 /** Emits the events of a shard's groups of one type. */

@@ -1,7 +1,13 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
-import { isSameAssignment, isSameSet, NO_ASSIGNMENT, type Assignment } from './assignment.ts'
-import type { Assignor, AssignorMember } from './assignor.ts'
+import {
+  isSameAssignment,
+  isSameSet,
+  NO_ASSIGNMENT,
+  type Assignment,
+  type Assignor,
+  type AssignorMember,
+} from './assignment.ts'
 
 export interface TargetMember {
   readonly memberId: string

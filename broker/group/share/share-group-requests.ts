@@ -11,7 +11,7 @@ import type {
 import type { Input } from '../../../src/wire/schema.ts'
 import { gather } from '../../coordinator/gather.ts'
 import type { ShardRequest } from '../../coordinator/shard-host.ts'
-import type { GroupSetting } from '../group-settings.ts'
+import type { GroupSetting } from '../group-config.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { topicPartitionsOf } from '../modern/assignment.ts'
 import type { TopicDirectory } from '../topic-directory.ts'

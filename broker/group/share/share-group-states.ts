@@ -2,7 +2,7 @@ import type { Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { ShardContext } from '../group.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { recordOf } from '../records.ts'
 import {

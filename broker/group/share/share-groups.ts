@@ -1,7 +1,6 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
-import type { GroupKind } from '../group.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { GroupKind, ShardContext } from '../group.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import { replayOf } from '../records.ts'
 import { statePartitionsOf, NO_STATE_PARTITIONS } from './state-partition-metadata.ts'

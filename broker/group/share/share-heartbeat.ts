@@ -1,7 +1,7 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
-import type { ShardContext } from '../shard-context.ts'
+import type { ShardContext } from '../group.ts'
 import {
   isSameAssignment,
   isSameSet,

@@ -2,7 +2,6 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { GroupError } from '../modern/group-error.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
 import { PartitionCounts } from './partition-counts.ts'
-import { LISTED_TOPICS, StatusCode, type Status } from './status.ts'
 import {
   inputTopicsOf,
   sortedSubtopologies,
@@ -27,6 +26,24 @@ export interface ConfiguredTopology {
   /** The internal topics to create. */
   readonly missingTopics: readonly InternalTopic[]
 }
+
+/** The conditions that a StreamsGroupHeartbeat response reports without failing. */
+export const StatusCode = {
+  STALE_TOPOLOGY: 0,
+  MISSING_SOURCE_TOPICS: 1,
+  INCORRECTLY_PARTITIONED_TOPICS: 2,
+  MISSING_INTERNAL_TOPICS: 3,
+  SHUTDOWN_APPLICATION: 4,
+  ASSIGNMENT_DELAYED: 5,
+} as const
+
+export interface Status {
+  readonly statusCode: (typeof StatusCode)[keyof typeof StatusCode]
+  readonly statusDetail: string
+}
+
+/** How many topics a status names. */
+export const LISTED_TOPICS = 3
 
 /** Returns an error if no set of topics could make the topology ready. */
 export function configureTopology(

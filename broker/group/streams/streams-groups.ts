@@ -1,13 +1,12 @@
 import type { StreamsGroupHeartbeatRequest } from '../../../src/wire/messages/88-streams-group-heartbeat.ts'
 import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
-import type { GroupKind } from '../group.ts'
+import type { GroupKind, ShardContext } from '../group.ts'
 import { GroupError, groupNotFound, unknownMember } from '../modern/group-error.ts'
 import { GroupEvents } from '../modern/group-events.ts'
 import { JOIN_EPOCH, LEAVE_EPOCH } from '../modern/heartbeat-fields.ts'
 import { MemberTimers, type MemberDeadline } from '../modern/member-timers.ts'
 import { ReplayedGroups } from '../modern/replayed-groups.ts'
-import type { ShardContext } from '../shard-context.ts'
 import { StreamsGroup } from './streams-group.ts'
 import {
   computeTaskTarget,

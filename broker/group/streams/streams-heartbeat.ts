@@ -9,10 +9,14 @@ import { fencedEpoch, GroupError, groupIsFull, unknownMember } from '../modern/g
 import { JOIN_EPOCH } from '../modern/heartbeat-fields.ts'
 import { isSameProgress } from '../modern/modern-group.ts'
 import { recordOf } from '../records.ts'
-import type { ShardContext } from '../shard-context.ts'
-import { configureTopology, type ConfiguredTopology } from './configured-topology.ts'
+import type { ShardContext } from '../group.ts'
+import {
+  configureTopology,
+  StatusCode,
+  type ConfiguredTopology,
+  type Status,
+} from './configured-topology.ts'
 import { reconcileTasks, type MemberTarget } from './reconcile-tasks.ts'
-import { StatusCode, type Status } from './status.ts'
 import { assignTasks } from './sticky-assignor.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import { describeEndpoints } from './streams-group-view.ts'

@@ -11,8 +11,7 @@ import {
   type Properties,
   type RecordType,
 } from './avro-type.ts'
-import { unescapeNames } from './avsc-names.ts'
-import type { AvscField, AvscType } from './avsc.ts'
+import { unescapeNames, type AvscField, type AvscType } from './avsc.ts'
 import { exactDouble, printJson } from './java-json.ts'
 
 export type JsonObject = Readonly<Record<string, Json>>

@@ -6,8 +6,14 @@ import { messageOf } from '../../../src/base/errors.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
 import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
 import { PRIMITIVES, qualify, type AvroType, type Name, type RecordType } from './avro-type.ts'
-import { escapeName, escapeNamespace, unescapeNames } from './avsc-names.ts'
-import { avscTypes, type AvscOptions, type AvscType } from './avsc.ts'
+import {
+  avscTypes,
+  escapeName,
+  escapeNamespace,
+  unescapeNames,
+  type AvscOptions,
+  type AvscType,
+} from './avsc.ts'
 import { parseSchemaJson } from './java-json.ts'
 import { EMPTY_UNION, invalid, textOf, TypeAdapter, type JsonObject } from './type-adapter.ts'
 import { printStructure } from './type-printer.ts'

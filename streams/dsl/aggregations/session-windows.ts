@@ -8,7 +8,7 @@ import type { AnyRecord } from '../graph/dsl-graph.ts'
 import { UpdateForwarder, type OldValues } from '../graph/table-output.ts'
 import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
-import { OperatorTime } from './operator-time.ts'
+import { OperatorTime } from './window-table.ts'
 
 export interface SessionTableOptions {
   readonly aggregation: Aggregation

@@ -6,7 +6,6 @@ import type { Row } from '../graph/plans.ts'
 import { rowOrNull, UpdateForwarder, type OldValues } from '../graph/table-output.ts'
 import type { Aggregation } from './aggregation.ts'
 import { FinalResults } from './final-results.ts'
-import { OperatorTime } from './operator-time.ts'
 
 export interface WindowTableOptions {
   readonly aggregation: Aggregation
@@ -113,4 +112,27 @@ type StoredWindow = KeyValue<Windowed<unknown>, Row>
 
 function byStart(one: StoredWindow, other: StoredWindow): number {
   return one.key.window.startMs - other.key.window.startMs
+}
+
+/**
+ * The largest timestamp that a windowed aggregation has seen. As in Java, it is the operator's own
+ * and not the task's. Unlike in Java, it is committed, so a restart does not reopen closed windows.
+ */
+export class OperatorTime {
+  nowMs: number
+  readonly #metadata: Map<string, number>
+  readonly #name: string
+
+  constructor({ metadata }: OperatorContext, storeName: string) {
+    this.#metadata = metadata
+    // A store name cannot contain a space, so this differs from the names that Java uses.
+    this.#name = `${storeName} time`
+    this.nowMs = metadata.get(this.#name) ?? -1
+  }
+
+  advance(timestampMs: number): void {
+    if (timestampMs <= this.nowMs) return
+    this.nowMs = timestampMs
+    this.#metadata.set(this.#name, timestampMs)
+  }
 }

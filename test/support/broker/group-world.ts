@@ -4,9 +4,13 @@ import {
   type GroupCoordinatorOptions,
   type Respond,
 } from '../../../broker/group/group-coordinator.ts'
-import { DEFAULT_GROUP_CONFIG, type GroupConfig } from '../../../broker/group/group-config.ts'
+import {
+  DEFAULT_GROUP_CONFIG,
+  groupSettings,
+  type GroupConfig,
+  type GroupSetting,
+} from '../../../broker/group/group-config.ts'
 import { parseBrokerConfig } from '../../../broker/config/config.ts'
-import { groupSettings, type GroupSetting } from '../../../broker/group/group-settings.ts'
 import { dumpOfGroups } from '../../../broker/group/group-dump.ts'
 import { GroupShard, type PersistedGroups } from '../../../broker/group/group-shard.ts'
 import type { KnownTopic, TopicDirectory } from '../../../broker/group/topic-directory.ts'

@@ -1,6 +1,6 @@
 import type { RaftConfig } from '../../../broker/controller/quorum/raft.ts'
 import { KafketteError } from '../../../src/base/errors.ts'
-import type { Latency } from '../../../src/sim/latency.ts'
+import type { Latency } from '../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import { metadataRecord } from '../../../src/wire/metadata-record.ts'
 import { RaftChecker } from './raft-checker.ts'

@@ -6,7 +6,7 @@ import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
 import type { CoordinatorRecord } from '../../../../broker/coordinator/outcome.ts'
-import { dumpOfReplay } from '../../../../broker/group/group-replay.ts'
+import { dumpOfReplay } from '../../../../broker/group/group-dump.ts'
 import {
   groupMetadataRecord,
   groupTombstone,

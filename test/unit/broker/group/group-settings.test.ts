@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_GROUP_CONFIG, groupConfigFrom } from '../../../../broker/group/group-config.ts'
-import { groupSettings } from '../../../../broker/group/group-settings.ts'
+import {
+  DEFAULT_GROUP_CONFIG,
+  groupConfigFrom,
+  groupSettings,
+} from '../../../../broker/group/group-config.ts'
 import { brokerConfig } from '../../../support/broker/group-world.ts'
 
 describe('the settings of a group', () => {

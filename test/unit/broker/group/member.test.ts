@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { memberIdFor } from '../../../../broker/group/member-id.ts'
-import { Member, selectProtocol } from '../../../../broker/group/member.ts'
+import { Member, selectProtocol, memberIdFor } from '../../../../broker/group/member.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
 const protocols = (names: readonly string[]) =>

@@ -2,8 +2,7 @@
 // must give the same state at every step.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { dumpOfGroups } from '../../../../broker/group/group-dump.ts'
-import { dumpOfReplay } from '../../../../broker/group/group-replay.ts'
+import { dumpOfGroups, dumpOfReplay } from '../../../../broker/group/group-dump.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { offsetFetchApi } from '../../../../src/wire/messages/09-offset-fetch.ts'
 import {

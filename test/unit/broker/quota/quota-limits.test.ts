@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { MetadataImage } from '../../../../broker/metadata/image.ts'
-import { canonicalAddress, connectionOverrideOf } from '../../../../broker/quota/ip-address.ts'
-import { QuotaLimits } from '../../../../broker/quota/quota-limits.ts'
+import {
+  QuotaLimits,
+  canonicalAddress,
+  connectionOverrideOf,
+} from '../../../../broker/quota/quota-limits.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 
 type Entity = Readonly<Record<string, string | null>>

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sampleLatencyUs } from '../../../../src/sim/latency.ts'
-import { SimRandom } from '../../../../src/sim/sim-random.ts'
+import { SimRandom, sampleLatencyUs } from '../../../../src/sim/sim-random.ts'
 
 describe('simulated randomness', () => {
   it('generates the same numbers on every machine', () => {

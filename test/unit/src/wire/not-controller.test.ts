@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { hasNotControllerError } from '../../../../src/wire/not-controller.ts'
+import { hasNotControllerError } from '../../../../src/wire/error-response.ts'
 
 describe('hasNotControllerError', () => {
   it.each([

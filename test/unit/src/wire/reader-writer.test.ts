@@ -4,8 +4,12 @@ import { WireError } from '../../../../src/base/errors.ts'
 import { toExactInt64 } from '../../../../src/base/int64.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { Reader } from '../../../../src/wire/reader.ts'
-import { unsignedVarintBytes, varintBytes, varlongBytes } from '../../../../src/wire/varint.ts'
-import { Writer } from '../../../../src/wire/writer.ts'
+import {
+  Writer,
+  unsignedVarintBytes,
+  varintBytes,
+  varlongBytes,
+} from '../../../../src/wire/writer.ts'
 
 function written(write: (writer: Writer) => void): Buffer {
   const writer = new Writer()

@@ -2,7 +2,7 @@
 // checks the quorum invariants throughout, and the quorum must recover once the faults stop.
 import { describe, expect, it } from 'vitest'
 import { messageOf } from '../../../../../src/base/errors.ts'
-import type { Latency } from '../../../../../src/sim/latency.ts'
+import type { Latency } from '../../../../../src/sim/sim-random.ts'
 import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
 import { harass } from '../../../../support/broker/raft-nemesis.ts'
 

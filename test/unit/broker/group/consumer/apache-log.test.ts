@@ -1,7 +1,7 @@
 // Replays a log that Apache Kafka wrote into a shard.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { dumpOfReplay } from '../../../../../broker/group/group-replay.ts'
+import { dumpOfReplay } from '../../../../../broker/group/group-dump.ts'
 
 const VECTOR = new URL('../../../../vectors/consumer-group-log.json', import.meta.url)
 

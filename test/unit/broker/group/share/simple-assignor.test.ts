@@ -1,8 +1,7 @@
 // Checks the guarantees of Kafka's SimpleAssignor on fixed examples and on random groups.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Assignment } from '../../../../../broker/group/modern/assignment.ts'
-import type { GroupSpec } from '../../../../../broker/group/modern/assignor.ts'
+import type { Assignment, GroupSpec } from '../../../../../broker/group/modern/assignment.ts'
 import { SIMPLE_ASSIGNOR } from '../../../../../broker/group/share/simple-assignor.ts'
 
 interface Wish {

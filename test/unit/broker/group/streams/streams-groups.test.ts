@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
-import { StatusCode } from '../../../../../broker/group/streams/status.ts'
+import { StatusCode } from '../../../../../broker/group/streams/configured-topology.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { listGroupsApi } from '../../../../../src/wire/messages/16-list-groups.ts'
 import { txnOffsetCommitApi } from '../../../../../src/wire/messages/28-txn-offset-commit.ts'
