@@ -1,4 +1,5 @@
 import { ConfigError } from '../src/base/errors.ts'
+import { poll, until } from '../src/real/until.ts'
 import {
   compareDelivery,
   definiteViolation,
@@ -52,33 +53,35 @@ export class OutputWatch {
    * although the application has committed past it.
    */
   async compareSoFar(mayBeLost: boolean): Promise<readonly Delivery[]> {
-    const { environment, clock, isSingleStage } = this.#options
+    const { environment, isSingleStage } = this.#options
     let deliveries = await this.compare()
     const missing = mayBeLost && isSingleStage() ? missingIn(deliveries) : []
     const uncommitted = new Set(await environment.findUncommitted(missing))
     const overdue = new Set(missing.filter((each) => !uncommitted.has(each)).map(describePosition))
-    const deadlineMs = clock.nowMs() + OVERDUE_MS
-    for (;;) {
-      const result = deliveries.map((delivery) => ({
+    const withOverdue = (): readonly Delivery[] =>
+      deliveries.map((delivery) => ({
         ...delivery,
         lost: delivery.lost.filter(({ input }) => overdue.has(describePosition(input))),
       }))
-      if (missingIn(result).length === 0 || clock.nowMs() >= deadlineMs) return result
-      await clock.sleep(POLL_MS)
-      deliveries = await this.compare()
+    if (overdue.size > 0) {
+      await this.#poll(OVERDUE_MS, async () => {
+        deliveries = await this.compare()
+        return missingIn(withOverdue()).length === 0
+      })
     }
+    return withOverdue()
   }
 
   /** Waits until every output has a record from the input. Returns the problem if one has none. */
   async awaitFirstOutput(): Promise<string | null> {
     const { clock, timeoutMs } = this.#options
-    const startedMs = clock.nowMs()
     let unmatchedSinceMs = Infinity
-    for (;;) {
+    let output = ''
+    const hasOutput = await this.#poll(timeoutMs, async () => {
       const empty = (await this.compare()).find(({ inputs, lost }) => lost.length === inputs)
-      if (empty === undefined) return null
+      if (empty === undefined) return true
       const { expectation, unexpected } = empty
-      const output = quote(expectation.output)
+      output = quote(expectation.output)
       const [sample] = unexpected
       if (sample !== undefined) unmatchedSinceMs = Math.min(unmatchedSinceMs, clock.nowMs())
       if (sample !== undefined && clock.nowMs() - unmatchedSinceMs > OVERDUE_MS) {
@@ -89,11 +92,11 @@ export class OutputWatch {
             'Match records by the key, header or JSON field that the application preserves',
         )
       }
-      if (clock.nowMs() - startedMs > timeoutMs) {
-        return `the application wrote no committed record to ${output} within ${formatMs(timeoutMs)}`
-      }
-      await clock.sleep(POLL_MS)
-    }
+      return false
+    })
+    return hasOutput === null
+      ? `the application wrote no committed record to ${output} within ${formatMs(timeoutMs)}`
+      : null
   }
 
   /**
@@ -106,7 +109,13 @@ export class OutputWatch {
     const { environment, clock, timeoutMs, isSingleStage } = this.#options
     let progress = ''
     let progressMs = clock.nowMs()
-    for (;;) {
+    const options = {
+      what: 'the output',
+      timeoutMs: Infinity,
+      everyMs: POLL_MS,
+      signal: clock.signal,
+    }
+    return until(options, async () => {
       const deliveries = await this.compare()
       const missing = missingIn(deliveries)
       const uncommitted = await environment.findUncommitted(
@@ -121,9 +130,12 @@ export class OutputWatch {
         missing.length === 0 ? COMPLETE_MS : isSingleStage() ? OVERDUE_MS : timeoutMs
       const isBroken = deliveries.some((delivery) => definiteViolation(delivery) !== null)
       if (isBroken || (isDone && quietMs >= patienceMs)) return { deliveries, isStalled: false }
-      if (quietMs >= timeoutMs) return { deliveries, isStalled: !isDone }
-      await clock.sleep(POLL_MS)
-    }
+      return quietMs >= timeoutMs ? { deliveries, isStalled: !isDone } : null
+    })
+  }
+
+  #poll(timeoutMs: number, probe: () => Promise<boolean>): Promise<boolean | null> {
+    return poll({ timeoutMs, everyMs: POLL_MS, signal: this.#options.clock.signal }, probe)
   }
 }
 
