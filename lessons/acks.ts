@@ -4,7 +4,7 @@ import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
 import { replicated, stallFollowers } from './runner/replication.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const MAX_BYTES = 1000
@@ -16,9 +16,9 @@ const ACKS = [
 ] as const
 const CHOICES = ['None', 'acks=0', 'acks=0 and acks=1', 'All three']
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
   const configs = { 'min.insync.replicas': '2', 'max.message.bytes': String(MAX_BYTES) }
-  await stage.createTopic(TOPIC, { configs })
+  await env.createTopic(TOPIC, { configs })
   let stall: Fault | undefined
   return [
     {
@@ -30,7 +30,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       view: ['cluster', TOPIC],
       explanation:
         'With `acks=0` the broker sends no response, so success means only that the record left the producer. The application never learns that the record was rejected.',
-      act: () => sendWithEach(stage, 2 * MAX_BYTES),
+      act: () => sendWithEach(env, 2 * MAX_BYTES),
     },
     {
       context:
@@ -42,8 +42,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         '`acks=1` succeeds although only the leader has the record. `acks=all` waits for every in-sync replica. Consumers can read only up to the high watermark, which marks the end of the replicated records.',
       act: async () => {
-        stall = await stallFollowers(stage, await stage.partition(TOPIC))
-        return sendWithEach(stage, 1)
+        stall = await stallFollowers(env, await env.partition(TOPIC))
+        return sendWithEach(env, 1)
       },
     },
     {
@@ -57,8 +57,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
         'The leader appends a record before it waits for the followers, and keeps it after a timeout. A timeout therefore means that the outcome is unknown, not that the write failed.',
       act: async () => {
         stall?.remove()
-        const { log } = await replicated(stage, TOPIC)
-        const records = await stage.k.read(TOPIC)
+        const { log } = await replicated(env, TOPIC)
+        const records = await env.k.read(TOPIC)
         return {
           answer: count(records.length, 'record'),
           facts: [
@@ -71,18 +71,18 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   ]
 }
 
-async function sendWithEach(stage: Stage, valueBytes: number): Promise<Observation> {
-  const outcomes = await stage.during('the responses', () =>
+async function sendWithEach(env: LessonEnvironment, valueBytes: number): Promise<Observation> {
+  const outcomes = await env.during('the responses', () =>
     Promise.all(
       ACKS.map(async ([name, acks]) => {
-        const producer = await stage.client(name).producer({ retry: { retries: 0 } })
+        const producer = await env.client(name).producer({ retry: { retries: 0 } })
         const messages = [{ key: name, value: 'x'.repeat(valueBytes) }]
         const record = { topic: TOPIC, acks, timeout: REPLICATION_TIMEOUT_MS, messages }
         return { name, error: await trySend(producer, record) }
       }),
     ),
   )
-  const { log } = await stage.partition(TOPIC)
+  const { log } = await env.partition(TOPIC)
   const succeeded = outcomes.filter(({ error }) => error === null).map(({ name }) => name)
   return {
     answer: succeeded.length === ACKS.length ? 'All three' : succeeded.join(' and ') || 'None',

@@ -2,7 +2,7 @@ import type { ReadRecord } from '../fixture/index.ts'
 import type { Round } from './runner/lesson.ts'
 import { list } from './runner/phrases.ts'
 import { replicated } from './runner/replication.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'addresses'
 const ADDRESSES = [
@@ -17,11 +17,11 @@ const NOTHING = 'Nothing'
 const TOMBSTONE = 'Only the tombstone'
 const ADDRESS = 'His last address and the tombstone'
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
   // With this ratio, the background cleaner does not compact the log ahead of the viewer.
   const configs = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '1' }
-  await stage.createTopic(TOPIC, { configs })
-  await stage.produce(
+  await env.createTopic(TOPIC, { configs })
+  await env.produce(
     TOPIC,
     ADDRESSES.map(([key, value]) => ({ key, value })),
   )
@@ -36,7 +36,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'Compaction keeps the latest record of each key and never renumbers records, so committed offsets stay valid. Normally it runs in the background, and consumers see the older values until then.',
       act: async () => {
-        const records = await compact(stage)
+        const records = await compact(env)
         return { answer: list(records.map(({ offset }) => offset)), facts: records.map(describe) }
       },
     },
@@ -50,8 +50,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'A tombstone replaces the older values like any other record. It stays for `delete.retention.ms`, one day by default, so that consumers can see the deletion. A later compaction removes it.',
       act: async () => {
-        await stage.produce(TOPIC, [{ key: 'bob', value: null }])
-        const records = await compact(stage)
+        await env.produce(TOPIC, [{ key: 'bob', value: null }])
+        const records = await compact(env)
         const own = records.filter(({ key }) => key === 'bob')
         const remains = own.every(({ value }) => value === null) ? TOMBSTONE : ADDRESS
         return { answer: own.length === 0 ? NOTHING : remains, facts: records.map(describe) }
@@ -60,10 +60,10 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   ]
 }
 
-async function compact(stage: Stage): Promise<readonly ReadRecord[]> {
-  await replicated(stage, TOPIC)
-  await stage.during('the compaction', () => stage.k.compact())
-  return stage.k.read(TOPIC)
+async function compact(env: LessonEnvironment): Promise<readonly ReadRecord[]> {
+  await replicated(env, TOPIC)
+  await env.during('the compaction', () => env.k.compact())
+  return env.k.read(TOPIC)
 }
 
 function describe({ offset, key, value }: ReadRecord): string {

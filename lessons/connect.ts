@@ -1,6 +1,6 @@
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const NAME = 'order-generator'
 const TOPIC = 'orders'
@@ -17,10 +17,10 @@ const CONFIG = {
 /** The task IDs of each running worker, by worker number. */
 type Placement = ReadonlyMap<number, readonly number[]>
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
-  await stage.change(stage.k.connect.request('PUT', `connectors/${NAME}/config`, CONFIG))
-  await settledTasks(stage, 'the tasks to start')
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
+  await env.change(env.k.connect.request('PUT', `connectors/${NAME}/config`, CONFIG))
+  await settledTasks(env, 'the tasks to start')
   return [
     {
       context:
@@ -32,8 +32,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'Configs and source offsets are stored in Kafka topics, so any worker can resume a task from its last committed offset. Records after that offset may be repeated. By default Connect first waits five minutes for the worker to return; here `scheduled.rebalance.max.delay.ms` is 0.',
       act: async () => {
-        await stage.k.connect.worker(CRASHING_WORKER).kill()
-        const placement = await settledTasks(stage, 'the session timeout and the rebalance')
+        await env.k.connect.worker(CRASHING_WORKER).kill()
+        const placement = await settledTasks(env, 'the session timeout and the rebalance')
         const running = [...placement.values()].flat()
         return { answer: count(running.length, 'task'), facts: describe(placement) }
       },
@@ -47,10 +47,10 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'Connect rebalances incrementally. It stops only the tasks that have to move to even out the load, and the other tasks keep running.',
       act: async () => {
-        await stage.during('worker 2 to start', () =>
-          stage.change(stage.k.connect.worker(CRASHING_WORKER).start()),
+        await env.during('worker 2 to start', () =>
+          env.change(env.k.connect.worker(CRASHING_WORKER).start()),
         )
-        const placement = await settledTasks(stage, 'the rebalance')
+        const placement = await settledTasks(env, 'the rebalance')
         const own = placement.get(CRASHING_WORKER) ?? []
         return { answer: count(own.length, 'task'), facts: describe(placement) }
       },
@@ -59,13 +59,13 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
 }
 
 /** Waits until every task is running or has failed on a live worker, and the load is even. */
-function settledTasks(stage: Stage, what: string): Promise<Placement> {
-  return stage.until(what, async () => {
-    const workers = stage.k.connect.workers.filter((each) => each.isRunning && !each.isPaused)
+function settledTasks(env: LessonEnvironment, what: string): Promise<Placement> {
+  return env.until(what, async () => {
+    const workers = env.k.connect.workers.filter((each) => each.isRunning && !each.isPaused)
     if (workers.length === 0) return new Map()
     const addresses = workers.map(({ number, url }) => ({ number, address: new URL(url).host }))
     // The status is missing until the connector has started, and during some rebalances.
-    const status = await stage.k.connect.status(NAME).catch(() => null)
+    const status = await env.k.connect.status(NAME).catch(() => null)
     const assigned = addresses.map(({ number, address }) => ({
       number,
       tasks:

@@ -3,7 +3,7 @@ import type { Observation } from '../observer/model/lesson-state.ts'
 import { evictMembers } from './runner/cleanup.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const INPUT = 'payments'
 const FATAL_PAYMENT = 'payment-3'
@@ -17,9 +17,9 @@ interface Application {
   readonly producer: Producer
 }
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(INPUT)
-  await stage.produce(INPUT, numbered('payment', 1, 5))
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(INPUT)
+  await env.produce(INPUT, numbered('payment', 1, 5))
   const round = (guarantee: Guarantee, context: string, explanation: string): Round => ({
     context,
     explanation,
@@ -28,7 +28,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
     action: 'Run, crash and restart',
     view: ['topics', INPUT],
     resultView: ['topics', guarantee],
-    act: () => runWithCrash(stage, guarantee),
+    act: () => runWithCrash(env, guarantee),
   })
   return [
     round(
@@ -49,18 +49,18 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   ]
 }
 
-async function runWithCrash(stage: Stage, guarantee: Guarantee): Promise<Observation> {
-  await stage.createTopic(guarantee)
+async function runWithCrash(env: LessonEnvironment, guarantee: Guarantee): Promise<Observation> {
+  await env.createTopic(guarantee)
   let hasCrashed = false
-  await startInstance(stage, guarantee, () => (hasCrashed = true))
-  await stage.until(`the crash at ${FATAL_PAYMENT}`, () => hasCrashed)
-  await evictMembers(stage.k, guarantee)
-  const resumed = await startInstance(stage, guarantee, null)
-  await stage.caughtUp(guarantee, INPUT)
-  await stage.until('the last receipt', () => resumed.isIdle)
-  await stage.partition(guarantee, 'the last receipt', ({ log }) => log.lastStable === log.end)
-  const receipts = (await stage.k.read(guarantee)).map(({ key }) => key)
-  const written = await stage.k.read(guarantee, { isolation: 'read_uncommitted' })
+  await startInstance(env, guarantee, () => (hasCrashed = true))
+  await env.until(`the crash at ${FATAL_PAYMENT}`, () => hasCrashed)
+  await evictMembers(env.k, guarantee)
+  const resumed = await startInstance(env, guarantee, null)
+  await env.caughtUp(guarantee, INPUT)
+  await env.until('the last receipt', () => resumed.isIdle)
+  await env.partition(guarantee, 'the last receipt', ({ log }) => log.lastStable === log.end)
+  const receipts = (await env.k.read(guarantee)).map(({ key }) => key)
+  const written = await env.k.read(guarantee, { isolation: 'read_uncommitted' })
   const aborted = written.length - receipts.length
   return {
     answer: count(receipts.filter((key) => key === FATAL_PAYMENT).length, 'receipt'),
@@ -74,13 +74,13 @@ async function runWithCrash(stage: Stage, guarantee: Guarantee): Promise<Observa
 
 /** With `onCrash`, the instance is killed halfway through the fatal payment. */
 async function startInstance(
-  stage: Stage,
+  env: LessonEnvironment,
   guarantee: Guarantee,
   onCrash: (() => void) | null,
 ): Promise<{ readonly payments: readonly string[]; readonly isIdle: boolean }> {
-  const client = stage.client(onCrash === null ? 'new-instance' : 'first-instance')
+  const client = env.client(onCrash === null ? 'new-instance' : 'first-instance')
   const instance = { payments: [] as string[], isIdle: true }
-  await stage.during('the application to start', async () => {
+  await env.during('the application to start', async () => {
     const isTransactional = guarantee === 'exactly-once'
     const producer = await client.producer(isTransactional ? { transactionalId: 'receipts' } : {})
     const onRecord = async (record: KafkaMessage, consumer: Consumer): Promise<void> => {

@@ -1,15 +1,15 @@
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
 import { replicated, stallFollowers, startBroker } from './runner/replication.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const TRUNCATED = 'The old leader deletes them'
 const RECOVERED = 'They become readable again'
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC, { configs: { 'min.insync.replicas': '2' } })
-  await stage.produce(TOPIC, numbered('safe', 1, 3))
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC, { configs: { 'min.insync.replicas': '2' } })
+  await env.produce(TOPIC, numbered('safe', 1, 3))
   let oldLeader = -1
   return [
     {
@@ -22,13 +22,13 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'The controller elects a new leader from the in-sync replicas, which have every record that was acknowledged with `acks=all`. Records that only the old leader had are lost, although `acks=1` reported success.',
       act: async () => {
-        oldLeader = await crashLeader(stage)
-        const { leader, leaderEpoch } = await stage.partition(
+        oldLeader = await crashLeader(env)
+        const { leader, leaderEpoch } = await env.partition(
           TOPIC,
           'the controller to elect a new leader',
           (found) => found.leader !== oldLeader && found.log.highWatermark === found.log.end,
         )
-        const values = await readValues(stage)
+        const values = await readValues(env)
         return {
           answer: count(values.length, 'record'),
           facts: [
@@ -48,11 +48,11 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         "Each election starts a new leader epoch. A returning replica uses the epochs to find where its log diverges from the leader's, truncates it there, and fetches the rest. All replicas end up with the same log.",
       act: async () => {
-        await stage.produce(TOPIC, ['new-1'])
-        await startBroker(stage, oldLeader)
-        await replicated(stage, TOPIC)
-        const values = await readValues(stage)
-        const truncations = stage.k
+        await env.produce(TOPIC, ['new-1'])
+        await startBroker(env, oldLeader)
+        await replicated(env, TOPIC)
+        const values = await readValues(env)
+        const truncations = env.k
           .events({ kind: 'replica.truncated', broker: oldLeader })
           .filter(({ fields }) => fields.topic === TOPIC && fields.to < fields.from)
           .map(
@@ -70,19 +70,19 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
 }
 
 /** Kills the leader while it alone has two acknowledged records. Returns its ID. */
-async function crashLeader(stage: Stage): Promise<number> {
-  const partition = await stage.partition(TOPIC)
-  const producer = await stage.client('hasty-shop').producer()
-  const stall = await stallFollowers(stage, partition)
+async function crashLeader(env: LessonEnvironment): Promise<number> {
+  const partition = await env.partition(TOPIC)
+  const producer = await env.client('hasty-shop').producer()
+  const stall = await stallFollowers(env, partition)
   const messages = numbered('risky', 1, 2).map((value) => ({ value }))
   await producer.send({ topic: TOPIC, acks: 1, messages })
   // The dashboard shows the last state that it sampled before the crash.
-  await stage.partition(TOPIC, 'the leader to append', ({ log }) => log.end > partition.log.end)
-  await stage.k.broker(partition.leader).kill()
+  await env.partition(TOPIC, 'the leader to append', ({ log }) => log.end > partition.log.end)
+  await env.k.broker(partition.leader).kill()
   stall.remove()
   return partition.leader
 }
 
-async function readValues(stage: Stage): Promise<readonly (string | null)[]> {
-  return (await stage.k.read(TOPIC)).map(({ value }) => value)
+async function readValues(env: LessonEnvironment): Promise<readonly (string | null)[]> {
+  return (await env.k.read(TOPIC)).map(({ value }) => value)
 }

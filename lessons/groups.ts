@@ -2,7 +2,7 @@ import type { ConsumerGroupDescription } from '../src/client/index.ts'
 import { SESSION_TIMEOUT_MS, type AppClient } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const GROUP = 'billing'
@@ -10,17 +10,17 @@ const PARTITIONS = 3
 
 type Members = ConsumerGroupDescription['members']
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC, { partitions: PARTITIONS })
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC, { partitions: PARTITIONS })
   const running = new Map<string, AppClient>()
   const join = async (names: readonly string[]): Promise<Members> => {
     const joining = names.map((name) => {
-      const client = stage.client(name)
+      const client = env.client(name)
       running.set(name, client)
       return client.consumer({ group: GROUP, topic: TOPIC })
     })
-    await stage.during('the consumers to join', () => Promise.all(joining))
-    return stableMembers(stage, running)
+    await env.during('the consumers to join', () => Promise.all(joining))
+    return stableMembers(env, running)
   }
   await join(['consumer-1'])
   return [
@@ -48,15 +48,15 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
         'Until the session times out, no member reads the partition of the crashed member. The coordinator then removes that member and starts a rebalance, so an idle member serves as a standby.',
       act: async () => {
         const victim =
-          busy(await stableMembers(stage, running)).find(({ clientId }) => running.has(clientId))
+          busy(await stableMembers(env, running)).find(({ clientId }) => running.has(clientId))
             ?.clientId ?? ''
         running.get(victim)?.kill()
         running.delete(victim)
-        await stage.until(`the session of ${victim} to time out`, async () => {
-          const { members } = await stage.k.admin.groups.describe(GROUP)
+        await env.until(`the session of ${victim} to time out`, async () => {
+          const { members } = await env.k.admin.groups.describe(GROUP)
           return members.every(({ clientId }) => clientId !== victim)
         })
-        const members = await stableMembers(stage, running)
+        const members = await stableMembers(env, running)
         return {
           answer: count(busy(members).length, 'member'),
           facts: [`${victim} was removed from the group.`, ...describe(members)],
@@ -66,9 +66,12 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   ]
 }
 
-function stableMembers(stage: Stage, running: ReadonlyMap<string, AppClient>): Promise<Members> {
-  return stage.until('the group to rebalance', async () => {
-    const { state, members } = await stage.k.admin.consumerGroups.describe(GROUP)
+function stableMembers(
+  env: LessonEnvironment,
+  running: ReadonlyMap<string, AppClient>,
+): Promise<Members> {
+  return env.until('the group to rebalance', async () => {
+    const { state, members } = await env.k.admin.consumerGroups.describe(GROUP)
     const joined = new Set(members.map(({ clientId }) => clientId))
     const isComplete = state === 'Stable' && [...running.keys()].every((name) => joined.has(name))
     return isComplete && members.toSorted((a, b) => a.clientId.localeCompare(b.clientId))

@@ -1,7 +1,7 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'payments'
 const COPIES = {
@@ -11,8 +11,8 @@ const COPIES = {
   view: ['topics', TOPIC],
 } as const
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
   return [
     {
       ...COPIES,
@@ -20,7 +20,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
         'A producer will send one payment. The broker stores it, but the connection breaks before the response arrives, so the producer retries.',
       explanation:
         'A producer cannot tell a lost request from a lost response. Without idempotence, the broker cannot recognize the retry either, and appends the record again.',
-      act: () => sendWithLostResponse(stage, 'payment-1', false),
+      act: () => sendWithLostResponse(env, 'payment-1', false),
     },
     {
       ...COPIES,
@@ -28,25 +28,25 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
         'The same failure will hit another payment, from a producer with idempotence enabled.',
       explanation:
         'An idempotent producer labels each batch with its producer ID and a sequence number. The leader acknowledges a repeated batch without appending it. The Java producer enables idempotence by default; kafkajs does not.',
-      act: () => sendWithLostResponse(stage, 'payment-2', true),
+      act: () => sendWithLostResponse(env, 'payment-2', true),
     },
   ]
 }
 
 async function sendWithLostResponse(
-  stage: Stage,
+  env: LessonEnvironment,
   value: string,
   idempotent: boolean,
 ): Promise<Observation> {
   const filter = { api: 'Produce', clientId: idempotent ? 'idempotent-till' : 'till' } as const
-  await stage.during('the retry to be acknowledged', async () => {
-    const producer = await stage.client(filter.clientId).producer({ idempotent })
-    const fault = stage.k.fault({ ...filter, disconnect: true, applied: true, optional: true })
+  await env.during('the retry to be acknowledged', async () => {
+    const producer = await env.client(filter.clientId).producer({ idempotent })
+    const fault = env.k.fault({ ...filter, disconnect: true, applied: true, optional: true })
     await producer.send({ topic: TOPIC, messages: [{ value }] })
     fault.remove()
   })
-  const requests = await stage.k.requests(filter)
-  const copies = (await stage.k.read(TOPIC)).filter((record) => record.value === value)
+  const requests = await env.k.requests(filter)
+  const copies = (await env.k.read(TOPIC)).filter((record) => record.value === value)
   return {
     answer: count(copies.length, 'time'),
     facts: [

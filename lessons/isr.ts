@@ -4,7 +4,7 @@ import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
 import { replicated, stallFollowers, startBroker } from './runner/replication.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const CRASHING_BROKER = 3
@@ -21,9 +21,9 @@ const WRITE = {
   view: ['cluster', TOPIC],
 } as const
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC, { configs: { 'min.insync.replicas': '2' } })
-  await stage.produce(TOPIC, numbered('order', 1, 3))
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC, { configs: { 'min.insync.replicas': '2' } })
+  await env.produce(TOPIC, numbered('order', 1, 3))
   let stall: Fault | undefined
   return [
     {
@@ -34,10 +34,10 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         '`acks=all` waits for the current ISR, not for every replica. The controller removes a broker from the ISR when its heartbeats stop, so three replicas with a minimum of two tolerate one failure.',
       act: async () => {
-        await stage.k.broker(CRASHING_BROKER).kill()
+        await env.k.broker(CRASHING_BROKER).kill()
         const what = `broker ${CRASHING_BROKER} to leave the ISR`
-        await stage.partition(TOPIC, what, ({ isr }) => !isr.includes(CRASHING_BROKER))
-        return write(stage)
+        await env.partition(TOPIC, what, ({ isr }) => !isr.includes(CRASHING_BROKER))
+        return write(env)
       },
     },
     {
@@ -48,12 +48,12 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'While the ISR is smaller than `min.insync.replicas`, the leader rejects `acks=all` writes without appending them. Kafka gives up availability rather than acknowledge a record that only one broker has.',
       act: async () => {
-        stall = await stallFollowers(stage, await stage.partition(TOPIC))
+        stall = await stallFollowers(env, await env.partition(TOPIC))
         // A follower that has every record counts as in sync, even if it does not fetch.
-        const producer = await stage.client('hasty-shop').producer()
+        const producer = await env.client('hasty-shop').producer()
         await producer.send({ topic: TOPIC, acks: 1, messages: [{ value: 'unreplicated' }] })
-        await stage.partition(TOPIC, 'the follower to leave the ISR', ({ isr }) => isr.length === 1)
-        return write(stage)
+        await env.partition(TOPIC, 'the follower to leave the ISR', ({ isr }) => isr.length === 1)
+        return write(env)
       },
     },
     {
@@ -66,19 +66,19 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
         'A follower fetches the records that it missed. When it has caught up, the leader asks the controller to add it to the ISR again.',
       act: async () => {
         stall?.remove()
-        await startBroker(stage, CRASHING_BROKER)
-        const { isr } = await replicated(stage, TOPIC)
-        return { answer: count(isr.length, 'replica'), facts: (await write(stage)).facts }
+        await startBroker(env, CRASHING_BROKER)
+        const { isr } = await replicated(env, TOPIC)
+        return { answer: count(isr.length, 'replica'), facts: (await write(env)).facts }
       },
     },
   ]
 }
 
-async function write(stage: Stage): Promise<Observation> {
-  const producer = await stage.client('shop').producer({ retry: { retries: 0 } })
+async function write(env: LessonEnvironment): Promise<Observation> {
+  const producer = await env.client('shop').producer({ retry: { retries: 0 } })
   const record = { topic: TOPIC, acks: -1, timeout: 10_000, messages: [{ value: 'order' }] }
-  const error = await stage.during('the response', () => trySend(producer, record))
-  const { isr, log } = await stage.partition(TOPIC)
+  const error = await env.during('the response', () => trySend(producer, record))
+  const { isr, log } = await env.partition(TOPIC)
   return {
     answer: error === null ? ACCEPTED : (ANSWERS[error] ?? `The write fails with ${error}`),
     facts: [

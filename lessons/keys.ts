@@ -1,6 +1,6 @@
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const CUSTOMERS = ['alice', 'bob', 'carol', 'dave']
@@ -8,12 +8,12 @@ const NONE_MOVE = 'Every key keeps its partition'
 const NEW_RECORDS_MOVE = 'Some keys switch partition; their old records stay'
 const ALL_RECORDS_MOVE = 'Some keys switch partition; their old records move too'
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC, { partitions: 3 })
-  return [sameKey(stage), addPartition(stage)]
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC, { partitions: 3 })
+  return [sameKey(env), addPartition(env)]
 }
 
-function sameKey(stage: Stage): Round {
+function sameKey(env: LessonEnvironment): Round {
   return {
     context:
       'A topic is split into partitions, and each partition is an ordered log. The topic `orders` has three. Four customers will send three orders each, with their name as the record key.',
@@ -25,8 +25,8 @@ function sameKey(stage: Stage): Round {
     explanation:
       'The producer hashes the key and takes the remainder by the partition count. Records with the same key therefore share a partition, which keeps them in order. Kafka does not order records across partitions.',
     act: async () => {
-      await sendOrders(stage, ['order-1', 'order-2', 'order-3'])
-      const placed = await partitionsByKey(stage, 'order-')
+      await sendOrders(env, ['order-1', 'order-2', 'order-3'])
+      const placed = await partitionsByKey(env, 'order-')
       return {
         answer: count(placed.get('alice')?.length ?? 0, 'partition'),
         facts: CUSTOMERS.map((key) => `${key}: partition ${list(placed.get(key) ?? [])}`),
@@ -35,7 +35,7 @@ function sameKey(stage: Stage): Round {
   }
 }
 
-function addPartition(stage: Stage): Round {
+function addPartition(env: LessonEnvironment): Round {
   return {
     context:
       'More partitions let more consumers work in parallel. The topic will get a fourth partition, and then each customer sends one more order.',
@@ -47,11 +47,11 @@ function addPartition(stage: Stage): Round {
     explanation:
       "A new partition count changes the remainder for many keys, and Kafka never moves existing records. A consumer can now see a customer's new order before the old ones, so choose the count early if order matters.",
     act: async () => {
-      const before = await partitionsByKey(stage, 'order-')
-      await stage.change(stage.k.admin.createPartitions(TOPIC, 4))
-      await sendOrders(stage, ['later-order'])
-      const old = await partitionsByKey(stage, 'order-')
-      const later = await partitionsByKey(stage, 'later-order')
+      const before = await partitionsByKey(env, 'order-')
+      await env.change(env.k.admin.createPartitions(TOPIC, 4))
+      await sendOrders(env, ['later-order'])
+      const old = await partitionsByKey(env, 'order-')
+      const later = await partitionsByKey(env, 'later-order')
       const at = (placed: typeof old, key: string): string => list(placed.get(key) ?? [])
       const hasMoved = (placed: typeof old): boolean =>
         CUSTOMERS.some((key) => at(placed, key) !== at(before, key))
@@ -66,8 +66,8 @@ function addPartition(stage: Stage): Round {
   }
 }
 
-function sendOrders(stage: Stage, values: readonly string[]): Promise<void> {
-  return stage.produce(
+function sendOrders(env: LessonEnvironment, values: readonly string[]): Promise<void> {
+  return env.produce(
     TOPIC,
     values.flatMap((value) => CUSTOMERS.map((key) => ({ key, value }))),
   )
@@ -75,10 +75,10 @@ function sendOrders(stage: Stage, values: readonly string[]): Promise<void> {
 
 /** The partitions that hold each key's records whose value starts with `prefix`. */
 async function partitionsByKey(
-  stage: Stage,
+  env: LessonEnvironment,
   prefix: string,
 ): Promise<ReadonlyMap<string | null, readonly number[]>> {
-  const records = (await stage.k.read(TOPIC)).filter(({ value }) => value?.startsWith(prefix))
+  const records = (await env.k.read(TOPIC)).filter(({ value }) => value?.startsWith(prefix))
   return new Map(
     [...Map.groupBy(records, ({ key }) => key)].map(([key, own]) => [
       key,

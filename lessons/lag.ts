@@ -1,7 +1,7 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const GROUP = 'billing'
@@ -11,10 +11,10 @@ const LAG = {
   view: ['groups', GROUP],
 } as const
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
-  await stage.produce(TOPIC, numbered('order', 1, 10))
-  const client = stage.client('billing-1')
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
+  await env.produce(TOPIC, numbered('order', 1, 10))
+  const client = env.client('billing-1')
   const { consumer, offsets } = await client.consumer({
     group: GROUP,
     topic: TOPIC,
@@ -22,8 +22,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
   })
   const position = (): number => (offsets.at(-1) ?? -1) + 1
   const processAll = async (): Promise<void> => {
-    const { highWatermark } = (await stage.partition(TOPIC)).log
-    await stage.until('the consumer to process the records', () => position() >= highWatermark)
+    const { highWatermark } = (await env.partition(TOPIC)).log
+    await env.until('the consumer to process the records', () => position() >= highWatermark)
   }
   const commit = (): Promise<void> =>
     consumer.commitOffsets([{ topic: TOPIC, partition: 0, offset: String(position()) }])
@@ -39,8 +39,8 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         "Lag is the partition's high watermark minus the group's committed offset. Producers do not wait for consumers, so a slow consumer shows up only as growing lag.",
       act: async () => {
-        await stage.produce(TOPIC, numbered('order', 11, 30))
-        return measureLag(stage, offsets.length)
+        await env.produce(TOPIC, numbered('order', 11, 30))
+        return measureLag(env, offsets.length)
       },
     },
     {
@@ -52,7 +52,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       act: async () => {
         consumer.resume([{ topic: TOPIC }])
         await processAll()
-        return measureLag(stage, offsets.length)
+        return measureLag(env, offsets.length)
       },
     },
     {
@@ -62,15 +62,15 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'Lag drops with each commit, so a healthy group has a sawtooth lag chart. A lag that keeps growing is a better alarm signal than any single value.',
       act: async () => {
-        await stage.during('the commit', commit)
-        return measureLag(stage, offsets.length)
+        await env.during('the commit', commit)
+        return measureLag(env, offsets.length)
       },
     },
   ]
 }
 
-async function measureLag(stage: Stage, processed: number): Promise<Observation> {
-  const found = (await stage.k.admin.consumerGroups.lag(GROUP)).get(`${TOPIC}-0`)
+async function measureLag(env: LessonEnvironment, processed: number): Promise<Observation> {
+  const found = (await env.k.admin.consumerGroups.lag(GROUP)).get(`${TOPIC}-0`)
   const lag = found?.lag ?? null
   return {
     answer: lag === null ? 'Unknown' : count(lag, 'record'),

@@ -6,7 +6,7 @@ import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { MirrorWatch } from './runner/mirror-watch.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const GROUP = 'billing'
@@ -19,26 +19,26 @@ const ACKNOWLEDGED = 'They are acknowledged'
 const REJECTED = 'They are rejected'
 
 interface Setup {
-  readonly stage: Stage
+  readonly env: LessonEnvironment
   readonly backup: Cluster
   readonly watch: MirrorWatch
 }
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  const backup = await stage.own('the backup cluster', () => startCluster({ leaks: 'ignore' }))
-  await stage.createTopic(TOPIC)
-  await stage.produce(TOPIC, numbered('old', 1, DELETED_RECORDS))
-  await stage.k.admin.records.delete([{ topic: TOPIC, partition: 0, offset: DELETED_RECORDS }])
-  const { k: primary, signal } = stage
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  const backup = await env.own('the backup cluster', () => startCluster({ leaks: 'ignore' }))
+  await env.createTopic(TOPIC)
+  await env.produce(TOPIC, numbered('old', 1, DELETED_RECORDS))
+  await env.k.admin.records.delete([{ topic: TOPIC, partition: 0, offset: DELETED_RECORDS }])
+  const { k: primary, signal } = env
   const watch = new MirrorWatch({ primary, backup, topic: TOPIC, group: GROUP, signal })
   await watch.refresh()
-  stage.mirror = watch
+  env.mirror = watch
   const rounds = [nameRound, offsetRound, checkpointRound, cutRound, crashRound, failoverRound]
-  return rounds.map((round) => round({ stage, backup, watch }))
+  return rounds.map((round) => round({ env, backup, watch }))
 }
 
 function nameRound(setup: Setup): Round {
-  const { stage, backup, watch } = setup
+  const { env, backup, watch } = setup
   return {
     context:
       'Replicas do not help if a whole cluster is lost. MirrorMaker 2 consumes topics from one cluster and produces their records to another. Here it will mirror `orders` from the cluster `primary` to the cluster `backup`.',
@@ -49,8 +49,8 @@ function nameRound(setup: Setup): Round {
     explanation:
       "By default, a remote topic has the source cluster's alias as a prefix. The prefix separates copies from local records, and prevents a loop when two clusters mirror each other.",
     act: async () => {
-      watch.link = await stage.own('MirrorMaker', () =>
-        linkClusters({ primary: stage.k, backup }, { topics: [TOPIC], groups: [GROUP] }),
+      watch.link = await env.own('MirrorMaker', () =>
+        linkClusters({ primary: env.k, backup }, { topics: [TOPIC], groups: [GROUP] }),
       )
       await catchUp(setup)
       const others = (await backup.admin.listTopics())
@@ -65,7 +65,7 @@ function nameRound(setup: Setup): Round {
 }
 
 function offsetRound(setup: Setup): Round {
-  const { stage, watch } = setup
+  const { env, watch } = setup
   return {
     context:
       '`orders` once had 100 records, which were deleted before mirroring began. A producer will now send four orders, and `order-1` gets offset 100 on `primary`.',
@@ -76,7 +76,7 @@ function offsetRound(setup: Setup): Round {
     explanation:
       'MirrorMaker is an ordinary producer, so the target assigns its own offsets, and its log never had the deleted records. The partition, key, value, headers and timestamp are preserved. Compaction, transaction markers and duplicates also shift offsets, so the difference is not constant in general.',
     act: async () => {
-      await stage.produce(TOPIC, numbered('order', 1, 4))
+      await env.produce(TOPIC, numbered('order', 1, 4))
       await catchUp(setup)
       const orders = watch.rows().filter(({ value }) => /^order-[14]$/.test(value ?? ''))
       const offset = orders[0]?.copy?.offset
@@ -115,7 +115,7 @@ function checkpointRound(setup: Setup): Round {
 }
 
 function cutRound(setup: Setup): Round {
-  const { stage, watch } = setup
+  const { env, watch } = setup
   return {
     context:
       'Three more orders will be mirrored, and then the network between the clusters fails. After that, the producer sends four orders to `primary` with `acks=all`.',
@@ -126,14 +126,14 @@ function cutRound(setup: Setup): Round {
     explanation:
       "Mirroring is asynchronous. `acks=all` waits for the ISR of the producer's own cluster, and MirrorMaker is only a consumer there. The replication lag grows until the link is restored and MirrorMaker catches up.",
     act: async () => {
-      await stage.produce(TOPIC, numbered('order', 5, 7))
+      await env.produce(TOPIC, numbered('order', 5, 7))
       await catchUp(setup)
       watch.cut()
-      const producer = await stage.client('shop').producer()
+      const producer = await env.client('shop').producer()
       const facts: string[] = []
       let isRejected = false
       for (const value of numbered('order', 8, 11)) {
-        const error = await stage.during(`${value} to be acknowledged`, async () => {
+        const error = await env.during(`${value} to be acknowledged`, async () => {
           await pause(SEND_INTERVAL_MS)
           return trySend(producer, { topic: TOPIC, acks: -1, messages: [{ value }] })
         })
@@ -148,7 +148,7 @@ function cutRound(setup: Setup): Round {
 }
 
 function crashRound(setup: Setup): Round {
-  const { stage, watch } = setup
+  const { env, watch } = setup
   return {
     context:
       'The link is still cut. `billing` will process `order-5` and `order-6`, and commit offset 106. Then every broker of `primary` crashes.',
@@ -161,7 +161,7 @@ function crashRound(setup: Setup): Round {
     act: async () => {
       await processOnPrimary(setup, 'order-6')
       await watch.refresh()
-      await Promise.all(stage.k.brokers.map((broker) => broker.kill()))
+      await Promise.all(env.k.brokers.map((broker) => broker.kill()))
       await watch.refresh()
       const { source, checkpoint } = watch.state()
       const facts = [`billing committed offset ${source.committed} on primary.`]
@@ -173,7 +173,7 @@ function crashRound(setup: Setup): Round {
 }
 
 function failoverRound(setup: Setup): Round {
-  const { stage, backup, watch } = setup
+  const { env, backup, watch } = setup
   return {
     context:
       '`billing` will fail over. The translated offset is committed on `backup`, and a consumer reads `primary.orders` from there to the end.',
@@ -186,13 +186,13 @@ function failoverRound(setup: Setup): Round {
     act: async () => {
       const link = linkOf(setup)
       const { log } = watch.target.state
-      await stage.during('the translated offset to be committed', () => link.moveGroup(GROUP))
-      await stage.client('billing-2', backup).consumer({
+      await env.during('the translated offset to be committed', () => link.moveGroup(GROUP))
+      await env.client('billing-2', backup).consumer({
         group: GROUP,
         topic: link.remoteTopic(TOPIC),
         onRecord: async ({ offset }) => void watch.target.processed.add(Number(offset)),
       })
-      await stage.until('billing to reach the end of the remote topic', async () => {
+      await env.until('billing to reach the end of the remote topic', async () => {
         await watch.refresh()
         return watch.target.state.committed === log?.end
       })
@@ -212,10 +212,10 @@ function failoverRound(setup: Setup): Round {
 }
 
 /** Runs a consumer that commits each record, and stops it after the record `last`. */
-async function processOnPrimary({ stage, watch }: Setup, last: string): Promise<void> {
+async function processOnPrimary({ env, watch }: Setup, last: string): Promise<void> {
   let isDone = false
-  const { consumer } = await stage.during(`${GROUP} to join`, () =>
-    stage.client('billing-1').consumer({
+  const { consumer } = await env.during(`${GROUP} to join`, () =>
+    env.client('billing-1').consumer({
       group: GROUP,
       topic: TOPIC,
       autoCommit: false,
@@ -228,12 +228,12 @@ async function processOnPrimary({ stage, watch }: Setup, last: string): Promise<
       },
     }),
   )
-  await stage.until(`${GROUP} to process ${last}`, () => isDone)
+  await env.until(`${GROUP} to process ${last}`, () => isDone)
   await consumer.disconnect()
 }
 
 async function catchUp(setup: Setup): Promise<void> {
-  await setup.stage.during('MirrorMaker to catch up', () => linkOf(setup).caughtUp())
+  await setup.env.during('MirrorMaker to catch up', () => linkOf(setup).caughtUp())
   await setup.watch.refresh()
 }
 

@@ -1,17 +1,17 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const OFFSETS_TOPIC = '__consumer_offsets'
 /** In a record of the offsets topic, the key and the value each start with a 16-bit version. */
 const VERSION_BYTES = 2
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
-  await stage.produce(TOPIC, numbered('order', 1, 6))
-  await consumeAll(stage, 'billing')
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
+  await env.produce(TOPIC, numbered('order', 1, 6))
+  await consumeAll(env, 'billing')
   return [
     {
       context:
@@ -23,7 +23,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       resultView: ['groups', 'shipping'],
       explanation:
         'Reading does not remove records from a topic. Each group has its own position in each partition, so any number of groups can read the same records independently.',
-      act: () => consumeAll(stage, 'shipping'),
+      act: () => consumeAll(env, 'shipping'),
     },
     {
       context:
@@ -34,7 +34,7 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       view: ['cluster', OFFSETS_TOPIC],
       explanation:
         'The committed offset is the next offset to read. Commits are ordinary replicated records whose key is the group, topic and partition, so they survive the loss of a consumer or a broker.',
-      act: () => readLatestCommit(stage, 'billing'),
+      act: () => readLatestCommit(env, 'billing'),
     },
     {
       context:
@@ -46,19 +46,19 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'A consumer resumes at the committed offset of its group. `auto.offset.reset` applies only if there is no valid one. The position of `shipping` is unaffected, so that group now has a lag.',
       act: async () => {
-        await stage.produce(TOPIC, numbered('order', 7, 9))
-        return consumeAll(stage, 'billing')
+        await env.produce(TOPIC, numbered('order', 7, 9))
+        return consumeAll(env, 'billing')
       },
     },
   ]
 }
 
 /** Runs a consumer until it has committed the end of the topic. */
-async function consumeAll(stage: Stage, group: string): Promise<Observation> {
-  const { consumer, offsets } = await stage.during(`${group} to join`, () =>
-    stage.client(`${group}-1`).consumer({ group, topic: TOPIC }),
+async function consumeAll(env: LessonEnvironment, group: string): Promise<Observation> {
+  const { consumer, offsets } = await env.during(`${group} to join`, () =>
+    env.client(`${group}-1`).consumer({ group, topic: TOPIC }),
   )
-  const committed = await stage.caughtUp(group, TOPIC)
+  const committed = await env.caughtUp(group, TOPIC)
   await consumer.disconnect()
   return {
     answer: count(offsets.length, 'record'),
@@ -66,8 +66,8 @@ async function consumeAll(stage: Stage, group: string): Promise<Observation> {
   }
 }
 
-async function readLatestCommit(stage: Stage, group: string): Promise<Observation> {
-  const records = await stage.k.read(OFFSETS_TOPIC, { isolation: 'read_uncommitted' })
+async function readLatestCommit(env: LessonEnvironment, group: string): Promise<Observation> {
+  const records = await env.k.read(OFFSETS_TOPIC, { isolation: 'read_uncommitted' })
   const key = Buffer.concat([encodeString(group), encodeString(TOPIC), Buffer.alloc(4)])
   const latest = records.findLast(({ keyBytes }) => keyBytes?.subarray(VERSION_BYTES).equals(key))
   const offset = latest?.bytes?.readBigInt64BE(VERSION_BYTES)

@@ -5,7 +5,7 @@ import type { Incompatibility, ParsedSchema } from '../registry/formats/schema-f
 import { jsonText, type Json } from '../src/base/exact-json.ts'
 import type { Round } from './runner/lesson.ts'
 import { count } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'
 const SUBJECT = `${TOPIC}-value`
@@ -28,13 +28,13 @@ const PRODUCERS = 'Producers first'
 const EITHER = 'Any order works'
 const ORDERS = [CONSUMERS, PRODUCERS, EITHER]
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
-  await register(stage, [ITEM, PRICE])
-  return [recordRound(stage), ...newFieldRounds(stage), ...upgradeRounds(stage)]
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
+  await register(env, [ITEM, PRICE])
+  return [recordRound(env), ...newFieldRounds(env), ...upgradeRounds(env)]
 }
 
-function recordRound(stage: Stage): Round {
+function recordRound(env: LessonEnvironment): Round {
   return {
     context:
       'A schema registry stores the versions of a schema under a subject. Version 1 of the subject `orders-value` is an Avro record with the fields `item` and `price`. A producer will serialize an order with it.',
@@ -45,9 +45,9 @@ function recordRound(stage: Stage): Round {
     explanation:
       'The serializer writes a zero byte, the four-byte schema ID and the field values. A consumer fetches the schema with that ID from the registry, and caches it. The broker only stores the bytes and does not validate them.',
     act: async () => {
-      const bytes = await produce(stage, { item: 'tea', price: 4 })
+      const bytes = await produce(env, { item: 'tea', price: 4 })
       const id = readSchemaId(bytes)
-      const { schema } = await stage.k.registry.components.client.schema(id)
+      const { schema } = await env.k.registry.components.client.schema(id)
       const names = bytes.includes(ITEM.name) ? FIELD_NAMES : SCHEMA_ID
       return {
         answer: bytes.includes(schema) ? WHOLE_SCHEMA : names,
@@ -61,7 +61,7 @@ function recordRound(stage: Stage): Round {
   }
 }
 
-function newFieldRounds(stage: Stage): readonly Round[] {
+function newFieldRounds(env: LessonEnvironment): readonly Round[] {
   return [
     {
       context:
@@ -72,7 +72,7 @@ function newFieldRounds(stage: Stage): readonly Round[] {
       view: VIEW,
       explanation:
         'Old records have no `currency`, so a consumer with the new schema would have no value for the field. A serializer needs a schema ID, so a rejected schema stops the producer before it writes a record.',
-      act: () => tryRegister(stage, [ITEM, PRICE, CURRENCY]),
+      act: () => tryRegister(env, [ITEM, PRICE, CURRENCY]),
     },
     {
       context: 'This time the field `currency` has the default `"EUR"`.',
@@ -82,7 +82,7 @@ function newFieldRounds(stage: Stage): readonly Round[] {
       view: VIEW,
       explanation:
         "Avro resolves the writer's schema against the reader's schema. If the writer's schema lacks a field, the reader uses the field's default.",
-      act: () => tryRegister(stage, [ITEM, PRICE, OPTIONAL_CURRENCY]),
+      act: () => tryRegister(env, [ITEM, PRICE, OPTIONAL_CURRENCY]),
     },
     {
       context: 'An upgraded producer will write a second order, with the latest version.',
@@ -93,8 +93,8 @@ function newFieldRounds(stage: Stage): readonly Round[] {
       explanation:
         'Registering a schema does not rewrite records. Each record keeps the ID of the schema that it was written with, so old and new records share the topic, and consumers must be able to read both.',
       act: async () => {
-        await produce(stage, { item: 'coffee', price: 5, currency: 'USD' })
-        const records = (await stage.k.read(TOPIC)).flatMap((record) => {
+        await produce(env, { item: 'coffee', price: 5, currency: 'USD' })
+        const records = (await env.k.read(TOPIC)).flatMap((record) => {
           const { offset, bytes } = record
           // The viewer may have produced records that have no schema.
           try {
@@ -117,7 +117,7 @@ function newFieldRounds(stage: Stage): readonly Round[] {
   ]
 }
 
-function upgradeRounds(stage: Stage): readonly Round[] {
+function upgradeRounds(env: LessonEnvironment): readonly Round[] {
   return [
     {
       context:
@@ -128,7 +128,7 @@ function upgradeRounds(stage: Stage): readonly Round[] {
       view: VIEW,
       explanation:
         '`BACKWARD` guarantees only that upgraded consumers can read old records. Old consumers may fail on new records, so upgrade every consumer before the first producer.',
-      act: () => findUpgradeOrder(stage, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY]),
+      act: () => findUpgradeOrder(env, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY]),
     },
     {
       context:
@@ -141,26 +141,29 @@ function upgradeRounds(stage: Stage): readonly Round[] {
         '`FORWARD` guarantees only that old consumers can read new records. Upgrade the producers first, and the consumers when they have read all old records. `FULL` requires both directions, so any order works. The `_TRANSITIVE` levels check all earlier versions instead of only the latest.',
       act: async () => {
         const config = { compatibility: 'FORWARD' }
-        await stage.during('the registry to change the level', () =>
-          stage.change(stage.k.registry.request('PUT', `config/${SUBJECT}`, config)),
+        await env.during('the registry to change the level', () =>
+          env.change(env.k.registry.request('PUT', `config/${SUBJECT}`, config)),
         )
-        return findUpgradeOrder(stage, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY, CUSTOMER])
+        return findUpgradeOrder(env, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY, CUSTOMER])
       },
     },
   ]
 }
 
-function register(stage: Stage, fields: readonly object[]): Promise<number> {
+function register(env: LessonEnvironment, fields: readonly object[]): Promise<number> {
   const schema = { type: 'record', name: 'Order', fields }
-  return stage.during('the registry to respond', () =>
-    stage.change(stage.k.registry.register(SUBJECT, { schema })),
+  return env.during('the registry to respond', () =>
+    env.change(env.k.registry.register(SUBJECT, { schema })),
   )
 }
 
-async function tryRegister(stage: Stage, fields: readonly object[]): Promise<Observation> {
+async function tryRegister(
+  env: LessonEnvironment,
+  fields: readonly object[],
+): Promise<Observation> {
   try {
-    const id = await register(stage, fields)
-    const { version } = await stage.k.registry.components.client.version(SUBJECT, 'latest')
+    const id = await register(env, fields)
+    const { version } = await env.k.registry.components.client.version(SUBJECT, 'latest')
     return { answer: ACCEPTED, facts: [`Schema ID: ${id}`, `Latest version: ${version}`] }
   } catch (error) {
     if (!(error instanceof RegistryError) || error.status >= 500) throw error
@@ -173,11 +176,14 @@ async function tryRegister(stage: Stage, fields: readonly object[]): Promise<Obs
 }
 
 /** Registers a version, and checks it against the previous version in both directions. */
-async function findUpgradeOrder(stage: Stage, fields: readonly object[]): Promise<Observation> {
-  const old = await latestVersion(stage)
-  const registration = await tryRegister(stage, fields)
+async function findUpgradeOrder(
+  env: LessonEnvironment,
+  fields: readonly object[],
+): Promise<Observation> {
+  const old = await latestVersion(env)
+  const registration = await tryRegister(env, fields)
   if (registration.answer === REJECTED) return registration
-  const next = await latestVersion(stage)
+  const next = await latestVersion(env)
   const [backward] = next.parsed.findIncompatibilities(old.parsed, { reader: 'new' })
   const [forward] = old.parsed.findIncompatibilities(next.parsed, { reader: 'old' })
   const facts = [
@@ -194,8 +200,8 @@ interface Version {
   readonly parsed: ParsedSchema
 }
 
-async function latestVersion(stage: Stage): Promise<Version> {
-  const { client } = stage.k.registry.components
+async function latestVersion(env: LessonEnvironment): Promise<Version> {
+  const { client } = env.k.registry.components
   const found = await client.version(SUBJECT, 'latest')
   return { version: found.version, parsed: await client.parse(found, SUBJECT) }
 }
@@ -207,12 +213,12 @@ function describeReading(reader: Version, writer: Version, problem?: Incompatibi
 }
 
 /** Serializes the order with the latest version, and returns the value that the broker stored. */
-function produce(stage: Stage, order: object): Promise<Buffer> {
-  return stage.during('the order to be acknowledged', async () => {
-    const [written] = await stage.change(
-      stage.k.produce(TOPIC, [{ value: order }], { valueSchema: 'latest' }),
+function produce(env: LessonEnvironment, order: object): Promise<Buffer> {
+  return env.during('the order to be acknowledged', async () => {
+    const [written] = await env.change(
+      env.k.produce(TOPIC, [{ value: order }], { valueSchema: 'latest' }),
     )
-    const [record] = await stage.k.read(TOPIC, { from: written?.offset, count: 1 })
+    const [record] = await env.k.read(TOPIC, { from: written?.offset, count: 1 })
     return record?.bytes ?? Buffer.alloc(0)
   })
 }

@@ -2,7 +2,7 @@ import type { Transaction } from 'kafkajs'
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list, numbered } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'payments'
 /** The default `transaction.max.timeout.ms`, because the transaction stays open between rounds. */
@@ -13,10 +13,10 @@ const VISIBLE = {
   view: ['cluster', TOPIC],
 } as const
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
-  await stage.createTopic(TOPIC)
-  await stage.produce(TOPIC, ['plain-1'])
-  const producer = await stage.client('checkout').producer({
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
+  await env.createTopic(TOPIC)
+  await env.produce(TOPIC, ['plain-1'])
+  const producer = await env.client('checkout').producer({
     transactionalId: 'checkout',
     transactionTimeout: TRANSACTION_TIMEOUT_MS,
   })
@@ -30,18 +30,18 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers.',
       act: async () => {
-        await stage.during('the transactional records to be acknowledged', async () => {
+        await env.during('the transactional records to be acknowledged', async () => {
           transaction = await producer.transaction()
           const messages = numbered('transactional', 1, 2).map((value) => ({ value }))
           await transaction.send({ topic: TOPIC, messages })
         })
-        await stage.produce(TOPIC, ['plain-2'])
-        await stage.partition(
+        await env.produce(TOPIC, ['plain-2'])
+        await env.partition(
           TOPIC,
           'the records to be replicated',
           ({ log }) => log.highWatermark === log.end && log.end >= 4,
         )
-        return compareIsolationLevels(stage)
+        return compareIsolationLevels(env)
       },
     },
     {
@@ -51,18 +51,18 @@ export async function prepare(stage: Stage): Promise<readonly Round[]> {
       explanation:
         'An abort deletes nothing. The coordinator appends a marker, which takes one offset, and the last stable offset moves on. A `read_committed` consumer skips the aborted records, but a `read_uncommitted` consumer receives them.',
       act: async () => {
-        await stage.during('the abort', async () => transaction?.abort())
-        await stage.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
-        return compareIsolationLevels(stage)
+        await env.during('the abort', async () => transaction?.abort())
+        await env.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
+        return compareIsolationLevels(env)
       },
     },
   ]
 }
 
-async function compareIsolationLevels(stage: Stage): Promise<Observation> {
-  const { log } = await stage.partition(TOPIC)
-  const committed = await stage.k.read(TOPIC, { isolation: 'read_committed' })
-  const all = await stage.k.read(TOPIC, { isolation: 'read_uncommitted' })
+async function compareIsolationLevels(env: LessonEnvironment): Promise<Observation> {
+  const { log } = await env.partition(TOPIC)
+  const committed = await env.k.read(TOPIC, { isolation: 'read_committed' })
+  const all = await env.k.read(TOPIC, { isolation: 'read_uncommitted' })
   return {
     answer: count(committed.length, 'record'),
     facts: [

@@ -3,7 +3,7 @@ import type { WindowRun } from '../observer/model/windows-state.ts'
 import { ClickCount, type ClickCountOptions } from './runner/click-count.ts'
 import type { Round } from './runner/lesson.ts'
 import { count, list } from './runner/phrases.ts'
-import type { Stage } from './runner/stage.ts'
+import type { LessonEnvironment } from './runner/environment.ts'
 
 const VIEW = ['windows'] as const
 /** Ten evenly spaced clicks in each of two windows. */
@@ -28,13 +28,13 @@ const SOME_INTERMEDIATE = 'No, some are still intermediate'
 const AT_WINDOW_END = 'When the window ends'
 const AFTER_NEXT_CLICK = 'After the next click'
 
-export async function prepare(stage: Stage): Promise<readonly Round[]> {
+export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
   return [uncachedRound, shortIntervalRound, longIntervalRound, suppressRound].map((round) =>
-    round(stage),
+    round(env),
   )
 }
 
-function uncachedRound(stage: Stage): Round {
+function uncachedRound(env: LessonEnvironment): Round {
   return {
     ...RESULT_RATE,
     context:
@@ -42,7 +42,7 @@ function uncachedRound(stage: Stage): Round {
     explanation:
       'A windowed count is a table, and its output is the stream of updates to that table. Kafka Streams does not wait for the end of a window. Each input record updates the count, and each result replaces the previous one for the same key and window.',
     act: async () => {
-      const { run, facts } = await countClicks(stage, {
+      const { run, facts } = await countClicks(env, {
         name: 'uncached',
         title: 'No cache, commit every 250 ms',
         commitIntervalMs: SHORT_INTERVAL_MS,
@@ -53,7 +53,7 @@ function uncachedRound(stage: Stage): Round {
   }
 }
 
-function shortIntervalRound(stage: Stage): Round {
+function shortIntervalRound(env: LessonEnvironment): Round {
   return {
     ...RESULT_RATE,
     context:
@@ -61,7 +61,7 @@ function shortIntervalRound(stage: Stage): Round {
     explanation:
       'A commit marks the input as processed, so it must first flush the cache and emit the current count of every changed window. If the commit interval is shorter than the window, commits fall inside every window and emit intermediate results. With `exactly_once_v2`, the default interval is only 100 ms.',
     act: async () => {
-      const { run, facts } = await countClicks(stage, {
+      const { run, facts } = await countClicks(env, {
         name: 'short',
         title: 'Cache, commit every 250 ms',
         commitIntervalMs: SHORT_INTERVAL_MS,
@@ -71,7 +71,7 @@ function shortIntervalRound(stage: Stage): Round {
   }
 }
 
-function longIntervalRound(stage: Stage): Round {
+function longIntervalRound(env: LessonEnvironment): Round {
   return {
     context:
       'The application will now commit every 1.5 s, so the commit interval is longer than the window.',
@@ -82,7 +82,7 @@ function longIntervalRound(stage: Stage): Round {
     explanation:
       'A longer interval emits fewer results, and emits them later. It does not make them final: commits follow the wall clock and are not aligned with windows, so a commit can still fall inside a window. A full cache also emits results before the commit.',
     act: async () => {
-      const { run, facts } = await countClicks(stage, {
+      const { run, facts } = await countClicks(env, {
         name: 'long',
         title: 'Cache, commit every 1.5 s',
         commitIntervalMs: LONG_INTERVAL_MS,
@@ -93,7 +93,7 @@ function longIntervalRound(stage: Stage): Round {
   }
 }
 
-function suppressRound(stage: Stage): Round {
+function suppressRound(env: LessonEnvironment): Round {
   return {
     context:
       '`suppress(Suppressed.untilWindowCloses())` buffers the updates of a window and emits only its final count. The application will commit every 250 ms again. After the two windows the input pauses, and then one more click arrives.',
@@ -104,7 +104,7 @@ function suppressRound(stage: Stage): Round {
     explanation:
       'A window closes when stream time reaches its end plus the grace period, which is 0 here. Stream time is the largest record timestamp that the task has seen, so it stands still without input. `suppress` gives one result per window at any commit interval, but the last window stays open until a later record arrives.',
     act: async () => {
-      const app = addRun(stage, {
+      const app = addRun(env, {
         name: 'suppressed',
         title: 'Cache and suppress, commit every 250 ms',
         commitIntervalMs: SHORT_INTERVAL_MS,
@@ -114,7 +114,7 @@ function suppressRound(stage: Stage): Round {
       let wasEmittedWhileIdle = false
       await app.run(async () => {
         await app.send(CLICKS_MS)
-        await stage.during('the input to resume', () => pause(IDLE_MS))
+        await env.during('the input to resume', () => pause(IDLE_MS))
         wasEmittedWhileIdle = isEmitted()
         await app.send([app.elapsedMs])
       })
@@ -124,17 +124,17 @@ function suppressRound(stage: Stage): Round {
   }
 }
 
-function addRun(stage: Stage, options: ClickCountOptions): ClickCount {
-  const app = new ClickCount(stage, options)
-  stage.windowRuns.push(app)
+function addRun(env: LessonEnvironment, options: ClickCountOptions): ClickCount {
+  const app = new ClickCount(env, options)
+  env.windowRuns.push(app)
   return app
 }
 
 async function countClicks(
-  stage: Stage,
+  env: LessonEnvironment,
   options: ClickCountOptions,
 ): Promise<{ readonly run: WindowRun; readonly facts: readonly string[] }> {
-  const app = addRun(stage, options)
+  const app = addRun(env, options)
   await app.run(() => app.send(CLICKS_MS))
   return { run: app.state(), facts: await factsOf(app) }
 }

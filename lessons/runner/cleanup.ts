@@ -1,11 +1,11 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { hasErrorCode } from '../../src/base/errors.ts'
-import type { Stage } from './stage.ts'
+import type { LessonEnvironment } from './environment.ts'
 
-/** Repairs the cluster, and removes whatever the closed stages and the viewer have left in it. */
-export async function cleanUp(k: Cluster, stages: readonly Stage[]): Promise<void> {
+/** Repairs the cluster, and removes whatever the closed environments and the viewer have left in it. */
+export async function cleanUp(k: Cluster, envs: readonly LessonEnvironment[]): Promise<void> {
   await repair(k)
-  await Promise.all(stages.map((stage) => stage.changesSettled()))
+  await Promise.all(envs.map((env) => env.changesSettled()))
   // Unlike a listing, a lookup waits until a restarted coordinator has loaded its groups.
   await k.admin.groups.describe('any')
   // A reset keeps the groups that have members, and their topics.

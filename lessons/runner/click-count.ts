@@ -7,7 +7,7 @@ import {
   TimeWindows,
   type Topology,
 } from '../../streams/index.ts'
-import type { Stage } from './stage.ts'
+import type { LessonEnvironment } from './environment.ts'
 
 const WINDOW_MS = 1000
 const PAGE = 'home'
@@ -31,7 +31,7 @@ interface Emitted {
 
 /** Runs a Kafka Streams application that counts clicks per window, and records what it does. */
 export class ClickCount {
-  readonly #stage: Stage
+  readonly #env: LessonEnvironment
   readonly #options: ClickCountOptions
   readonly #applicationId: string
   readonly #input: string
@@ -46,8 +46,8 @@ export class ClickCount {
   #startedMs: number | null = null
   #endedMs: number | null = null
 
-  constructor(stage: Stage, options: ClickCountOptions) {
-    this.#stage = stage
+  constructor(env: LessonEnvironment, options: ClickCountOptions) {
+    this.#env = env
     this.#options = options
     this.#applicationId = `click-count-${options.name}`
     this.#input = `clicks-${options.name}`
@@ -71,11 +71,11 @@ export class ClickCount {
 
   /** Runs the application until `work` has finished. Rejects if the application fails. */
   async run(work: () => Promise<void>): Promise<void> {
-    const stage = this.#stage
-    await Promise.all([stage.createTopic(this.#input), stage.createTopic(this.#output)])
+    const env = this.#env
+    await Promise.all([env.createTopic(this.#input), env.createTopic(this.#output)])
     const streams = new KafkaStreams(this.#topology(), {
       applicationId: this.#applicationId,
-      bootstrapServers: stage.k.bootstrapServers,
+      bootstrapServers: env.k.bootstrapServers,
       clientId: 'counter',
       commitIntervalMs: this.#options.commitIntervalMs,
       logger: SILENT,
@@ -85,36 +85,36 @@ export class ClickCount {
       this.#endedMs ??= performance.now()
       streams.kill()
     }
-    stage.signal.addEventListener('abort', abandon, { once: true })
-    await stage.during('the application to start', () => stage.change(streams.start()))
+    env.signal.addEventListener('abort', abandon, { once: true })
+    await env.during('the application to start', () => env.change(streams.start()))
     this.#startedMs = performance.now()
     streams.on('commit', () => {
       if (this.#endedMs === null) this.#commitsMs.push(this.elapsedMs)
     })
     await Promise.race([work(), streams.closed])
     this.#endedMs ??= performance.now()
-    await stage.during('the application to close', () => streams.close())
-    stage.signal.removeEventListener('abort', abandon)
+    await env.during('the application to close', () => streams.close())
+    env.signal.removeEventListener('abort', abandon)
   }
 
   /** Sends each click when the run reaches its time, and waits until the last one is committed. */
   async send(timesMs: readonly number[]): Promise<void> {
-    const stage = this.#stage
+    const env = this.#env
     this.#plannedMs.push(...timesMs)
-    await stage.during('the clicks to be sent', async () => {
+    await env.during('the clicks to be sent', async () => {
       for (const timeMs of timesMs) {
         await pause(Math.max(0, timeMs - this.elapsedMs))
         this.#sentCount += 1
         const click = { key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }
-        await stage.k.produce(this.#input, [click])
+        await env.k.produce(this.#input, [click])
       }
     })
-    await stage.caughtUp(this.#applicationId, this.#input)
+    await env.caughtUp(this.#applicationId, this.#input)
   }
 
   /** The number of records in the output topic. */
   async countOutput(): Promise<number> {
-    return (await this.#stage.k.read(this.#output)).length
+    return (await this.#env.k.read(this.#output)).length
   }
 
   #topology(): Topology {

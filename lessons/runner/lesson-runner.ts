@@ -8,7 +8,7 @@ import { ConfigError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import { findLesson, summaryOf } from '../catalogue.ts'
 import { cleanUp } from './cleanup.ts'
 import type { Lesson, Round } from './lesson.ts'
-import { Stage } from './stage.ts'
+import { LessonEnvironment } from './environment.ts'
 
 const PREPARE_TIMEOUT_MS = 60_000
 const ACTION_TIMEOUT_MS = 30_000
@@ -17,7 +17,7 @@ const NO_RESULT = { prediction: null, waitingFor: null, result: null, error: nul
 /** One run of a lesson, from its start until another lesson starts. */
 interface Attempt {
   readonly lesson: Lesson
-  readonly stage: Stage
+  readonly env: LessonEnvironment
   rounds: readonly Round[]
   progress: LessonProgress
   /** The faults that were active when the current question was shown. */
@@ -34,8 +34,8 @@ export class LessonRunner {
   readonly #lessons: readonly Lesson[]
   readonly #actionTimeoutMs: number
   readonly #completed = new Set<string>()
-  /** The closed stages whose requests may still be in flight. */
-  readonly #abandoned = new Set<Stage>()
+  /** The closed environments whose requests may still be in flight. */
+  readonly #abandoned = new Set<LessonEnvironment>()
   #cleanup: Promise<unknown> = Promise.resolve()
   #attempt: Attempt | null = null
   #revision = 0
@@ -63,12 +63,12 @@ export class LessonRunner {
 
   /** Null unless the current lesson has a second cluster. */
   get mirror(): MirrorState | null {
-    return this.#attempt?.stage.mirror?.state() ?? null
+    return this.#attempt?.env.mirror?.state() ?? null
   }
 
   /** Empty unless the current lesson has run a windowed count. */
   get windowRuns(): readonly WindowRun[] {
-    return this.#attempt?.stage.windowRuns.map((run) => run.state()) ?? []
+    return this.#attempt?.env.windowRuns.map((run) => run.state()) ?? []
   }
 
   /** Starts or restarts a lesson. Throws `ConfigError` for an unknown name. */
@@ -79,7 +79,7 @@ export class LessonRunner {
     const step = ++this.#revision
     const attempt: Attempt = {
       lesson,
-      stage: new Stage(this.#k, this.#source, (waitingFor) =>
+      env: new LessonEnvironment(this.#k, this.#source, (waitingFor) =>
         this.#update(attempt, { waitingFor }),
       ),
       rounds: [],
@@ -88,9 +88,9 @@ export class LessonRunner {
     }
     this.#attempt = attempt
     void this.#run(attempt, PREPARE_TIMEOUT_MS, async () => {
-      await attempt.stage.during('the cluster to be reset', () => this.#cleanUp(attempt.stage))
+      await attempt.env.during('the cluster to be reset', () => this.#cleanUp(attempt.env))
       this.#note(`Lesson started: ${lesson.title}`)
-      attempt.rounds = await (await lesson.load()).prepare(attempt.stage)
+      attempt.rounds = await (await lesson.load()).prepare(attempt.env)
       attempt.faults = (await this.#source.frame()).faults
       this.#ask(attempt, 0)
     })
@@ -118,8 +118,8 @@ export class LessonRunner {
   /** Ends the current lesson and kills its clients. */
   close(): void {
     if (this.#attempt === null) return
-    this.#attempt.stage.close()
-    this.#abandoned.add(this.#attempt.stage)
+    this.#attempt.env.close()
+    this.#abandoned.add(this.#attempt.env)
   }
 
   #attemptAt(step: number, phase: LessonProgress['phase']): Attempt | null {
@@ -128,11 +128,11 @@ export class LessonRunner {
   }
 
   /** Cleanups run one after another, or a late one would delete the topics of a newer lesson. */
-  #cleanUp(next: Stage): Promise<void> {
+  #cleanUp(next: LessonEnvironment): Promise<void> {
     const cleanup = this.#cleanup.then(async () => {
-      const stages = [...this.#abandoned]
-      await withTimeout(cleanUp(next.k, stages), PREPARE_TIMEOUT_MS)
-      for (const stage of stages) this.#abandoned.delete(stage)
+      const envs = [...this.#abandoned]
+      await withTimeout(cleanUp(next.k, envs), PREPARE_TIMEOUT_MS)
+      for (const env of envs) this.#abandoned.delete(env)
     })
     this.#cleanup = cleanup.catch(() => undefined)
     return cleanup
@@ -153,7 +153,7 @@ export class LessonRunner {
     // The viewer's faults stay unknown, so that later rounds report them too.
     const { faults } = await this.#source.frame()
     attempt.faults = faults.filter(({ id }) => !added.some((fault) => fault.id === id))
-    attempt.stage.signal.throwIfAborted()
+    attempt.env.signal.throwIfAborted()
     if (round === attempt.rounds.at(-1)) this.#completed.add(attempt.lesson.name)
     const otherFaults = added.map(({ text }) => text)
     const result = { ...observation, explanation: round.explanation, otherFaults }
@@ -165,7 +165,7 @@ export class LessonRunner {
     try {
       await withTimeout(work(), timeoutMs)
     } catch (error) {
-      if (attempt.stage.signal.aborted) return
+      if (attempt.env.signal.aborted) return
       const { waitingFor } = attempt.progress
       const faults = (await this.#source.frame()).faults.map(({ text }) => text)
       const message = [
@@ -175,12 +175,12 @@ export class LessonRunner {
         'Restart the lesson to repair the cluster.',
       ].join(' ')
       this.#update(attempt, { phase: 'failed', waitingFor: null, error: message })
-      attempt.stage.close()
+      attempt.env.close()
     }
   }
 
   #update(attempt: Attempt, change: Partial<LessonProgress>): void {
-    if (attempt.stage.signal.aborted) return
+    if (attempt.env.signal.aborted) return
     attempt.progress = { ...attempt.progress, ...change }
     this.#revision += 1
   }

@@ -1,5 +1,5 @@
 import type { LessonSummary, Observation, RoundText } from '../../observer/model/lesson-state.ts'
-import type { Stage } from './stage.ts'
+import type { LessonEnvironment } from './environment.ts'
 
 export interface Round extends RoundText {
   /** Runs the action, and reports what the cluster and the clients did. */
@@ -9,7 +9,7 @@ export interface Round extends RoundText {
 }
 
 /** Sets up a lesson on a clean cluster, and returns its rounds. */
-export type Prepare = (stage: Stage) => Promise<readonly Round[]>
+export type Prepare = (env: LessonEnvironment) => Promise<readonly Round[]>
 
 export interface Lesson extends LessonSummary {
   readonly load: () => Promise<{ readonly prepare: Prepare }>

@@ -28,7 +28,7 @@ interface TopicShape {
  * One attempt's access to the cluster. After `close`, its clients are dead and every further access
  * throws, so an abandoned lesson cannot disturb the next one.
  */
-export class Stage {
+export class LessonEnvironment {
   /** Supplies the Mirroring view, if the lesson has a second cluster. */
   mirror: { state(): MirrorState } | null = null
   /** Supplies the Windows view, oldest run first. */
