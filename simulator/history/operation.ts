@@ -46,7 +46,7 @@ export interface SendOperation {
   readonly key: string | null
   readonly acks: -1 | 0 | 1
   readonly idempotent: boolean
-  /** The producer ID and epoch are -1 for a non-idempotent producer. */
+  /** -1 for a non-idempotent producer, and if the record has no single known session. */
   readonly producerId: number
   readonly producerEpoch: number
   /** Set on `ok`. It is -1 for acks=0, where `ok` only means written to a connection. */

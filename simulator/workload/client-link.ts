@@ -1,6 +1,6 @@
 import { Cluster, type Lane, type Target } from '../../src/client/network/cluster.ts'
 import type { Call, CallDone } from '../../src/client/network/broker-channel.ts'
-import { parseClientConfig } from '../../src/client/client-config.ts'
+import { parseClientConfig, type Properties } from '../../src/client/client-config.ts'
 import { MetadataUpdater } from '../../src/client/network/metadata-updater.ts'
 import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import type { Timer } from '../../src/ports/clock.ts'
@@ -25,16 +25,29 @@ export interface PartitionLeader {
   readonly leaderEpoch: number
 }
 
-interface NamedLeader {
-  readonly leaderId: number
-  readonly leaderEpoch: number
+/** The configs that the workload's clients have in common. */
+export function clientProperties({
+  clientId,
+  bootstrap,
+  requestTimeoutMs,
+}: Pick<ClientLinkOptions, 'clientId' | 'bootstrap' | 'requestTimeoutMs'>): Properties {
+  return {
+    'bootstrap.servers': bootstrapServers(bootstrap),
+    'client.id': clientId,
+    'request.timeout.ms': String(requestTimeoutMs),
+    'socket.connection.setup.timeout.ms': String(requestTimeoutMs),
+    'retry.backoff.ms': String(RETRY_MS),
+    'retry.backoff.max.ms': String(RETRY_MAX_MS),
+    'reconnect.backoff.ms': String(RETRY_MS),
+    'reconnect.backoff.max.ms': String(RETRY_MAX_MS),
+    'metadata.max.age.ms': String(METADATA_MAX_AGE_MS),
+  }
 }
 
-interface Endpoint {
-  readonly nodeId: number
-  readonly host: string
-  readonly port: number
-  readonly rack: string | null
+export function bootstrapServers(bootstrap: readonly Address[]): string {
+  return bootstrap
+    .map(({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`))
+    .join(',')
 }
 
 /**
@@ -49,26 +62,16 @@ export class ClientLink {
   readonly #timers = new Set<Timer>()
   #isClosed = false
 
-  constructor(options: ClientLinkOptions) {
+  /** With `client`, the link shares that client's connections and metadata. */
+  constructor(options: ClientLinkOptions, client?: Pick<ClientLink, 'cluster' | 'updater'>) {
     const { ports, requestTimeoutMs } = options
     this.#ports = ports
     this.requestTimeoutMs = requestTimeoutMs
-    const servers = options.bootstrap.map(({ host, port }) =>
-      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    )
-    const { config } = parseClientConfig('admin', {
-      'bootstrap.servers': servers.join(','),
-      'client.id': options.clientId,
-      'request.timeout.ms': String(requestTimeoutMs),
-      'socket.connection.setup.timeout.ms': String(requestTimeoutMs),
-      'retry.backoff.ms': String(RETRY_MS),
-      'retry.backoff.max.ms': String(RETRY_MAX_MS),
-      'reconnect.backoff.ms': String(RETRY_MS),
-      'reconnect.backoff.max.ms': String(RETRY_MAX_MS),
-      'metadata.max.age.ms': String(METADATA_MAX_AGE_MS),
-    })
-    this.cluster = new Cluster(config, ports)
-    this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
+    this.cluster =
+      client?.cluster ??
+      new Cluster(parseClientConfig('admin', clientProperties(options)).config, ports)
+    this.updater =
+      client?.updater ?? new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
     if (options.topics.length > 0) this.updater.track(options.topics)
   }
 
@@ -81,7 +84,7 @@ export class ClientLink {
   }
 
   get monoMs(): number {
-    return this.#ports.clock.monoMs()
+    return this.cluster.ports.clock.monoMs()
   }
 
   leaderOf(topic: string, partition: number): PartitionLeader | null {
@@ -105,35 +108,6 @@ export class ClientLink {
     this.cluster.request(to, lane, call, (error, response, version) => {
       if (!this.#isClosed) done(error, response, version)
     })
-  }
-
-  requestOneWay<Req, Res>(
-    to: Target,
-    lane: Lane,
-    call: Call<Req, Res>,
-    done: (error: Error | null) => void,
-  ): void {
-    this.cluster.requestOneWay(to, lane, call, (error) => {
-      if (!this.#isClosed) done(error)
-    })
-  }
-
-  /** Applies the leader hint of a response (KIP-951) and requests a metadata update. */
-  learnLeader(
-    topic: string,
-    partition: number,
-    leader: NamedLeader,
-    endpoints: readonly Endpoint[],
-  ): void {
-    const nodes = endpoints.map(({ nodeId, host, port, rack }) => ({
-      id: nodeId,
-      host,
-      port,
-      rack,
-    }))
-    if (nodes.length > 0) this.cluster.metadata.addNodes(nodes)
-    this.cluster.metadata.updateLeader(topic, partition, leader.leaderId, leader.leaderEpoch)
-    this.updater.requestUpdate()
   }
 
   /** Records the leader epoch of a committed offset, so that no older leader is queried for it. */

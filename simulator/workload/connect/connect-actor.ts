@@ -13,6 +13,7 @@ import {
 import { GroupProgress } from '../group/group-progress.ts'
 import { StoredOffsets } from './stored-offsets.ts'
 import { topicEnds } from '../consumer/topic-ends.ts'
+import { bootstrapServers } from '../client-link.ts'
 import {
   WorkloadActor,
   type Incarnation,
@@ -131,7 +132,10 @@ class ConnectIncarnation implements Incarnation {
     })
     if (!areStored) return false
     const { topic } = this.#plan
-    const properties = { 'bootstrap.servers': this.#servers(), ...CLIENT_SETTINGS }
+    const properties = {
+      'bootstrap.servers': bootstrapServers(this.#context.bootstrap),
+      ...CLIENT_SETTINGS,
+    }
     const ends = await this.#untilDone(() => topicEnds(topic, properties, this.#context.ports))
     return this.#holds(worker, () => {
       this.#problem = this.lagBehind(ends)
@@ -208,7 +212,7 @@ class ConnectIncarnation implements Incarnation {
 
   #workerProperties(): Properties {
     return {
-      'bootstrap.servers': this.#servers(),
+      'bootstrap.servers': bootstrapServers(this.#context.bootstrap),
       'client.id': this.#context.process,
       'key.converter': STRING_CONVERTER,
       'value.converter': STRING_CONVERTER,
@@ -219,13 +223,6 @@ class ConnectIncarnation implements Incarnation {
       ...addPrefix('producer.', { ...CLIENT_SETTINGS, ...PRODUCER_SETTINGS }),
       ...addPrefix('consumer.', { ...CLIENT_SETTINGS, ...CONSUMER_SETTINGS }),
     }
-  }
-
-  #servers(): string {
-    const servers = this.#context.bootstrap.map(({ host, port }) =>
-      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    )
-    return servers.join(',')
   }
 
   #sourceProperties(): Properties {

@@ -2,6 +2,7 @@ import { addPrefix } from '../../../src/base/with-prefix.ts'
 import type { Properties } from '../../../connect/index.ts'
 import type { Address } from '../../../src/ports/network.ts'
 import type { ConnectGroupPlan } from '../../plan/workload-plan.ts'
+import { bootstrapServers } from '../client-link.ts'
 
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 const MAX_REPLICAS = 3
@@ -22,7 +23,7 @@ export function connectGroupSettings(
 ): Properties {
   const replicas = Math.min(MAX_REPLICAS, bootstrap.length)
   return {
-    'bootstrap.servers': bootstrap.map(serverOf).join(','),
+    'bootstrap.servers': bootstrapServers(bootstrap),
     'client.id': clientId,
     'group.id': name,
     'key.converter': STRING_CONVERTER,
@@ -61,8 +62,4 @@ function internalTopic(prefix: string, group: string, replicas: number): Propert
     [`${prefix}.replication.factor`]: String(replicas),
     [`${prefix}.min.insync.replicas`]: String(Math.min(2, replicas)),
   }
-}
-
-function serverOf({ host, port }: Address): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }

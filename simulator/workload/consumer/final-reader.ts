@@ -105,7 +105,7 @@ class TopicRead {
   /** Queries the end offset before the start offset, to skip records deleted in between. */
   #query(partition: number, extent: Extent): void {
     const again = (): void => {
-      this.#link.after(RETRY_MS, 'final.ask', () => this.#query(partition, extent))
+      this.#link.after(RETRY_MS, 'final.query', () => this.#query(partition, extent))
     }
     const { history, process } = this.#context
     const which = extent === 'end' ? 'latest' : 'earliest'

@@ -1,25 +1,24 @@
 import { assert } from '../../../src/base/assert.ts'
-import { ConnectionError, WireError } from '../../../src/base/errors.ts'
-import { FetchedData } from '../../../src/client/consumer/fetched-data.ts'
+import { WireError } from '../../../src/base/errors.ts'
+import { ZERO_UUID } from '../../../src/base/uuid.ts'
+import { FetchMetrics } from '../../../src/client/client-metrics.ts'
+import type { ConsumerRecord } from '../../../src/client/consumer/consumer-record.ts'
+import { Fetcher, type FetchAttempt } from '../../../src/client/consumer/fetcher.ts'
+import {
+  SubscriptionState,
+  type AssignedPartition,
+} from '../../../src/client/consumer/subscription-state.ts'
 import { KafkaError } from '../../../src/client/kafka-error.ts'
 import type { Random } from '../../../src/ports/random.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import {
-  fetchApi,
-  type FetchResponse,
-  type PartitionData,
-} from '../../../src/wire/messages/01-fetch.ts'
+import type { PartitionData } from '../../../src/wire/messages/01-fetch.ts'
 import type { History } from '../../history/history.ts'
 import type { PollOperation, ReadRecord } from '../../history/operation.ts'
-import type { ClientLink } from '../client-link.ts'
-import { errorNameOf, errorOfCode } from '../outcome.ts'
-import { queryOffset } from './offset-query.ts'
 import { decodePayload } from '../../history/payload.ts'
+import type { ClientLink } from '../client-link.ts'
+import { errorNameOf } from '../outcome.ts'
+import { queryOffset } from './offset-query.ts'
 
-/** First Fetch version that identifies topics by ID. */
-const TOPIC_ID_VERSION = 13
-/** First Fetch version with the consumer's rack. */
-const RACK_VERSION = 11
 const FETCH_BYTES = 1_048_576
 const PARTITION_BYTES = 65_536
 const RETRY_MS = 60
@@ -55,29 +54,39 @@ export interface GatedBatch {
 }
 
 interface Assigned {
-  readonly partition: number
+  readonly state: AssignedPartition
+  /** The recorded position. The client's is ahead of it while a batch waits at the gate. */
   position: number
   /** The topic ID for which `position` is valid. */
-  topicId: string | null
+  topicId: string
   /** No poll has been recorded for this assignment yet. */
   isFirst: boolean
-  isBusy: boolean
   /** The previous fetch's error. Consecutive identical errors are recorded once. */
   lastError: string | null
-  retryAtMs: number
-  /** The preferred read replica, used until it fails. Null means the leader. */
-  follower: number | null
+}
+
+type LogBounds = Pick<PartitionData, 'highWatermark' | 'lastStableOffset' | 'logStartOffset'>
+
+interface Fetched extends LogBounds {
+  readonly assigned: Assigned
+  readonly follower: number | null
 }
 
 /**
- * Fetches the assigned partitions and records the results, with at most one fetch in flight per
- * broker. The only error that moves a position is OFFSET_OUT_OF_RANGE: it resets to the earliest
- * offset (`auto.offset.reset=earliest`) and starts a new assignment in the history.
+ * Paces Kafkette's fetcher and records its results. It takes records as soon as they arrive, so that
+ * the state checks compare them with the high watermark of that moment. The only error that moves a
+ * position is OFFSET_OUT_OF_RANGE: it resets to the earliest offset (`auto.offset.reset=earliest`)
+ * and starts a new assignment in the history.
  */
 export class PartitionFetcher {
   readonly #options: PartitionFetcherOptions
+  readonly #subscription = new SubscriptionState()
+  readonly #fetcher: Fetcher
   readonly #assigned = new Map<number, Assigned>()
-  readonly #busyBrokers = new Set<number>()
+  /** Outlives assignments, because a fetch session omits a partition whose bounds are unchanged. */
+  readonly #bounds = new Map<number, LogBounds>()
+  /** The successful attempts of the response that the client is handling. */
+  readonly #fetched: Fetched[] = []
   #isTimed = false
   #isHurried = false
   #isStopped = false
@@ -85,33 +94,53 @@ export class PartitionFetcher {
 
   constructor(options: PartitionFetcherOptions) {
     this.#options = options
+    const { link, isolation, everyMs, rack = '' } = options
+    this.#fetcher = new Fetcher({
+      cluster: link.cluster,
+      updater: link.updater,
+      subscription: this.#subscription,
+      metrics: new FetchMetrics(),
+      settings: {
+        isolation,
+        minBytes: 1,
+        maxBytes: FETCH_BYTES,
+        maxWaitMs: Math.min(everyMs, Math.floor(link.requestTimeoutMs / 4)),
+        partitionMaxBytes: PARTITION_BYTES,
+        checksCrcs: true,
+        rackId: rack,
+        preferredReplicaMs: link.cluster.config.long('metadata.max.age.ms'),
+      },
+      observer: (attempt) => this.#onAttempt(attempt),
+      onProgress: () => {
+        for (const fetched of this.#fetched.splice(0)) this.#take(fetched)
+      },
+      onOutOfRange: (state) => this.#reset(state),
+      // The observer has recorded the error, and the fetcher retries after its backoff.
+      onError: () => link.updater.requestUpdate(),
+    })
+    link.cluster.onClose(() => this.#fetcher.close())
     this.#tickIn(0)
   }
 
   get openCount(): number {
-    return this.#busyBrokers.size + this.#openQueries
-  }
-
-  get partitions(): readonly number[] {
-    return [...this.#assigned.keys()]
+    return this.#fetcher.requestsInFlight + this.#openQueries
   }
 
   assign(partition: number, position: number): void {
-    this.#assigned.set(partition, {
-      partition,
-      position,
-      topicId: null,
-      isFirst: true,
-      isBusy: false,
-      lastError: null,
-      retryAtMs: 0,
-      follower: null,
-    })
+    const { topic } = this.#options
+    this.unassign(partition)
+    this.#subscription.assign([...this.#subscription.assigned, { topic, partition }])
+    const state = this.#subscription.require({ topic, partition })
+    state.position = position
+    const topicId = ZERO_UUID
+    this.#assigned.set(partition, { state, position, topicId, isFirst: true, lastError: null })
     this.#tickIn(0)
   }
 
   unassign(partition: number): void {
     this.#assigned.delete(partition)
+    this.#subscription.assign([...this.#assigned.values()].map(({ state }) => state))
+    this.#fetcher.discardUnassigned()
   }
 
   position(partition: number): number | null {
@@ -132,137 +161,6 @@ export class PartitionFetcher {
     })
   }
 
-  #tick(): void {
-    if (this.#isStopped) return
-    const { link, topic, everyMs, random } = this.#options
-    const byBroker = new Map<number, { assigned: Assigned; leaderEpoch: number }[]>()
-    for (const assigned of this.#assigned.values()) {
-      if (assigned.isBusy || assigned.retryAtMs > link.monoMs) continue
-      const leader = link.leaderOf(topic, assigned.partition)
-      const { follower } = assigned
-      if (follower !== null && !link.cluster.canReach(follower)) assigned.follower = null
-      const brokerId = assigned.follower ?? leader?.brokerId
-      if (leader === null || brokerId === undefined || this.#busyBrokers.has(brokerId)) continue
-      const list = byBroker.get(brokerId) ?? []
-      list.push({ assigned, leaderEpoch: leader.leaderEpoch })
-      byBroker.set(brokerId, list)
-    }
-    for (const [brokerId, list] of byBroker) this.#fetch(brokerId, list)
-    this.#tickIn((everyMs * (500 + random.below(1001))) / 1000)
-  }
-
-  #fetch(brokerId: number, list: readonly { assigned: Assigned; leaderEpoch: number }[]): void {
-    const { link, topic, isolation, everyMs, rack } = this.#options
-    const topicId = link.topicId(topic)
-    const partitions = list.map(({ assigned, leaderEpoch }) => {
-      if (assigned.topicId !== null && assigned.topicId !== topicId) restart(assigned)
-      assigned.topicId = topicId
-      assigned.isBusy = true
-      return {
-        partition: assigned.partition,
-        currentLeaderEpoch: leaderEpoch,
-        fetchOffset: assigned.position,
-        partitionMaxBytes: PARTITION_BYTES,
-      }
-    })
-    this.#busyBrokers.add(brokerId)
-    const call = {
-      api: fetchApi,
-      timeoutMs: link.requestTimeoutMs,
-      body: (version: number) => ({
-        maxWaitMs: Math.min(everyMs, Math.floor(link.requestTimeoutMs / 4)),
-        minBytes: 1,
-        maxBytes: FETCH_BYTES,
-        isolationLevel: isolation === 'read_committed' ? 1 : 0,
-        ...(rack !== undefined && version >= RACK_VERSION && { rackId: rack }),
-        topics: [{ ...(version >= TOPIC_ID_VERSION ? { topicId } : { topic }), partitions }],
-      }),
-    }
-    link.request(brokerId, 'fetch', call, (error, response) => {
-      this.#busyBrokers.delete(brokerId)
-      const problem = error ?? errorOfCode(response?.errorCode ?? 0)
-      for (const { assigned } of list) this.#onResponse(assigned, problem, response)
-    })
-  }
-
-  #onResponse(assigned: Assigned, error: Error | null, response: FetchResponse | null): void {
-    assigned.isBusy = false
-    if (this.#assigned.get(assigned.partition) !== assigned) return
-    const { link, topic } = this.#options
-    if (error !== null || response === null) {
-      return this.#onError(assigned, error ?? new ConnectionError('no response'))
-    }
-    const result = resultOf(response, assigned.partition)
-    if (result === null) {
-      return this.#onError(assigned, new ConnectionError('the response omits the partition'))
-    }
-    const { currentLeader } = result
-    if (currentLeader.leaderId >= 0) {
-      link.learnLeader(topic, assigned.partition, currentLeader, response.nodeEndpoints)
-    }
-    const problem = errorOfCode(result.errorCode)
-    if (problem === null && result.preferredReadReplica >= 0) {
-      assigned.follower = result.preferredReadReplica
-      return this.#hurry()
-    }
-    if (problem === null) return this.#onData(assigned, result)
-    const wasFollower = assigned.follower !== null
-    this.#onError(assigned, problem)
-    // A follower may lag behind the position, so only the leader's error triggers a reset.
-    if (problem.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !wasFollower) this.#reset(assigned)
-  }
-
-  #onData(assigned: Assigned, result: PartitionData): void {
-    const { gate } = this.#options
-    let decoded: Decoded
-    try {
-      decoded = decode(this.#options, assigned, result)
-    } catch (error) {
-      if (!(error instanceof WireError) && !(error instanceof KafkaError)) throw error
-      return this.#onError(assigned, new KafkaError(ErrorCode.CORRUPT_MESSAGE, error.message))
-    }
-    if (gate === undefined || decoded.records.length === 0) {
-      return this.#take(assigned, result, decoded)
-    }
-    const { partition } = assigned
-    const isCurrent = (): boolean => !this.#isStopped && this.#assigned.get(partition) === assigned
-    assigned.isBusy = true
-    gate({
-      partition,
-      records: decoded.records,
-      nextOffset: decoded.nextOffset,
-      isCurrent,
-      proceed: () => {
-        if (!isCurrent()) return
-        assigned.isBusy = false
-        this.#take(assigned, result, decoded)
-      },
-    })
-  }
-
-  #take(assigned: Assigned, result: PartitionData, { records, nextOffset }: Decoded): void {
-    const { isolation, history, process, onRecords, onProgress } = this.#options
-    assert(nextOffset >= assigned.position, 'the fetch position must not decrease')
-    // Control and aborted records are skipped, but the history still needs the new position.
-    const isPastLast = nextOffset > (records.at(-1)?.offset ?? assigned.position - 1) + 1
-    if (records.length > 0 || assigned.isFirst || isPastLast) {
-      const isCommitted = isolation === 'read_committed'
-      history.note(process, {
-        ...this.#operation(assigned),
-        records,
-        ...(isPastLast && { nextOffset }),
-        highWatermark: isCommitted ? result.lastStableOffset : result.highWatermark,
-        logStartOffset: result.logStartOffset,
-      })
-      assigned.isFirst = false
-    }
-    assigned.lastError = null
-    assigned.position = nextOffset
-    if (records.length > 0) onRecords?.(assigned.partition, records, nextOffset)
-    onProgress?.(assigned.partition, nextOffset, result.highWatermark)
-    if (records.length > 0 && nextOffset < result.highWatermark) this.#hurry()
-  }
-
   #hurry(): void {
     if (this.#isHurried) return
     this.#isHurried = true
@@ -272,90 +170,133 @@ export class PartitionFetcher {
     })
   }
 
-  #onError(assigned: Assigned, problem: Error): void {
-    const { history, process, link, random } = this.#options
+  #tick(): void {
+    if (this.#isStopped) return
+    const { everyMs, random } = this.#options
+    this.#restartIfRecreated()
+    this.#fetcher.send()
+    this.#tickIn((everyMs * (500 + random.below(1001))) / 1000)
+  }
+
+  /** A topic that was re-created under the same name is read from the beginning. */
+  #restartIfRecreated(): void {
+    const { link, topic } = this.#options
+    const topicId = link.topicId(topic)
+    if (topicId === ZERO_UUID) return
+    for (const [partition, assigned] of [...this.#assigned]) {
+      if (assigned.topicId !== ZERO_UUID && assigned.topicId !== topicId) this.assign(partition, 0)
+    }
+    for (const assigned of this.#assigned.values()) assigned.topicId = topicId
+  }
+
+  #onAttempt({ state, offset, follower, error, result }: FetchAttempt): void {
+    if (this.#options.link.isClosed) return
+    if (error === null && result !== null) this.#bounds.set(state.partition, boundsOf(result))
+    const assigned = this.#assigned.get(state.partition)
+    if (assigned?.state !== state || state.position !== offset || state.isPaused) return
+    if (error !== null) return this.#recordError(assigned, follower, error)
+    if (result !== null && result.preferredReadReplica >= 0) return this.#hurry()
+    const bounds = this.#bounds.get(state.partition)
+    if (bounds !== undefined) this.#fetched.push({ assigned, follower, ...bounds })
+  }
+
+  #take(fetched: Fetched): void {
+    const { assigned, follower } = fetched
+    const { state } = assigned
+    if (!this.#subscription.isCurrent(state)) return
+    let records: readonly ReadRecord[]
+    try {
+      records = this.#fetcher.takePartition(state, Infinity)?.map(readRecordOf) ?? []
+    } catch (error) {
+      if (!(error instanceof WireError) && !(error instanceof KafkaError)) throw error
+      this.#recordError(assigned, follower, new KafkaError(ErrorCode.CORRUPT_MESSAGE))
+      // Another replica may have an intact copy.
+      state.preferredReplica = null
+      state.fetchAfterMs = this.#options.link.monoMs + RETRY_MS
+      return this.#options.link.updater.requestUpdate()
+    }
+    const nextOffset = state.position ?? assigned.position
+    const { gate } = this.#options
+    if (gate === undefined || records.length === 0) {
+      return this.#record(fetched, records, nextOffset)
+    }
+    const isCurrent = (): boolean => !this.#isStopped && this.#subscription.isCurrent(state)
+    const proceed = (): void => {
+      if (!isCurrent()) return
+      state.isPaused = false
+      this.#record(fetched, records, nextOffset)
+    }
+    state.isPaused = true
+    gate({ partition: state.partition, records, nextOffset, isCurrent, proceed })
+  }
+
+  #record(fetched: Fetched, records: readonly ReadRecord[], nextOffset: number): void {
+    const { isolation, history, process, onRecords, onProgress } = this.#options
+    const { assigned, follower, highWatermark, lastStableOffset, logStartOffset } = fetched
+    const { partition } = assigned.state
+    assert(nextOffset >= assigned.position, 'the fetch position must not decrease')
+    // Control and aborted records are skipped, but the history still needs the new position.
+    const isPastLast = nextOffset > (records.at(-1)?.offset ?? assigned.position - 1) + 1
+    if (records.length > 0 || assigned.isFirst || isPastLast) {
+      history.note(process, {
+        ...this.#operation(assigned, follower),
+        records,
+        ...(isPastLast && { nextOffset }),
+        highWatermark: isolation === 'read_committed' ? lastStableOffset : highWatermark,
+        logStartOffset,
+      })
+      assigned.isFirst = false
+    }
+    assigned.lastError = null
+    assigned.position = nextOffset
+    if (records.length > 0) onRecords?.(partition, records, nextOffset)
+    onProgress?.(partition, nextOffset, highWatermark)
+    if (records.length > 0 && nextOffset < highWatermark) this.#hurry()
+  }
+
+  #recordError(assigned: Assigned, follower: number | null, problem: Error): void {
+    const { history, process } = this.#options
     const error = errorNameOf(problem)
-    assigned.follower = null
-    assigned.retryAtMs = link.monoMs + RETRY_MS + random.below(RETRY_MS)
-    link.updater.requestUpdate()
     if (assigned.lastError === error) return
     assigned.lastError = error
-    const operation = this.#operation(assigned)
+    const operation = this.#operation(assigned, follower)
     const index = history.invoke(process, operation)
     const kind = problem instanceof KafkaError ? 'fail' : 'info'
     history.end(index, process, kind, { ...operation, error })
   }
 
-  #reset(assigned: Assigned): void {
+  #reset(state: AssignedPartition): void {
     const { link, history, process, topic } = this.#options
-    const { partition } = assigned
-    const again = (): void => {
-      if (this.#isStopped || this.#assigned.get(partition) !== assigned) return
-      const query = { link, history, process, topic, partition, which: 'earliest' } as const
-      const isSent = queryOffset(query, (error, offset) => {
+    const { partition } = state
+    const query = (): void => {
+      if (this.#isStopped || link.isClosed || !this.#subscription.isCurrent(state)) return
+      const earliest = { link, history, process, topic, partition, which: 'earliest' } as const
+      const isSent = queryOffset(earliest, (error, offset) => {
         this.#openQueries -= 1
-        if (error !== null) return link.after(RETRY_MS, 'reader.reset', again)
-        if (this.#assigned.get(partition) === assigned) this.assign(partition, offset)
+        if (error !== null) return link.after(RETRY_MS, 'reader.reset', query)
+        if (this.#subscription.isCurrent(state)) this.assign(partition, offset)
       })
       if (isSent) this.#openQueries += 1
-      else link.after(RETRY_MS, 'reader.reset', again)
+      else link.after(RETRY_MS, 'reader.reset', query)
     }
-    // Marking the partition busy prevents fetches from the invalid position.
-    assigned.isBusy = true
-    again()
+    if (state.isPaused) return
+    // Pausing prevents fetches from the invalid position.
+    state.isPaused = true
+    query()
   }
 
-  #operation({ partition, position, isFirst, follower }: Assigned): PollOperation {
+  #operation({ state, position, isFirst }: Assigned, follower: number | null): PollOperation {
     const { topic, isolation, purpose } = this.#options
-    const operation = {
-      op: 'poll',
-      topic,
-      partition,
-      position,
-      isolation,
-      isFirst,
-      purpose,
-    } as const
-    return follower === null ? operation : { ...operation, follower }
+    const { partition } = state
+    const fields = { topic, partition, position, isolation, isFirst, purpose }
+    return { op: 'poll', ...fields, ...(follower !== null && { follower }) }
   }
 }
 
-interface Decoded {
-  readonly records: readonly ReadRecord[]
-  readonly nextOffset: number
+function boundsOf({ highWatermark, lastStableOffset, logStartOffset }: LogBounds): LogBounds {
+  return { highWatermark, lastStableOffset, logStartOffset }
 }
 
-function decode(
-  { topic, isolation }: Pick<PartitionFetcherOptions, 'topic' | 'isolation'>,
-  { partition, position }: Assigned,
-  result: PartitionData,
-): Decoded {
-  const data = new FetchedData({
-    topic,
-    partition,
-    records: result.records ?? Buffer.alloc(0),
-    fetchOffset: position,
-    abortedTransactions: isolation === 'read_committed' ? (result.abortedTransactions ?? []) : null,
-    checksCrcs: true,
-  })
-  const records = data.take(Infinity).map(({ offset, key, value }) => ({
-    offset,
-    value: decodePayload(value),
-    key: key?.toString('utf8') ?? null,
-  }))
-  return { records, nextOffset: data.nextOffset }
-}
-
-function resultOf({ responses }: FetchResponse, partition: number): PartitionData | null {
-  for (const { partitions } of responses) {
-    for (const result of partitions) if (result.partitionIndex === partition) return result
-  }
-  return null
-}
-
-/** The topic was re-created under the same name, so its new log is read from the beginning. */
-function restart(assigned: Assigned): void {
-  assigned.position = 0
-  assigned.isFirst = true
-  assigned.lastError = null
+function readRecordOf({ offset, key, value }: ConsumerRecord): ReadRecord {
+  return { offset, value: decodePayload(value), key: key?.toString('utf8') ?? null }
 }

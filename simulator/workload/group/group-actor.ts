@@ -1,3 +1,4 @@
+import { GroupOffsets } from '../../../src/client/consumer/group-offsets.ts'
 import { Coordinator, CoordinatorType } from '../../../src/client/network/coordinator.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
@@ -40,13 +41,14 @@ class GroupWatcherIncarnation implements Incarnation {
   readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #offsets: CommittedOffsets
+  readonly #source: GroupOffsets
   #isOpen = false
   #isStopped = false
 
   constructor(plan: GroupPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    const { history, process, ports, bootstrap } = context
+    const { process, ports, bootstrap } = context
     const link = new ClientLink({
       clientId: process,
       ports,
@@ -56,8 +58,9 @@ class GroupWatcherIncarnation implements Incarnation {
     })
     this.#link = link
     const coordinator = new Coordinator(link.cluster, CoordinatorType.GROUP, plan.groupId)
-    const { topic } = plan
-    this.#offsets = new CommittedOffsets({ link, coordinator, history, process, topic })
+    const { groupId, topic } = plan
+    this.#source = new GroupOffsets(link.cluster, coordinator)
+    this.#offsets = new CommittedOffsets({ link, context, groupId, topic })
     this.#wait()
   }
 
@@ -89,7 +92,7 @@ class GroupWatcherIncarnation implements Incarnation {
     }
     const partitions = Array.from({ length: count }, (_, partition) => partition)
     this.#isOpen = true
-    this.#offsets.read(partitions, () => {
+    this.#offsets.read(this.#source, partitions, () => {
       this.#isOpen = false
       this.#wait()
     })

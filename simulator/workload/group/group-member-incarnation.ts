@@ -1,30 +1,19 @@
-import { Coordinator, CoordinatorType } from '../../../src/client/network/coordinator.ts'
 import { plannedMember } from '../../plan/group-members.ts'
-import { DEAD_LETTERS } from '../../plan/poison.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
-import { ClassicMembership } from './classic-membership.ts'
 import { ClientLink } from '../client-link.ts'
-import { GroupPartitions } from './group-partitions.ts'
+import type { GroupPartitions } from './group-partitions.ts'
 import type { GroupProgress } from './group-progress.ts'
-import type { Membership } from './membership.ts'
-import { ReconcilingMembership } from './reconciling-membership.ts'
+import { Membership, type MemberOfPlan } from './membership.ts'
 import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
 
 export const GROUP_REQUEST_TIMEOUT_MS = 2000
 
 type State = 'running' | 'stopping' | 'over'
 
-export interface MemberOfPlan {
-  readonly plan: GroupPlan
-  /** Starts at 1. */
-  readonly number: number
-  readonly progress: GroupProgress
-}
-
 /**
  * One incarnation of a consumer group member, which periodically leaves and rejoins (churn).
  * Kafkette's client runs the membership protocol. The workload decides which offsets to commit,
- * when, and with which generation, and records those commits.
+ * and when.
  */
 export class GroupMemberIncarnation implements Incarnation {
   readonly #plan: GroupPlan
@@ -36,7 +25,8 @@ export class GroupMemberIncarnation implements Incarnation {
   #state: State = 'running'
   #isCalm = false
 
-  constructor({ plan, number, progress }: MemberOfPlan, context: IncarnationContext) {
+  constructor(member: MemberOfPlan, context: IncarnationContext) {
+    const { plan, number, progress } = member
     this.#plan = plan
     this.#context = context
     this.#progress = progress
@@ -46,33 +36,12 @@ export class GroupMemberIncarnation implements Incarnation {
       ports,
       bootstrap,
       requestTimeoutMs: GROUP_REQUEST_TIMEOUT_MS,
-      topics: plan.poison === 'dead-letter' ? [plan.topic, DEAD_LETTERS] : [plan.topic],
+      topics: [plan.topic],
     })
     this.#link = link
-    const coordinator = new Coordinator(link.cluster, CoordinatorType.GROUP, plan.groupId)
-    const { protocol, instanceId, joinAfterMs } = plannedMember(plan, number)
-    const isClassic = protocol === 'classic'
-    this.#partitions = new GroupPartitions({
-      plan,
-      context,
-      link,
-      coordinator,
-      progress,
-      areKept: !isClassic || plan.assignor === 'cooperative-sticky',
-      committer: () => this.#membership.committer,
-      onCommitError: (error) => this.#membership.onCommitError(error),
-    })
-    const options = {
-      plan,
-      instanceId,
-      context,
-      link,
-      coordinator,
-      partitions: this.#partitions,
-    }
-    this.#membership = isClassic
-      ? new ClassicMembership(options)
-      : new ReconcilingMembership(options)
+    this.#membership = new Membership(member, context, link)
+    this.#partitions = this.#membership.partitions
+    const { joinAfterMs } = plannedMember(plan, number)
     if (joinAfterMs === 0 || context.number > 1) this.#begin()
     else link.after(joinAfterMs, 'group.join-later', () => this.#begin())
   }
@@ -85,7 +54,7 @@ export class GroupMemberIncarnation implements Incarnation {
     if (this.#state !== 'running') return
     this.#state = 'stopping'
     this.#partitions.stop()
-    this.#membership.end(() => this.#end())
+    this.#membership.leave(() => this.#end())
     // Do not wait for an unreachable coordinator: the session will expire anyway.
     this.#link.after(2 * GROUP_REQUEST_TIMEOUT_MS, 'group.leave-limit', () => this.#end())
   }
@@ -106,7 +75,7 @@ export class GroupMemberIncarnation implements Incarnation {
 
   #begin(): void {
     if (this.#state !== 'running') return
-    this.#membership.begin()
+    this.#membership.join()
     if (!this.#partitions.commitsFirst) this.#commitLater()
     const { churnEveryMs, churnForMs } = this.#plan
     if (churnEveryMs > 0) this.#churnLater()
@@ -136,7 +105,6 @@ export class GroupMemberIncarnation implements Incarnation {
   #end(): void {
     if (this.#state === 'over') return
     this.#state = 'over'
-    this.#partitions.abandon()
     this.#membership.close()
     this.#link.close()
   }

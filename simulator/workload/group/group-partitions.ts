@@ -1,10 +1,9 @@
-import type { CommitIdentity } from '../../../src/client/consumer/group-offsets.ts'
-import type { Coordinator } from '../../../src/client/network/coordinator.ts'
-import { PROBE_OFFSET, type OwnershipOperation } from '../../history/operation.ts'
+import type { ConsumerGroup } from '../../../src/client/consumer/consumer-group.ts'
+import type { OwnershipOperation } from '../../history/operation.ts'
 import { hasMemberEpochs } from '../../plan/group-members.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
 import type { ClientLink } from '../client-link.ts'
-import { CommittedOffsets } from './committed-offsets.ts'
+import type { CommittedOffsets } from './committed-offsets.ts'
 import { GroupProcessing } from './group-processing.ts'
 import type { GroupProgress } from './group-progress.ts'
 import { PartitionFetcher, type GatedBatch } from '../consumer/partition-fetcher.ts'
@@ -17,12 +16,10 @@ export interface GroupPartitionsOptions {
   readonly plan: GroupPlan
   readonly context: IncarnationContext
   readonly link: ClientLink
-  readonly coordinator: Coordinator
   readonly progress: GroupProgress
-  /** Partitions are kept across rebalances, as with cooperative assignors and KIP-848. */
-  readonly areKept: boolean
-  readonly committer: () => CommitIdentity | null
-  readonly onCommitError: (error: Error) => void
+  readonly group: ConsumerGroup
+  readonly offsets: CommittedOffsets
+  readonly isClassic: boolean
 }
 
 /**
@@ -33,33 +30,31 @@ export class GroupPartitions {
   readonly #options: GroupPartitionsOptions
   readonly #offsets: CommittedOffsets
   readonly #fetcher: PartitionFetcher
+  readonly #processing: GroupProcessing
   #owned: readonly number[] = []
+  /** The generation of the last assignment. */
   #generation = -1
   readonly #processed = new Map<number, number>()
   readonly #committed = new Map<number, number>()
+  #assignments = 0
+  /** The number of the assignment that added each partition that is still being consumed. */
+  readonly #addedBy = new Map<number, number>()
   #isCommitting = false
-  #probes = 0
   #isStopped = false
 
   constructor(options: GroupPartitionsOptions) {
     this.#options = options
-    const { plan, context, link, coordinator } = options
+    const { plan, context, link } = options
     const { history, process, random } = context
     const { topic } = plan
-    this.#offsets = new CommittedOffsets({
-      link,
-      coordinator,
-      history,
-      process,
-      topic,
-      isMemberEpoch: hasMemberEpochs(plan),
-    })
+    this.#offsets = options.offsets
     const processing = new GroupProcessing({
       plan,
       context,
       link,
       commitFirst: (batch, done) => this.#commitFirst(batch, done),
     })
+    this.#processing = processing
     this.#fetcher = new PartitionFetcher({
       link,
       history,
@@ -78,51 +73,39 @@ export class GroupPartitions {
     return this.#owned
   }
 
-  /** The generation of the last assignment; -1 before the first and after `forgetGeneration`. */
-  get generation(): number {
-    return this.#generation
-  }
-
   get commitsFirst(): boolean {
     return this.#options.plan.commit === 'before-processing'
   }
 
-  forgetGeneration(): void {
-    this.#generation = -1
-  }
-
   /** `all` is the full new assignment. Added partitions start at their committed offsets. */
-  take(all: readonly number[], generation: number): void {
+  assign(all: readonly number[], generation: number): void {
     const added = all.filter((partition) => !this.#owned.includes(partition))
     this.#owned = all
     this.#generation = generation
-    this.#note('assigned', all, generation)
-    this.#readCommitted(added, generation)
+    this.#note('assigned', all)
+    this.#assignments += 1
+    for (const partition of added) this.#addedBy.set(partition, this.#assignments)
+    this.#readCommitted(added, this.#assignments)
   }
 
-  release(
-    op: 'revoked' | 'lost',
-    partitions: readonly number[],
-    generation: number,
-    isLeaving = false,
-  ): void {
+  release(op: 'revoked' | 'lost', released: readonly number[], isLeaving = false): void {
+    const partitions = released.filter((partition) => this.#owned.includes(partition))
     if (partitions.length === 0) return
     for (const partition of partitions) {
-      this.#fetcher.unassign(partition)
+      this.#stopConsuming(partition)
       this.#processed.delete(partition)
       this.#committed.delete(partition)
     }
     this.#owned = this.#owned.filter((partition) => !partitions.includes(partition))
-    this.#note(op, partitions, generation, isLeaving)
+    this.#note(op, partitions, isLeaving)
   }
 
   /** Stops fetching, commits and revokes. `isLeaving` means that the member will not rejoin. */
-  giveUp(partitions: readonly number[], isLeaving: boolean, done: () => void): void {
+  revoke(partitions: readonly number[], isLeaving: boolean, done: () => void): void {
     // Stop fetching first, so that the final commit covers every processed record.
-    for (const partition of partitions) this.#fetcher.unassign(partition)
+    for (const partition of partitions) this.#stopConsuming(partition)
     this.commitChanged(() => {
-      const still = partitions.filter((partition) => this.#owned.includes(partition))
-      this.release('revoked', still, this.#generation, isLeaving)
+      this.release('revoked', partitions, isLeaving)
       done()
     })
   }
@@ -135,24 +118,13 @@ export class GroupPartitions {
         changed.set(partition, position)
       }
     }
-    const committer = this.#options.committer()
     const isHeld = this.#isCommitting || this.commitsFirst
-    if (changed.size === 0 || isHeld || committer === null) return done()
+    if (changed.size === 0 || isHeld || this.#options.group.generation < 0) return done()
     this.#isCommitting = true
-    this.#offsets.commit(changed, committer, null, (error) => {
+    this.#commit(changed, () => {
       this.#isCommitting = false
-      if (error === null) {
-        for (const [partition, offset] of changed) this.#committed.set(partition, offset)
-      } else if (!this.#isStopped) this.#options.onCommitError(error)
       done()
     })
-  }
-
-  /** Sends a commit with a stale generation or member ID, which the coordinator must reject. */
-  probe(identity: CommitIdentity, partition: number): void {
-    this.#probes += 1
-    const offsets = new Map([[partition, PROBE_OFFSET + this.#probes]])
-    this.#offsets.commit(offsets, identity, 'refused', () => undefined)
   }
 
   stop(): void {
@@ -163,27 +135,37 @@ export class GroupPartitions {
   abandon(): void {
     this.#isStopped = true
     this.#offsets.abandon()
+    this.#processing.abandon()
   }
 
-  #readCommitted(partitions: readonly number[], generation: number): void {
-    if (partitions.length === 0) return
-    const { link, areKept } = this.#options
-    this.#offsets.read(partitions, (error, offsets) => {
-      // The member may still own the partitions after a later rebalance.
-      const still = partitions.filter((each) => this.#owned.includes(each))
-      if (this.#isStopped || still.length === 0) return
-      if (!areKept && generation !== this.#generation) return
+  close(): void {
+    this.#processing.close()
+    this.abandon()
+  }
+
+  #readCommitted(partitions: readonly number[], assignment: number): void {
+    const { link, group } = this.#options
+    // A response is stale once the partition is released, even if it is assigned again.
+    const stillOwned = (): readonly number[] =>
+      partitions.filter((partition) => this.#addedBy.get(partition) === assignment)
+    if (this.#isStopped || stillOwned().length === 0) return
+    this.#offsets.read(group.offsets, stillOwned(), (error, offsets) => {
+      if (this.#isStopped) return
       if (error !== null) {
-        link.after(RETRY_MS, 'group.offsets', () => this.#readCommitted(still, generation))
+        link.after(RETRY_MS, 'group.offsets', () => this.#readCommitted(partitions, assignment))
         return
       }
-      for (const partition of still) {
-        if (this.#fetcher.position(partition) !== null) continue
+      for (const partition of stillOwned()) {
         const offset = offsets.get(partition) ?? -1
         if (offset >= 0) this.#committed.set(partition, offset)
         this.#fetcher.assign(partition, Math.max(0, offset))
       }
     })
+  }
+
+  #stopConsuming(partition: number): void {
+    this.#addedBy.delete(partition)
+    this.#fetcher.unassign(partition)
   }
 
   #onProcessed(partition: number, position: number): void {
@@ -194,30 +176,32 @@ export class GroupPartitions {
   /** At-most-once delivery: processes the batch only after its commit is acknowledged. */
   #commitFirst(batch: GatedBatch, done: () => void): void {
     if (this.#isStopped || !batch.isCurrent()) return
-    const committer = this.#options.committer()
-    const again = (): void => {
-      this.#options.link.after(RETRY_MS, 'group.commit-first', () => this.#commitFirst(batch, done))
-    }
-    if (committer === null) return again()
-    const { partition, nextOffset } = batch
-    this.#offsets.commit(new Map([[partition, nextOffset]]), committer, null, (error) => {
-      if (error === null) {
-        this.#committed.set(partition, nextOffset)
-        return done()
-      }
-      // The commit may have taken effect. Only a retry or the next owner's offset fetch can show
-      // that.
-      if (!this.#isStopped) this.#options.onCommitError(error)
-      again()
+    const { link, group, isClassic } = this.#options
+    const retry = (): void =>
+      link.after(RETRY_MS, 'group.commit-first', () => this.#commitFirst(batch, done))
+    // In a new generation whose assignment is not known yet, the partition may have another owner.
+    if (isClassic && group.generation !== this.#generation) return retry()
+    // A failed commit may have taken effect. Only a retry or the next owner's OffsetFetch shows that.
+    const offsets = new Map([[batch.partition, batch.nextOffset]])
+    this.#commit(offsets, (error) => (error === null ? done() : retry()))
+  }
+
+  #commit(offsets: ReadonlyMap<number, number>, done: (error: Error | null) => void): void {
+    const { plan, link, group } = this.#options
+    const { topic } = plan
+    const list = [...offsets].map(([partition, offset]) => {
+      // The records were read from a leader of this epoch or an earlier one.
+      const leaderEpoch = link.cluster.metadata.partition(topic, partition)?.leaderEpoch ?? -1
+      return { topic, partition, offset, leaderEpoch }
+    })
+    group.commitOnce(list, (error) => {
+      if (link.isClosed) return
+      if (error === null) for (const each of list) this.#committed.set(each.partition, each.offset)
+      done(error)
     })
   }
 
-  #note(
-    op: OwnershipOperation['op'],
-    partitions: readonly number[],
-    generation: number,
-    isLeaving = false,
-  ): void {
+  #note(op: OwnershipOperation['op'], partitions: readonly number[], isLeaving = false): void {
     const { plan, context } = this.#options
     const { history, process } = context
     const { groupId, topic } = plan
@@ -225,7 +209,7 @@ export class GroupPartitions {
       op,
       group: groupId,
       member: process,
-      generation,
+      generation: this.#generation,
       topic,
       partitions,
       ...(hasMemberEpochs(plan) && { isMemberEpoch: true }),

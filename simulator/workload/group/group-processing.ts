@@ -3,8 +3,7 @@ import { DEAD_LETTERS, isPoison } from '../../plan/poison.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
 import type { ClientLink } from '../client-link.ts'
 import type { GatedBatch } from '../consumer/partition-fetcher.ts'
-import { sendOnce } from '../producer/send-attempt.ts'
-import { SentBatch } from '../producer/sent-batch.ts'
+import { RecordingProducer } from '../producer/recording-producer.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
 
 const RETRY_MS = 100
@@ -20,10 +19,23 @@ export interface GroupProcessingOptions {
 /** Simulates the consuming application: early commits, processing time and poison records. */
 export class GroupProcessing {
   readonly #options: GroupProcessingOptions
+  readonly #deadLetters: RecordingProducer | null = null
   #deadLetterCount = 0
 
   constructor(options: GroupProcessingOptions) {
     this.#options = options
+    const { plan, context, link } = options
+    if (plan.poison !== 'dead-letter') return
+    const { requestTimeoutMs } = link
+    this.#deadLetters = new RecordingProducer(context, [DEAD_LETTERS], { requestTimeoutMs })
+  }
+
+  abandon(): void {
+    this.#deadLetters?.abandon()
+  }
+
+  close(): void {
+    this.#deadLetters?.close()
   }
 
   get isPlain(): boolean {
@@ -56,51 +68,14 @@ export class GroupProcessing {
   /** Dead-letters poison records before advancing, so they may be duplicated but are never lost. */
   #deadLetter(batch: GatedBatch, [record, ...others]: readonly ReadRecord[]): void {
     if (!batch.isCurrent()) return
-    if (record === undefined) return batch.proceed()
+    if (record === undefined || this.#deadLetters === null) return batch.proceed()
     const { link, context } = this.#options
-    const again = (): void =>
-      link.after(RETRY_MS, 'group.dead-letter', () => this.#deadLetter(batch, [record, ...others]))
-    if (link.leaderOf(DEAD_LETTERS, 0) === null) return again()
-    const { history, process } = context
     this.#deadLetterCount += 1
-    const letter = new SentBatch(
-      {
-        history,
-        process,
-        topic: DEAD_LETTERS,
-        partition: 0,
-        acks: -1,
-        records: [
-          { value: `${process}#${this.#deadLetterCount}#${record.value}`, key: record.key },
-        ],
-        valueBytes: 0,
-        codec: 0,
-        timestampMs: link.wallMs,
-        stamp: null,
-      },
-      link.monoMs,
-    )
-    const attempt = {
-      topic: DEAD_LETTERS,
-      partition: 0,
-      acks: -1 as const,
-      records: letter.bytes,
-      brokerTimeoutMs: link.requestTimeoutMs,
-    }
-    letter.isInFlight = true
-    const isSent = sendOnce(link, attempt, (error, offset) => {
-      letter.isInFlight = false
-      if (error === null) {
-        letter.succeed(offset)
-        return this.#deadLetter(batch, others)
-      }
-      letter.noteFailure(error)
-      letter.giveUp()
-      again()
+    const value = `${context.process}#${this.#deadLetterCount}#${record.value}`
+    const target = { topic: DEAD_LETTERS, partition: 0 }
+    this.#deadLetters.send(target, [{ value, key: record.key }], (result) => {
+      if (!(result instanceof Error)) return this.#deadLetter(batch, others)
+      link.after(RETRY_MS, 'group.dead-letter', () => this.#deadLetter(batch, [record, ...others]))
     })
-    if (isSent) return
-    letter.isInFlight = false
-    letter.giveUp()
-    again()
   }
 }

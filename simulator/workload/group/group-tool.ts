@@ -1,4 +1,5 @@
 import { Admin } from '../../../src/client/index.ts'
+import { bootstrapServers } from '../client-link.ts'
 import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
@@ -32,11 +33,8 @@ export class GroupToolIncarnation implements Incarnation {
     this.#lastRounds = lastRounds
     this.#everyMs = everyMs
     this.#act = act
-    const servers = context.bootstrap.map(({ host, port }) =>
-      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    )
     const properties = {
-      'bootstrap.servers': servers.join(','),
+      'bootstrap.servers': bootstrapServers(context.bootstrap),
       'client.id': context.process,
       'request.timeout.ms': `${REQUEST_TIMEOUT_MS}`,
       'default.api.timeout.ms': `${REQUEST_TIMEOUT_MS}`,

@@ -13,6 +13,7 @@ import { SHARE_DELIVERY_LIMIT } from '../../plan/share-group-settings.ts'
 import type { ShareGroupPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
 import { valueOrError } from './group-tool.ts'
+import { bootstrapServers } from '../client-link.ts'
 import {
   WorkloadActor,
   type Incarnation,
@@ -65,11 +66,8 @@ class ShareMemberIncarnation implements Incarnation {
   constructor(plan: ShareGroupPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    const servers = context.bootstrap.map(({ host, port }) =>
-      host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    )
     this.#properties = {
-      'bootstrap.servers': servers.join(','),
+      'bootstrap.servers': bootstrapServers(context.bootstrap),
       'client.id': context.process,
       'request.timeout.ms': String(plan.requestTimeoutMs),
       'default.api.timeout.ms': String(plan.requestTimeoutMs),

@@ -1,11 +1,8 @@
 import { assert, present } from '../../../src/base/assert.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { initProducerIdApi } from '../../../src/wire/messages/22-init-producer-id.ts'
 import type { ProducerPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/stage.ts'
-import { ClientLink } from '../client-link.ts'
-import { PartitionSender } from './partition-sender.ts'
-import type { BatchRecord } from './sent-batch.ts'
+import { RecordingProducer, type BatchRecord } from './recording-producer.ts'
+import { SequenceProber } from './sequence-prober.ts'
 import {
   WorkloadActor,
   type Incarnation,
@@ -13,11 +10,16 @@ import {
   type WorkloadContext,
 } from '../workload-actor.ts'
 
-const RETRY_MS = 100
+const CLOSING_MS = 100
 const IN_FLIGHT_MAX = 5
 /** Minimum mean batch interval after the faults end, so that lagging followers can catch up. */
 const CALM_EVERY_MS = 300
-const TRANSACTION_TIMEOUT_MS = 60_000
+
+interface PartitionState {
+  readonly partition: number
+  readonly prober: SequenceProber | null
+  openBatches: number
+}
 
 /** Sends unique values to the partitions round-robin, in one producer session per incarnation. */
 export function createProducerActor(plan: ProducerPlan, context: WorkloadContext): Actor {
@@ -33,8 +35,8 @@ export function createProducerActor(plan: ProducerPlan, context: WorkloadContext
 class ProducerIncarnation implements Incarnation {
   readonly #plan: ProducerPlan
   readonly #context: IncarnationContext
-  readonly #link: ClientLink
-  #senders: readonly PartitionSender[] = []
+  readonly #producer: RecordingProducer
+  readonly #partitions: readonly PartitionState[]
   #turn = 0
   #records = 0
   #isCalm = false
@@ -43,16 +45,17 @@ class ProducerIncarnation implements Incarnation {
   constructor(plan: ProducerPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: plan.requestTimeoutMs,
-      topics: [plan.topic],
-    })
-    // With acks=0 a producer cannot detect a sequence gap, so Kafka disallows idempotence.
-    if (plan.idempotent && plan.acks !== 0) this.#requestProducerId()
-    else this.#begin(null)
+    const producer = new RecordingProducer(context, [plan.topic], plan)
+    this.#producer = producer
+    const hasProbes = plan.probes === true && producer.isIdempotent && plan.acks === -1
+    const options = { plan, context, producer, nextRecord: () => this.#nextRecord() }
+    const states = new Map<number, PartitionState>()
+    for (const partition of plan.partitions) {
+      const prober = hasProbes ? new SequenceProber({ ...options, partition }) : null
+      states.set(partition, { partition, prober, openBatches: 0 })
+    }
+    this.#partitions = plan.partitions.map((each) => present(states.get(each), 'a partition'))
+    this.#wait(1)
   }
 
   calm(): void {
@@ -61,52 +64,21 @@ class ProducerIncarnation implements Incarnation {
 
   stop(): void {
     this.#isStopped = true
-    for (const sender of this.#senders) sender.stop()
     this.#closeWhenDone()
   }
 
   pending(): string | null {
-    const open = this.#senders.reduce((sum, sender) => sum + sender.openCount, 0)
+    if (this.#producer.link.isClosed) return null
+    let open = 0
+    for (const { openBatches, prober } of this.#partitions) {
+      open += openBatches + (prober?.isInFlight === true ? 1 : 0)
+    }
     return open === 0 ? null : `producer ${this.#context.process} waits for ${open} batches`
   }
 
   abandon(): void {
-    this.#link.abandon()
-    for (const sender of this.#senders) sender.abandon()
-    this.#senders = []
-  }
-
-  #requestProducerId(): void {
-    if (this.#isStopped) return
-    const call = {
-      api: initProducerIdApi,
-      timeoutMs: this.#plan.requestTimeoutMs,
-      body: () => ({ transactionalId: null, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS }),
-    }
-    this.#link.request('any', 'main', call, (error, response) => {
-      if (error === null && response?.errorCode === ErrorCode.NONE) {
-        return this.#begin(response.producerId)
-      }
-      this.#link.after(RETRY_MS, 'producer.init-retry', () => this.#requestProducerId())
-    })
-  }
-
-  #begin(producerId: number | null): void {
-    const { history, process, random } = this.#context
-    this.#senders = this.#plan.partitions.map(
-      (partition) =>
-        new PartitionSender({
-          plan: this.#plan,
-          partition,
-          link: this.#link,
-          history,
-          process,
-          random: random.fork(`partition ${partition}`),
-          producerId,
-          nextRecord: () => this.#nextRecord(),
-        }),
-    )
-    this.#wait(1)
+    this.#producer.abandon()
+    for (const { prober } of this.#partitions) prober?.abandon()
   }
 
   /** Pauses after a burst to keep the average rate. Bursts provoke reordering and duplicates. */
@@ -115,16 +87,34 @@ class ProducerIncarnation implements Incarnation {
     const jitter = 500 + random.below(1001)
     const everyMs = Math.max(this.#plan.everyMs, this.#isCalm ? CALM_EVERY_MS : 0)
     const delayMs = (everyMs * batches * jitter) / 1000
-    this.#link.after(delayMs, 'producer.next', () => this.#sendSome())
+    this.#producer.link.after(delayMs, 'producer.next', () => this.#sendSome())
   }
 
   #sendSome(): void {
     if (this.#isStopped) return
     const burst = 1 + this.#context.random.below(this.#plan.inFlight)
-    const sender = present(this.#senders[this.#turn % this.#senders.length], 'a partition')
+    const state = present(this.#partitions[this.#turn % this.#partitions.length], 'a partition')
     this.#turn += 1
-    for (let sent = 0; sent < burst && sender.sendNew(); sent += 1);
+    for (let sent = 0; sent < burst && this.#canSend(state); sent += 1) this.#sendBatch(state)
     this.#wait(burst)
+  }
+
+  #canSend({ prober, openBatches }: PartitionState): boolean {
+    if (prober !== null && (prober.isDue || prober.isInFlight)) return false
+    return openBatches < this.#plan.inFlight
+  }
+
+  #sendBatch(state: PartitionState): void {
+    const { topic, batchRecords } = this.#plan
+    const { partition, prober } = state
+    const number = this.#records
+    const records = Array.from({ length: batchRecords }, () => this.#nextRecord())
+    state.openBatches += 1
+    this.#producer.send({ topic, partition }, records, (result) => {
+      state.openBatches -= 1
+      prober?.onBatchComplete(number, result)
+      if (prober?.isDue === true && state.openBatches === 0 && !this.#isStopped) prober.probe()
+    })
   }
 
   #nextRecord(): BatchRecord {
@@ -138,7 +128,7 @@ class ProducerIncarnation implements Incarnation {
   }
 
   #closeWhenDone(): void {
-    if (this.pending() === null) return this.#link.close()
-    this.#link.after(RETRY_MS, 'producer.closing', () => this.#closeWhenDone())
+    if (this.pending() === null) return this.#producer.close()
+    this.#producer.link.after(CLOSING_MS, 'producer.closing', () => this.#closeWhenDone())
   }
 }

@@ -1,8 +1,7 @@
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { Actor } from '../../run/stage.ts'
-import { ClientLink } from '../client-link.ts'
-import { sendOnce } from './send-attempt.ts'
-import { SentBatch } from './sent-batch.ts'
+import type { ClientLink } from '../client-link.ts'
+import { RecordingProducer } from './recording-producer.ts'
 import {
   WorkloadActor,
   type Incarnation,
@@ -22,22 +21,16 @@ export interface VerificationPlan {
 class VerificationIncarnation implements Incarnation {
   readonly #context: IncarnationContext
   readonly #link: ClientLink
-  readonly #requestTimeoutMs: number
+  readonly #producer: RecordingProducer
   /** The last error of each partition without an acknowledged record, and of each unknown topic. */
   readonly #missing = new Map<string, string>()
-  readonly #open = new Set<SentBatch>()
   #sent = 0
 
   constructor(plan: VerificationPlan, context: IncarnationContext) {
     this.#context = context
-    this.#requestTimeoutMs = plan.requestTimeoutMs ?? DEFAULT_TIMEOUT_MS
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: this.#requestTimeoutMs,
-      topics: plan.topics,
-    })
+    const { topics, requestTimeoutMs = DEFAULT_TIMEOUT_MS } = plan
+    this.#producer = new RecordingProducer(context, topics, { requestTimeoutMs })
+    this.#link = this.#producer.link
     for (const topic of plan.topics) {
       this.#missing.set(topic, 'the topic is not known')
       this.#begin(topic)
@@ -45,8 +38,7 @@ class VerificationIncarnation implements Incarnation {
   }
 
   stop(): void {
-    this.abandon()
-    this.#link.close()
+    this.#producer.close()
   }
 
   pending(): string | null {
@@ -55,14 +47,12 @@ class VerificationIncarnation implements Incarnation {
       const [where, error] = next.value
       return `no fresh acks=all send to ${where} succeeds: ${error}`
     }
-    this.#link.close()
+    this.#producer.close()
     return null
   }
 
   abandon(): void {
-    this.#link.abandon()
-    for (const batch of this.#open) batch.abandon()
-    this.#open.clear()
+    this.#producer.abandon()
   }
 
   #begin(topic: string): void {
@@ -86,54 +76,14 @@ class VerificationIncarnation implements Incarnation {
       this.#missing.set(`${topic}-${partition}`, 'no leader can be reached')
       return again()
     }
-    const batch = this.#batch(topic, partition)
-    batch.isInFlight = true
-    this.#open.add(batch)
-    const attempt = {
-      topic,
-      partition,
-      acks: -1 as const,
-      records: batch.bytes,
-      brokerTimeoutMs: this.#requestTimeoutMs,
-    }
-    const isSent = sendOnce(this.#link, attempt, (error, offset) => {
-      this.#open.delete(batch)
-      batch.isInFlight = false
-      if (error === null) {
-        batch.succeed(offset)
-        this.#missing.delete(`${topic}-${partition}`)
-        return
-      }
-      batch.noteFailure(error)
-      batch.giveUp()
-      this.#missing.set(`${topic}-${partition}`, error.message)
-      again()
-    })
-    if (isSent) return
-    this.#open.delete(batch)
-    batch.isInFlight = false
-    batch.giveUp()
-    again()
-  }
-
-  #batch(topic: string, partition: number): SentBatch {
-    const { history, process } = this.#context
     this.#sent += 1
-    return new SentBatch(
-      {
-        history,
-        process,
-        topic,
-        partition,
-        acks: -1,
-        records: [{ value: `${process}:${topic}-${partition}:${this.#sent}`, key: 'verify' }],
-        valueBytes: 0,
-        codec: 0,
-        timestampMs: this.#link.wallMs,
-        stamp: null,
-      },
-      this.#link.monoMs,
-    )
+    const value = `${this.#context.process}:${topic}-${partition}:${this.#sent}`
+    this.#producer.send({ topic, partition }, [{ value, key: 'verify' }], (result) => {
+      if (result instanceof Error) {
+        this.#missing.set(`${topic}-${partition}`, result.message)
+        again()
+      } else this.#missing.delete(`${topic}-${partition}`)
+    })
   }
 }
 

@@ -1,4 +1,5 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
+import { GroupOffsets } from '../../../src/client/consumer/group-offsets.ts'
 import { Coordinator, CoordinatorType } from '../../../src/client/network/coordinator.ts'
 import type { ReadRecord } from '../../history/operation.ts'
 import type { CopierPlan } from '../../plan/workload-plan.ts'
@@ -41,6 +42,7 @@ class CopierIncarnation implements Incarnation {
   readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #offsets: CommittedOffsets
+  readonly #source: GroupOffsets
   readonly #fetcher: PartitionFetcher
   #session: TransactionalSession | null = null
   readonly #waiting = new Map<number, Waiting>()
@@ -66,7 +68,8 @@ class CopierIncarnation implements Incarnation {
     })
     this.#link = link
     const coordinator = new Coordinator(link.cluster, CoordinatorType.GROUP, groupId)
-    this.#offsets = new CommittedOffsets({ link, coordinator, history, process, topic })
+    this.#source = new GroupOffsets(link.cluster, coordinator)
+    this.#offsets = new CommittedOffsets({ link, context, groupId, topic })
     this.#fetcher = new PartitionFetcher({
       link,
       history,
@@ -140,7 +143,7 @@ class CopierIncarnation implements Incarnation {
   #resume(): void {
     this.#rest()
     const { partitions } = this.#plan
-    this.#offsets.read(partitions, (error, offsets) => {
+    this.#offsets.read(this.#source, partitions, (error, offsets) => {
       if (this.#isOver) return
       if (error !== null) return this.#after(RETRY_MS, () => this.#resume())
       for (const partition of partitions) {

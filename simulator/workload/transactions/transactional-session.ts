@@ -4,11 +4,11 @@ import { Producer } from '../../../src/client/producer/producer.ts'
 import type { TransactionManager } from '../../../src/client/producer/transaction-manager.ts'
 import type { SendOperation } from '../../history/operation.ts'
 import { encodePayload } from '../../history/payload.ts'
+import { clientProperties } from '../client-link.ts'
 import { errorNameOf } from '../outcome.ts'
+import { DELIVERY_TIMEOUTS } from '../producer/recording-producer.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
 
-/** The delivery timeout in request timeouts. Kafka's defaults (120 s, 30 s) have the same ratio. */
-const DELIVERY_TIMEOUTS = 4
 /** Small enough to fit in a plan's smallest segment and to give a transaction several batches. */
 const BATCH_BYTES = 800
 /** Effectively unlimited, because the caller must learn the outcome of every commit or abort. */
@@ -61,30 +61,17 @@ export class TransactionalSession {
     this.#options = options
     this.name = options.name
     const { context, transactionalId, timeoutMs, requestTimeoutMs, protocol } = options
-    const servers = context.bootstrap.map(({ host, port }) => `${host}:${port}`)
-    const properties: Readonly<Record<string, string | number>> = {
-      'bootstrap.servers': servers.join(','),
-      'client.id': options.name,
+    const { bootstrap, ports } = context
+    const properties = {
+      ...clientProperties({ clientId: options.name, bootstrap, requestTimeoutMs }),
       'transactional.id': transactionalId,
-      'transaction.timeout.ms': timeoutMs,
-      'linger.ms': 0,
-      'batch.size': BATCH_BYTES,
-      'request.timeout.ms': requestTimeoutMs,
-      'delivery.timeout.ms': DELIVERY_TIMEOUTS * requestTimeoutMs,
-      'max.block.ms': MAX_BLOCK_MS,
-      'socket.connection.setup.timeout.ms': requestTimeoutMs,
-      'retry.backoff.ms': 50,
-      'retry.backoff.max.ms': 400,
-      'reconnect.backoff.ms': 50,
-      'reconnect.backoff.max.ms': 400,
-      'metadata.max.age.ms': 5000,
+      'transaction.timeout.ms': String(timeoutMs),
+      'linger.ms': '0',
+      'batch.size': String(BATCH_BYTES),
+      'delivery.timeout.ms': String(DELIVERY_TIMEOUTS * requestTimeoutMs),
+      'max.block.ms': String(MAX_BLOCK_MS),
     }
-    const texts = Object.entries(properties).map(([name, value]) => [name, String(value)])
-    this.#producer = new Producer(
-      Object.fromEntries(texts) as Record<string, string>,
-      context.ports,
-      protocol,
-    )
+    this.#producer = new Producer(properties, ports, { protocol })
     this.#transactions = present(this.#producer.transactions, 'transactions of a transactional id')
   }
 

@@ -1,11 +1,14 @@
 import { present } from '../../base/assert.ts'
 import { ConfigError } from '../../base/errors.ts'
-import type { TopicPartition } from '../../base/topic-partition.ts'
+import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 
 export interface AssignorMember {
   readonly memberId: string
   readonly groupInstanceId: string | null
   readonly topics: readonly string[]
+  /** The partitions that a cooperative member still owns from `generation`. */
+  readonly ownedPartitions?: readonly TopicPartition[]
+  readonly generation?: number
 }
 
 export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
@@ -14,6 +17,8 @@ export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
 export interface Assignor {
   /** The protocol name in JoinGroup. */
   readonly name: string
+  /** Whether members keep their partitions while they rejoin (KIP-429). */
+  readonly isCooperative?: true
   /** Ignores topics that are missing from `partitionCounts`. */
   assign(
     partitionCounts: ReadonlyMap<string, number>,
@@ -64,24 +69,104 @@ export const roundRobinAssignor: Assignor = {
   },
 }
 
+/**
+ * Balances the partitions and leaves them with their owners where possible. A partition that moves
+ * stays unassigned for one rebalance, so that its owner can revoke it first. This is the contract of
+ * Java's CooperativeStickyAssignor (KIP-429), which may choose other partitions to move.
+ */
+export const cooperativeStickyAssignor: Assignor = {
+  name: 'cooperative-sticky',
+  isCooperative: true,
+  assign(partitionCounts, members) {
+    const owners = ownersOf(members)
+    const shares = sortMembers(members).map((member): Share => ({ member, partitions: [] }))
+    const unowned: TopicPartition[] = []
+    for (const topic of topicsOf(members)) {
+      for (let partition = 0; partition < (partitionCounts.get(topic) ?? 0); partition += 1) {
+        const owner = owners.get(topicPartitionKey(topic, partition))
+        const share = shares.find(({ member }) => member === owner && member.topics.includes(topic))
+        const list = share?.partitions ?? unowned
+        list.push({ topic, partition })
+      }
+    }
+    for (const each of unowned) smallestShare(shares, each.topic).partitions.push(each)
+    while (moveOnePartition(shares));
+    return new Map(
+      shares.map(({ member, partitions }) => [
+        member.memberId,
+        partitions.filter(
+          ({ topic, partition }) =>
+            (owners.get(topicPartitionKey(topic, partition)) ?? member) === member,
+        ),
+      ]),
+    )
+  },
+}
+
+interface Share {
+  readonly member: AssignorMember
+  readonly partitions: TopicPartition[]
+}
+
+/** If two members claim a partition, the newer generation wins. In a tie, neither owns it. */
+function ownersOf(members: readonly AssignorMember[]): ReadonlyMap<string, AssignorMember> {
+  const owners = new Map<string, AssignorMember>()
+  const generations = new Map<string, number>()
+  for (const member of members) {
+    const { ownedPartitions = [], generation = -1 } = member
+    for (const { topic, partition } of ownedPartitions) {
+      const key = topicPartitionKey(topic, partition)
+      const newest = generations.get(key) ?? -Infinity
+      if (generation > newest) owners.set(key, member)
+      else if (generation === newest) owners.delete(key)
+      generations.set(key, Math.max(generation, newest))
+    }
+  }
+  return owners
+}
+
+function smallestShare(shares: readonly Share[], topic: string): Share {
+  return shares
+    .filter(({ member }) => member.topics.includes(topic))
+    .reduce((a, b) => (b.partitions.length < a.partitions.length ? b : a))
+}
+
+/** Takes from the largest share that has a partition to spare. Returns false if there is none. */
+function moveOnePartition(shares: readonly Share[]): boolean {
+  const largestFirst = shares.toSorted((a, b) => b.partitions.length - a.partitions.length)
+  for (const { partitions } of largestFirst) {
+    for (let index = partitions.length - 1; index >= 0; index -= 1) {
+      const target = smallestShare(shares, present(partitions[index], 'a partition').topic)
+      if (target.partitions.length + 1 >= partitions.length) continue
+      target.partitions.push(...partitions.splice(index, 1))
+      return true
+    }
+  }
+  return false
+}
+
 const BY_NAME: Readonly<Record<string, Assignor>> = {
   range: rangeAssignor,
   roundrobin: roundRobinAssignor,
+  'cooperative-sticky': cooperativeStickyAssignor,
   RangeAssignor: rangeAssignor,
   RoundRobinAssignor: roundRobinAssignor,
+  CooperativeStickyAssignor: cooperativeStickyAssignor,
 }
 
 /**
  * Resolves `partition.assignment.strategy` by Java class name or short name. Skips unsupported
- * assignors, and throws `ConfigError` if none remains.
+ * assignors, and throws `ConfigError` if none remains. A list with an eager assignor, such as the
+ * default, yields only its eager assignors.
  */
 export function assignorsOf(names: readonly string[]): readonly Assignor[] {
   const found = names
     .map((name) => BY_NAME[name.replace('org.apache.kafka.clients.consumer.', '')])
     .filter((assignor) => assignor !== undefined)
-  if (found.length > 0) return [...new Set(found)]
+  const eager = found.filter(({ isCooperative }) => isCooperative !== true)
+  if (found.length > 0) return [...new Set(eager.length > 0 ? eager : found)]
   throw new ConfigError(
-    `partition.assignment.strategy is ${names.join(', ')}, expected range or roundrobin`,
+    `partition.assignment.strategy is ${names.join(', ')}, expected range, roundrobin or cooperative-sticky`,
   )
 }
 

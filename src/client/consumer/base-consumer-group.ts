@@ -30,7 +30,7 @@ export abstract class BaseConsumerGroup<Options extends ConsumerGroupOptions> {
     this.coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
     this.steps = new RebalanceSteps(options)
     const identity = readsAsMember ? (): CommitIdentity => this.member.identity : null
-    this.offsets = new GroupOffsets(cluster, this.coordinator, identity)
+    this.offsets = new GroupOffsets(cluster, this.coordinator, identity, options.commitObserver)
   }
 
   get memberId(): string {

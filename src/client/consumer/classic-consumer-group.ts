@@ -27,7 +27,10 @@ export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
 
 type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void
 
-/** Membership with the classic protocol. It is eager: all partitions are revoked to rejoin. */
+/**
+ * Membership with the classic protocol. An eager member revokes all partitions before it rejoins. A
+ * cooperative member revokes only those that it was not assigned again, and then rejoins (KIP-429).
+ */
 export class ClassicConsumerGroup
   extends BaseConsumerGroup<ClassicConsumerGroupOptions>
   implements ConsumerGroup
@@ -41,11 +44,15 @@ export class ClassicConsumerGroup
   #fencedBy: Error | null = null
   #joined: JoinResult | null = null
   #isLeader = false
+  readonly #isCooperative: boolean
+  /** The generation of the current assignment. */
+  #assignedGeneration = -1
   /** The partition counts that this member, as leader, used for the current assignment. */
-  #assignedPartitionCounts: ReadonlyMap<string, number> = new Map()
+  #assignedPartitionCounts = new Map<string, number>()
 
   constructor(options: ClassicConsumerGroupOptions) {
     super(options, { readsAsMember: false })
+    this.#isCooperative = options.assignors.every(({ isCooperative }) => isCooperative === true)
     this.member = new GroupMember({
       ...options,
       coordinator: this.coordinator,
@@ -92,6 +99,8 @@ export class ClassicConsumerGroup
       this.options.onError(this.#fencedBy)
       return false
     }
+    // Rejoining without applying the assignment would look like a missed generation.
+    if (this.#joined !== null && this.#isCooperative) return this.#applyAssignment(this.#joined)
     if (this.#needsRejoin) return this.#prepareJoin()
     if (this.#joined !== null) return this.#applyAssignment(this.#joined)
     return this.isStable
@@ -111,6 +120,7 @@ export class ClassicConsumerGroup
       this.#topics = topics
       this.options.updater.track(topics)
     }
+    if (this.#isLeader && this.isStable) this.#watchSubscribedTopics()
     const hasGrown = this.#isLeader && this.isStable && this.#havePartitionCountsChanged()
     if (hasChanged || hasGrown) this.#rejoin()
   }
@@ -150,13 +160,17 @@ export class ClassicConsumerGroup
     const { subscription } = this.options
     this.#joined = null
     if (this.#topics.length === 0 && subscription.mode.kind === 'pattern') return false
-    if (subscription.assigned.length > 0) {
-      const partitions = without(subscription.assigned, [])
+    const kept = this.#isCooperative
+      ? subscription.assigned.filter(({ topic }) => this.#topics.includes(topic))
+      : []
+    const partitions = without(subscription.assigned, kept)
+    if (partitions.length > 0) {
       this.steps.run((done) => this.steps.revoke(partitions, done))
       return false
     }
     this.#needsRejoin = false
     this.#isJoining = true
+    this.#assignedPartitionCounts.clear()
     this.member.join((error, round) => {
       if (!this.#isJoining) return
       this.#isJoining = false
@@ -172,16 +186,34 @@ export class ClassicConsumerGroup
   #applyAssignment(round: JoinResult): boolean {
     this.#joined = null
     this.#isLeader = round.isLeader
-    const partitions = decodeAssignment(round.assignment)
-    this.steps.run((done) => this.steps.assign(partitions, partitions, done))
+    if (round.isLeader) this.#watchSubscribedTopics()
+    const { subscription } = this.options
+    const target = decodeAssignment(round.assignment)
+    const revoked = without(subscription.assigned, target)
+    // The partitions that this member gives up stay unassigned until it rejoins.
+    if (revoked.length > 0) this.#needsRejoin = true
+    const hasMissedGeneration =
+      subscription.assigned.length > 0 && round.generation > this.#assignedGeneration + 1
+    this.steps.run((done) => {
+      const assign = (releaseError: Error | null): void => {
+        if (this.generation !== round.generation) return done(releaseError)
+        this.#assignedGeneration = round.generation
+        const added = without(target, subscription.assigned)
+        this.steps.assign(target, added, (error) => done(releaseError ?? error))
+      }
+      if (!hasMissedGeneration) return this.steps.revoke(revoked, assign)
+      // Other members may have owned the partitions in between, so the positions are stale.
+      const cause = new KafkaError(ErrorCode.ILLEGAL_GENERATION, 'the member missed a generation')
+      this.steps.lose(without(subscription.assigned, []), cause, assign)
+    })
     return false
   }
 
   #protocols(): readonly GroupProtocol[] {
     const metadata = encodeSubscription({
       topics: this.#topics,
-      ownedPartitions: [],
-      generation: -1,
+      ownedPartitions: this.options.subscription.assigned,
+      generation: this.#isCooperative ? this.#assignedGeneration : -1,
     })
     return this.options.assignors.map(({ name }) => ({ name, metadata }))
   }
@@ -207,6 +239,15 @@ export class ClassicConsumerGroup
     })
   }
 
+  /** A returning static leader computes no assignment (KIP-814), but must notice new partitions. */
+  #watchSubscribedTopics(): void {
+    for (const topic of this.#topics) {
+      const count = this.options.cluster.metadata.topic(topic)?.partitions.length
+      if (count === undefined || this.#assignedPartitionCounts.has(topic)) continue
+      this.#assignedPartitionCounts.set(topic, count)
+    }
+  }
+
   #havePartitionCountsChanged(): boolean {
     const counts = countsOf(this.options.cluster, this.#assignedPartitionCounts.keys())
     return [...this.#assignedPartitionCounts].some(([topic, count]) => counts.get(topic) !== count)
@@ -218,7 +259,7 @@ function membersOf(round: AssignmentInput): readonly AssignorMember[] | WireErro
     return round.members.map(({ memberId, groupInstanceId, metadata }) => ({
       memberId,
       groupInstanceId,
-      topics: decodeSubscription(metadata).topics,
+      ...decodeSubscription(metadata),
     }))
   } catch (error) {
     if (error instanceof WireError) return error
@@ -226,7 +267,7 @@ function membersOf(round: AssignmentInput): readonly AssignorMember[] | WireErro
   }
 }
 
-function countsOf(cluster: Cluster, topics: Iterable<string>): ReadonlyMap<string, number> {
+function countsOf(cluster: Cluster, topics: Iterable<string>): Map<string, number> {
   const counts = new Map<string, number>()
   for (const topic of topics) {
     counts.set(topic, cluster.metadata.topic(topic)?.partitions.length ?? 0)

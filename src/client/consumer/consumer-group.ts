@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import type { Cluster } from '../network/cluster.ts'
-import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
+import type { CommitObserver, GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import type { SubscriptionState } from './subscription-state.ts'
 
@@ -22,6 +22,7 @@ export interface ConsumerGroupOptions {
   readonly excludesInternalTopics: boolean
   /** Commits the positions before a revocation. Null if auto-commit is disabled. */
   readonly autoCommit: ((done: (error: Error | null) => void) => void) | null
+  readonly commitObserver?: CommitObserver
   readonly onProgress: () => void
   readonly onError: (error: Error) => void
 }

@@ -1,4 +1,5 @@
 import type { Config } from '../../base/config-def.ts'
+import { ConnectionError } from '../../base/errors.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
@@ -56,6 +57,13 @@ export function fetcherSettingsOf(config: Config): FetcherSettings {
   }
 }
 
+/** The outcome of a Fetch for one partition. */
+export interface FetchAttempt extends FetchPosition {
+  readonly error: Error | null
+  /** Null if the request failed, or if an incremental response omits the unchanged partition. */
+  readonly result: PartitionData | null
+}
+
 export interface FetcherOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
@@ -66,11 +74,15 @@ export interface FetcherOptions {
   readonly onProgress: () => void
   readonly onOutOfRange: (state: AssignedPartition, error: KafkaError) => void
   readonly onError: (error: Error) => void
+  /** Sees every attempt before the fetcher handles it, even if the position has since changed. */
+  readonly observer?: (attempt: FetchAttempt) => void
 }
 
 interface FetchPosition {
   readonly state: AssignedPartition
   readonly offset: number
+  /** The preferred read replica that the request goes to, or null for the leader. */
+  readonly follower: BrokerId | null
 }
 
 /**
@@ -91,6 +103,10 @@ export class Fetcher {
 
   constructor(options: FetcherOptions) {
     this.#options = options
+  }
+
+  get requestsInFlight(): number {
+    return this.#busy.size
   }
 
   /** Returns up to `limit` buffered records and advances the positions. Throws on corrupt data. */
@@ -135,7 +151,7 @@ export class Fetcher {
         else
           positions.set(leader, [
             ...(positions.get(leader) ?? []),
-            { state, offset: state.position },
+            { state, offset: state.position, follower: state.preferredReplica?.id ?? null },
           ])
       }
     }
@@ -256,9 +272,10 @@ export class Fetcher {
   }
 
   #onRequestFailed(positions: readonly FetchPosition[], error: Error | null): void {
-    for (const { state } of positions) {
-      state.preferredReplica = null
-      this.#backOff(state)
+    for (const position of positions) {
+      this.#options.observer?.({ ...position, error, result: null })
+      position.state.preferredReplica = null
+      this.#backOff(position.state)
     }
     this.#options.updater.requestUpdate()
     if (error !== null && !isRetriableError(error)) this.#options.onError(error)
@@ -284,8 +301,10 @@ export class Fetcher {
       cluster.addNode({ id: node.nodeId, host: node.host, port: node.port, rack: node.rack })
     }
     const results = this.#resultsByPartition(response)
-    for (const { state, offset } of positions) {
+    for (const position of positions) {
+      const { state, offset } = position
       const result = results.get(topicPartitionKey(state.topic, state.partition))
+      this.#options.observer?.(attemptOf(position, result ?? null, isIncremental))
       const isCurrent = this.#options.subscription.isCurrent(state) && state.position === offset
       if (!isCurrent) continue
       if (result === undefined) {
@@ -418,6 +437,19 @@ export class Fetcher {
   #nowMs(): number {
     return this.#options.cluster.ports.clock.monoMs()
   }
+}
+
+function attemptOf(
+  position: FetchPosition,
+  result: PartitionData | null,
+  isIncremental: boolean,
+): FetchAttempt {
+  if (result === null) {
+    const error = isIncremental ? null : new ConnectionError('the response omits the partition')
+    return { ...position, error, result }
+  }
+  const error = result.errorCode === ErrorCode.NONE ? null : new KafkaError(result.errorCode)
+  return { ...position, error, result }
 }
 
 function recordBytesOf(response: FetchResponse): number {

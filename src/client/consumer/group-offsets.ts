@@ -35,21 +35,30 @@ export interface ConsumerGroupMetadata extends CommitIdentity {
   readonly groupId: string
 }
 
+/** Called before each OffsetCommit request. The function that it returns receives the outcome. */
+export type CommitObserver = (
+  offsets: readonly OffsetAndMetadata[],
+  identity: CommitIdentity,
+) => (error: Error | null, response: OffsetCommitResponse | null) => void
+
 /** Sends OffsetCommit and OffsetFetch requests, without retries. */
 export class GroupOffsets {
   readonly #cluster: Cluster
   readonly #coordinator: Coordinator
   readonly #reader: (() => CommitIdentity) | null
+  readonly #observer: CommitObserver | undefined
 
   /** `reader` supplies the member ID and epoch for OffsetFetch under the consumer protocol. */
   constructor(
     cluster: Cluster,
     coordinator: Coordinator,
     reader: (() => CommitIdentity) | null = null,
+    observer?: CommitObserver,
   ) {
     this.#cluster = cluster
     this.#coordinator = coordinator
     this.#reader = reader
+    this.#observer = observer
   }
 
   /** Fails with the first partition error. */
@@ -78,7 +87,9 @@ export class GroupOffsets {
         topics,
       }),
     }
+    const onOutcome = this.#observer?.(offsets, identity)
     this.#coordinator.request(call, (error, response) => {
+      onOutcome?.(error, response)
       done(error ?? this.#commitError(response))
     })
   }

@@ -168,6 +168,12 @@ export class ProducerPartition {
     for (const part of batch.split()) this.retryAt(part, atMs)
   }
 
+  /** Makes the next new batch start a new epoch, as it does after a sequence gap. */
+  requestEpochBump(): void {
+    assert(this.#identity?.isTransactional === false, 'only an idempotent producer bumps its epoch')
+    this.#hasGap = true
+  }
+
   /** Removes a batch that failed permanently. */
   drop(batch: ProducerBatch): void {
     this.#removeInFlight(batch)

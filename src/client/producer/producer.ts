@@ -28,10 +28,17 @@ import {
   type SendDone,
 } from './producer-record.ts'
 import { asPromise, asVoidPromise, timedOut } from '../retry.ts'
-import { Sender } from './sender.ts'
+import { Sender, type SenderHooks } from './sender.ts'
 import { TransactionManager, type TransactionProtocol } from './transaction-manager.ts'
 
 const CODECS: Readonly<Record<string, Codec>> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 }
+
+export interface ProducerOptions extends SenderHooks {
+  /** Caps the transaction protocol. Default: 2. */
+  readonly protocol?: TransactionProtocol
+  /** Whether a send may create its topic. Default: true, as in Java. */
+  readonly allowAutoTopicCreation?: boolean
+}
 
 interface FlushWaiter {
   /** The flush waits for the sends of this and all earlier generations. */
@@ -48,9 +55,9 @@ export class Producer {
   /** The supplied properties that are not producer configs. */
   readonly unknownProperties: readonly UnknownName[]
   readonly metrics = new ProducerMetrics()
+  readonly cluster: Cluster
+  readonly updater: MetadataUpdater
   readonly #ports: ClientPorts
-  readonly #cluster: Cluster
-  readonly #updater: MetadataUpdater
   readonly #identity: ProducerIds | null
   readonly #transactions: TransactionManager | null
   readonly #intake: ProducerIntake
@@ -64,29 +71,30 @@ export class Producer {
   #isClosed = false
   #closing: Promise<void> | null = null
 
-  /** `protocol` caps the transaction protocol. Throws `ConfigError` if a config is invalid. */
-  constructor(properties: Properties, ports: ClientPorts, protocol: TransactionProtocol = 2) {
+  /** Throws `ConfigError` if a config is invalid. */
+  constructor(properties: Properties, ports: ClientPorts, options: ProducerOptions = {}) {
+    const { protocol = 2, allowAutoTopicCreation = true, ...hooks } = options
     const { config, unknownNames } = parseClientConfig('producer', properties)
     this.config = config
     this.unknownProperties = unknownNames
     this.#maxRequestBytes = config.int('max.request.size')
     this.#bufferBytes = config.long('buffer.memory')
-    this.#cluster = new Cluster(config, ports)
-    this.#ports = this.#cluster.ports
-    this.#updater = new MetadataUpdater(this.#cluster, { allowAutoTopicCreation: true })
+    this.cluster = new Cluster(config, ports)
+    this.#ports = this.cluster.ports
+    this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation })
     this.#transactions = this.#createTransactionManager(protocol)
     this.#identity =
       this.#transactions ??
-      (isIdempotent(config) ? new ProducerIdentity(this.#cluster, () => this.#onIdentity()) : null)
+      (isIdempotent(config) ? new ProducerIdentity(this.cluster, () => this.#onIdentity()) : null)
     this.#intake = new ProducerIntake({
-      cluster: this.#cluster,
-      updater: this.#updater,
+      cluster: this.cluster,
+      updater: this.updater,
       bufferBytes: this.#bufferBytes,
       maxBlockMs: config.long('max.block.ms'),
       accept: (record, topic) => this.#sender.append(record, topic),
     })
-    this.#sender = this.#createSender()
-    this.#updater.onUpdate(() => this.#sender.wake())
+    this.#sender = this.#createSender(hooks)
+    this.updater.onUpdate(() => this.#sender.wake())
   }
 
   /**
@@ -174,7 +182,7 @@ export class Producer {
   /** Returns a topic's metadata, waiting up to `max.block.ms` for it to have `minPartitions`. */
   partitionsFor(topic: string, minPartitions = 1): Promise<TopicMetadata> {
     const timeoutMs = this.config.long('max.block.ms')
-    return asPromise((done) => this.#updater.whenTopic(topic, minPartitions, timeoutMs, done))
+    return asPromise((done) => this.updater.whenTopic(topic, minPartitions, timeoutMs, done))
   }
 
   /** Requests an idempotent producer's ID now, instead of delaying the first batch for it. */
@@ -182,15 +190,20 @@ export class Producer {
     this.#identity?.acquire()
   }
 
+  /** Makes the partition's next batch start a new epoch. Needs idempotence without transactions. */
+  requestEpochBump(topic: string, partition: number): void {
+    this.#sender.requestEpochBump(topic, partition)
+  }
+
   /** Returns a topic's cached metadata without sending a request. */
   knownTopic(topic: string): TopicMetadata | null {
-    return this.#cluster.metadata.topic(topic)
+    return this.cluster.metadata.topic(topic)
   }
 
   /** Stops refreshing a topic's metadata. The next `send` or `partitionsFor` looks it up again. */
   forgetTopic(topic: string): void {
-    this.#updater.untrack([topic])
-    this.#cluster.metadata.forgetTopic(topic)
+    this.updater.untrack([topic])
+    this.cluster.metadata.forgetTopic(topic)
   }
 
   /**
@@ -217,8 +230,8 @@ export class Producer {
       this.#sender.close(error)
       this.#identity?.close()
       this.#transactions?.close()
-      this.#updater.close()
-      this.#cluster.close()
+      this.updater.close()
+      this.cluster.close()
       done()
     }
     const timer = clock.after(timeoutMs, 'client.close.timeout', end)
@@ -242,7 +255,7 @@ export class Producer {
     const transactionalId = config.nullableString('transactional.id')
     if (transactionalId === null) return null
     return new TransactionManager({
-      cluster: this.#cluster,
+      cluster: this.cluster,
       transactionalId,
       timeoutMs: config.int('transaction.timeout.ms'),
       protocol,
@@ -260,11 +273,12 @@ export class Producer {
     })
   }
 
-  #createSender(): Sender {
+  #createSender(hooks: SenderHooks): Sender {
     const { config } = this
     return new Sender({
-      cluster: this.#cluster,
-      updater: this.#updater,
+      ...hooks,
+      cluster: this.cluster,
+      updater: this.updater,
       identity: this.#identity,
       transactions: this.#transactions,
       metrics: this.metrics,

@@ -44,7 +44,27 @@ export interface SenderSettings {
   readonly transactionalId: string | null
 }
 
-export interface SenderOptions {
+/** Sees every attempt to send a batch, including retries. It must not modify the batch. */
+export interface ProduceObserver {
+  /** Called before the request is sent. The batch has its producer state. */
+  onAttempt(batch: ProducerBatch): void
+  /**
+   * Called before the producer completes, retries or fails the batch, and also if the batch has
+   * expired in the meantime. It is not called after the producer is closed.
+   */
+  onResult(batch: ProducerBatch, error: Error | null): void
+}
+
+export interface SenderHooks {
+  readonly observer?: ProduceObserver
+  /**
+   * Overrides fields of each Produce request with values that the configs cannot express: acks=1
+   * with idempotence, or a broker timeout below `request.timeout.ms`.
+   */
+  readonly requestFields?: () => { readonly acks: -1 | 0 | 1; readonly timeoutMs: number }
+}
+
+export interface SenderOptions extends SenderHooks {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly settings: SenderSettings
@@ -106,6 +126,10 @@ export class Sender {
   /** Schedules a check for ready batches. */
   wake(): void {
     this.#wakeAt(this.#nowMs())
+  }
+
+  requestEpochBump(topic: string, partition: number): void {
+    this.#partition(topic, partition).requestEpochBump()
   }
 
   /** Fails all incomplete batches. */
@@ -245,7 +269,8 @@ export class Sender {
   }
 
   #send(leader: BrokerId, batches: readonly ProducerBatch[]): void {
-    const { cluster, settings, metrics } = this.#options
+    const { cluster, settings, metrics, observer } = this.#options
+    if (observer !== undefined) for (const batch of batches) observer.onAttempt(batch)
     const sentAtMs = this.#nowMs()
     const load = this.#load(leader)
     load.inFlight += 1
@@ -292,6 +317,7 @@ export class Sender {
       transactionalId: this.#options.settings.transactionalId,
       acks: this.#options.settings.acks,
       timeoutMs: this.#options.cluster.requestTimeoutMs,
+      ...this.#options.requestFields?.(),
       topicData: [...byTopic].map(([name, partitionData]) => ({
         name,
         topicId: this.#topicId(name),
@@ -310,7 +336,10 @@ export class Sender {
       this.#options.updater.requestUpdate()
       for (const batch of batches) this.#onRequestFailed(batch, error)
     } else if (response === null) {
-      for (const batch of batches) this.#onWritten(batch, -1, -1)
+      for (const batch of batches) {
+        this.#options.observer?.onResult(batch, null)
+        this.#onWritten(batch, -1, -1)
+      }
     } else {
       const { cluster } = this.#options
       if (response.throttleTimeMs > 0) {
@@ -345,6 +374,7 @@ export class Sender {
 
   #onPartitionResponse(batch: ProducerBatch, result: PartitionProduceResponse): void {
     const code = result.errorCode
+    this.#options.observer?.onResult(batch, code === ErrorCode.NONE ? null : new KafkaError(code))
     if (code === ErrorCode.NONE) {
       return this.#onWritten(batch, result.baseOffset, result.logAppendTimeMs)
     }
@@ -361,6 +391,7 @@ export class Sender {
   }
 
   #onRequestFailed(batch: ProducerBatch, error: Error): void {
+    this.#options.observer?.onResult(batch, error)
     this.#retryOrFail(batch, error, isRetriableError(error), false, () => error)
   }
 

@@ -1,5 +1,5 @@
 // Classifies each error code as a definite failure or an unknown outcome, including over several
-// attempts to send one batch.
+// attempts to send one record.
 import { describe, expect, it } from 'vitest'
 import { ConnectionError, TimeoutError, WireError } from '../../../../src/base/errors.ts'
 import { History } from '../../../../simulator/history/history.ts'
@@ -9,7 +9,7 @@ import {
   outcomeOf,
   type OutcomeTable,
 } from '../../../../simulator/workload/outcome.ts'
-import { SentBatch } from '../../../../simulator/workload/producer/sent-batch.ts'
+import { RecordedSend } from '../../../../simulator/workload/producer/recorded-send.ts'
 import { KafkaError } from '../../../../src/client/kafka-error.ts'
 
 describe('outcomes', () => {
@@ -53,59 +53,56 @@ describe('outcomes', () => {
   })
 })
 
-describe('a batch of several attempts', () => {
-  function batchOf(...errors: readonly Error[]): {
-    readonly history: History
-    readonly batch: SentBatch
-  } {
+describe('a send with several attempts', () => {
+  const STATE = { producerId: 7, epoch: 0, baseSequence: 2_147_483_647 }
+
+  function sendOf(...errors: readonly Error[]): { history: History; send: RecordedSend } {
     const history = new History(() => 0)
-    const batch = new SentBatch(
-      {
-        history,
-        process: 'p',
-        topic: 't',
-        partition: 0,
-        acks: -1,
-        records: [
-          { value: 'p:0', key: null },
-          { value: 'p:1', key: 'k' },
-        ],
-        valueBytes: 0,
-        codec: 0,
-        timestampMs: 0,
-        stamp: { producerId: 7, epoch: 0, baseSequence: 2_147_483_647 },
-      },
-      0,
+    const send = new RecordedSend(
+      { history, process: 'p' },
+      { topic: 't', partition: 0, value: 'p:0', key: null, acks: -1, idempotent: true },
     )
-    for (const error of errors) batch.noteFailure(error)
-    return { history, batch }
+    for (const error of errors) {
+      send.onAttempt(STATE, 0)
+      send.onResult(error)
+    }
+    return { history, send }
   }
 
   it.each([
     ['fail', 'NOT_ENOUGH_REPLICAS', [new KafkaError(19), new KafkaError(19)]],
     ['info', 'NOT_ENOUGH_REPLICAS', [new TimeoutError('t'), new KafkaError(19)]],
     ['info', 'TIMEOUT', [new KafkaError(19), new TimeoutError('t')]],
-    ['fail', 'NOT_SENT', []],
-  ] as const)('is %s %s', (kind, error, errors) => {
-    const { history, batch } = batchOf(...errors)
-    batch.giveUp()
-    const ends = history.entries.slice(2)
-    expect(ends).toHaveLength(2)
-    for (const end of ends) expect(end).toMatchObject({ kind, operation: { error } })
-    expect(() => batch.giveUp()).toThrow('a batch must complete only once')
+  ] as const)('is %s %s when it expires', (kind, error, errors) => {
+    const { history, send } = sendOf(...errors)
+    send.complete(new TimeoutError('expired'), -1)
+    expect(history.entries).toMatchObject([{ kind: 'invoke' }, { kind, operation: { error } }])
   })
 
-  it('has the offset and the sequence of each record, which wraps', () => {
-    const { history, batch } = batchOf()
-    batch.succeed(10)
-    expect(history.entries.map(({ kind, of }) => [kind, of])).toEqual([
-      ['invoke', 0],
-      ['invoke', 1],
-      ['ok', 0],
-      ['ok', 1],
-    ])
-    const [, , first, second] = history.entries
-    expect(first!.operation).toMatchObject({ value: 'p:0', offset: 10, sequence: 2_147_483_647 })
-    expect(second!.operation).toMatchObject({ value: 'p:1', offset: 11, sequence: 0 })
+  it('is info when it expires with an attempt in flight', () => {
+    const { history, send } = sendOf(new KafkaError(19))
+    send.onAttempt(STATE, 0)
+    send.complete(new TimeoutError('expired'), -1)
+    expect(history.entries.map(({ kind }) => kind)).toEqual(['invoke', 'info'])
+  })
+
+  it.each([
+    [new TimeoutError('expired'), []],
+    [new KafkaError(31), ['invoke', 'fail']],
+  ])('records %s before the first attempt as %j', (error, kinds) => {
+    const { history, send } = sendOf()
+    send.complete(error, -1)
+    expect(history.entries.map(({ kind }) => kind)).toEqual(kinds)
+  })
+
+  it.each([
+    [0, 2_147_483_647],
+    [1, 0],
+  ])('records the offset, and for position %i the sequence %i', (position, sequence) => {
+    const { history, send } = sendOf()
+    send.onAttempt(STATE, position)
+    send.onResult(null)
+    send.complete(null, 10)
+    expect(history.entries[1]).toMatchObject({ kind: 'ok', operation: { offset: 10, sequence } })
   })
 })

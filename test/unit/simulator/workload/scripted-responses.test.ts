@@ -124,10 +124,34 @@ describe('an idempotent producer', () => {
   })
 
   it.each([
-    ['fail', ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, []],
-    ['info', ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, [drop]],
+    ['a rejected first attempt', [], 1],
+    ['an attempt that may have been written', [drop], -1],
+  ] as const)(
+    'resends an out-of-order batch in the next epoch after %s',
+    (_what, before, epoch) => {
+      const script = new Script()
+      const outOfOrder = respondWith(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+      script.cluster.broker(1).next(produceApi, ...before, outOfOrder)
+      script.produce({}, 1500)
+      // The history names no session for a record that may be in the log in two of them.
+      expect(script.ends.get('p:0')).toEqual(['ok', null, epoch])
+      expect(script.ends.get('p:1')).toEqual(['ok', null, 1])
+    },
+  )
+
+  it('stays idempotent with acks=1', () => {
+    const script = new Script()
+    script.cluster.broker(1).next(produceApi, drop)
+    script.produce({ acks: 1 }, 1000)
+    expect(script.ends.get('p:0')).toEqual(['ok', null, 0])
+    const requests = script.cluster.broker(1).requests(produceApi)
+    expect(new Set(requests.map(({ body }) => body.acks))).toEqual(new Set([1]))
+  })
+
+  it.each([
     ['fail', ErrorCode.MESSAGE_TOO_LARGE, []],
     ['fail', ErrorCode.INVALID_PRODUCER_EPOCH, []],
+    ['info', ErrorCode.INVALID_PRODUCER_EPOCH, [drop]],
   ] as const)('records %s after error %i and continues in the next epoch', (kind, code, before) => {
     const script = new Script()
     script.cluster.broker(1).next(produceApi, ...before, respondWith(code))

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../../src/base/errors.ts'
 import {
   assignorsOf,
+  cooperativeStickyAssignor,
   rangeAssignor,
   roundRobinAssignor,
   type Assignor,
@@ -126,6 +127,43 @@ describe('any assignor', () => {
   })
 })
 
+describe('cooperativeStickyAssignor', () => {
+  const owner = (memberId: string, owned: readonly number[] = [], generation = 1) => ({
+    ...member(memberId, ['t']),
+    ownedPartitions: owned.map((partition) => ({ topic: 't', partition })),
+    generation,
+  })
+  const assign = (t: number, members: readonly AssignorMember[]) =>
+    run(cooperativeStickyAssignor, { t }, members)
+
+  it('spreads unowned partitions evenly', () => {
+    expect(assign(5, [owner('b'), owner('a')])).toEqual({ a: 't0,t2,t4', b: 't1,t3' })
+  })
+
+  it('withholds a moving partition for one rebalance', () => {
+    expect(assign(4, [owner('a', [0, 1, 2, 3]), owner('b')])).toEqual({ a: 't0,t1', b: '' })
+    const second = assign(4, [owner('a', [0, 1], 2), owner('b', [], 2)])
+    expect(second).toEqual({ a: 't0,t1', b: 't2,t3' })
+  })
+
+  it('accepts the newer of two claims, and neither in the same generation', () => {
+    expect(assign(2, [owner('a', [0, 1], 1), owner('b', [1], 2)])).toEqual({ a: 't0', b: 't1' })
+    expect(assign(2, [owner('a', [0], 2), owner('b', [0], 2)])).toEqual({ a: 't0', b: 't1' })
+  })
+
+  it('leaves spare members idle and ignores partitions that no longer exist', () => {
+    const members = [owner('a', [0, 5]), owner('b'), owner('c')]
+    expect(assign(1, members)).toEqual({ a: 't0', b: '', c: '' })
+  })
+
+  it('balances across topics and respects subscriptions', () => {
+    const ownedPartitions = ['x', 'y', 'z'].map((topic) => ({ topic, partition: 0 }))
+    const members = [{ ...member('a', ['x', 'y', 'z']), ownedPartitions }, member('b', ['y'])]
+    const result = run(cooperativeStickyAssignor, { x: 1, y: 1, z: 1 }, members)
+    expect(result).toEqual({ a: 'x0,z0', b: '' })
+  })
+})
+
 describe('assignorsOf', () => {
   it('accepts Java class names and short names, and skips unsupported assignors', () => {
     expect(
@@ -140,8 +178,14 @@ describe('assignorsOf', () => {
     ])
   })
 
+  it('uses the cooperative assignor if the list has no eager one', () => {
+    expect(assignorsOf(['CooperativeStickyAssignor'])).toEqual([cooperativeStickyAssignor])
+  })
+
   it('rejects a list without a supported assignor', () => {
-    expect(() => assignorsOf(['sticky'])).toThrow('expected range or roundrobin')
+    expect(() => assignorsOf(['sticky'])).toThrow(
+      'expected range, roundrobin or cooperative-sticky',
+    )
   })
 })
 

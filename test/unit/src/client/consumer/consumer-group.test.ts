@@ -135,6 +135,37 @@ describe('Consumer in a group', () => {
     expect(log.at(-1)).toBe('a revoked t0,t1,t2,t3')
   })
 
+  it('revokes only the partitions that move with the cooperative assignor', async () => {
+    const { scripted, log, open, pollAll, shares } = setUp()
+    const cooperative = { 'partition.assignment.strategy': 'cooperative-sticky' }
+    scripted.fill('t', 0, ['kept'])
+    const a = open('a', cooperative)
+    expect(await pollAll([a], 200)).toEqual(['kept'])
+    const b = open('b', cooperative)
+    expect(await pollAll([a, b], 1000)).toEqual([])
+    expect([shares(a), shares(b)]).toEqual(['t-0,t-1', 't-2,t-3'])
+    expect(log.filter((line) => /t\d/.test(line))).toEqual([
+      'a assigned t0,t1,t2,t3',
+      'a revoked t2,t3',
+      'b assigned t2,t3',
+    ])
+  })
+
+  it('rebalances when a topic grows under a static leader that skipped the assignment', async () => {
+    const { scripted, open, pollAll } = setUp()
+    const broker = scripted.broker(1)
+    const joined = { generationId: 1, memberId: 'm', leader: 'm', protocolName: 'range' }
+    broker.on(joinGroupApi, (_request, reply) => reply({ ...joined, skipAssignment: true }))
+    broker.on(syncGroupApi, (_request, reply) => reply({ assignment: Buffer.alloc(0) }))
+    broker.on(heartbeatApi, (_request, reply) => reply({}))
+    const consumer = open('c', { 'group.instance.id': 'i', 'metadata.max.age.ms': '100' })
+    await pollAll([consumer], 500)
+    expect(broker.requests(joinGroupApi)).toHaveLength(1)
+    scripted.topics.get('t')!.partitions.push({ ...scripted.partition('t', 0), batches: [] })
+    await pollAll([consumer], 500)
+    expect(broker.requests(joinGroupApi)).toHaveLength(2)
+  })
+
   it('changes nothing between two polls', async () => {
     const { world, log, open, pollAll, shares } = setUp()
     const a = open('a')
