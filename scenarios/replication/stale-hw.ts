@@ -45,8 +45,13 @@ export const staleHw = scenario('stale-hw', {
       params: { peers: 'brokers' },
       atProbe: { name: 'node.crashed', hit: 1 },
     }),
+    // The third replica holds the high watermark back until the next leader no longer gets updates.
+    at('1700ms', 'cut', replicaOf('t', 0, 2), {
+      until: '1850ms',
+      params: { direction: 'in', peers: 'brokers' },
+    }),
     // The next leader's fetches arrive but the responses do not, so it misses the last updates.
-    at('1900ms', 'cut', replicaOf('t', 0, 1), {
+    at('1800ms', 'cut', replicaOf('t', 0, 1), {
       until: '2100ms',
       params: { direction: 'in', peers: 'brokers' },
     }),
