@@ -1,5 +1,5 @@
 import type { KafkajsProgramPlan } from '../../simulator/plan/workload-plan.ts'
-import type { Actor } from '../../simulator/run/stage.ts'
+import type { Actor } from '../../simulator/run/backend.ts'
 import { WorkloadActor, type WorkloadContext } from '../../simulator/workload/workload-actor.ts'
 import { CommonjsPackage } from './commonjs-package.ts'
 import { addCodecs } from './kafkajs-codecs.ts'

@@ -5,7 +5,7 @@ import type { RunFeed } from '../../observer/run-feed.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
-import type { Backend } from '../run/stage.ts'
+import type { Backend } from '../run/backend.ts'
 
 /** Builds the frames and the feed of a plan's run, on any backend. */
 export class PlanObserver {

@@ -11,7 +11,7 @@ import { HarnessError } from './harness-error.ts'
 import type { RunResult } from './run-result.ts'
 import { usesPromises } from './client-roles.ts'
 import { SimRun } from './sim-run.ts'
-import type { Actor } from './stage.ts'
+import type { Actor } from './backend.ts'
 
 /** Watches a run. It must not change the simulation. */
 export interface RunObserver {

@@ -24,7 +24,7 @@ import { traceEntry } from './history-trace.ts'
 import { ProbeCounter } from './probe-counter.ts'
 import { problemOf, type Problem } from './problem.ts'
 import type { RunResult } from './run-result.ts'
-import type { Actor } from './stage.ts'
+import type { Actor } from './backend.ts'
 import { StateWatch } from './state-watch.ts'
 import { finalVerdict, type Ending } from './verdict.ts'
 

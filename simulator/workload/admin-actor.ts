@@ -4,7 +4,7 @@ import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
 import type { AdminOperation } from '../history/operation.ts'
 import type { AdminPlan } from '../plan/workload-plan.ts'
-import type { Actor } from '../run/stage.ts'
+import type { Actor } from '../run/backend.ts'
 import { ClientLink } from './client-link.ts'
 import { errorNameOf, errorOfCode, outcomeOf } from './outcome.ts'
 import {

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { usesKafkajs } from '../plan/client-names.ts'
 import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
-import type { Actor } from '../run/stage.ts'
+import type { Actor } from '../run/backend.ts'
 import { createAdminActor } from './admin-actor.ts'
 import { createConnectActor } from './connect/connect-actor.ts'
 import { createConnectGroupActors } from './connect/connect-group-actor.ts'

@@ -3,7 +3,7 @@ import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { History } from '../history/history.ts'
-import type { Actor } from '../run/stage.ts'
+import type { Actor } from '../run/backend.ts'
 
 export interface WorkloadContext {
   readonly history: History

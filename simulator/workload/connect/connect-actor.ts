@@ -3,7 +3,7 @@ import { startStandalone, type Properties, type StandaloneWorker } from '../../.
 import { messageOf } from '../../../src/base/errors.ts'
 import type { LineOperation, TaskFailureOperation } from '../../history/operation.ts'
 import type { ConnectPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import {
   COLLECTING_SINK_CLASS,
   collectingSinkPlugin,

@@ -2,7 +2,7 @@ import { startDistributed, type DistributedWorker, type Herder } from '../../../
 import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { clientNamesOf } from '../../plan/client-names.ts'
 import type { ConnectGroupPlan, WorkerRestart } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { connectGroupSettings } from './connect-group-settings.ts'
 import { ConnectOperator, connectorNamesOf, reportOf } from './connect-operator.ts'
 import { ConnectScript } from './connect-script.ts'

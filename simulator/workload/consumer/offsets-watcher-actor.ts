@@ -1,5 +1,5 @@
 import type { OffsetsWatcherPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { queryOffset } from './offset-query.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'

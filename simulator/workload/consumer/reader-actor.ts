@@ -1,6 +1,6 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { ReaderPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { PartitionFetcher } from './partition-fetcher.ts'
 import {

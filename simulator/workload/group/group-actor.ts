@@ -1,7 +1,7 @@
 import { GroupOffsets } from '../../../src/client/consumer/group-offsets.ts'
 import { Coordinator, CoordinatorType } from '../../../src/client/network/coordinator.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { CommittedOffsets } from './committed-offsets.ts'
 import { GROUP_REQUEST_TIMEOUT_MS, GroupMemberIncarnation } from './group-member-incarnation.ts'

@@ -2,7 +2,7 @@ import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-
 import { OffsetSpec, type Admin } from '../../../src/client/index.ts'
 import { PROBE_OFFSET, type CommitOperation } from '../../history/operation.ts'
 import type { OffsetResetPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { GroupToolIncarnation, valueOrError, type GroupTool } from './group-tool.ts'
 import { errorNameOf, outcomeOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'

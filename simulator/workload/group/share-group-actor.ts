@@ -11,7 +11,7 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { SharedRecordOperation } from '../../history/operation.ts'
 import { SHARE_DELIVERY_LIMIT } from '../../plan/share-group-settings.ts'
 import type { ShareGroupPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { valueOrError } from './group-tool.ts'
 import { bootstrapServers } from '../client-link.ts'
 import {

@@ -1,6 +1,6 @@
 import { assert, present } from '../../../src/base/assert.ts'
 import type { ProducerPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { RecordingProducer, type BatchRecord } from './recording-producer.ts'
 import { SequenceProber } from './sequence-prober.ts'
 import {

@@ -1,5 +1,5 @@
 import type { NodePorts } from '../../../src/ports/ports.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import type { ClientLink } from '../client-link.ts'
 import { RecordingProducer } from './recording-producer.ts'
 import {

@@ -1,6 +1,6 @@
 import { assert, present } from '../../../src/base/assert.ts'
 import type { TransactionalPlan } from '../../plan/workload-plan.ts'
-import type { Actor } from '../../run/stage.ts'
+import type { Actor } from '../../run/backend.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
 import {
   WorkloadActor,

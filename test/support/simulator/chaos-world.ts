@@ -4,7 +4,7 @@ import type {
   PollOperation,
   SendOperation,
 } from '../../../simulator/history/operation.ts'
-import type { Actor } from '../../../simulator/run/stage.ts'
+import type { Actor } from '../../../simulator/run/backend.ts'
 import type { WorkloadContext } from '../../../simulator/workload/workload-actor.ts'
 import { SimClient } from '../sim/sim-client.ts'
 import { SimCluster } from '../sim/sim-cluster.ts'

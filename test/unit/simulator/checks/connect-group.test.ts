@@ -6,7 +6,7 @@ import type { Operation } from '../../../../simulator/history/operation.ts'
 import type { Plan } from '../../../../simulator/plan/plan.ts'
 import { DEAD_LETTERS } from '../../../../simulator/plan/poison.ts'
 import type { ConnectGroupPlan } from '../../../../simulator/plan/workload-plan.ts'
-import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/chaos-history.ts'
+import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/history-script.ts'
 
 const GROUP: ConnectGroupPlan = {
   kind: 'connect-group',

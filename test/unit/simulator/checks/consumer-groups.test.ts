@@ -7,7 +7,7 @@ import {
   planOf,
   TOPIC,
   verdict,
-} from '../../../support/simulator/chaos-history.ts'
+} from '../../../support/simulator/history-script.ts'
 
 const pause = { atMs: 1, kind: 'pause', target: 'b1' } as const
 const grouped = planOf({ workload: [GROUP] })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/chaos-history.ts'
+import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/simulator/history-script.ts'
 
 const expiring = planOf({ topic: { configs: { 'retention.bytes': '1000' } } })
 const compacted = planOf({ topic: { configs: { 'cleanup.policy': 'compact' } } })

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../../simulator/plan/fault.ts'
 import type { GroupPlan } from '../../../../simulator/plan/workload-plan.ts'
-import { GROUP, HistoryScript, planOf, verdict } from '../../../support/simulator/chaos-history.ts'
+import { GROUP, HistoryScript, planOf, verdict } from '../../../support/simulator/history-script.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 const planWith = (group: Partial<GroupPlan>, faults: readonly Fault[] = []) =>

@@ -2,7 +2,7 @@ import { describe, expect, it, test } from 'vitest'
 import { checkHistory, HISTORY_CHECKS } from '../../../../simulator/checks/index.ts'
 import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
-import { evidenceOf, HistoryScript, outcome } from '../../../support/simulator/chaos-history.ts'
+import { evidenceOf, HistoryScript, outcome } from '../../../support/simulator/history-script.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 

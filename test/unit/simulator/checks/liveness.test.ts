@@ -6,7 +6,7 @@ import {
   PRODUCER,
   READER,
   verdict,
-} from '../../../support/simulator/chaos-history.ts'
+} from '../../../support/simulator/history-script.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 

@@ -10,8 +10,8 @@ import type {
   SendOperation,
 } from '../../../../simulator/history/operation.ts'
 import type { Invariant } from '../../../../simulator/invariants.ts'
-import { evidenceOf } from '../../../support/simulator/chaos-history.ts'
-import { ModelRun, MODEL_PLAN } from '../../../support/simulator/chaos-model.ts'
+import { evidenceOf } from '../../../support/simulator/history-script.ts'
+import { ModelRun, MODEL_PLAN } from '../../../support/simulator/history-model.ts'
 
 type Entries = readonly HistoryEntry[]
 

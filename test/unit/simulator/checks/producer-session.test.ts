@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { HistoryScript, verdict } from '../../../support/simulator/chaos-history.ts'
+import { HistoryScript, verdict } from '../../../support/simulator/history-script.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 

@@ -8,7 +8,7 @@ import {
   planOf,
   TOPIC,
   verdict,
-} from '../../../support/simulator/chaos-history.ts'
+} from '../../../support/simulator/history-script.ts'
 
 const crash = { atMs: 1, kind: 'crash', target: 'b1' } as const
 const pause = { atMs: 1, kind: 'pause', target: 'b1' } as const

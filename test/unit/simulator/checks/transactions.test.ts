@@ -9,7 +9,7 @@ import {
   TOPIC,
   verdict,
   type Row,
-} from '../../../support/simulator/chaos-history.ts'
+} from '../../../support/simulator/history-script.ts'
 
 type Kind = 'ok' | 'fail' | 'info'
 

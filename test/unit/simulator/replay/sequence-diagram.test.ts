@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 import type { SendOperation } from '../../../../simulator/history/operation.ts'
 import { sequenceDiagram, type TimedEvent } from '../../../../simulator/replay/sequence-diagram.ts'
-import { chaosPlan, runResult } from '../../../support/simulator/made-up-run.ts'
+import { chaosPlan, runResult } from '../../../support/simulator/fake-run.ts'
 
 const leads = (atMs: number, node: string, leaderEpoch: number): TimedEvent => ({
   atMs,

@@ -5,7 +5,7 @@ import type { Plan } from '../../../../simulator/plan/plan.ts'
 import type { RunResult } from '../../../../simulator/run/run-result.ts'
 import { shrinkPlan } from '../../../../simulator/shrink/shrink-plan.ts'
 import { smallerLists } from '../../../../simulator/shrink/subsets.ts'
-import { chaosPlan, producerPlan, runResult } from '../../../support/simulator/made-up-run.ts'
+import { chaosPlan, producerPlan, runResult } from '../../../support/simulator/fake-run.ts'
 
 const NOISE: Fault[] = Array.from({ length: 20 }, (_, index) => ({
   atMs: 137 + index * 333,

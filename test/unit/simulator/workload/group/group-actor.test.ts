@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { PROBE_OFFSET } from '../../../../../simulator/history/operation.ts'
 import type { GroupPlan, ProducerPlan } from '../../../../../simulator/plan/workload-plan.ts'
-import type { Actor } from '../../../../../simulator/run/stage.ts'
+import type { Actor } from '../../../../../simulator/run/backend.ts'
 import { FinalReader } from '../../../../../simulator/workload/consumer/final-reader.ts'
 import { createGroupActors } from '../../../../../simulator/workload/group/group-actor.ts'
 import { createProducerActor } from '../../../../../simulator/workload/producer/producer-actor.ts'

@@ -1,4 +1,4 @@
-import { HistoryScript, GROUP, PRODUCER, READER, planOf, type Row } from './chaos-history.ts'
+import { HistoryScript, GROUP, PRODUCER, READER, planOf, type Row } from './history-script.ts'
 import type { Plan } from '../../../simulator/plan/plan.ts'
 
 export const MODEL_PLAN: Plan = planOf({
