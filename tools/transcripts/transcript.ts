@@ -92,8 +92,8 @@ export class Transcript {
   /** Runs the simulation until the promise settles. */
   async settle<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false
-    const done = (): boolean => (isSettled = true)
-    promise.then(done, done)
+    const mark = (): boolean => (isSettled = true)
+    promise.then(mark, mark)
     await this.until(() => isSettled)
     return promise
   }

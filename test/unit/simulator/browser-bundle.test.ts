@@ -41,5 +41,5 @@ test('simulator/ and observer/ bundle for a browser, and only their dependencies
 
   expect(imports.filter(({ file }) => /^(simulator|observer)\b/.test(file))).toEqual([])
   const ids = [...new Set(imports.map(({ id }) => id))].sort()
-  expect(ids, JSON.stringify(imports)).toEqual([...NEEDED, ...ONLY_IMPORTED].sort())
+  expect(ids).toEqual([...NEEDED, ...ONLY_IMPORTED].sort())
 })
