@@ -24,7 +24,8 @@ export const zombieConsumer = scenario('zombie-consumer', {
   topics: [topic('t')],
   workload: [
     producers(2),
-    group({ sessionTimeoutMs: 1500, commitEveryMs: 700 }),
+    // The first commit is due after at least half the interval, so the paused member has not committed.
+    group({ sessionTimeoutMs: 1500, commitEveryMs: 9000 }),
     group({ name: 'modern', groupId: 'm', groupProtocol: 'consumer', commitEveryMs: 700 }),
     kafkajs({ ...KAFKAJS, name: 'kjs-a' }),
     kafkajs({ ...KAFKAJS, name: 'kjs-b' }),

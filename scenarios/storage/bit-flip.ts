@@ -42,9 +42,13 @@ export const bitFlip = scenario('bit-flip', {
     at('4500ms', 'corrupt', leaderOf('t', 0), { params: { where: 'closed', topic: 't' } }),
     at('6s', 'wipe-disk', followerOf('t', 0, 0), { until: '6500ms' }),
     at('7500ms', 'client-kill', 'late', { until: '8s' }),
-    at('10s', 'kill', leaderOf('t', 0), { until: '12s' }),
+    // Waits for the follower, whose restart can take seconds on a busy machine. The leader
+    // stays down until the heal phase, because recovery may reject its corrupt segment.
+    at('10s', 'kill', leaderOf('t', 0), {
+      atProbe: { name: 'replica.corrupt-batch-refused', hit: 1 },
+    }),
   ],
-  chaos: '15s',
+  chaos: '18s',
   expect: [
     shows('a follower rejects corrupt batches', rejectedBatches),
     READER_REJECTS,
