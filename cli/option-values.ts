@@ -2,6 +2,7 @@
 import { InvalidArgumentError } from 'commander'
 import { formatBytes } from '../bench/cluster/load-case.ts'
 import { parseDurationMs, type Duration } from '../src/base/duration.ts'
+import { ConfigError } from '../src/base/errors.ts'
 
 type Parser<T> = (text: string) => T
 
@@ -49,4 +50,15 @@ export function duration(minMs: number, maxDays = 1): Parser<number> {
 
 export function list(parse: Parser<number>): Parser<readonly number[]> {
   return (text) => [...new Set(text.split(',').map((item) => parse(item.trim())))]
+}
+
+/** Collects the values of a repeated `--set name=value`. */
+export function addSetting(
+  text: string,
+  earlier: Readonly<Record<string, string>> | undefined,
+): Readonly<Record<string, string>> {
+  const at = text.indexOf('=')
+  // Commander would quote the argument of an `InvalidArgumentError`, which may hold a password.
+  if (at <= 0) throw new ConfigError('--set: expected name=value')
+  return { ...earlier, [text.slice(0, at).trim()]: text.slice(at + 1).trim() }
 }

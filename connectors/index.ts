@@ -2,9 +2,11 @@ import type { AnyPlugin } from '../connect/api/plugin-types.ts'
 import { mirrorPlugins } from '../mirror/plugins.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
-import { debeziumMysqlPlugin } from './debezium/mysql/mysql-plugin.ts'
-import { debeziumPostgresPlugin } from './debezium/postgres/postgres-source.ts'
-import { debeziumTransformPlugins } from './debezium/transforms/transform-plugins.ts'
+import {
+  debeziumMysqlPlugin,
+  debeziumPostgresPlugin,
+  debeziumTransformPlugins,
+} from './debezium/debezium-plugins.ts'
 import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
 import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'

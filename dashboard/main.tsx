@@ -1,8 +1,11 @@
 import { render, type JSX } from 'preact'
 import { NO_RUN, PAGE_DATA_ID, type PageData } from '../observer/model/page-data.ts'
-import { LiveApp } from './live-app.tsx'
 import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
+import { Badge } from './components/badge.tsx'
+import { LessonPanel } from './lessons/lesson-panel.tsx'
+import { Shell } from './shell.tsx'
+import { useStream } from './state/stream.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
 
@@ -13,3 +16,15 @@ function App(): JSX.Element {
 
 render(<App />, document.getElementById('app') ?? document.body)
 if (page.runId !== undefined) void followRuns(page.runId)
+
+/** The page of a running cluster. */
+function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
+  const { connection, ...state } = useStream()
+  const status = {
+    connecting: <Badge>Connecting</Badge>,
+    live: <Badge tone="good">Live</Badge>,
+    lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
+  }
+  const guide = page.features?.hasLessons === true ? <LessonPanel /> : undefined
+  return <Shell page={page} {...state} status={status[connection]} guide={guide} />
+}

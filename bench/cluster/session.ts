@@ -5,9 +5,10 @@ import { MissingRequirementError } from '../../launch/apache-kafka/requirements.
 import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
 import type { Properties } from '../../launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
-import type { CaseResult, Report } from '../report/report.ts'
+import type { CaseResult, Report, Run } from '../report/report.ts'
 import { Target } from './target.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
+import { describeFigures } from '../report/metrics.ts'
 
 /** By default, both brokers keep a deleted topic's files for a minute, well into later runs. */
 export const PROMPT_DELETION = {
@@ -129,4 +130,23 @@ async function findKafka({ kafkaHome }: SessionOptions, hooks: SessionHooks): Pr
 function javaVersion({ java }: ApacheKafka): string {
   const { stderr } = spawnSync(java, ['-version'], { encoding: 'utf8' })
   return /version "([^"]+)"/.exec(stderr)?.[1] ?? 'unknown'
+}
+
+/** Runs the sides in turn, so that a change in the machine's speed affects them alike. */
+export async function alternate<Side extends { readonly name: string }>(
+  session: Session,
+  sides: readonly Side[],
+  runOnce: (side: Side, isLast: boolean) => Promise<Run>,
+): Promise<readonly (readonly Run[])[]> {
+  const { runs } = session.options
+  const bySide = sides.map((): Run[] => [])
+  for (let number = 1; number <= runs; number += 1) {
+    for (const [index, side] of sides.entries()) {
+      session.signal.throwIfAborted()
+      const run = await runOnce(side, number === runs && index === sides.length - 1)
+      bySide[index]!.push(run)
+      session.progress(`  ${side.name}, run ${number} of ${runs}: ${describeFigures(run.figures)}`)
+    }
+  }
+  return bySide
 }

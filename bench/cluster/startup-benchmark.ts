@@ -8,9 +8,8 @@ import { removeDirectory, temporaryDirectory } from '../../src/real/data-directo
 import { encodeBatch } from '../load/payload.ts'
 import type { Figures } from '../report/metrics.ts'
 import { caseResult, type CaseResult, type Report, type Run } from '../report/report.ts'
-import { alternate } from './alternate.ts'
+import { alternate, type Session } from './session.ts'
 import { openTopic, primeTopic } from './bench-topic.ts'
-import type { Session } from './session.ts'
 import { Target } from './target.ts'
 import { verifyNumbered } from './verify.ts'
 

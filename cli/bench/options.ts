@@ -2,8 +2,7 @@ import { Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
-import { addSetting } from '../setting-flag.ts'
-import { duration, integer, list, size } from '../option-values.ts'
+import { addSetting, duration, integer, list, size } from '../option-values.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB

@@ -16,11 +16,34 @@ import {
   type AclEntry,
   type AclPattern,
 } from '../acls/acl-selection.ts'
-import { LinePrompt } from '../acls/line-prompt.ts'
 import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { executionMessage, ToolError, UsageError, withCallName } from '../tool-errors.ts'
+import { createInterface, type Interface } from 'node:readline'
+
+/** Reads answers line by line. The input is not touched until the first question. */
+class LinePrompt {
+  readonly #openInput: () => NodeJS.ReadableStream
+  #reader: Interface | null = null
+  #lines: AsyncIterator<string> | null = null
+
+  constructor(openInput: () => NodeJS.ReadableStream) {
+    this.#openInput = openInput
+  }
+
+  /** Returns null at the end of the input. */
+  async next(): Promise<string | null> {
+    this.#reader ??= createInterface({ input: this.#openInput(), crlfDelay: Infinity })
+    this.#lines ??= this.#reader[Symbol.asyncIterator]()
+    const line = await this.#lines.next()
+    return line.done === true ? null : line.value
+  }
+
+  close(): void {
+    this.#reader?.close()
+  }
+}
 
 /** `openInput` supplies the answers to the prompts of `--remove`. */
 export function aclsTool(openInput: () => NodeJS.ReadableStream = () => process.stdin): KafkaTool {

@@ -2,11 +2,10 @@ import { Command, InvalidArgumentError } from 'commander'
 import { isRecordMatch } from '../../chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { choiceOption } from '../log-flags.ts'
-import { duration, integer } from '../option-values.ts'
+import { addSetting, duration, integer } from '../option-values.ts'
 import type { ChaosFlags } from '../scenario/run-chaos.ts'
 import { parseSeed, runOptions, viewOptions } from '../scenario/run-flags.ts'
 import { setFileOption } from '../secret-input.ts'
-import { addSetting } from '../setting-flag.ts'
 
 export function chaosCommand(): Command {
   const command = new Command('chaos')

@@ -1,6 +1,5 @@
 import { Argument, Command } from 'commander'
-import { commandWords } from '../completion/command-words.ts'
-import { completionScript, SHELLS, type Shell } from '../completion/shell-scripts.ts'
+import { commandWords, completionScript, SHELLS, type Shell } from '../completion/shell-scripts.ts'
 import { parseChoice } from '../log-flags.ts'
 
 export function completionCommand(): Command {

@@ -1,7 +1,6 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
-import { parseOffsetTime } from '../get-offsets/offset-time.ts'
 import {
   filterByLists,
   filterByRules,
@@ -14,12 +13,21 @@ import { requireOptions } from '../options/option-rules.ts'
 import {
   executionMessage,
   isFromCluster,
-  withCallName,
   ToolError,
   UsageError,
+  withCallName,
 } from '../tool-errors.ts'
 
 const ADDRESS = /^(?:[A-Za-z_]+:\/\/)?(?:\[[0-9a-fA-F:.%]+\]|[^:[\]\s]+):\d+$/
+/** The names of ListOffsets' special timestamps. */
+const SPECIAL: ReadonlyMap<string, number> = new Map([
+  ['latest', -1],
+  ['earliest', -2],
+  ['max-timestamp', -3],
+  ['earliest-local', -4],
+  ['latest-tiered', -5],
+  ['earliest-pending-upload', -6],
+])
 
 export const getOffsetsTool: KafkaTool = {
   name: 'get-offsets',
@@ -118,4 +126,15 @@ function filterOf(options: ParsedOptions): PartitionFilter {
 function checkAddresses(servers: string): void {
   if (servers.split(',').every((server) => ADDRESS.test(server.trim()))) return
   throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n')
+}
+
+/** Converts `--time` to a ListOffsets timestamp. Throws `ToolError`. */
+export function parseOffsetTime(text: string): number {
+  const special = SPECIAL.get(text)
+  if (special !== undefined) return special
+  if (/^[+-]?\d+$/.test(text)) return Number(text)
+  throw new ToolError(
+    `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / ` +
+      '-4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp',
+  )
 }

@@ -1,6 +1,6 @@
 import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
-import { listWithStates } from '../groups/list-with-states.ts'
+import { listWithStates } from '../groups/find-groups.ts'
 import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { deleteShareGroups, deleteShareOffsets } from '../share-groups/delete-share-groups.ts'

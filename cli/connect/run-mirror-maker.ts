@@ -10,8 +10,7 @@ import { printError, printWarning } from '../print-problem.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { OptionError } from '../tool-errors.ts'
 import { includePattern } from '../topic-filter.ts'
-import { runUntilStopped } from './run-until-stopped.ts'
-import { logUncaughtErrors } from './uncaught-errors.ts'
+import { logUncaughtErrors, runUntilStopped } from './worker-process.ts'
 import { workerLogging, workerPorts } from './worker-output.ts'
 
 const FAILED = 1

@@ -1,9 +1,25 @@
 import type { Command } from 'commander'
 import { logFormatOption, logLevelOption } from '../log-flags.ts'
 import { addMetricsOptions } from './worker-metrics.ts'
+import { didYouMean } from '../../src/base/nearest-name.ts'
+import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
 
 /** Adds the logging and metrics flags of a command that runs workers. It reports unknown flags itself. */
 export function addWorkerOptions(command: Command): Command {
   command.addOption(logLevelOption('info')).addOption(logFormatOption()).allowUnknownOption()
   return addMetricsOptions(command)
+}
+
+const OPTIONS = ['--log-level', '--log-format', '--help']
+
+/** `own` describes a command that takes another file or has more options than a Connect worker. */
+export function unknownOptionMessage(
+  command: string,
+  option: string,
+  own: { readonly file?: string; readonly options?: readonly string[] } = {},
+): string {
+  const { file = 'worker.properties', options = [] } = own
+  if (isDaemonFlag(option)) return daemonMessage(`${command} ${file}`)
+  const hint = didYouMean(option.split('=')[0], [...OPTIONS, ...options])
+  return `unknown option "${option}"${hint}`
 }

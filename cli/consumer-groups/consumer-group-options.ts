@@ -1,4 +1,4 @@
-import { checkDescribe, checkScope } from '../groups/describe-options.ts'
+import { checkDescribe, checkScope } from '../groups/group-options.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether, needsOneOf, requireOptions } from '../options/option-rules.ts'

@@ -2,7 +2,7 @@ import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-par
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { printGroupError } from '../groups/group-action.ts'
-import { printDeletion } from '../groups/print-deletion.ts'
+import { printDeletion } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { parseTopicArguments, type TopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'

@@ -1,6 +1,6 @@
 import type { ConsumerGroupDescription, ConsumerMemberDescription } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { assignmentText } from '../groups/assignment-text.ts'
+import { assignmentText } from '../groups/group-output.ts'
 
 interface Column {
   readonly title: string

@@ -8,7 +8,15 @@ import * as groupRecords from '../../src/wire/records/group-coordinator.ts'
 import * as shareRecords from '../../src/wire/records/share-coordinator.ts'
 import * as transactionRecords from '../../src/wire/records/transaction-coordinator.ts'
 import { messageJson, objectJson } from './message-json.ts'
-import { coordinatorSchemas, type CoordinatorSchemas } from './coordinator-schemas.ts'
+import type { MessageSchema } from '../../src/wire/schema.ts'
+
+export type AnySchema = MessageSchema<object>
+
+/** Key and value schemas by record type. */
+export interface CoordinatorSchemas {
+  readonly keys: ReadonlyMap<number, AnySchema>
+  readonly values: ReadonlyMap<number, AnySchema>
+}
 
 export interface CoordinatorBytes {
   readonly key: Buffer | null
@@ -66,4 +74,12 @@ function formatted(
       : '"unknown"'
     return objectJson({ version: String(version), data })
   }
+}
+
+/** Indexes a module of generated schemas, which has a key and a value for each record type. */
+export function coordinatorSchemas(module: object): CoordinatorSchemas {
+  const schemas = Object.values(module) as readonly AnySchema[]
+  const byType = (ending: string): ReadonlyMap<number, AnySchema> =>
+    new Map(schemas.filter(({ name }) => name.endsWith(ending)).map((each) => [each.apiKey, each]))
+  return { keys: byType('Key'), values: byType('Value') }
 }

@@ -17,7 +17,7 @@ import * as shareRecords from '../../src/wire/records/share-coordinator.ts'
 import * as transactionRecords from '../../src/wire/records/transaction-coordinator.ts'
 import { decodeMessage, type MessageSchema } from '../../src/wire/schema.ts'
 import { ToolError } from '../tool-errors.ts'
-import { coordinatorSchemas, type AnySchema } from './coordinator-schemas.ts'
+import { coordinatorSchemas, type AnySchema } from './coordinator-formatter.ts'
 import { messageJson, objectJson } from './message-json.ts'
 
 /** A null field is not printed. */

@@ -1,6 +1,6 @@
 import type { Admin, ShareGroupDescription, SharePartitionOffset } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { assignmentText } from '../groups/assignment-text.ts'
+import { assignmentText } from '../groups/group-output.ts'
 import { printGroupError, withJavaClass } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'

@@ -1,4 +1,4 @@
-import { checkDescribe } from '../groups/describe-options.ts'
+import { checkDescribe } from '../groups/group-options.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether, needsOneOf, requireOptions, shownNames } from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'

@@ -1,6 +1,7 @@
-import { CONTAINER_PORT, HOST } from '../../fixture/internal.ts'
+import { CONTAINER_PORT, HOST, toBindings } from '../../fixture/internal.ts'
 import {
   startCluster,
+  type Acl,
   type ClockKind,
   type Cluster,
   type ControlServer,
@@ -8,7 +9,7 @@ import {
   type StartClusterOptions,
 } from '../../fixture/index.ts'
 import type { HttpOptions } from '../../src/base/http-options.ts'
-import { ConfigError } from '../../src/base/errors.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printWarning } from '../print-problem.ts'
 import {
@@ -20,8 +21,8 @@ import {
   type UserFlags,
 } from '../secret-input.ts'
 import { loggingFromVariables } from '../server/kafka-variables.ts'
-import { readAclFile } from './acl-file.ts'
 import { readStartVariables } from './start-variables.ts'
+import { readInputFile } from '../input-file.ts'
 
 export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, UserFlags {
   readonly brokers: number
@@ -192,4 +193,21 @@ function containerServers(flags: StartFlags, { brokers }: Cluster): string | nul
   const { containerHost, containerPort = CONTAINER_PORT } = flags
   if (containerHost === undefined) return null
   return brokers.map(({ id }) => `${containerHost}:${containerPort + id - 1}`).join(',')
+}
+
+/** Reads a JSON array of ACLs. Throws `ConfigError`, which names the file. */
+function readAclFile(path: string): readonly Acl[] {
+  const text = readInputFile('--acls', path)
+  try {
+    const acls: unknown = JSON.parse(text)
+    if (!Array.isArray(acls)) {
+      throw new ConfigError(
+        'expected an array: [{ "user": "shop", "allow": "READ", "topic": "orders" }]',
+      )
+    }
+    toBindings(acls as Acl[])
+    return acls as Acl[]
+  } catch (error) {
+    throw new ConfigError(`--acls ${path}: ${messageOf(error)}`)
+  }
 }

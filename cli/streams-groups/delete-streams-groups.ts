@@ -1,7 +1,7 @@
 import type { Admin } from '../../src/client/index.ts'
 import { deleteGroupOffsets, failureOf } from '../consumer-groups/delete-groups.ts'
 import { stateName } from '../groups/group-names.ts'
-import { printDeletion } from '../groups/print-deletion.ts'
+import { printDeletion } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { parseTopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'

@@ -3,7 +3,7 @@ import {
   CONSUMER_GROUP_OPTIONS,
   RESET_SCENARIOS,
 } from '../consumer-groups/consumer-group-options.ts'
-import { checkDescribe, checkScope } from '../groups/describe-options.ts'
+import { checkDescribe, checkScope } from '../groups/group-options.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether, needsOneOf, requireOptions } from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'

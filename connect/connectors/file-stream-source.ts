@@ -2,6 +2,7 @@ import type { FileHandle } from 'node:fs/promises'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type {
+  AlteredSourceOffset,
   Properties,
   SourceConnectorPlugin,
   SourceRecord,
@@ -11,7 +12,6 @@ import type {
 import { STRING_SCHEMA } from '../api/data/schema.ts'
 import { ConnectError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
-import { checkFileOffsets } from './file-stream-offsets.ts'
 import { LineSplitter } from './line-splitter.ts'
 import { openOwned } from './owned-file.ts'
 import { StandardInput } from './standard-input.ts'
@@ -187,4 +187,35 @@ function positionOf(offset: ReturnType<SourceTaskContext['offset']>): number {
     return position
   }
   throw new ConnectError(`Offset position is the incorrect type: ${String(position)}`)
+}
+
+/** Throws `ConnectError`, with Kafka's message, for an offset that a task cannot resume from. */
+function checkFileOffsets(file: string, offsets: readonly AlteredSourceOffset[]): void {
+  if (file === '') {
+    throw new ConnectError(
+      "Offsets cannot be modified if the 'file' configuration is unspecified. This is because stdin is used for input and offsets are not tracked.",
+    )
+  }
+  for (const { partition, offset } of offsets) {
+    // Resetting an offset is always allowed.
+    if (offset === null) continue
+    if (!('position' in offset)) {
+      throw new ConnectError("Offset objects should either be null or contain the key 'position'")
+    }
+    const { position } = offset
+    if (typeof position !== 'bigint' && !Number.isSafeInteger(position)) {
+      throw new ConnectError(
+        "The value for the 'position' key in the offset is expected to be a Long value",
+      )
+    }
+    if (Number(position) < 0) {
+      throw new ConnectError(
+        "The value for the 'position' key in the offset should be a non-negative value",
+      )
+    }
+    if (partition === null) throw new ConnectError('Partition objects cannot be null')
+    if (!('filename' in partition)) {
+      throw new ConnectError("Partition objects should contain the key 'filename'")
+    }
+  }
 }

@@ -202,3 +202,8 @@ class VerifiableSinkTask implements SinkTask {
 function jsonOf(value: Value): Json {
   return value === null || typeof value !== 'object' ? value : null
 }
+
+/** The verifiable connectors report on standard output, where system tests read it. */
+export function printLine(line: string): void {
+  process.stdout.write(`${line}\n`)
+}

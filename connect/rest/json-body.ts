@@ -219,3 +219,8 @@ function mappingError(text: string, at: string): RequestError {
 function isArray(json: Json): json is readonly Json[] {
   return Array.isArray(json)
 }
+
+/** Java's NullPointerException response to a missing body, which scripts may depend on. */
+export function missingBody(call: string, name: string): RequestError {
+  return new RequestError(500, `Cannot invoke "${call}" because "${name}" is null`)
+}

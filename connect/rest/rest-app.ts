@@ -10,7 +10,6 @@ import { parseHeaderRules, type HeaderRule } from '../config/listener-settings.t
 import { ForwardError, RequestError } from '../api/errors.ts'
 import type { Herder } from '../herder/herder.ts'
 import { stageText } from '../herder/stage.ts'
-import { accessLine } from './access-log.ts'
 import type { BasicAuth } from './basic-auth.ts'
 import { forward } from './forwarding.ts'
 import { JsonBody } from './json-body.ts'
@@ -27,6 +26,7 @@ const BODY_LIMIT = 32 * 1024 * 1024
 const CORS_METHODS = ['GET', 'POST', 'HEAD']
 const CORS_HEADERS = ['X-Requested-With', 'Content-Type', 'Accept', 'Origin']
 const CORS_MAX_AGE_S = 1800
+const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
 
 export type RestApp = FastifyInstance
 
@@ -288,4 +288,21 @@ function addHeaders(app: RestApp, rules: readonly HeaderRule[]): void {
     }
     done()
   })
+}
+
+/** Formats a request as Kafka Connect logs it: extended NCSA format plus the latency in ms. */
+function accessLine(request: FastifyRequest, reply: FastifyReply, nowMs: number): string {
+  const { method, url, ip, headers, raw } = request
+  const requestLine = `"${method} ${url} HTTP/${raw.httpVersion}"`
+  const bytes = String(reply.getHeader('content-length') ?? 0)
+  const tookMs = Math.round(reply.elapsedTime)
+  const from = `"${headers.referer ?? '-'}" "${headers['user-agent'] ?? '-'}"`
+  return `${ip} - - [${timeText(nowMs)}] ${requestLine} ${reply.statusCode} ${bytes} ${from} ${tookMs}`
+}
+
+/** `23/Dec/2026:14:05:06 +0000` */
+function timeText(ms: number): string {
+  const [date = '', time = ''] = new Date(ms).toISOString().split(/[T.]/)
+  const [year, month, day] = date.split('-')
+  return `${day}/${MONTHS[Number(month) - 1]}/${year}:${time} +0000`
 }

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { messageOf } from '../../src/base/errors.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { parseListener, type Listener } from '../config/listener-settings.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../api/errors.ts'
@@ -10,7 +10,6 @@ import {
   type WorkerEventListener,
   type WorkerLogger,
 } from '../common/worker-event.ts'
-import { advertisedAddress } from './advertised-address.ts'
 import { BasicAuth } from './basic-auth.ts'
 import { createRestApp, type RestApp, type RestAppOptions } from './rest-app.ts'
 import type { RestRoute } from './rest-route.ts'
@@ -26,6 +25,8 @@ import { pluginRoutes } from './routes/plugins.ts'
 import { rootRoutes } from './routes/root.ts'
 import { clientTls, serverTls } from '../../src/real/tls-settings.ts'
 import { Redactor } from '../../src/base/redaction.ts'
+import { networkInterfaces } from 'node:os'
+import type { Config } from '../../src/base/config-def.ts'
 
 const REQUEST_TIMEOUT_MS = 90_000
 const LOGGER = 'org.apache.kafka.connect.runtime.rest.RestServer'
@@ -221,4 +222,33 @@ function mainRoutes(worker: WorkerConfig): readonly RestRoute[] {
     ...pluginRoutes,
     ...internalRoutes,
   ]
+}
+
+/**
+ * Returns the advertised address. It uses the listener for `rest.advertised.listener`, or else
+ * prefers HTTP; `rest.advertised.*` overrides the host and port. `listeners` must have their bound
+ * ports. Throws `ConfigError`.
+ */
+function advertisedAddress(config: Config, listeners: readonly Listener[]): RestAddress {
+  const wanted = config.nullableString('rest.advertised.listener')?.toLowerCase() ?? null
+  if (wanted !== null && wanted !== 'http' && wanted !== 'https') {
+    throw new ConfigError(`rest.advertised.listener is "${wanted}", expected http or https`)
+  }
+  const hasHttp = listeners.some(({ protocol }) => protocol === 'http')
+  const protocol = wanted ?? (hasHttp ? 'http' : 'https')
+  const listener = listeners.find((each) => each.protocol === protocol) ?? listeners[0]
+  const named = config.nullableString('rest.advertised.host.name') ?? ''
+  const host = named || hostOf(listener?.host ?? '')
+  const port = config.nullableNumber('rest.advertised.port') ?? listener?.port ?? 0
+  const shown = host.includes(':') ? `[${host}]` : host
+  return { advertisedUrl: `${protocol}://${shown}:${port}/`, workerId: `${host}:${port}` }
+}
+
+/** Replaces a wildcard host with one of this machine's addresses. */
+function hostOf(host: string): string {
+  if (host !== '' && host !== '0.0.0.0' && host !== '::') return host
+  const outside = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .find(({ family, internal }) => family === 'IPv4' && !internal)
+  return outside?.address ?? '127.0.0.1'
 }

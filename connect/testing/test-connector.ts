@@ -27,8 +27,7 @@ import {
   type TestSettings,
 } from './plain-data.ts'
 import { andThen, isPromise } from '../api/maybe-promise.ts'
-import { paceConverter } from './paced-converter.ts'
-import { VirtualTime, type VirtualClock } from './virtual-time.ts'
+import { paceConverter, VirtualTime, type VirtualClock } from './virtual-time.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 import { Redactor } from '../../src/base/redaction.ts'
 

@@ -1,6 +1,10 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
+import { isPromise } from '../api/maybe-promise.ts'
+import type { AnyPlugin } from '../api/plugin-types.ts'
+import { convertsHeaders } from '../config/plugin-settings.ts'
+import { unlessAborted } from '../runtime/waiting.ts'
 
 /** The maximum ratio of virtual time to real time while a test waits. */
 const PACE = 2000
@@ -117,5 +121,33 @@ export class VirtualClock implements Clock {
 
   stop(): void {
     this.#isStopped = true
+  }
+}
+
+/** Keeps virtual time from reaching a test's timeout while a converter waits for real I/O. */
+export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
+  if (convertsHeaders(plugin)) return plugin
+  const { kind, className, version, config } = plugin
+  return {
+    ...{ kind, className, version, config },
+    convertsHeaders: false,
+    validate: (properties) => plugin.validate?.(properties) ?? [],
+    create: (properties, use, context) => {
+      const converter = plugin.create(properties, use, context)
+      const closed = new AbortController()
+      const hold = <T>(result: T | Promise<T>): T | Promise<T> => {
+        if (isPromise(result)) time.hold(unlessAborted(result, closed.signal))
+        return result
+      }
+      return {
+        fromConnectData: (topic, schema, value) =>
+          hold(converter.fromConnectData(topic, schema, value)),
+        toConnectData: (topic, bytes) => hold(converter.toConnectData(topic, bytes)),
+        close: () => {
+          closed.abort()
+          converter.close?.()
+        },
+      }
+    },
   }
 }

@@ -1,16 +1,16 @@
 import type { PredicatePlugin, TransformPlugin } from '../api/plugin-types.ts'
-import { hasHeaderKeyPlugin } from './predicates/has-header-key.ts'
-import { recordIsTombstonePlugin } from './predicates/record-is-tombstone.ts'
-import { topicNameMatchesPlugin } from './predicates/topic-name-matches.ts'
+import {
+  hasHeaderKeyPlugin,
+  recordIsTombstonePlugin,
+  topicNameMatchesPlugin,
+} from './predicates.ts'
 import { castPlugins } from './cast.ts'
-import { dropHeadersPlugin } from './drop-headers.ts'
+import { dropHeadersPlugin, headerFromPlugins, insertHeaderPlugin } from './header-transforms.ts'
 import { extractFieldPlugins } from './extract-field.ts'
 import { filterPlugin } from './filter.ts'
 import { flattenPlugins } from './flatten.ts'
-import { headerFromPlugins } from './header-from.ts'
 import { hoistFieldPlugins } from './hoist-field.ts'
 import { insertFieldPlugins } from './insert-field.ts'
-import { insertHeaderPlugin } from './insert-header.ts'
 import { maskFieldPlugins } from './mask-field.ts'
 import { regexRouterPlugin } from './regex-router.ts'
 import { replaceFieldPlugins } from './replace-field.ts'

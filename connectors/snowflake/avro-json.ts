@@ -5,8 +5,7 @@ import { decimalOf, type AvroType } from '../../registry/formats/avro/avro-type.
 import type { BinaryReader } from '../../registry/formats/avro/binary-reader.ts'
 import { readItems, readJson, readPlain } from '../../registry/formats/avro/value-decoder.ts'
 import { withDataErrors, type ConnectFormat } from '../converters/connect-format.ts'
-import { decimalJson } from './decimal-json.ts'
-import { rejectWrite } from './json-text-schema.ts'
+import { decimalJson, rejectWrite } from './json-text.ts'
 
 /** Reads Avro as JSON text in the form of Java's `GenericRecord.toString`. It cannot write. */
 export const avroJsonFormat: ConnectFormat = withDataErrors({

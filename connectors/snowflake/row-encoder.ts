@@ -12,8 +12,7 @@ import type { Struct } from '../../connect/api/data/struct.ts'
 import { isList, isMap, type Value } from '../../connect/api/data/value.ts'
 import type { Header, SinkRecord } from '../../connect/api/plugin-types.ts'
 import { formatDateStrings } from '../../src/base/dates/calendar.ts'
-import { decimalJson } from './decimal-json.ts'
-import { JSON_TEXT_NAME } from './json-text-schema.ts'
+import { decimalJson, JSON_TEXT_NAME } from './json-text.ts'
 import type { RowFormat, SinkOptions } from './snowflake-settings.ts'
 
 const NEEDS_ESCAPE = /[^ !#-[\]-~]/

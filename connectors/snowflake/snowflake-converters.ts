@@ -8,7 +8,7 @@ import { checkLimits, decodeUtf8, parseData } from '../../connect/converters/jso
 import { readSchemaId } from '../../registry/client/wire-format.ts'
 import { jsonText } from '../../src/base/exact-json.ts'
 import { definePlugin } from '../converters/converter-plugins.ts'
-import { JSON_TEXT_NAME, rejectWrite } from './json-text-schema.ts'
+import { JSON_TEXT_NAME, rejectWrite } from './json-text.ts'
 
 const PACKAGE = 'com.snowflake.kafka.connector.records'
 const JSON_TEXT = new Schema('STRING', { name: JSON_TEXT_NAME, optional: true })

@@ -3,11 +3,12 @@ import { sameSchema } from '../../connect/api/data/struct.ts'
 import type { SinkRecord } from '../../connect/api/plugin-types.ts'
 import { checkPathSegment, type FileLayout, type SideFile } from './file-layout.ts'
 import type { FileFormat, FileWriter } from './formats/file-format.ts'
-import { findTimeZone, type TimeZone } from '../common/time-zone.ts'
-import { nextScheduledRotationMs } from './rotation-schedule.ts'
+import { findTimeZone, localToUtc, type TimeZone } from '../common/time-zone.ts'
 import { SchemaCompatibility } from './schema-compatibility.ts'
 import { Spool } from './spool.ts'
 import type { FileContent, FinishedBatch, FinishedFile, PartitionStore } from './store.ts'
+
+const DAY_MS = 86_400_000
 
 interface OpenFile extends FinishedFile {
   endOffset: number
@@ -238,4 +239,12 @@ function hasNewSideSchema(file: OpenFile, record: SinkRecord): boolean {
 
 function encodeSides(sideFiles: readonly SideFile[], record: SinkRecord): readonly unknown[] {
   return sideFiles.map((side) => side.encode(record))
+}
+
+/** The next multiple of `intervalMs` after local midnight, but no later than the next midnight. */
+export function nextScheduledRotationMs(nowMs: number, intervalMs: number, zone: TimeZone): number {
+  const localDayMs = Math.floor((nowMs + zone.offsetAt(nowMs)) / DAY_MS) * DAY_MS
+  const midnightMs = localToUtc(zone, localDayMs)
+  const periods = Math.floor((nowMs - midnightMs) / intervalMs) + 1
+  return Math.min(midnightMs + periods * intervalMs, localToUtc(zone, localDayMs + DAY_MS))
 }

@@ -1,12 +1,28 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { LessonProgress } from '../../observer/model/lesson-state.ts'
+import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
 import { Problem } from '../components/problem.tsx'
 import { linkTo } from '../state/location.ts'
 import { LessonButton } from './lesson-button.tsx'
-import { LessonList } from './lesson-list.tsx'
 import { Question, Result } from './lesson-round.tsx'
-import { useLessons, type SendCommand } from './use-lessons.ts'
+import { Badge } from '../components/badge.tsx'
+import { request, useAction, usePolling } from '../state/requests.ts'
+
+const POLL_MS = 250
+
+export type SendCommand = (command: 'start' | 'predict' | 'advance', body: object) => Promise<void>
+
+interface Lessons {
+  /** Null until the server has responded. */
+  readonly state: LessonState | null
+  readonly error: string | null
+  readonly send: SendCommand
+}
+
+interface LessonListProps {
+  readonly state: LessonState
+  readonly onStart: (name: string) => unknown
+}
 
 export function LessonPanel(): JSX.Element {
   const { state, error, send } = useLessons()
@@ -103,4 +119,42 @@ function openView(progress: LessonProgress | null): void {
   const [name, id] = progress.phase === 'observed' ? resultView : view
   const hash = linkTo(name, id)
   if (location.hash !== hash) location.replace(hash)
+}
+
+function LessonList({ state, onStart }: LessonListProps): JSX.Element {
+  return (
+    <>
+      <p>
+        Predict what this live cluster will do, then watch it. You can break the cluster at any
+        time; starting a lesson resets it.
+      </p>
+      <ol class="lesson-list">
+        {state.lessons.map(({ name, title, summary }) => (
+          <li key={name}>
+            <LessonButton onPress={() => onStart(name)}>
+              <span class="heading">
+                {title} {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
+              </span>
+              <small class="muted">{summary}</small>
+            </LessonButton>
+          </li>
+        ))}
+      </ol>
+    </>
+  )
+}
+
+/** The server holds the progress, so that it survives a reload and all tabs share it. */
+function useLessons(): Lessons {
+  const { value: polled, error } = usePolling<LessonState>('api/lessons', POLL_MS)
+  const [response, setResponse] = useState<LessonState | null>(null)
+  const run = useAction()
+  // A server that was restarted on the same port counts its revisions from 0 again.
+  useEffect(() => setResponse(null), [error])
+  const send: SendCommand = (command, body) =>
+    run(async () =>
+      setResponse(await request({ method: 'POST', path: `api/lessons/${command}`, body })),
+    )
+  const isAhead = response !== null && response.revision > (polled?.revision ?? -1)
+  return { state: isAhead ? response : polled, error, send }
 }

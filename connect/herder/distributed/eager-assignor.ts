@@ -1,6 +1,5 @@
 import type { ConfigState } from '../../store/config-store.ts'
-import { configuredWork } from './configured-work.ts'
-import { NO_WORK, type Work } from './work.ts'
+import { configuredWork, NO_WORK, type Work } from './work.ts'
 
 /** Assigns all connectors, then all tasks, round-robin (protocol version 0). */
 export function assignEagerly(

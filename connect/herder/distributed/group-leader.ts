@@ -4,7 +4,7 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
 import type { ConfigState } from '../../store/config-store.ts'
-import { configuredWork } from './configured-work.ts'
+import { configuredWork, NO_WORK, type Work } from './work.ts'
 import { assignEagerly } from './eager-assignor.ts'
 import {
   AssignmentError,
@@ -15,7 +15,6 @@ import {
   type WorkerMetadata,
 } from './group-protocol.ts'
 import { IncrementalAssignor, type MemberAssignment } from './incremental-assignor.ts'
-import { NO_WORK, type Work } from './work.ts'
 
 interface Rebalance {
   readonly leader: string

@@ -13,9 +13,7 @@ import type { ConfigChanges, ConfigInbox } from './config-inbox.ts'
 import type { GroupMembership, RebalanceResult } from './group-membership.ts'
 import { AssignmentError } from './group-protocol.ts'
 import { RequestQueue } from './request-queue.ts'
-import type { StageTracker } from './stage-tracker.ts'
-import { TickWatchdog } from './tick-watchdog.ts'
-import { Sleeper } from './sleeper.ts'
+import { TickWatchdog, type StageTracker } from './stage-tracker.ts'
 import { isNoWork, NO_WORK, type Work } from './work.ts'
 
 /** The backoff after an unexpected error. */
@@ -24,6 +22,36 @@ const RETRY_MS = 250
 const SYNC_RETRIES = 5
 const BACKOFF_DIVISOR = 10
 const FLUSH_MS = 5000
+
+/** An interruptible sleep. */
+class Sleeper {
+  readonly #clock: Clock
+  #isWoken = false
+  #end: (() => void) | null = null
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Ends the current sleep, or skips the next one. */
+  wake(): void {
+    this.#isWoken = true
+    this.#end?.()
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#clock.after(this.#isWoken ? 0 : ms, 'connect.herder.tick', () => end())
+      const end = (): void => {
+        this.#clock.cancel(timer)
+        this.#end = null
+        this.#isWoken = false
+        resolve()
+      }
+      this.#end = end
+    })
+  }
+}
 
 export interface HerderLoopOptions {
   readonly clock: Clock

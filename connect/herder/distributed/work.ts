@@ -1,4 +1,5 @@
 import { taskName, type TaskId } from '../../common/task-id.ts'
+import type { ConfigState } from '../../store/config-store.ts'
 
 /** A set of connectors and tasks (Java's ConnectorsAndTasks). */
 export interface Work {
@@ -30,4 +31,15 @@ export function commonWork(work: Work, other: Work): Work {
 
 export function isNoWork({ connectors, tasks }: Work): boolean {
   return connectors.length === 0 && tasks.length === 0
+}
+
+/** All configured connectors and tasks, sorted by connector name and task number. */
+export function configuredWork({ connectors }: ConfigState): Work {
+  const names = [...connectors.keys()].toSorted()
+  return {
+    connectors: names,
+    tasks: names.flatMap((connector) =>
+      (connectors.get(connector)?.taskConfigs ?? []).map((_, task) => ({ connector, task })),
+    ),
+  }
 }

@@ -1,5 +1,5 @@
 import { infoJson } from '../entities.ts'
-import { missingBody } from '../missing-body.ts'
+import { missingBody } from '../json-body.ts'
 import { connectorPath, ok, param, type RestRoute } from '../rest-route.ts'
 import { withName } from './connectors.ts'
 

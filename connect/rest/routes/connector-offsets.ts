@@ -1,6 +1,5 @@
 import { RequestError } from '../../api/errors.ts'
-import { connectorOffsets } from '../json-body.ts'
-import { missingBody } from '../missing-body.ts'
+import { connectorOffsets, missingBody } from '../json-body.ts'
 import { ok, param, type RestRoute } from '../rest-route.ts'
 
 const PATH = '/connectors/:connector/offsets'

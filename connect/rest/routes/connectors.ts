@@ -3,7 +3,7 @@ import { RequestError } from '../../api/errors.ts'
 import type { Herder } from '../../herder/herder.ts'
 import type { TargetState } from '../../common/run-state.ts'
 import { infoJson, reportJson } from '../entities.ts'
-import { missingBody } from '../missing-body.ts'
+import { missingBody } from '../json-body.ts'
 import { connectorPath, NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'
 
 const STATE_CLASS =

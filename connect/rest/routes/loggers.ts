@@ -1,6 +1,6 @@
 import { RequestError } from '../../api/errors.ts'
 import { parseLogLevel, type LoggerLevel } from '../../common/loggers.ts'
-import { missingBody } from '../missing-body.ts'
+import { missingBody } from '../json-body.ts'
 import { NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'
 
 /** Dynamic log levels (KIP-495, KIP-976). */

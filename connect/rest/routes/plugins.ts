@@ -1,6 +1,6 @@
 import { ConfigError } from '../../../src/base/errors.ts'
 import { RequestError } from '../../api/errors.ts'
-import { missingBody } from '../missing-body.ts'
+import { missingBody } from '../json-body.ts'
 import { ok, param, type RestRoute } from '../rest-route.ts'
 
 const SUFFIX = 'Connector'

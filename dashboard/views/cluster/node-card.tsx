@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import type { NodeState } from '../../../observer/model/frame.ts'
 import { Badge, StateBadge } from '../../components/badge.tsx'
-import { ProcessButtons } from '../../components/process-buttons.tsx'
+import { ProcessButtons } from '../../components/action-button.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 

@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
-import { commandWords } from '../../../../cli/completion/command-words.ts'
-import { completionScript, SHELLS } from '../../../../cli/completion/shell-scripts.ts'
+import { commandWords, completionScript, SHELLS } from '../../../../cli/completion/shell-scripts.ts'
 import { dumpLogCommand } from '../../../../cli/commands/dump-log.ts'
 import { storageCommand } from '../../../../cli/commands/storage.ts'
 

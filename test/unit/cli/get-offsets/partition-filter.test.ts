@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseOffsetTime } from '../../../../cli/get-offsets/offset-time.ts'
+import { parseOffsetTime } from '../../../../cli/commands/get-offsets.ts'
 import {
   filterByLists,
   filterByRules,

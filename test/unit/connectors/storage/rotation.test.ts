@@ -1,14 +1,24 @@
 import { describe, expect, it } from 'vitest'
-import { INT32_SCHEMA, INT64_SCHEMA, optionalSchema } from '../../../../connect/api/data/schema.ts'
-import { STRING_SCHEMA, structSchema, type Schema } from '../../../../connect/api/data/schema.ts'
+import {
+  INT32_SCHEMA,
+  INT64_SCHEMA,
+  optionalSchema,
+  STRING_SCHEMA,
+  structSchema,
+  type Schema,
+} from '../../../../connect/api/data/schema.ts'
 import { Struct } from '../../../../connect/api/data/struct.ts'
 import { RetriableConnectError } from '../../../../connect/api/errors.ts'
 import type { SinkRecord } from '../../../../connect/api/plugin-types.ts'
 import { findTimeZone } from '../../../../connectors/common/time-zone.ts'
-import { nextScheduledRotationMs } from '../../../../connectors/storage/rotation-schedule.ts'
+import { nextScheduledRotationMs } from '../../../../connectors/storage/batch-builder.ts'
 import { Spool } from '../../../../connectors/storage/spool.ts'
-import { MemoryHdfs, MemoryS3, readParts } from '../../../support/connectors/memory-stores.ts'
-import type { MemoryStore } from '../../../support/connectors/memory-stores.ts'
+import {
+  MemoryHdfs,
+  MemoryS3,
+  readParts,
+  type MemoryStore,
+} from '../../../support/connectors/memory-stores.ts'
 import { sinkRecords, START_MS, StorageRun } from '../../../support/connectors/storage-run.ts'
 
 const HOUR_MS = 3_600_000

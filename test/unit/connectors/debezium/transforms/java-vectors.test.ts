@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { ConnectError } from '../../../../../connect/api/errors.ts'
 import type { Properties } from '../../../../../connect/api/plugin-types.ts'
-import { debeziumTransformPlugins } from '../../../../../connectors/debezium/transforms/transform-plugins.ts'
+import { debeziumTransformPlugins } from '../../../../../connectors/debezium/debezium-plugins.ts'
 import { ConfigError } from '../../../../../src/base/errors.ts'
 import { PatternError } from '../../../../../src/base/patterns/pattern-error.ts'
 import {

@@ -5,7 +5,7 @@ import { sourceRecord } from '../../../../../connect/api/source-record.ts'
 import { optionalSchema, structSchema } from '../../../../../connect/api/data/schema.ts'
 import { Struct } from '../../../../../connect/api/data/struct.ts'
 import type { ConnectRecord, Properties } from '../../../../../connect/api/plugin-types.ts'
-import { debeziumTransformPlugins } from '../../../../../connectors/debezium/transforms/transform-plugins.ts'
+import { debeziumTransformPlugins } from '../../../../../connectors/debezium/debezium-plugins.ts'
 import { withPrefix } from '../../../../../src/base/with-prefix.ts'
 import { samplesOf } from '../../../../connectors/support/samples.ts'
 

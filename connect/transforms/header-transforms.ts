@@ -1,14 +1,76 @@
 import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
+import type { ConnectRecord, Header, Transform } from '../api/plugin-types.ts'
+import { keyValuePlugins, transformPlugin, type Side } from './side.ts'
+import { nonEmpty, nonNull, REPLACE_NULL } from './transform-settings.ts'
+import { parseHeaderText } from '../api/data/values.ts'
 import { invalidValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { ConnectRecord, Header, Transform } from '../api/plugin-types.ts'
 import { schemaText } from '../api/data/java-class.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { cacheBySchema, structLike } from './schema-changes.ts'
-import { keyValuePlugins, type Side } from './side.ts'
-import { REPLACE_NULL } from './transform-settings.ts'
+
+/** `DropHeaders`: removes all headers of the given names. */
+export const dropHeadersPlugin = transformPlugin(
+  'DropHeaders',
+  new ConfigDef([
+    nonEmpty(
+      setting('headers', 'list', undefined, {
+        importance: 'high',
+        documentation: 'Names of the headers to remove.',
+      }),
+    ),
+  ]),
+  (config) => new DropHeaders(config),
+)
+
+class DropHeaders implements Transform {
+  readonly #names: ReadonlySet<string>
+
+  constructor(config: Config) {
+    this.#names = new Set(config.list('headers'))
+  }
+
+  apply<R extends ConnectRecord>(record: R): R {
+    const headers = record.headers.filter(({ key }) => !this.#names.has(key))
+    return headers.length === record.headers.length ? record : { ...record, headers }
+  }
+}
+
+/** `InsertHeader`: appends a header with a literal value, whose type is inferred. */
+export const insertHeaderPlugin = transformPlugin(
+  'InsertHeader',
+  new ConfigDef([
+    nonNull(
+      setting('header', 'string', undefined, {
+        importance: 'high',
+        documentation: 'Name of the header.',
+      }),
+    ),
+    nonNull(
+      setting('value.literal', 'string', undefined, {
+        importance: 'high',
+        documentation:
+          'The header value. Numbers, booleans, dates, lists and maps are parsed as such.',
+      }),
+    ),
+  ]),
+  (config) => new InsertHeader(config),
+)
+
+class InsertHeader implements Transform {
+  readonly #header: Header
+
+  constructor(config: Config) {
+    const key = config.string('header')
+    this.#header = { key, ...parseHeaderText(config.string('value.literal')) }
+  }
+
+  apply<R extends ConnectRecord>(record: R): R {
+    return { ...record, headers: [...record.headers, this.#header] }
+  }
+}
 
 /** `HeaderFrom`: copies or moves fields to headers. */
 export const headerFromPlugins = keyValuePlugins(

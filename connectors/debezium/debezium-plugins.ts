@@ -1,0 +1,41 @@
+import type { SourceConnectorPlugin, TransformPlugin } from '../../connect/api/plugin-types.ts'
+import { lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { mysqlSettings } from './mysql/mysql-settings.ts'
+import { readOffset } from './mysql/offsets.ts'
+import { checkAlteredOffsets } from './postgres/offsets.ts'
+import { POSTGRES_SETTINGS } from './postgres/postgres-settings.ts'
+import { eventRouterPlugin } from './transforms/event-router.ts'
+import { extractNewRecordStatePlugin } from './transforms/extract-new-record-state.ts'
+import { logicalTopicRouterPlugins } from './transforms/logical-topic-router.ts'
+
+export const debeziumMysqlPlugin: SourceConnectorPlugin = lazySourcePlugin({
+  className: 'io.debezium.connector.mysql.MySqlConnector',
+  taskClassName: 'io.debezium.connector.mysql.MySqlConnectorTask',
+  settings: mysqlSettings,
+  tasks: 'one',
+  loadTask: async () => (await import('./mysql/mysql-session.ts')).createMysqlTask(),
+  exactlyOnceSupport: () => 'supported',
+  alterOffsets: (_properties, offsets) => {
+    for (const { offset } of offsets) if (offset !== null) readOffset(offset)
+    return true
+  },
+})
+
+export const debeziumPostgresPlugin = lazySourcePlugin({
+  className: 'io.debezium.connector.postgresql.PostgresConnector',
+  taskClassName: 'io.debezium.connector.postgresql.PostgresConnectorTask',
+  settings: POSTGRES_SETTINGS,
+  tasks: 'one',
+  loadTask: async () => (await import('./postgres/postgres-task.ts')).createPostgresTask(),
+  exactlyOnceSupport: () => 'supported',
+  alterOffsets: (properties, offsets) => {
+    checkAlteredOffsets(POSTGRES_SETTINGS.read(properties)['topic.prefix'], offsets)
+    return true
+  },
+})
+
+export const debeziumTransformPlugins: readonly TransformPlugin[] = [
+  extractNewRecordStatePlugin,
+  eventRouterPlugin,
+  ...logicalTopicRouterPlugins,
+]
