@@ -13,7 +13,7 @@ import { ConnectorBench } from './connectors/connector-bench.ts'
 import { compareSink, sinkMemory } from './connectors/sink-speed.ts'
 import { SINK_TARGETS } from './connectors/sink-targets.ts'
 import { contenders } from './support/contenders.ts'
-import type { Figures } from './support/figures.ts'
+import { printFigures, type Figures } from './support/figures.ts'
 import { positiveInteger } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
@@ -68,7 +68,5 @@ try {
 
 function report(name: string, figures: Figures): void {
   showProgress('')
-  console.table(
-    Object.fromEntries(Object.entries(figures).map(([what, value]) => [what, { [name]: value }])),
-  )
+  printFigures(new Map([[name, figures]]))
 }

@@ -17,7 +17,7 @@ import { fetchApi } from '../src/wire/messages/01-fetch.ts'
 import { batchBaseOffset, writeBatch } from '../src/wire/record-batch.ts'
 import type { Distribution } from '../launch/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
-import { rounded } from './support/figures.ts'
+import { median, rounded } from './support/figures.ts'
 import { adminOf, createServer, endOffsets, untilServed } from './support/measured-server.ts'
 import { MeasuredSteps } from './support/measured-steps.ts'
 import { positiveInteger } from './support/options.ts'
@@ -131,7 +131,7 @@ async function medianFetchMs(admin: Admin, endOffset: number): Promise<number> {
       )
     }
   }
-  return rounded(timesMs.sort((a, b) => a - b)[Math.floor(FETCHES / 2)] ?? Number.NaN)
+  return rounded(median(timesMs))
 }
 
 async function fill(admin: Admin, requests: number): Promise<void> {

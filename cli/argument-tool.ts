@@ -10,8 +10,7 @@ import {
   type ArgumentTool,
   type ParsedArguments,
 } from './options/argument-parser.ts'
-import { openAdmin, useAdmin, type Connection } from './tool-admin.ts'
-import type { Admin } from '../src/client/index.ts'
+import type { Connection } from './tool-admin.ts'
 import { executionMessage } from './tool-errors.ts'
 
 const FAILED = 1
@@ -32,7 +31,8 @@ export function argumentToolCommand(
 
 /**
  * Runs a tool with argparse4j syntax and returns its exit code. `helpCode` is the exit code of
- * `--help`, which is 1 in some of Kafka's tools.
+ * `--help`, which is 1 in some of Kafka's tools. `describe` replaces argparse4j's text for an
+ * invalid command line.
  */
 export async function runArgumentTool(
   tool: ArgumentTool,
@@ -40,6 +40,10 @@ export async function runArgumentTool(
   io: ToolIo,
   action: (parsed: ParsedArguments) => Promise<void>,
   helpCode: 0 | 1,
+  describe = ({ usage, message }: ArgumentError): readonly string[] => [
+    usage,
+    `kafkette ${tool.name}: error: ${message}`,
+  ],
 ): Promise<number> {
   try {
     await action(parseArguments(tool, args))
@@ -51,8 +55,7 @@ export async function runArgumentTool(
     }
     if (!(error instanceof KafketteError)) throw error
     if (error instanceof ArgumentError) {
-      io.err(error.usage)
-      io.err(`kafkette ${tool.name}: error: ${error.message}`)
+      for (const line of describe(error)) io.err(line)
       if (error.hint !== null) io.err(error.hint)
     } else {
       io.err(executionMessage(error))
@@ -76,13 +79,4 @@ export function connectionOf(
 export function textOf(values: ParsedArguments['values'], name: string): string | null {
   const value = values.get(name)
   return typeof value === 'string' ? value : null
-}
-
-export async function withAdmin(
-  connection: Connection,
-  io: ToolIo,
-  action: (admin: Admin) => Promise<void>,
-): Promise<void> {
-  const admin = await openAdmin(connection, io.err)
-  await useAdmin(admin, connection, action)
 }

@@ -40,14 +40,23 @@ export function readLiteralProperties(path: string): Properties {
   return parsePropertiesText(text)
 }
 
-/** Reads `--bootstrap-server` and `--command-config`. */
-export function brokersOf(options: ParsedOptions): Connection {
-  const file = options.value('command-config')
+/** Reads `--bootstrap-server` and a properties file, by default that of `--command-config`. */
+export function brokersOf(
+  options: ParsedOptions,
+  file = options.value('command-config'),
+): Connection {
   return {
     to: 'brokers',
     servers: options.value('bootstrap-server') ?? '',
     properties: file === null ? {} : readProperties(file),
   }
+}
+
+/** Like `brokersOf`, for the tools that also take `--bootstrap-controller`. */
+export function nodesOf(options: ParsedOptions): Connection {
+  const brokers = brokersOf(options)
+  const servers = options.value('bootstrap-controller')
+  return servers === null ? brokers : { ...brokers, to: 'controllers', servers }
 }
 
 /** Reads `--command-config` for a command that Kafka does not have. Throws `ConfigError`. */

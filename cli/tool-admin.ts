@@ -46,3 +46,12 @@ export async function useAdmin<T>(
     await admin.close()
   }
 }
+
+/** Runs an action with a new admin client. */
+export async function withAdmin<T>(
+  connection: Connection,
+  io: { readonly err: (line: string) => void },
+  action: (admin: Admin) => Promise<T>,
+): Promise<T> {
+  return await useAdmin(await openAdmin(connection, io.err), connection, action)
+}

@@ -3,22 +3,17 @@ import {
   type Admin,
   type EndpointDescription,
 } from '../../src/client/index.ts'
-import {
-  argumentToolCommand,
-  connectionOf,
-  runArgumentTool,
-  textOf,
-  withAdmin,
-} from '../argument-tool.ts'
+import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
-import {
-  type ArgumentGroup,
-  type ArgumentSpec,
-  type ArgumentTool,
-  type ParsedArguments,
+import type {
+  ArgumentGroup,
+  ArgumentSpec,
+  ArgumentTool,
+  ParsedArguments,
 } from '../options/argument-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
+import { withAdmin } from '../tool-admin.ts'
 
 const NODES: ArgumentGroup = {
   oneOf: [

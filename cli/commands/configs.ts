@@ -1,5 +1,5 @@
 import type { Admin } from '../../src/client/index.ts'
-import { readProperties } from '../command-config.ts'
+import { nodesOf } from '../command-config.ts'
 import { alterConfigs } from '../configs/alter-configs.ts'
 import { checkConfigOptions, CONFIG_OPTIONS } from '../configs/config-options.ts'
 import { describeResources } from '../configs/describe-configs.ts'
@@ -8,7 +8,6 @@ import { describeQuotas } from '../configs/quota-entities.ts'
 import { describeScram } from '../configs/scram.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import type { Connection } from '../tool-admin.ts'
 import { causeText, isFromCluster, ToolError } from '../tool-errors.ts'
 
 /** Kafka's tool also prints the command line for exceptions of these classes. */
@@ -22,22 +21,13 @@ export const configsTool: KafkaTool = {
     'client-metrics or group',
   options: CONFIG_OPTIONS,
   check: checkConfigOptions,
-  connection,
+  connection: nodesOf,
   run,
   report,
 }
 
 export function configsCommand(): ToolCommand {
   return toolCommand(configsTool)
-}
-
-function connection(options: ParsedOptions): Connection {
-  const file = options.value('command-config')
-  const properties = file === null ? {} : readProperties(file)
-  const controllers = options.value('bootstrap-controller')
-  return controllers === null
-    ? { to: 'brokers', servers: options.value('bootstrap-server') ?? '', properties }
-    : { to: 'controllers', servers: controllers, properties }
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

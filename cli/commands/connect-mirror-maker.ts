@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { readPropertiesFile, type Properties, type WorkerEvent } from '../../connect/index.ts'
+import type { Properties, WorkerEvent } from '../../connect/index.ts'
 import { bundle } from '../../connectors/index.ts'
 import {
   flowName,
@@ -7,19 +7,14 @@ import {
   type Flow,
   type MirrorMaker,
 } from '../../mirror/maker/mirror-maker.ts'
-import { KafketteError } from '../../src/base/errors.ts'
-import { Redactor } from '../../src/base/redaction.ts'
-import { logUncaughtErrors, runUntilStopped } from '../connect/worker-process.ts'
-import { addWorkerOptions, unknownOptionMessage } from '../connect/worker-options.ts'
-import { WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
+import { runWorker } from '../connect/worker-process.ts'
+import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
-import { printError } from '../print-problem.ts'
-import { listenForShutdown } from '../shutdown.ts'
 
-/** The exit codes of Kafka's connect-mirror-maker.sh. */
-const USAGE = 1
+/** The exit code of Kafka's connect-mirror-maker.sh. */
 const STARTUP_FAILED = 2
 
 const NAME = 'connect-mirror-maker'
@@ -50,33 +45,15 @@ Exit codes: 0 clean shutdown, 1 usage error, 2 failed to start.`
 async function run(files: readonly string[], flags: Flags): Promise<void> {
   const [file] = files
   const problem = usageProblem(files, flags)
-  if (file === undefined || problem !== null) {
-    if (problem !== null) printError(problem)
-    process.stderr.write(`${USAGE_TEXT}\n`)
-    process.exitCode = USAGE
-    return
-  }
-  const redactor = new Redactor()
-  logUncaughtErrors(redactor)
-  const stop = listenForShutdown({ stopsOnStdinEnd: false })
-  const metrics = new WorkerMetricsServer()
-  let maker: MirrorMaker | null = null
-  // A signal during startup exits immediately.
-  void stop.requested.then(() => (maker === null ? process.exit() : undefined))
-  try {
-    const properties = readPropertiesFile(file)
-    await metrics.listen(flags)
-    maker = await start(properties, flags, redactor)
-  } catch (error) {
-    await metrics.close()
-    if (!(error instanceof KafketteError)) throw error
-    printError(error.message)
-    stop.release()
-    process.exitCode = STARTUP_FAILED
-    return
-  }
-  metrics.attach(maker)
-  await runUntilStopped(maker, `${readyText(maker)}${metrics.readyText}`, stop.requested, 'mirror')
+  if (file === undefined || problem !== null) return rejectUsage(problem, USAGE_TEXT)
+  await runWorker(file, flags, {
+    role: 'mirror',
+    failureCode: () => STARTUP_FAILED,
+    start: async (properties, redactor) => {
+      const maker = await start(properties, flags, redactor)
+      return { worker: maker, metricSource: maker, readyText: readyText(maker) }
+    },
+  })
 }
 
 function usageProblem(files: readonly string[], { clusters }: Flags): string | null {

@@ -1,26 +1,15 @@
 import { Command } from 'commander'
-import {
-  readConnectorFile,
-  readPropertiesFile,
-  startStandalone,
-  type StandaloneWorker,
-  type StartPhase,
-} from '../../connect/index.ts'
+import { readConnectorFile, startStandalone, type StartPhase } from '../../connect/index.ts'
 import { RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connectors/index.ts'
-import { ConfigError, KafketteError } from '../../src/base/errors.ts'
-import { logUncaughtErrors, runUntilStopped } from '../connect/worker-process.ts'
-import { addWorkerOptions, unknownOptionMessage } from '../connect/worker-options.ts'
-import { WorkerMetricsServer } from '../connect/worker-metrics.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { runWorker } from '../connect/worker-process.ts'
+import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
-import { printError } from '../print-problem.ts'
-import { listenForShutdown, type StopRequest } from '../shutdown.ts'
-import { Redactor } from '../../src/base/redaction.ts'
 
 /** The exit codes of Kafka's connect-standalone.sh. */
-const USAGE = 1
 const STARTUP_FAILED = 2
 const CONNECTORS_FAILED = 3
 
@@ -44,68 +33,39 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile, ...connectorFiles] = files
   if (option !== undefined || workerFile === undefined) {
-    if (option !== undefined) printError(unknownOptionMessage('connect-standalone', option))
-    process.stderr.write(`${USAGE_TEXT}\n`)
-    process.exitCode = USAGE
-    return
+    const problem = option === undefined ? null : unknownOptionMessage('connect-standalone', option)
+    return rejectUsage(problem, USAGE_TEXT)
   }
-  const redactor = new Redactor()
-  logUncaughtErrors(redactor)
-  const stop = listenForShutdown({ stopsOnStdinEnd: false })
-  const metrics = new WorkerMetricsServer()
-  const worker = await startOrExplain(workerFile, connectorFiles, flags, metrics, stop, redactor)
-  if (worker === null) return
-  metrics.attach(worker)
-  await runUntilStopped(
-    worker,
-    `REST API at ${worker.url ?? ''}  ${metrics.readyText}`,
-    stop.requested,
-  )
-}
-
-/** Prints the error and returns null if the worker or a connector fails to start. */
-async function startOrExplain(
-  workerFile: string,
-  connectorFiles: readonly string[],
-  flags: LogFlags & MetricsFlags,
-  metrics: WorkerMetricsServer,
-  stop: StopRequest,
-  redactor: Redactor,
-): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
-  // A signal before the connectors are started exits immediately.
-  void stop.requested.then(() => (phase === 'worker' ? process.exit() : undefined))
-  try {
-    const workerProperties = readPropertiesFile(workerFile)
-    await metrics.listen(flags)
-    phase = 'connectors'
-    const files = connectorFiles.map((path) => {
-      const file = readConnectorFile(path)
-      // Later errors identify the connector by its name.
-      if ((file.properties.name ?? '').trim() !== '') return file
-      throw new ConfigError(`${path}: Connector config lacks "name", which has no default`)
-    })
-    return await startStandalone({
-      workerProperties,
-      connectors: files.map(({ properties }) => properties),
-      initialStates: new Map(
-        files.map(({ properties, target }) => [properties.name ?? '', target]),
-      ),
-      ports: workerPorts(flags),
-      rest: new RestServer(),
-      bundled: bundle,
-      redactor,
-      ...workerLogging(flags),
-      onPhase: (reached) => {
-        phase = reached
-      },
-    })
-  } catch (error) {
-    await metrics.close()
-    if (!(error instanceof KafketteError)) throw error
-    printError(error.message)
-    stop.release()
-    process.exitCode = phase === 'worker' ? STARTUP_FAILED : CONNECTORS_FAILED
-    return null
-  }
+  await runWorker(workerFile, flags, {
+    role: 'worker',
+    failureCode: () => (phase === 'worker' ? STARTUP_FAILED : CONNECTORS_FAILED),
+    // Once the connectors are starting, a signal waits for them and then stops them cleanly.
+    exitsOnSignal: () => phase === 'worker',
+    start: async (workerProperties, redactor) => {
+      phase = 'connectors'
+      const files = connectorFiles.map((path) => {
+        const file = readConnectorFile(path)
+        // Later errors identify the connector by its name.
+        if ((file.properties.name ?? '').trim() !== '') return file
+        throw new ConfigError(`${path}: Connector config lacks "name", which has no default`)
+      })
+      const worker = await startStandalone({
+        workerProperties,
+        connectors: files.map(({ properties }) => properties),
+        initialStates: new Map(
+          files.map(({ properties, target }) => [properties.name ?? '', target]),
+        ),
+        ports: workerPorts(flags),
+        rest: new RestServer(),
+        bundled: bundle,
+        redactor,
+        ...workerLogging(flags),
+        onPhase: (reached) => {
+          phase = reached
+        },
+      })
+      return { worker, metricSource: worker, readyText: `REST API at ${worker.url ?? ''}  ` }
+    },
+  })
 }

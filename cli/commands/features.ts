@@ -1,6 +1,5 @@
-import { KafketteError } from '../../src/base/errors.ts'
 import type { Admin, FeaturesDescription } from '../../src/client/index.ts'
-import { argumentToolCommand, connectionOf, textOf, withAdmin } from '../argument-tool.ts'
+import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { FEATURES_TOOL } from '../features/feature-arguments.ts'
 import {
@@ -11,41 +10,22 @@ import {
   versionMapping,
 } from '../features/feature-levels.ts'
 import { updateFeatures, wantedLevels, type FeatureAction } from '../features/update-features.ts'
-import { explain, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
-import {
-  ArgumentError,
-  HelpRequested,
-  parseArguments,
-  type ParsedArguments,
-} from '../options/argument-parser.ts'
-import { executionMessage, withCallName } from '../tool-errors.ts'
-
-const FAILED = 1
+import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
+import { ArgumentError, type ParsedArguments } from '../options/argument-parser.ts'
+import { withCallName } from '../tool-errors.ts'
+import { withAdmin } from '../tool-admin.ts'
 
 export function featuresCommand(): ToolCommand {
   const summary = 'Describe, upgrade and downgrade feature levels (kafka-features.sh).'
   return argumentToolCommand(FEATURES_TOOL, summary, runFeatures)
 }
 
-export async function runFeatures(args: readonly string[], io: ToolIo): Promise<number> {
-  try {
-    await run(parseArguments(FEATURES_TOOL, args), io)
-    return 0
-  } catch (error) {
-    if (error instanceof HelpRequested) {
-      io.out(error.message)
-      return 0
-    }
-    if (!(error instanceof KafketteError)) throw error
-    if (error instanceof ArgumentError) {
-      io.err(`Command line error: ${error.message}. Type --help for help.`)
-      if (error.hint !== null) io.err(error.hint)
-    } else {
-      io.err(executionMessage(error))
-      explain(error, io)
-    }
-    return FAILED
-  }
+export function runFeatures(args: readonly string[], io: ToolIo): Promise<number> {
+  return runArgumentTool(FEATURES_TOOL, args, io, (parsed) => run(parsed, io), 0, describeUsage)
+}
+
+function describeUsage({ message }: ArgumentError): readonly string[] {
+  return [`Command line error: ${message}. Type --help for help.`]
 }
 
 async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {

@@ -1,7 +1,7 @@
 import { hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { KafkaError, Admin, ElectionType } from '../../src/client/index.ts'
-import { readProperties, readTextFile } from '../command-config.ts'
+import { brokersOf, readTextFile } from '../command-config.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { duplicates } from '../java-values.ts'
 import { parseJson } from '../json-input.ts'
@@ -79,11 +79,8 @@ function check(options: ParsedOptions, io: ToolIo): void {
 
 function connection(options: ParsedOptions): Connection {
   const file = options.value('command-config') ?? options.value('admin.config')
-  return {
-    to: 'brokers',
-    servers: options.value('bootstrap-server') ?? '',
-    properties: { ...TIMEOUTS, ...(file === null ? {} : readProperties(file)) },
-  }
+  const brokers = brokersOf(options, file)
+  return { ...brokers, properties: { ...TIMEOUTS, ...brokers.properties } }
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,23 +1,14 @@
 import { existsSync } from 'node:fs'
 import type { Admin, Properties } from '../../src/client/index.ts'
-import {
-  argumentToolCommand,
-  connectionOf,
-  runArgumentTool,
-  textOf,
-  withAdmin,
-} from '../argument-tool.ts'
+import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { readProperties } from '../command-config.ts'
 import { parseUuid } from '../java-values.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
-import {
-  type ArgumentSpec,
-  type ArgumentTool,
-  type ParsedArguments,
-} from '../options/argument-parser.ts'
+import type { ArgumentSpec, ArgumentTool, ParsedArguments } from '../options/argument-parser.ts'
 import { controllerOf } from '../quorum/controller-file.ts'
 import { endpointText, quorumReplication, quorumStatus } from '../quorum/quorum-text.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
+import { withAdmin } from '../tool-admin.ts'
 
 const DRY_RUN: ArgumentSpec = {
   names: ['--dry-run'],

@@ -1,5 +1,5 @@
 import type { Admin } from '../../src/client/index.ts'
-import { readProperties } from '../command-config.ts'
+import { nodesOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import {
@@ -10,7 +10,6 @@ import {
   verifyReassignment,
 } from '../reassign/reassign-actions.ts'
 import { checkReassignOptions, REASSIGN_OPTIONS } from '../reassign/reassign-options.ts'
-import type { Connection } from '../tool-admin.ts'
 import { executionMessage, OptionError, ToolError } from '../tool-errors.ts'
 
 export const reassignPartitionsTool: KafkaTool = {
@@ -19,7 +18,7 @@ export const reassignPartitionsTool: KafkaTool = {
   about: 'This tool helps to move topic partitions between replicas.',
   options: REASSIGN_OPTIONS,
   check: checkReassignOptions,
-  connection,
+  connection: nodesOf,
   run,
   // Kafka's tool prints option errors on standard error and all others on standard output.
   report: (error, phase, io) => {
@@ -32,14 +31,6 @@ export const reassignPartitionsTool: KafkaTool = {
 
 export function reassignPartitionsCommand(): ToolCommand {
   return toolCommand(reassignPartitionsTool)
-}
-
-function connection(options: ParsedOptions): Connection {
-  const file = options.value('command-config')
-  const properties = file === null ? {} : readProperties(file)
-  return options.has('bootstrap-controller')
-    ? { to: 'controllers', servers: options.value('bootstrap-controller') ?? '', properties }
-    : { to: 'brokers', servers: options.value('bootstrap-server') ?? '', properties }
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

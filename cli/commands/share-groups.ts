@@ -1,12 +1,11 @@
 import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
-import { listWithStates } from '../groups/find-groups.ts'
+import { groupsOfType, listWithStates } from '../groups/find-groups.ts'
 import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { deleteShareGroups, deleteShareOffsets } from '../share-groups/delete-share-groups.ts'
 import { describeShareGroups } from '../share-groups/describe-share-groups.ts'
 import { resetShareOffsets } from '../share-groups/reset-share-offsets.ts'
-import { findShareGroups } from '../share-groups/share-group-names.ts'
 import { checkShareGroupOptions, SHARE_GROUP_OPTIONS } from '../share-groups/share-group-options.ts'
 
 const STATES = ['Dead', 'Empty', 'Stable']
@@ -28,7 +27,8 @@ export function shareGroupsCommand(): ToolCommand {
 
 async function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<number> {
   if (options.has('reset-offsets')) return resetShareOffsets(admin, options, io)
-  if (options.has('list')) await listWithStates(() => findShareGroups(admin), STATES, options, io)
+  if (options.has('list'))
+    await listWithStates(() => groupsOfType(admin, 'Share'), STATES, options, io)
   else if (options.has('describe')) await describeShareGroups(admin, options, io)
   else if (options.has('delete')) await deleteShareGroups(admin, options, io)
   else await deleteShareOffsets(admin, options, io)

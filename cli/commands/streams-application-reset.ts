@@ -1,5 +1,5 @@
 import { KafketteError } from '../../src/base/errors.ts'
-import { readProperties } from '../command-config.ts'
+import { brokersOf } from '../command-config.ts'
 import {
   explain,
   plainToolCommand,
@@ -10,7 +10,7 @@ import {
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { resetApplication } from '../streams-reset/reset-application.ts'
 import { checkResetOptions, RESET_OPTIONS } from '../streams-reset/reset-options.ts'
-import { openAdmin, useAdmin, type Connection } from '../tool-admin.ts'
+import { withAdmin } from '../tool-admin.ts'
 import { executionMessage, ToolError } from '../tool-errors.ts'
 
 export const streamsApplicationResetTool: PlainTool = {
@@ -33,13 +33,8 @@ async function run(options: ParsedOptions, io: ToolIo): Promise<number> {
   checkResetOptions(options, io)
   try {
     const file = options.value('config-file') ?? options.value('command-config')
-    const connection: Connection = {
-      to: 'brokers',
-      servers: options.value('bootstrap-server') ?? '',
-      properties: file === null ? {} : readProperties(file),
-    }
-    const admin = await openAdmin(connection, io.err)
-    return await useAdmin(admin, connection, () => resetApplication(admin, options, io))
+    const connection = brokersOf(options, file)
+    return await withAdmin(connection, io, (admin) => resetApplication(admin, options, io))
   } catch (error) {
     if (!(error instanceof KafketteError)) throw error
     const javaClass = error instanceof ToolError ? `${error.javaClass}: ` : ''

@@ -1,6 +1,6 @@
 import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
-import { listWithStates } from '../groups/find-groups.ts'
+import { groupsOfType, listWithStates } from '../groups/find-groups.ts'
 import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import {
@@ -9,7 +9,6 @@ import {
 } from '../streams-groups/delete-streams-groups.ts'
 import { describeStreamsGroups } from '../streams-groups/describe-streams-groups.ts'
 import { resetStreamsOffsets } from '../streams-groups/reset-streams-offsets.ts'
-import { findStreamsGroups } from '../streams-groups/streams-group-lookup.ts'
 import {
   checkStreamsGroupOptions,
   STREAMS_GROUP_OPTIONS,
@@ -37,7 +36,7 @@ export function streamsGroupsCommand(): ToolCommand {
 
 function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   if (options.has('list'))
-    return listWithStates(() => findStreamsGroups(admin), STATES, options, io)
+    return listWithStates(() => groupsOfType(admin, 'Streams'), STATES, options, io)
   if (options.has('describe')) return describeStreamsGroups(admin, options, io)
   if (options.has('reset-offsets')) return resetStreamsOffsets(admin, options, io)
   if (options.has('delete')) return deleteStreamsGroups(admin, options, io)

@@ -1,22 +1,17 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Admin, Properties } from '../../src/client/index.ts'
-import {
-  argumentToolCommand,
-  connectionOf,
-  runArgumentTool,
-  textOf,
-  withAdmin,
-} from '../argument-tool.ts'
+import { argumentToolCommand, connectionOf, runArgumentTool, textOf } from '../argument-tool.ts'
 import { tabTable } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
 import type { ToolCommand, ToolIo } from '../kafka-tool.ts'
-import { type ParsedArguments } from '../options/argument-parser.ts'
+import type { ParsedArguments } from '../options/argument-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { abortSpec, abortTransaction } from '../transactions/abort-transaction.ts'
 import { findHanging } from '../transactions/find-hanging.ts'
 import { failure, orFail, valueOf } from '../transactions/request-failure.ts'
 import { TRANSACTIONS_TOOL } from '../transactions/transaction-arguments.ts'
+import { withAdmin } from '../tool-admin.ts'
 
 const DEFAULT_MAX_TIMEOUT_MINUTES = 15
 const MINUTE_MS = 60_000

@@ -3,6 +3,7 @@ import { logFormatOption, logLevelOption } from '../log-flags.ts'
 import { addMetricsOptions } from './worker-metrics.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
+import { printError } from '../print-problem.ts'
 
 /** Adds the logging and metrics flags of a command that runs workers. It reports unknown flags itself. */
 export function addWorkerOptions(command: Command): Command {
@@ -22,4 +23,11 @@ export function unknownOptionMessage(
   if (isDaemonFlag(option)) return daemonMessage(`${command} ${file}`)
   const hint = didYouMean(option.split('=')[0], [...OPTIONS, ...options])
   return `unknown option "${option}"${hint}`
+}
+
+/** Prints the problem, if any, and the usage line. The exit code is 1, as in Kafka's scripts. */
+export function rejectUsage(problem: string | null, usage: string): void {
+  if (problem !== null) printError(problem)
+  process.stderr.write(`${usage}\n`)
+  process.exitCode = 1
 }

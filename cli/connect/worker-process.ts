@@ -3,7 +3,58 @@ import { keepHeapSmall } from '../small-heap.ts'
 import { inspect } from 'node:util'
 import { AssertionError } from '../../src/base/assert.ts'
 import { printError } from '../print-problem.ts'
-import type { Redactor } from '../../src/base/redaction.ts'
+import { Redactor } from '../../src/base/redaction.ts'
+import { readPropertiesFile, type Metric, type Properties } from '../../connect/index.ts'
+import { KafketteError } from '../../src/base/errors.ts'
+import type { MetricsFlags } from '../metrics-flags.ts'
+import { listenForShutdown } from '../shutdown.ts'
+import { WorkerMetricsServer } from './worker-metrics.ts'
+
+const FAILED = 1
+
+export interface StartedWorker {
+  readonly worker: { stop(): Promise<void> }
+  readonly metricSource: { metrics(): readonly Metric[] }
+  /** The worker's part of the ready line. */
+  readonly readyText: string
+}
+
+export interface WorkerCommand {
+  readonly role: 'worker' | 'mirror'
+  readonly start: (properties: Properties, redactor: Redactor) => Promise<StartedWorker>
+  /** The exit code if the startup fails in its current phase. */
+  readonly failureCode: () => number
+  /** Whether a signal in the current phase of the startup exits immediately. Default: true. */
+  readonly exitsOnSignal?: () => boolean
+}
+
+/** Starts a worker from its properties file and runs it until it is stopped, or prints the error. */
+export async function runWorker(
+  file: string,
+  flags: MetricsFlags,
+  { role, start, failureCode, exitsOnSignal = () => true }: WorkerCommand,
+): Promise<void> {
+  const redactor = new Redactor()
+  logUncaughtErrors(redactor)
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
+  const metrics = new WorkerMetricsServer()
+  let started: StartedWorker | null = null
+  void stop.requested.then(() => (started === null && exitsOnSignal() ? process.exit() : undefined))
+  try {
+    const properties = readPropertiesFile(file)
+    await metrics.listen(flags)
+    started = await start(properties, redactor)
+  } catch (error) {
+    await metrics.close()
+    if (!(error instanceof KafketteError)) throw error
+    printError(error.message)
+    stop.release()
+    process.exitCode = failureCode()
+    return
+  }
+  metrics.attach(started.metricSource)
+  await runUntilStopped(started.worker, started.readyText + metrics.readyText, stop.requested, role)
+}
 
 /** Prints the ready line, stops the worker when `requested` gives a reason, and ends the process. */
 export async function runUntilStopped(
@@ -23,8 +74,6 @@ export async function runUntilStopped(
   // A task that did not stop in time may still hold open handles.
   process.exit()
 }
-
-const FAILED = 1
 
 /**
  * Logs uncaught errors and keeps running, as a JVM does when a plugin's thread dies. A failed

@@ -1,10 +1,10 @@
+import { javaDouble } from '../../src/base/java-double.ts'
+import { shortenFloat } from '../../src/base/numbers.ts'
+
 /** Deserializes bytes and formats the value as Java's `toString` would. Throws on bad input. */
 export type Deserializer = (bytes: Buffer) => string
 
 const PACKAGE = 'org.apache.kafka.common.serialization.'
-const EXPONENT_FROM = 1e7
-const EXPONENT_BELOW = 1e-3
-const FLOAT_DIGITS = 9
 
 /** Returns null for an unsupported class. */
 export function deserializerOf(className: string): Deserializer | null {
@@ -53,25 +53,10 @@ function hexOf(byte: number): string {
 
 /** Java's `Double.toString`. */
 export function doubleText(value: number): string {
-  return decimalText(value, String(Math.abs(value)))
+  return Object.is(value, -0) ? '-0.0' : javaDouble(value)
 }
 
 /** Java's `Float.toString`: the shortest decimal that round-trips. */
 export function floatText(value: number): string {
-  for (let digits = 1; digits < FLOAT_DIGITS; digits += 1) {
-    const shorter = Number(value.toPrecision(digits))
-    if (Math.fround(shorter) === value) return decimalText(value, String(Math.abs(shorter)))
-  }
-  return decimalText(value, String(Math.abs(Number(value.toPrecision(FLOAT_DIGITS)))))
-}
-
-/** `digits` is JavaScript's string for the absolute value. */
-function decimalText(value: number, digits: string): string {
-  if (!Number.isFinite(value)) return String(value)
-  const sign = value < 0 || Object.is(value, -0) ? '-' : ''
-  const size = Math.abs(value)
-  const isPlain = size === 0 || (size >= EXPONENT_BELOW && size < EXPONENT_FROM)
-  if (isPlain) return `${sign}${digits.includes('.') ? digits : `${digits}.0`}`
-  const [mantissa = '', exponent = ''] = Number(digits).toExponential().split('e')
-  return `${sign}${mantissa.includes('.') ? mantissa : `${mantissa}.0`}E${Number(exponent)}`
+  return doubleText(shortenFloat(value))
 }

@@ -1,7 +1,12 @@
 import { checkDescribe, checkScope } from '../groups/group-options.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
-import { forbidTogether, needsOneOf, requireOptions } from '../options/option-rules.ts'
+import {
+  allowOnlyOne,
+  forbidTogether,
+  needsOneOf,
+  requireOptions,
+} from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex']
@@ -86,6 +91,11 @@ export const CONSUMER_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('validate-regex', 'Check whether a pattern is valid RE2 syntax.', 'regex'),
 ]
 
+/** The named options, in the order of this tool's help, for a tool that shares them. */
+export function asForConsumerGroups(...names: readonly string[]): readonly OptionSpec[] {
+  return CONSUMER_GROUP_OPTIONS.filter(({ name }) => names.includes(name))
+}
+
 /** Throws `UsageError` or `OptionError` with the messages of kafka-consumer-groups.sh. */
 export function checkConsumerGroupOptions(options: ParsedOptions, io: ToolIo): void {
   for (const name of ['members', 'offsets', 'verbose']) needsOneOf(options, name, ['describe'])
@@ -123,11 +133,5 @@ function checkReset(options: ParsedOptions, io: ToolIo): void {
 /** Requires a group selection, and at most one way to choose the new offsets. */
 export function checkResetScenarios(options: ParsedOptions): void {
   checkScope(options, 'reset-offsets')
-  for (const name of RESET_SCENARIOS) {
-    forbidTogether(
-      options,
-      name,
-      RESET_SCENARIOS.filter((other) => other !== name),
-    )
-  }
+  allowOnlyOne(options, RESET_SCENARIOS)
 }

@@ -4,7 +4,7 @@ import { namesInHashOrder } from '../../src/base/java-hash-map.ts'
 import { ToolError } from '../tool-errors.ts'
 import { withJavaClass } from './group-action.ts'
 import { columns, widthOf } from '../columns.ts'
-import { parseNames, stateName } from './group-names.ts'
+import { parseNames, stateName, typeName } from './group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
@@ -22,6 +22,23 @@ export async function findGroups(
     const why = `${error.javaClass}: ${error.message}`
     throw new ToolError(why, 'java.util.concurrent.ExecutionException', { cause: error.cause })
   }
+}
+
+export function groupsOfType(
+  admin: Admin,
+  type: 'Share' | 'Streams',
+): Promise<readonly GroupListing[]> {
+  return findGroups(admin, (group) => typeName(group.type) === type)
+}
+
+/** The groups named by `--group`, or all groups of the type with `--all-groups`. */
+export async function selectedGroupIds(
+  admin: Admin,
+  type: 'Share' | 'Streams',
+  options: ParsedOptions,
+): Promise<readonly string[]> {
+  if (!options.has('all-groups')) return [...new Set(options.values('group'))]
+  return (await groupsOfType(admin, type)).map(({ groupId }) => groupId)
 }
 
 /** All groups, in the order that Kafka's tools print them. */

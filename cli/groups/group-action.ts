@@ -1,9 +1,9 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import type { Admin } from '../../src/client/index.ts'
-import { readProperties } from '../command-config.ts'
+import { brokersOf } from '../command-config.ts'
 import { explain, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { openAdmin, useAdmin, type Connection } from '../tool-admin.ts'
+import { withAdmin, type Connection } from '../tool-admin.ts'
 import { executionMessage, isFromCluster, ToolError, UsageError } from '../tool-errors.ts'
 
 const FUTURE_FAILED = 'java.util.concurrent.ExecutionException'
@@ -23,8 +23,7 @@ export async function groupAction(
   action: (admin: Admin) => Promise<number>,
 ): Promise<number> {
   try {
-    const connection = groupConnection(options)
-    return await useAdmin(await openAdmin(connection, io.err), connection, action)
+    return await withAdmin(groupConnection(options), io, action)
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof KafketteError)) throw error
     printGroupError(`Executing ${kind} group command failed due to ${failureText(error)}`, io)
@@ -60,13 +59,12 @@ export async function withPlainMessage<T>(response: Promise<T>): Promise<T> {
 
 /** `--timeout` limits every request, overriding the properties file. */
 function groupConnection(options: ParsedOptions): Connection {
-  const file = options.value('command-config')
-  const properties = file === null ? {} : readProperties(file)
+  const { to, servers, properties } = brokersOf(options)
   const timeoutMs = options.number('timeout') ?? DEFAULT_REQUEST_TIMEOUT_MS
   const configuredMs = Number(properties['request.timeout.ms'] ?? DEFAULT_REQUEST_TIMEOUT_MS)
   return {
-    to: 'brokers',
-    servers: options.value('bootstrap-server') ?? '',
+    to,
+    servers,
     properties: {
       ...properties,
       'default.api.timeout.ms': `${timeoutMs}`,

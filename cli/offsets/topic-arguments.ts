@@ -68,6 +68,6 @@ function parsePartitions(text: string): readonly TopicPartition[] {
   })
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
+export function keyOf({ topic, partition }: TopicPartition): string {
   return topicPartitionKey(topic, partition)
 }

@@ -22,6 +22,12 @@ export function forbidTogether(
   }
 }
 
+/** Throws `UsageError` when more than one of `names` was given. */
+export function allowOnlyOne(options: ParsedOptions, names: readonly string[]): void {
+  const [used, ...others] = names.filter((name) => options.has(name))
+  if (used !== undefined) forbidTogether(options, used, others)
+}
+
 /** Throws `OptionError` if `used` is given without any of `others`. */
 export function needsOneOf(options: ParsedOptions, used: string, others: readonly string[]): void {
   if (!options.has(used) || others.some((other) => options.has(other))) return

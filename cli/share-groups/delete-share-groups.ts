@@ -1,4 +1,4 @@
-import type { Admin, KafkaError } from '../../src/client/index.ts'
+import type { Admin } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
@@ -6,7 +6,7 @@ import { printDeletion } from '../groups/group-output.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
-import { findShareGroups } from './share-group-names.ts'
+import { groupsOfType } from '../groups/find-groups.ts'
 
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
 const EXPECTED = new Set([
@@ -22,7 +22,7 @@ export async function deleteShareGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const found = await findShareGroups(admin)
+  const found = await groupsOfType(admin, 'Share')
   const states = new Map(found.map(({ groupId, state }) => [groupId, stateName(state)]))
   const ids = options.has('all-groups') ? [...states.keys()] : [...new Set(options.values('group'))]
   const outcomes = await Promise.all(
@@ -65,7 +65,7 @@ export async function deleteShareOffsets(
     const call = 'deleteShareGroupOffsets(api=FIND_COORDINATOR)'
     const deletion = admin.shareGroups.deleteOffsets(options.value('group') ?? '', topics)
     for (const [topic, error] of await withCallName(call, deletion))
-      outcomes.set(topic, messageOf(error))
+      outcomes.set(topic, error?.message ?? null)
   } catch (error) {
     if (!isFromCluster(error)) throw error
     const isExpected = EXPECTED.has(error.code)
@@ -82,8 +82,4 @@ export async function deleteShareOffsets(
     const problem = outcomes.get(topic) ?? null
     io.out(columns(widths, [topic, problem === null ? 'Successful' : `Error: ${problem}`]))
   }
-}
-
-function messageOf(error: KafkaError | null): string | null {
-  return error === null ? null : error.message
 }

@@ -6,14 +6,14 @@ import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName } from '../tool-errors.ts'
-import { shareGroupIds } from './share-group-names.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
 
 export async function describeShareGroups(
   admin: Admin,
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const ids = [...(await shareGroupIds(admin, options))].sort()
+  const ids = [...(await selectedGroupIds(admin, 'Share', options))].sort()
   const groups = await Promise.all(ids.map((id) => describeShareGroup(admin, id)))
   const isVerbose = options.has('verbose')
   for (const group of groups) {

@@ -1,30 +1,27 @@
 import { checkDescribe } from '../groups/group-options.ts'
 import { flag, option, type OptionSpec, type ParsedOptions } from '../options/option-parser.ts'
-import { forbidTogether, needsOneOf, requireOptions, shownNames } from '../options/option-rules.ts'
+import {
+  allowOnlyOne,
+  forbidTogether,
+  needsOneOf,
+  requireOptions,
+  shownNames,
+} from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'
+import { asForConsumerGroups } from '../consumer-groups/consumer-group-options.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
 const SCENARIOS = ['to-datetime', 'to-earliest', 'to-latest']
 
 export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),
-  option('command-config', 'A properties file for the admin client.', 'config file'),
-  option('timeout', 'Timeout of each request.', 'timeout (ms)', {
-    type: 'Long',
-    defaultValue: '30000',
-  }),
+  ...asForConsumerGroups('command-config', 'timeout'),
   option('group', 'Group ID; may be repeated.', 'share group'),
   flag('all-groups', 'Select every share group.'),
   flag('list', 'List the groups.'),
   flag('describe', "Show a group's start offsets and lag, members or state."),
   flag('offsets', 'With --describe: show start offsets and lag (the default).'),
-  flag('members', 'With --describe: show the members.'),
-  option(
-    'state',
-    'With --describe: show the state. With --list: show states, or filter by a list of them.',
-    '',
-    { kind: 'optional' },
-  ),
+  ...asForConsumerGroups('members', 'state'),
   flag('verbose', 'With --describe: include epochs.'),
   flag('delete', 'Delete empty groups.'),
   flag('delete-offsets', "Delete a group's offsets for --topic."),
@@ -35,15 +32,7 @@ export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
     'Reset the start offsets of an inactive group. Requires --all-topics or --topic; one of ' +
       '--to-datetime, --to-earliest or --to-latest; and --dry-run or --execute.',
   ),
-  flag('dry-run', 'With --reset-offsets: only show the new offsets.'),
-  flag('execute', 'With --reset-offsets: apply the new offsets.'),
-  flag('to-earliest', 'Reset to the log start offset.'),
-  flag('to-latest', 'Reset to the end of the log.'),
-  option(
-    'to-datetime',
-    "Reset to the first record at or after 'YYYY-MM-DDThh:mm:ss.sss' (UTC by default).",
-    'datetime',
-  ),
+  ...asForConsumerGroups('dry-run', 'execute', ...SCENARIOS),
 ]
 
 /** Throws `UsageError` or `OptionError` with the messages of kafka-share-groups.sh. */
@@ -93,11 +82,5 @@ function checkReset(options: ParsedOptions): void {
   if (!SCENARIOS.some((name) => options.has(name))) {
     reject(`takes one of these options: ${shownNames(SCENARIOS)}`)
   }
-  for (const name of SCENARIOS) {
-    forbidTogether(
-      options,
-      name,
-      SCENARIOS.filter((other) => other !== name),
-    )
-  }
+  allowOnlyOne(options, SCENARIOS)
 }

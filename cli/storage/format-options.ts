@@ -145,6 +145,6 @@ function ownVoter(config: Config, isController: boolean): FirstVoter {
   }
 }
 
-function formatError(message: string): KafketteError {
+export function formatError(message: string): KafketteError {
   return new KafketteError('FORMAT', message)
 }

@@ -10,6 +10,7 @@ import {
 } from '../../src/base/scram.ts'
 import type { ScramCredential } from '../../fixture/internal.ts'
 import { HIDDEN } from '../../src/base/redaction.ts'
+import { formatError } from './format-options.ts'
 
 const SALT_BYTES = 20
 const KNOWN: ReadonlySet<string> = new Set([
@@ -111,8 +112,4 @@ function bytesOf(what: string, text: string): Buffer {
   if (!isBase64.test(text))
     throw formatError(`Failed to decode given ${what}: ${what === 'salt' ? text : HIDDEN}`)
   return Buffer.from(text, 'base64')
-}
-
-function formatError(message: string): KafketteError {
-  return new KafketteError('FORMAT', message)
 }

@@ -6,12 +6,8 @@ import type { ToolIo } from '../kafka-tool.ts'
 import { parseTopicArguments } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText } from '../tool-errors.ts'
-import {
-  committedInputs,
-  deletableTopicsOf,
-  describeStreamsGroup,
-  findStreamsGroups,
-} from './streams-group-lookup.ts'
+import { committedInputs, deletableTopicsOf, describeStreamsGroup } from './streams-group-lookup.ts'
+import { groupsOfType } from '../groups/find-groups.ts'
 
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
 
@@ -21,7 +17,9 @@ export async function deleteStreamsGroups(
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
-  const states = new Map((await findStreamsGroups(admin)).map((each) => [each.groupId, each.state]))
+  const states = new Map(
+    (await groupsOfType(admin, 'Streams')).map((each) => [each.groupId, each.state]),
+  )
   const outcomes = new Map<string, string | null>()
   const topicsByGroup = new Map<string, readonly string[]>()
   for (const id of options.has('all-groups') ? states.keys() : new Set(options.values('group'))) {

@@ -7,7 +7,8 @@ import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { earliestOffsets } from '../offsets/log-offsets.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { describeStreamsGroup, streamsGroupIds } from './streams-group-lookup.ts'
+import { describeStreamsGroup } from './streams-group-lookup.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
 
 type Cell = string | number | null
 
@@ -25,7 +26,7 @@ export async function describeStreamsGroups(
   io: ToolIo,
 ): Promise<void> {
   const isVerbose = options.has('verbose')
-  for (const groupId of await streamsGroupIds(admin, options)) {
+  for (const groupId of await selectedGroupIds(admin, 'Streams', options)) {
     const group = await describeStreamsGroup(admin, groupId)
     const isEmpty = group.members.length === 0
     if (isEmpty) printGroupError(`Streams group '${groupId}' has no active members.`, io)

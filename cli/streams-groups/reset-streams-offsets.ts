@@ -15,8 +15,8 @@ import {
   deletableTopicsOf,
   describeStreamsGroup,
   internalTopicsOf,
-  streamsGroupIds,
 } from './streams-group-lookup.ts'
+import { selectedGroupIds } from '../groups/find-groups.ts'
 
 /** Prints the new offsets. With `--execute`, commits them and deletes the chosen internal topics. */
 export async function resetStreamsOffsets(
@@ -25,7 +25,7 @@ export async function resetStreamsOffsets(
   io: ToolIo,
 ): Promise<void> {
   const resets: GroupReset[] = []
-  for (const groupId of namesInHashOrder(await streamsGroupIds(admin, options))) {
+  for (const groupId of namesInHashOrder(await selectedGroupIds(admin, 'Streams', options))) {
     resets.push(groupReset(groupId, await resetGroup(admin, groupId, options, io)))
   }
   printResets(resets, options, io)

@@ -1,27 +1,11 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Admin, GroupListing, StreamsGroupDescription } from '../../src/client/index.ts'
-import { findGroups } from '../groups/find-groups.ts'
+import type { Admin, StreamsGroupDescription } from '../../src/client/index.ts'
 import { printGroupError } from '../groups/group-action.ts'
-import { typeName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName } from '../tool-errors.ts'
 
 const INTERNAL_SUFFIX =
   /-(?:changelog|repartition|subscription-(?:registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
-
-export function findStreamsGroups(admin: Admin): Promise<readonly GroupListing[]> {
-  return findGroups(admin, ({ type }) => typeName(type) === 'Streams')
-}
-
-/** The groups named by `--group`, or all streams groups with `--all-groups`. */
-export async function streamsGroupIds(
-  admin: Admin,
-  options: ParsedOptions,
-): Promise<readonly string[]> {
-  const listed = options.has('all-groups') ? await findStreamsGroups(admin) : null
-  return listed?.map(({ groupId }) => groupId) ?? [...new Set(options.values('group'))]
-}
 
 export function describeStreamsGroup(
   admin: Admin,

@@ -1,6 +1,6 @@
 import {
+  asForConsumerGroups,
   checkResetScenarios,
-  CONSUMER_GROUP_OPTIONS,
   RESET_SCENARIOS,
 } from '../consumer-groups/consumer-group-options.ts'
 import { checkDescribe, checkScope } from '../groups/group-options.ts'
@@ -9,10 +9,6 @@ import { forbidTogether, needsOneOf, requireOptions } from '../options/option-ru
 import { UsageError } from '../tool-errors.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
-
-function asForConsumerGroups(...names: readonly string[]): readonly OptionSpec[] {
-  return CONSUMER_GROUP_OPTIONS.filter(({ name }) => names.includes(name))
-}
 
 export const STREAMS_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),

@@ -1,5 +1,5 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
-import type { ConnectorPlugin } from '../api/plugin-types.ts'
+import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
 import { redactValidation } from '../config/connector-secrets.ts'
 import { withNulls, withoutNulls } from '../config/null-values.ts'
@@ -147,6 +147,16 @@ export abstract class AbstractHerder {
     const state = this.configs.state().connectors.get(name)
     if (state === undefined) throw new RequestError(404, `Connector ${name} not found`)
     return state
+  }
+
+  /** Returns the config of a connector whose offsets may be modified. */
+  protected requireStopped(name: string): Properties {
+    const { properties, target, taskConfigs } = this.stateOf(name)
+    if (target === 'STOPPED' && taskConfigs.length === 0) return properties
+    throw new RequestError(
+      400,
+      `Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
+    )
   }
 
   protected infoOf(name: string): ConnectorInfo {

@@ -207,15 +207,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async alterOffsets(name: string, offsets: readonly ConnectorOffset[] | null): Promise<string> {
     return await this.#queue.run(`changing the offsets of connector ${name}`, async () => {
-      const { properties, target, taskConfigs } = this.stateOf(name)
-      if (target !== 'STOPPED' || taskConfigs.length > 0) {
-        throw new RequestError(
-          400,
-          "Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the " +
-            `'/connectors/${name}/stop' endpoint`,
-        )
-      }
-      return await this.worker.alterOffsets(name, properties, offsets)
+      return await this.worker.alterOffsets(name, this.requireStopped(name), offsets)
     })
   }
 

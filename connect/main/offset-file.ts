@@ -8,7 +8,7 @@ import { isJsonArray, isJsonObject, jsonText, type Json } from '../../src/base/e
 import { parseJson } from '../converters/json-text.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { OffsetStore } from '../store/offset-store.ts'
-import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
+import { isFlat, sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
 const FORMAT = 'kafkette-connect-offsets'
 const VERSION = 1
@@ -173,9 +173,4 @@ function isOffset(json: Json): json is Json & SourceOffset {
     isFlat(json.partition) &&
     isFlat(json.offset)
   )
-}
-
-function isFlat(json: Json | undefined): boolean {
-  if (!isJsonObject(json)) return false
-  return Object.values(json).every((value) => value === null || typeof value !== 'object')
 }

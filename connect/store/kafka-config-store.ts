@@ -1,24 +1,15 @@
-import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import type { Properties } from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
-import type {
-  ConfigListener,
-  ConfigState,
-  ConfigStore,
-  RestartRequest,
-  SessionKey,
-} from './config-store.ts'
-import type { TargetState } from '../common/run-state.ts'
+import type { ConfigListener, ConfigState, ConfigStore } from './config-store.ts'
 import {
   configStateOf,
   replayConfigRecord,
   INITIAL_STATE,
   type ReplayState,
 } from './config-replay.ts'
-import { notifyListener } from './config-listeners.ts'
-import { configRecords, type ConfigRecord } from './config-records.ts'
+import { notifyListener, RecordConfigStore } from './record-config-store.ts'
+import type { ConfigRecord } from './config-records.ts'
 import { LostClaimError, type LeaderWriter } from './config-writer.ts'
 import { within } from '../../src/client/topic-log/deadline.ts'
 import type { LogRecord, OpenTopicLog, TopicLog } from '../../src/client/topic-log/topic-log.ts'
@@ -37,7 +28,7 @@ export interface KafkaConfigStoreOptions {
 }
 
 /** Stores configs in the single-partition config topic (Java's KafkaConfigBackingStore). */
-export class KafkaConfigStore implements ConfigStore {
+export class KafkaConfigStore extends RecordConfigStore implements ConfigStore {
   readonly #options: KafkaConfigStoreOptions
   readonly #log: TopicLog
   #replayed: ReplayState = INITIAL_STATE
@@ -47,6 +38,7 @@ export class KafkaConfigStore implements ConfigStore {
   #listener: ConfigListener | null = null
 
   constructor(options: KafkaConfigStoreOptions) {
+    super()
     this.#options = options
     this.#log = options.openLog((record) => this.#onRecord(record))
   }
@@ -84,63 +76,14 @@ export class KafkaConfigStore implements ConfigStore {
     await this.#options.leaderWriter?.claim()
   }
 
-  putConnector(
-    name: string,
-    properties: RawConfigValues,
-    target: TargetState | null,
+  protected override async writeAsAnyWorker(
+    problem: string,
+    records: readonly ConfigRecord[],
   ): Promise<void> {
-    const first = target === null ? [] : [configRecords.target(name, target)]
-    return this.#writeAsLeader('Error writing connector configuration to Kafka', [
-      ...first,
-      configRecords.connector(name, properties),
-    ])
+    await this.#write(problem, () => this.#log.sendAndRead(records))
   }
 
-  removeConnector(name: string): Promise<void> {
-    return this.#writeAsLeader('Error removing connector configuration from Kafka', [
-      configRecords.connector(name, null),
-      configRecords.target(name, null),
-    ])
-  }
-
-  putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void> {
-    const tasks = configs.map((each, task) => configRecords.task({ connector: name, task }, each))
-    // One write, so that another writer's task configs cannot come before the commit record.
-    return this.#writeAsLeader('Error writing task configurations to Kafka', [
-      ...tasks,
-      configRecords.commit(name, configs.length),
-    ])
-  }
-
-  /** Any worker may write a target state. */
-  async putTarget(name: string, target: TargetState): Promise<void> {
-    const record = configRecords.target(name, target)
-    await this.#write('Error writing target state to Kafka', () => this.#log.sendAndRead([record]))
-  }
-
-  putTaskCountRecord(name: string, taskCount: number): Promise<void> {
-    return this.#writeAsLeader('Error writing task count record to Kafka', [
-      configRecords.taskCount(name, taskCount),
-    ])
-  }
-
-  putSessionKey(key: SessionKey): Promise<void> {
-    return this.#writeAsLeader('Error writing session key to Kafka', [
-      configRecords.sessionKey(key),
-    ])
-  }
-
-  putRestart(request: RestartRequest): Promise<void> {
-    const record = configRecords.restart(request)
-    return this.#writeAsLeader(`Error writing ${record.key} to Kafka`, [record])
-  }
-
-  async putLoggerLevel(namespace: string, level: string): Promise<void> {
-    const record = configRecords.loggerLevel(namespace, level)
-    await this.#write('Error writing logger level to Kafka', () => this.#log.sendAndRead([record]))
-  }
-
-  #writeAsLeader(problem: string, records: readonly ConfigRecord[]): Promise<void> {
+  protected writeAsLeader(problem: string, records: readonly ConfigRecord[]): Promise<void> {
     const { leaderWriter } = this.#options
     if (leaderWriter === null) return this.#write(problem, () => this.#log.sendAndRead(records))
     return this.#write(problem, async () => {

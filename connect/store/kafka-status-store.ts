@@ -2,7 +2,6 @@ import { messageOf } from '../../src/base/errors.ts'
 import { isRetriableError } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './status-store.ts'
-import type { TaskId } from '../common/task-id.ts'
 import {
   parseStatusRecord,
   statusKey,
@@ -27,10 +26,9 @@ export interface KafkaStatusStoreOptions {
 }
 
 /** Statuses become visible once read back from the topic (Java's KafkaStatusBackingStore). */
-export class KafkaStatusStore implements StatusStore {
+export class KafkaStatusStore extends StatusTable implements StatusStore {
   readonly #options: KafkaStatusStoreOptions
   readonly #log: TopicLog
-  readonly #table = new StatusTable()
   /** The latest write number for each key. Superseded writes are not retried. */
   readonly #writes = new Map<string, number>()
   readonly #inFlight = new Set<Promise<void>>()
@@ -38,6 +36,7 @@ export class KafkaStatusStore implements StatusStore {
   #isStopped = false
 
   constructor(options: KafkaStatusStoreOptions) {
+    super()
     this.#options = options
     this.#log = options.openLog((record) => this.#onRecord(record))
   }
@@ -65,7 +64,7 @@ export class KafkaStatusStore implements StatusStore {
 
   putSafe(id: InstanceId, status: InstanceStatus): void {
     this.#generation = status.generation
-    const isSafe = (): boolean => isSafeToWrite(this.#table.get(id), status)
+    const isSafe = (): boolean => isSafeToWrite(this.get(id), status)
     if (!isSafe()) return
     this.#send({ key: statusKey(id), value: statusValue(status) }, () => {
       return status.generation === this.#generation && isSafe()
@@ -76,28 +75,8 @@ export class KafkaStatusStore implements StatusStore {
     this.#send({ key: statusKey(id), value: null }, () => true)
   }
 
-  connector(name: string): InstanceStatus | null {
-    return this.#table.connector(name)
-  }
-
-  task(id: TaskId): InstanceStatus | null {
-    return this.#table.task(id)
-  }
-
-  tasks(connector: string): ReadonlyMap<number, InstanceStatus> {
-    return this.#table.tasks(connector)
-  }
-
-  connectors(): readonly string[] {
-    return this.#table.connectors()
-  }
-
   putTopic(used: UsedTopic): void {
     this.#send({ key: topicKey(used.connector, used.topic), value: topicValue(used) }, () => true)
-  }
-
-  topics(connector: string): readonly UsedTopic[] {
-    return this.#table.topics(connector)
   }
 
   removeTopic(connector: string, topic: string): void {
@@ -138,9 +117,9 @@ export class KafkaStatusStore implements StatusStore {
     if (entry === null) {
       this.#options.onProblem(`Ignoring invalid status record ${key?.toString()}`)
     } else if (entry.kind === 'status') {
-      if (!isStale(this.#table.get(entry.id), entry)) this.#table.set(entry.id, entry.status)
-    } else if (entry.used === null) this.#table.removeTopic(entry.connector, entry.topic)
-    else this.#table.putTopic(entry.used)
+      if (!isStale(this.get(entry.id), entry)) this.set(entry.id, entry.status)
+    } else if (entry.used === null) this.deleteTopic(entry.connector, entry.topic)
+    else this.setTopic(entry.used)
   }
 }
 

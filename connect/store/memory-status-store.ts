@@ -1,10 +1,7 @@
 import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './status-store.ts'
-import type { TaskId } from '../common/task-id.ts'
 import { StatusTable } from './status-table.ts'
 
-export class MemoryStatusStore implements StatusStore {
-  readonly #table = new StatusTable()
-
+export class MemoryStatusStore extends StatusTable implements StatusStore {
   start(): Promise<void> {
     return Promise.resolve()
   }
@@ -14,43 +11,23 @@ export class MemoryStatusStore implements StatusStore {
   }
 
   put(id: InstanceId, status: InstanceStatus): void {
-    this.#table.set(id, status)
+    this.set(id, status)
   }
 
   /** A standalone worker has no other writer to guard against. */
   putSafe(id: InstanceId, status: InstanceStatus): void {
-    this.#table.set(id, status)
+    this.set(id, status)
   }
 
   remove(id: InstanceId): void {
-    this.#table.set(id, null)
-  }
-
-  connector(name: string): InstanceStatus | null {
-    return this.#table.connector(name)
-  }
-
-  task(id: TaskId): InstanceStatus | null {
-    return this.#table.task(id)
-  }
-
-  tasks(connector: string): ReadonlyMap<number, InstanceStatus> {
-    return this.#table.tasks(connector)
-  }
-
-  connectors(): readonly string[] {
-    return this.#table.connectors()
+    this.set(id, null)
   }
 
   putTopic(used: UsedTopic): void {
-    this.#table.putTopic(used)
-  }
-
-  topics(connector: string): readonly UsedTopic[] {
-    return this.#table.topics(connector)
+    this.setTopic(used)
   }
 
   removeTopic(connector: string, topic: string): void {
-    this.#table.removeTopic(connector, topic)
+    this.deleteTopic(connector, topic)
   }
 }

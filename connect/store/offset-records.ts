@@ -73,7 +73,7 @@ function parsed(bytes: Buffer | null): Json | undefined {
   }
 }
 
-function isFlat(json: Json | undefined): json is SourceMap {
+export function isFlat(json: Json | undefined): json is SourceMap {
   if (!isJsonObject(json)) return false
   return Object.values(json).every((value) => value === null || typeof value !== 'object')
 }

@@ -1,18 +1,18 @@
 import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
 import type { TaskId } from '../common/task-id.ts'
 
-/** This worker's in-memory view of statuses and active topics. */
-export class StatusTable {
+/** This worker's in-memory view of statuses and active topics, which serves a store's reads. */
+export abstract class StatusTable {
   readonly #connectors = new Map<string, InstanceStatus>()
   readonly #tasks = new Map<string, Map<number, InstanceStatus>>()
   readonly #topics = new Map<string, Map<string, UsedTopic>>()
 
-  get({ connector, task }: InstanceId): InstanceStatus | null {
+  protected get({ connector, task }: InstanceId): InstanceStatus | null {
     if (task === null) return this.#connectors.get(connector) ?? null
     return this.#tasks.get(connector)?.get(task) ?? null
   }
 
-  set({ connector, task }: InstanceId, status: InstanceStatus | null): void {
+  protected set({ connector, task }: InstanceId, status: InstanceStatus | null): void {
     if (task === null) {
       if (status === null) this.#connectors.delete(connector)
       else this.#connectors.set(connector, status)
@@ -43,13 +43,13 @@ export class StatusTable {
     return [...new Set([...this.#connectors.keys(), ...this.#tasks.keys()])]
   }
 
-  putTopic(used: UsedTopic): void {
+  protected setTopic(used: UsedTopic): void {
     const topics = this.#topics.get(used.connector) ?? new Map<string, UsedTopic>()
     topics.set(used.topic, used)
     this.#topics.set(used.connector, topics)
   }
 
-  removeTopic(connector: string, topic: string): void {
+  protected deleteTopic(connector: string, topic: string): void {
     this.#topics.get(connector)?.delete(topic)
   }
 

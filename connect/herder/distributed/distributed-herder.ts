@@ -326,12 +326,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
         'Failed to read to end of config topic before modifying connector offsets',
       )
     }
-    const { properties, target, taskConfigs } = this.stateOf(name)
-    if (target === 'STOPPED' && taskConfigs.length === 0) return properties
-    throw new RequestError(
-      400,
-      `Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
-    )
+    return this.requireStopped(name)
   }
 
   /** A follower forwards the request to the leader, and the leader forwards it to the owner. */

@@ -3,6 +3,7 @@ import {
   BYTES_SCHEMA,
   FLOAT64_SCHEMA,
   INT32_SCHEMA,
+  optionalSchema,
   Schema,
   STRING_SCHEMA,
   structSchema,
@@ -30,6 +31,24 @@ export interface ColumnType<Raw> {
 const VARIABLE_SCALE_DECIMAL = structSchema(
   { scale: INT32_SCHEMA, value: BYTES_SCHEMA },
   { name: 'io.debezium.data.VariableScaleDecimal', version: 1, doc: 'Variable scaled decimal' },
+)
+
+export const SRID = optionalSchema('INT32')
+export const POINT = structSchema(
+  { x: FLOAT64_SCHEMA, y: FLOAT64_SCHEMA, wkb: optionalSchema('BYTES'), srid: SRID },
+  { name: 'io.debezium.data.geometry.Point', version: 1, doc: 'Geometry (POINT)' },
+)
+export const GEOMETRY = structSchema(
+  {
+    wkb: BYTES_SCHEMA,
+    srid: SRID,
+    extensions: new Schema('MAP', {
+      keySchema: STRING_SCHEMA,
+      valueSchema: STRING_SCHEMA,
+      optional: true,
+    }),
+  },
+  { name: 'io.debezium.data.geometry.Geometry', version: 2, doc: 'Geometry', optional: true },
 )
 
 /** `name` follows `io.debezium.`, as in `data.Json` or `time.Year`. */

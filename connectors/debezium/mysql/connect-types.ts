@@ -1,17 +1,13 @@
 // Maps MySQL's columns to Debezium's schemas and values.
 import {
   BOOLEAN_SCHEMA,
-  BYTES_SCHEMA,
   FLOAT32_SCHEMA,
   FLOAT64_SCHEMA,
-  INT8_SCHEMA,
   INT16_SCHEMA,
   INT32_SCHEMA,
   INT64_SCHEMA,
-  optionalSchema,
+  INT8_SCHEMA,
   Schema,
-  STRING_SCHEMA,
-  structSchema,
 } from '../../../connect/api/data/schema.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import type { ExactInt64 } from '../../../src/base/int64.ts'
@@ -21,7 +17,9 @@ import { structOf } from '../common/envelope.ts'
 import {
   binaryType,
   decimalType,
+  GEOMETRY,
   parsedWith,
+  POINT,
   semanticSchema,
   stringType,
   type ColumnType,
@@ -38,23 +36,6 @@ import type { Cell, Timestamp } from './cells.ts'
 import type { MysqlValues } from './mysql-settings.ts'
 import { defaultCellOf } from './text-cells.ts'
 
-const SRID = optionalSchema('INT32')
-const POINT = structSchema(
-  { x: FLOAT64_SCHEMA, y: FLOAT64_SCHEMA, wkb: optionalSchema('BYTES'), srid: SRID },
-  { name: 'io.debezium.data.geometry.Point', version: 1, doc: 'Geometry (POINT)' },
-)
-const GEOMETRY = structSchema(
-  {
-    wkb: BYTES_SCHEMA,
-    srid: SRID,
-    extensions: new Schema('MAP', {
-      keySchema: STRING_SCHEMA,
-      valueSchema: STRING_SCHEMA,
-      optional: true,
-    }),
-  },
-  { name: 'io.debezium.data.geometry.Geometry', version: 2, doc: 'Geometry', optional: true },
-)
 const VECTOR = new Schema('ARRAY', {
   valueSchema: FLOAT32_SCHEMA,
   name: 'io.debezium.data.FloatVector',

@@ -1,40 +1,16 @@
-import {
-  BYTES_SCHEMA,
-  FLOAT64_SCHEMA,
-  optionalSchema,
-  Schema,
-  STRING_SCHEMA,
-  structSchema,
-} from '../../../connect/api/data/schema.ts'
+import { BYTES_SCHEMA, FLOAT64_SCHEMA, structSchema } from '../../../connect/api/data/schema.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
 import { structOf } from '../common/envelope.ts'
-import type { ColumnType } from '../common/semantic-types.ts'
+import { GEOMETRY, POINT, SRID, type ColumnType } from '../common/semantic-types.ts'
 
 const PREFIX = 'io.debezium.data.geometry.'
 const WKB_TYPES = { point: 1, lineString: 2, polygon: 3 }
 const EWKB_HAS_SRID = 0x2000_0000
 const EMPTY_COLLECTION = '010700000000000000'
 
-const SRID = optionalSchema('INT32')
-const GEOMETRY = structSchema(
-  {
-    wkb: BYTES_SCHEMA,
-    srid: SRID,
-    extensions: new Schema('MAP', {
-      keySchema: STRING_SCHEMA,
-      valueSchema: STRING_SCHEMA,
-      optional: true,
-    }),
-  },
-  { name: `${PREFIX}Geometry`, version: 2, doc: 'Geometry', optional: true },
-)
 const GEOGRAPHY = structSchema(
   { wkb: BYTES_SCHEMA, srid: SRID },
   { name: `${PREFIX}Geography`, version: 1, doc: 'Geography' },
-)
-const POINT = structSchema(
-  { x: FLOAT64_SCHEMA, y: FLOAT64_SCHEMA, wkb: optionalSchema('BYTES'), srid: SRID },
-  { name: `${PREFIX}Point`, version: 1, doc: 'Geometry (POINT)' },
 )
 const CIRCLE = structSchema(
   { center: POINT, radius: FLOAT64_SCHEMA },
