@@ -4,10 +4,16 @@ import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { parsePropertiesText, decodeConfigText } from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
-import type { ParsedOptions } from './options/option-parser.ts'
+import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
 import { printWarning } from './print-problem.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
+
+/** The options that `brokersOf` reads, as most of Kafka's tools word them. */
+export const BROKER_OPTIONS: readonly OptionSpec[] = [
+  option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),
+  option('command-config', 'A properties file for the admin client.', 'config file'),
+]
 
 /** Reads a client's properties and resolves its config provider references. Throws `ToolError`. */
 export function readProperties(path: string): Properties {

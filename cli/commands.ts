@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import type { KafkaTool, PlainTool } from './kafka-tool.ts'
 
 type Load = () => Promise<Command>
 
@@ -14,50 +15,54 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/connect-distributed.ts')).connectDistributedCommand(),
     'connect-mirror-maker': async () =>
       (await import('./commands/connect-mirror-maker.ts')).connectMirrorMakerCommand(),
-    'mirror-maker': async () => (await import('./commands/mirror-maker.ts')).mirrorMakerCommand(),
+    'mirror-maker': async () =>
+      fromTool((await import('./commands/mirror-maker.ts')).mirrorMakerTool),
     'schema-registry': async () =>
       (await import('./commands/schema-registry.ts')).schemaRegistryCommand(),
   },
   'Records:': {
     'console-producer': async () =>
-      (await import('./commands/console-producer.ts')).consoleProducerCommand(),
+      fromTool((await import('./commands/console-producer.ts')).consoleProducerTool),
     'console-consumer': async () =>
-      (await import('./commands/console-consumer.ts')).consoleConsumerCommand(),
-    'get-offsets': async () => (await import('./commands/get-offsets.ts')).getOffsetsCommand(),
+      fromTool((await import('./commands/console-consumer.ts')).consoleConsumerTool),
+    'get-offsets': async () => fromTool((await import('./commands/get-offsets.ts')).getOffsetsTool),
     'delete-records': async () =>
-      (await import('./commands/delete-records.ts')).deleteRecordsCommand(),
-    'dump-log': async () => (await import('./commands/dump-log.ts')).dumpLogCommand(),
+      fromTool((await import('./commands/delete-records.ts')).deleteRecordsTool),
+    'dump-log': async () => fromTool((await import('./commands/dump-log.ts')).dumpLogTool),
   },
   'Topics and configs:': {
-    topics: async () => (await import('./commands/topics.ts')).topicsCommand(),
-    configs: async () => (await import('./commands/configs.ts')).configsCommand(),
-    acls: async () => (await import('./commands/acls.ts')).aclsCommand(),
+    topics: async () => fromTool((await import('./commands/topics.ts')).topicsTool),
+    configs: async () => fromTool((await import('./commands/configs.ts')).configsTool),
+    acls: async () => fromTool((await import('./commands/acls.ts')).aclsTool()),
     'client-metrics': async () =>
-      (await import('./commands/client-metrics.ts')).clientMetricsCommand(),
+      fromTool((await import('./commands/client-metrics.ts')).clientMetricsTool),
   },
   'Groups and transactions:': {
     'consumer-groups': async () =>
-      (await import('./commands/consumer-groups.ts')).consumerGroupsCommand(),
-    'share-groups': async () => (await import('./commands/share-groups.ts')).shareGroupsCommand(),
+      fromTool((await import('./commands/consumer-groups.ts')).consumerGroupsTool),
+    'share-groups': async () =>
+      fromTool((await import('./commands/share-groups.ts')).shareGroupsTool),
     'streams-groups': async () =>
-      (await import('./commands/streams-groups.ts')).streamsGroupsCommand(),
+      fromTool((await import('./commands/streams-groups.ts')).streamsGroupsTool),
     'streams-application-reset': async () =>
-      (await import('./commands/streams-application-reset.ts')).streamsApplicationResetCommand(),
-    groups: async () => (await import('./commands/groups.ts')).groupsCommand(),
+      fromTool(
+        (await import('./commands/streams-application-reset.ts')).streamsApplicationResetTool,
+      ),
+    groups: async () => fromTool((await import('./commands/groups.ts')).groupsTool),
     transactions: async () => (await import('./commands/transactions.ts')).transactionsCommand(),
   },
   'Replicas and nodes:': {
     'reassign-partitions': async () =>
-      (await import('./commands/reassign-partitions.ts')).reassignPartitionsCommand(),
+      fromTool((await import('./commands/reassign-partitions.ts')).reassignPartitionsTool),
     'leader-election': async () =>
-      (await import('./commands/leader-election.ts')).leaderElectionCommand(),
-    'log-dirs': async () => (await import('./commands/log-dirs.ts')).logDirsCommand(),
+      fromTool((await import('./commands/leader-election.ts')).leaderElectionTool),
+    'log-dirs': async () => fromTool((await import('./commands/log-dirs.ts')).logDirsTool),
     cluster: async () => (await import('./commands/cluster.ts')).clusterCommand(),
     'metadata-quorum': async () =>
       (await import('./commands/metadata-quorum.ts')).metadataQuorumCommand(),
     features: async () => (await import('./commands/features.ts')).featuresCommand(),
     'broker-api-versions': async () =>
-      (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
+      fromTool((await import('./commands/broker-api-versions.ts')).brokerApiVersionsTool),
   },
   'Monitoring and teaching:': {
     demo: async () => (await import('./commands/demo.ts')).demoCommand(),
@@ -72,11 +77,15 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'producer-perf-test': async () =>
       (await import('./commands/producer-perf-test.ts')).producerPerfTestCommand(),
     'consumer-perf-test': async () =>
-      (await import('./commands/consumer-perf-test.ts')).consumerPerfTestCommand(),
-    'e2e-latency': async () => (await import('./commands/e2e-latency.ts')).e2eLatencyCommand(),
+      fromTool((await import('./commands/consumer-perf-test.ts')).consumerPerfTestTool),
+    'e2e-latency': async () => fromTool((await import('./commands/e2e-latency.ts')).e2eLatencyTool),
   },
   'Help and shell integration:': {
     docs: async () => (await import('./commands/docs.ts')).docsCommand(),
     completion: async () => (await import('./commands/completion.ts')).completionCommand(),
   },
+}
+
+async function fromTool(tool: KafkaTool | PlainTool): Promise<Command> {
+  return (await import('./kafka-tool.ts')).toolCommand(tool)
 }

@@ -99,18 +99,9 @@ const STANDARD_IO: ToolIo = {
   },
 }
 
-export function toolCommand(tool: KafkaTool): ToolCommand {
-  return commandOf(tool, (args, io) => runTool(tool, args, io))
-}
-
-export function plainToolCommand(tool: PlainTool): ToolCommand {
-  return commandOf(tool, (args, io) => runPlainTool(tool, args, io))
-}
-
-function commandOf(
-  tool: ToolDefinition,
-  run: (args: readonly string[], io: ToolIo) => Promise<number>,
-): ToolCommand {
+export function toolCommand(tool: KafkaTool | PlainTool): ToolCommand {
+  const run = (args: readonly string[], io: ToolIo): Promise<number> =>
+    'connection' in tool ? runTool(tool, args, io) : runPlainTool(tool, args, io)
   const specs = [...tool.options, ...COMMON]
   const names = specs.map(({ name }) => `--${name}`)
   const help = (): string => `${tool.about}\n${optionHelp(specs)}`

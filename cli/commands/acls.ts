@@ -17,7 +17,7 @@ import {
   type AclPattern,
 } from '../acls/acl-selection.ts'
 import { brokersOf } from '../command-config.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { executionMessage, ToolError, UsageError, withCallName } from '../tool-errors.ts'
 import { createInterface, type Interface } from 'node:readline'
@@ -74,10 +74,6 @@ export function aclsTool(openInput: () => NodeJS.ReadableStream = () => process.
       io.out(`Error while executing ACL command: ${executionMessage(error)}`)
     },
   }
-}
-
-export function aclsCommand(): ToolCommand {
-  return toolCommand(aclsTool())
 }
 
 async function add(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,8 +1,7 @@
 import type { Admin, EndpointDescription } from '../../src/client/index.ts'
 import type { UsableVersion } from '../../src/client/network/usable-versions.ts'
-import { brokersOf } from '../command-config.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
-import { option } from '../options/option-parser.ts'
+import { BROKER_OPTIONS, brokersOf } from '../command-config.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { withCallName } from '../tool-errors.ts'
 
@@ -10,24 +9,13 @@ export const brokerApiVersionsTool: KafkaTool = {
   name: 'broker-api-versions',
   summary: 'List the API versions that each broker supports (kafka-broker-api-versions.sh).',
   about: 'This tool helps to retrieve broker version information.',
-  options: [
-    option(
-      'bootstrap-server',
-      'REQUIRED: host:port of one or more brokers.',
-      'server to connect to',
-    ),
-    option('command-config', 'A properties file for the admin client.', 'config file'),
-  ],
+  options: BROKER_OPTIONS,
   check: (options) => requireOptions(options, ['bootstrap-server']),
   connection: brokersOf,
   run: async (admin, _options, io) => {
     const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
     for (const endpoint of endpoints) await showBroker(admin, endpoint, io)
   },
-}
-
-export function brokerApiVersionsCommand(): ToolCommand {
-  return toolCommand(brokerApiVersionsTool)
 }
 
 async function showBroker(admin: Admin, broker: EndpointDescription, io: ToolIo): Promise<void> {

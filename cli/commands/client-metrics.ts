@@ -1,8 +1,8 @@
 import { randomUuid } from '../../src/base/uuid.ts'
 import { AlterOperation, ConfigResourceType, type Admin } from '../../src/client/index.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import { brokersOf } from '../command-config.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { BROKER_OPTIONS, brokersOf } from '../command-config.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import { withCallName, ToolError, UsageError } from '../tool-errors.ts'
@@ -21,12 +21,7 @@ export const clientMetricsTool: KafkaTool = {
   summary: 'Manage client metrics subscriptions (kafka-client-metrics.sh).',
   about: 'This tool helps to manipulate and describe client metrics configurations.',
   options: [
-    option(
-      'bootstrap-server',
-      'REQUIRED: host:port of one or more brokers.',
-      'server to connect to',
-    ),
-    option('command-config', 'A properties file for the admin client.', 'config file'),
+    ...BROKER_OPTIONS,
     flag('alter', 'Create or update a subscription.'),
     flag('delete', 'Delete a subscription.'),
     flag('describe', 'Describe the subscription given by --name, or all of them.'),
@@ -48,10 +43,6 @@ export const clientMetricsTool: KafkaTool = {
     if (phase === 'options') io.err(error.message)
     else io.out(`Error while executing client metrics command : ${error.message}`)
   },
-}
-
-export function clientMetricsCommand(): ToolCommand {
-  return toolCommand(clientMetricsTool)
 }
 
 function check(options: ParsedOptions): void {

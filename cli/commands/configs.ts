@@ -6,7 +6,7 @@ import { describeResources } from '../configs/describe-configs.ts'
 import { entityNames, entityTypes } from '../configs/entities.ts'
 import { describeQuotas } from '../configs/quota-entities.ts'
 import { describeScram } from '../configs/scram.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, ToolError } from '../tool-errors.ts'
 
@@ -24,10 +24,6 @@ export const configsTool: KafkaTool = {
   connection: nodesOf,
   run,
   report,
-}
-
-export function configsCommand(): ToolCommand {
-  return toolCommand(configsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,8 +1,7 @@
 import { CONSUMER_OPTIONS } from '../console/consumer-flags.ts'
-import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
-import type { ToolCommand } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 
-const consoleConsumerTool: PlainTool = {
+export const consoleConsumerTool: PlainTool = {
   name: 'console-consumer',
   summary: 'Consume records and print them (kafka-console-consumer.sh).',
   about: 'This tool helps to read data from Kafka topics and outputs it to standard output.',
@@ -14,8 +13,4 @@ const consoleConsumerTool: PlainTool = {
     const { runConsumer } = await import('../console/run-consumer.ts')
     return runConsumer(plan, io)
   },
-}
-
-export function consoleConsumerCommand(): ToolCommand {
-  return plainToolCommand(consoleConsumerTool)
 }

@@ -1,8 +1,7 @@
-import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import { PRODUCER_OPTIONS, producerPlan } from '../console/producer-options.ts'
-import type { ToolCommand } from '../kafka-tool.ts'
 
-const consoleProducerTool: PlainTool = {
+export const consoleProducerTool: PlainTool = {
   name: 'console-producer',
   summary: 'Send each line of standard input as a record (kafka-console-producer.sh).',
   about: 'This tool helps to read data from standard input and publish it to Kafka.',
@@ -12,8 +11,4 @@ const consoleProducerTool: PlainTool = {
     const { runProducer } = await import('../console/run-producer.ts')
     return runProducer(plan, io)
   },
-}
-
-export function consoleProducerCommand(): ToolCommand {
-  return plainToolCommand(consoleProducerTool)
 }

@@ -9,7 +9,7 @@ import { describeGroups } from '../consumer-groups/describe-groups.ts'
 import { listGroups } from '../consumer-groups/list-groups.ts'
 import { resetOffsets } from '../consumer-groups/reset-offsets.ts'
 import { groupAction } from '../groups/group-action.ts'
-import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { PlainTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
 export const consumerGroupsTool: PlainTool = {
@@ -30,10 +30,6 @@ export const consumerGroupsTool: PlainTool = {
     io.out(`The regular expression \`${pattern}\` is ${verdict}.`)
     return 0
   },
-}
-
-export function consumerGroupsCommand(): ToolCommand {
-  return plainToolCommand(consumerGroupsTool)
 }
 
 async function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<number> {

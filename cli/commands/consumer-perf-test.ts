@@ -1,4 +1,4 @@
-import { plainToolCommand, type PlainTool, type ToolCommand } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import {
   checkConsumerPerfOptions,
   CONSUMER_PERF_OPTIONS,
@@ -20,8 +20,4 @@ export const consumerPerfTestTool: PlainTool = {
     const { ConsumerPerfTest } = await import('../perf/consumer-perf.ts')
     return runPerfTest(new ConsumerPerfTest(plan, io))
   },
-}
-
-export function consumerPerfTestCommand(): ToolCommand {
-  return plainToolCommand(consumerPerfTestTool)
 }

@@ -3,7 +3,7 @@ import type { Admin, RecordsToDelete } from '../../src/client/index.ts'
 import { brokersOf, readTextFile } from '../command-config.ts'
 import { duplicates } from '../java-values.ts'
 import { checkJsonVersion, parseJson } from '../json-input.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { findMissingPartitions } from '../offsets/missing-partitions.ts'
 import { option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
@@ -34,10 +34,6 @@ export const deleteRecordsTool: KafkaTool = {
   check: (options) => requireOptions(options, ['bootstrap-server', 'offset-json-file']),
   connection: brokersOf,
   run,
-}
-
-export function deleteRecordsCommand(): ToolCommand {
-  return toolCommand(deleteRecordsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,7 +1,6 @@
-import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import type { DumpOptions } from '../dump-log/dump-log.ts'
 import type { RecordDecoder } from '../dump-log/record-decoder.ts'
-import type { ToolCommand } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { ToolError } from '../tool-errors.ts'
@@ -70,10 +69,6 @@ export const dumpLogTool: PlainTool = {
     dumpFiles((options.value('files') ?? '').split(','), await dumpOptions(options), io)
     return 0
   },
-}
-
-export function dumpLogCommand(): ToolCommand {
-  return plainToolCommand(dumpLogTool)
 }
 
 async function dumpOptions(options: ParsedOptions): Promise<DumpOptions> {

@@ -1,4 +1,4 @@
-import { plainToolCommand, type PlainTool, type ToolCommand } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import { LATENCY_OPTIONS, latencyPlan, nameLegacyArguments } from '../perf/latency-options.ts'
 import { runPerfTest } from '../perf/perf-test.ts'
 
@@ -15,8 +15,4 @@ export const e2eLatencyTool: PlainTool = {
     const { LatencyTest } = await import('../perf/latency-test.ts')
     return runPerfTest(new LatencyTest(plan, io))
   },
-}
-
-export function e2eLatencyCommand(): ToolCommand {
-  return plainToolCommand(e2eLatencyTool)
 }

@@ -7,7 +7,7 @@ import {
   withoutInternal,
   type PartitionFilter,
 } from '../get-offsets/partition-filter.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import {
@@ -68,10 +68,6 @@ export const getOffsetsTool: KafkaTool = {
   report: (error, _phase, io) => {
     io.err(`Error occurred: ${executionMessage(error)}`)
   },
-}
-
-export function getOffsetsCommand(): ToolCommand {
-  return toolCommand(getOffsetsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

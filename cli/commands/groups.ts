@@ -1,9 +1,9 @@
 import type { Admin, GroupListing } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { brokersOf } from '../command-config.ts'
+import { BROKER_OPTIONS, brokersOf } from '../command-config.ts'
 import { listedGroups } from '../groups/find-groups.ts'
 import { typeName, UNKNOWN } from '../groups/group-names.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
@@ -16,12 +16,7 @@ export const groupsTool: KafkaTool = {
   about: 'This tool helps to list groups of all types.',
   aboutWithoutArguments: 'Missing required option(s) [bootstrap-server]',
   options: [
-    option(
-      'bootstrap-server',
-      'REQUIRED: host:port of one or more brokers.',
-      'server to connect to',
-    ),
-    option('command-config', 'A properties file for the admin client.', 'config file'),
+    ...BROKER_OPTIONS,
     flag('list', 'List the groups.'),
     option('group-type', 'Filter by type: classic, consumer, share or streams.', 'type'),
     option('protocol', 'Filter by protocol type.', 'protocol'),
@@ -38,10 +33,6 @@ export const groupsTool: KafkaTool = {
     if (phase === 'options' && !isClientError) io.err(error.message)
     else io.out(`Error while executing groups command : ${error.message}`)
   },
-}
-
-export function groupsCommand(): ToolCommand {
-  return toolCommand(groupsTool)
 }
 
 function check(options: ParsedOptions): void {

@@ -5,7 +5,7 @@ import { brokersOf, readTextFile } from '../command-config.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { duplicates } from '../java-values.ts'
 import { parseJson } from '../json-input.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import type { Connection } from '../tool-admin.ts'
@@ -46,10 +46,6 @@ export const leaderElectionTool: KafkaTool = {
   check,
   connection,
   run,
-}
-
-export function leaderElectionCommand(): ToolCommand {
-  return toolCommand(leaderElectionTool)
 }
 
 function check(options: ParsedOptions, io: ToolIo): void {

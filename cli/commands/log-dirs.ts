@@ -3,7 +3,7 @@ import type { Admin, LogDirDescription } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import { namesInHashOrder, partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import { parseInteger } from '../java-values.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { javaClassOf, withCallName, ToolError } from '../tool-errors.ts'
@@ -32,10 +32,6 @@ export const logDirsTool: KafkaTool = {
   check: (options) => requireOptions(options, ['bootstrap-server', 'describe']),
   connection: brokersOf,
   run,
-}
-
-export function logDirsCommand(): ToolCommand {
-  return toolCommand(logDirsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,9 +1,9 @@
-import { plainToolCommand, type PlainTool, type ToolCommand } from '../kafka-tool.ts'
+import type { PlainTool } from '../kafka-tool.ts'
 import { flag, option } from '../options/option-parser.ts'
 
 const NO_JAVA = 'Not supported, because Kafkette cannot load Java classes.'
 
-const mirrorMakerTool: PlainTool = {
+export const mirrorMakerTool: PlainTool = {
   name: 'mirror-maker',
   summary: 'Copy topics to another cluster under the same names (kafka-mirror-maker.sh).',
   about: 'This tool continuously copies topics from one Kafka cluster to another.',
@@ -47,8 +47,4 @@ const mirrorMakerTool: PlainTool = {
     const { runMirrorMaker } = await import('../connect/run-mirror-maker.ts')
     return runMirrorMaker(options)
   },
-}
-
-export function mirrorMakerCommand(): ToolCommand {
-  return plainToolCommand(mirrorMakerTool)
 }

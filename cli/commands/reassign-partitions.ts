@@ -1,6 +1,6 @@
 import type { Admin } from '../../src/client/index.ts'
 import { nodesOf } from '../command-config.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import {
   cancelReassignment,
@@ -27,10 +27,6 @@ export const reassignPartitionsTool: KafkaTool = {
     else if (isTerse) io.out(error.message)
     else io.out(`Error: ${executionMessage(error)}`)
   },
-}
-
-export function reassignPartitionsCommand(): ToolCommand {
-  return toolCommand(reassignPartitionsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

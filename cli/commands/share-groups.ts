@@ -1,7 +1,7 @@
 import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
 import { groupsOfType, listWithStates } from '../groups/find-groups.ts'
-import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { PlainTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { deleteShareGroups, deleteShareOffsets } from '../share-groups/delete-share-groups.ts'
 import { describeShareGroups } from '../share-groups/describe-share-groups.ts'
@@ -19,10 +19,6 @@ export const shareGroupsTool: PlainTool = {
     checkShareGroupOptions(options)
     return groupAction('share', options, io, (admin) => act(admin, options, io))
   },
-}
-
-export function shareGroupsCommand(): ToolCommand {
-  return plainToolCommand(shareGroupsTool)
 }
 
 async function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<number> {

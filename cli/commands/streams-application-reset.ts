@@ -1,12 +1,6 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import { brokersOf } from '../command-config.ts'
-import {
-  explain,
-  plainToolCommand,
-  type PlainTool,
-  type ToolCommand,
-  type ToolIo,
-} from '../kafka-tool.ts'
+import { explain, type PlainTool, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { resetApplication } from '../streams-reset/reset-application.ts'
 import { checkResetOptions, RESET_OPTIONS } from '../streams-reset/reset-options.ts'
@@ -23,10 +17,6 @@ export const streamsApplicationResetTool: PlainTool = {
   options: RESET_OPTIONS,
   isHelpAfterSyntaxError: true,
   run,
-}
-
-export function streamsApplicationResetCommand(): ToolCommand {
-  return plainToolCommand(streamsApplicationResetTool)
 }
 
 async function run(options: ParsedOptions, io: ToolIo): Promise<number> {

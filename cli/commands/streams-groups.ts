@@ -1,7 +1,7 @@
 import type { Admin } from '../../src/client/index.ts'
 import { groupAction } from '../groups/group-action.ts'
 import { groupsOfType, listWithStates } from '../groups/find-groups.ts'
-import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { PlainTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import {
   deleteStreamsGroups,
@@ -28,10 +28,6 @@ export const streamsGroupsTool: PlainTool = {
       return 0
     })
   },
-}
-
-export function streamsGroupsCommand(): ToolCommand {
-  return plainToolCommand(streamsGroupsTool)
 }
 
 function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -1,7 +1,7 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
-import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { KafkaTool, ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { withCallName, ToolError } from '../tool-errors.ts'
 import { describeTopics } from '../topics/describe-topics.ts'
@@ -24,10 +24,6 @@ export const topicsTool: KafkaTool = {
     if (phase === 'options') io.err(error.message)
     else io.out(`Error while executing topic command : ${error.message}`)
   },
-}
-
-export function topicsCommand(): ToolCommand {
-  return toolCommand(topicsTool)
 }
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {

@@ -18,6 +18,7 @@ import type {
   ConnectorInfo,
   ConnectorReport,
   ConnectorType,
+  Health,
   InstanceReport,
   TaskConfig,
   TaskReport,
@@ -222,4 +223,12 @@ export function requireValidConfig({ error_count: count, configs }: ConfigInfos)
 
 function reportOf({ state, workerId, version, trace }: InstanceStatus): InstanceReport {
   return { state, workerId, version: version ?? null, trace }
+}
+
+/** The health of a started worker. */
+export function healthOf(isResponsive: boolean): Health {
+  const message = isResponsive
+    ? 'Worker has completed startup and is ready to handle requests.'
+    : 'Worker was unable to handle this request and may be unable to handle other requests.'
+  return { status: isResponsive ? 'healthy' : 'unhealthy', message }
 }

@@ -11,7 +11,12 @@ import { checkConverters } from '../runtime/task-plugins.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import { createWorkerLogger } from '../common/worker-event.ts'
-import { AbstractHerder, requireValidConfig, type HerderOptions } from './abstract-herder.ts'
+import {
+  AbstractHerder,
+  healthOf,
+  requireValidConfig,
+  type HerderOptions,
+} from './abstract-herder.ts'
 import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
 import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
 import { restartPlan } from './restart-plan.ts'
@@ -90,13 +95,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async health(): Promise<Health> {
     if (!this.#isReady) return { status: 'starting', message: 'Worker is still starting up.' }
-    if (await settlesWithin(this.options.clock, HEALTH_TIMEOUT_MS, this.#queue.idle())) {
-      const message = 'Worker has completed startup and is ready to handle requests.'
-      return { status: 'healthy', message }
-    }
-    const message =
-      'Worker was unable to handle this request and may be unable to handle other requests.'
-    return { status: 'unhealthy', message }
+    return healthOf(await settlesWithin(this.options.clock, HEALTH_TIMEOUT_MS, this.#queue.idle()))
   }
 
   async info(name: string): Promise<ConnectorInfo> {

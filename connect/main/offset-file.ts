@@ -3,11 +3,10 @@ import { dirname, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../../src/base/busy-files.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type { SourceMap } from '../api/plugin-types.ts'
 import { isJsonArray, isJsonObject, jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parseJson } from '../converters/json-text.ts'
 import { ConnectError } from '../api/errors.ts'
-import type { OffsetStore } from '../store/offset-store.ts'
+import { OffsetTable, type OffsetStore } from '../store/offset-store.ts'
 import { isFlat, sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
 const FORMAT = 'kafkette-connect-offsets'
@@ -21,21 +20,21 @@ const JAVA_MAGIC = Buffer.from([0xac, 0xed, 0x00, 0x05])
  * write replaces it atomically. A Java worker's file, which is a serialized HashMap, is rejected
  * and left unchanged.
  */
-export class OffsetFile implements OffsetStore {
+export class OffsetFile extends OffsetTable implements OffsetStore {
   readonly #configuredPath: string
   /** The path with symbolic links resolved. */
   #path: string
-  readonly #offsets = new Map<string, SourceOffset>()
   #last: Promise<void> = Promise.resolve()
 
   constructor(path: string) {
+    super()
     this.#configuredPath = resolve(path)
     this.#path = this.#configuredPath
   }
 
   async open(): Promise<void> {
     const bytes = await this.#bytes()
-    this.#offsets.clear()
+    this.offsets.clear()
     if (bytes.length === 0) return
     if (bytes.subarray(0, JAVA_MAGIC.length).equals(JAVA_MAGIC)) {
       throw this.#error(
@@ -43,12 +42,8 @@ export class OffsetFile implements OffsetStore {
       )
     }
     for (const offset of this.#parse(bytes)) {
-      this.#offsets.set(sourceKey(offset.connector, offset.partition), offset)
+      this.offsets.set(sourceKey(offset.connector, offset.partition), offset)
     }
-  }
-
-  read(connector: string, partition: SourceMap): SourceMap | null {
-    return this.#offsets.get(sourceKey(connector, partition))?.offset ?? null
   }
 
   /** No other process writes to the file. */
@@ -56,18 +51,9 @@ export class OffsetFile implements OffsetStore {
     return Promise.resolve()
   }
 
-  partitions(connector: string): readonly SourceMap[] {
-    const mine = [...this.#offsets.values()].filter((each) => each.connector === connector)
-    return mine.map(({ partition }) => partition)
-  }
-
   /** Writes are serialized, and each includes all earlier ones. */
   write(offsets: readonly SourceOffset[]): Promise<void> {
-    for (const offset of offsets) {
-      const key = sourceKey(offset.connector, offset.partition)
-      if (offset.offset === null) this.#offsets.delete(key)
-      else this.#offsets.set(key, offset)
-    }
+    this.apply(offsets)
     const written = this.#last.then(() => this.#replace())
     this.#last = written.catch(() => undefined)
     return written
@@ -108,7 +94,7 @@ export class OffsetFile implements OffsetStore {
   }
 
   async #replace(): Promise<void> {
-    const lines = [...this.#offsets.values()].map(({ connector, partition, offset }) =>
+    const lines = [...this.offsets.values()].map(({ connector, partition, offset }) =>
       jsonText({ connector, partition, offset }),
     )
     const head = `{"format":"${FORMAT}","version":${VERSION},"offsets":[`

@@ -1,5 +1,5 @@
 import type { Properties, SourceMap } from '../api/plugin-types.ts'
-import type { OffsetRecord, SourceOffset } from './offset-records.ts'
+import { sourceKey, type OffsetRecord, type SourceOffset } from './offset-records.ts'
 
 /** An offsets topic and the configs of its clients. */
 export interface OffsetTopic {
@@ -36,4 +36,27 @@ export interface OffsetStore {
   /** Encodes offsets for another producer's transaction. Only topic-backed stores have this. */
   records?(offsets: readonly SourceOffset[]): readonly OffsetRecord[]
   close(): Promise<void>
+}
+
+/** Serves the reads of an `OffsetStore` from memory. */
+export abstract class OffsetTable {
+  protected readonly offsets: Map<string, SourceOffset> = new Map()
+
+  read(connector: string, partition: SourceMap): SourceMap | null {
+    return this.offsets.get(sourceKey(connector, partition))?.offset ?? null
+  }
+
+  partitions(connector: string): readonly SourceMap[] {
+    const mine = [...this.offsets.values()].filter((each) => each.connector === connector)
+    return mine.map(({ partition }) => partition)
+  }
+
+  /** A null offset removes its partition. */
+  protected apply(offsets: readonly SourceOffset[]): void {
+    for (const each of offsets) {
+      const key = sourceKey(each.connector, each.partition)
+      if (each.offset === null) this.offsets.delete(key)
+      else this.offsets.set(key, each)
+    }
+  }
 }

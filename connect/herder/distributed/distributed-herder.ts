@@ -9,7 +9,7 @@ import type { Metric } from '../../api/metric.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import { AbstractHerder, requireValidConfig } from '../abstract-herder.ts'
+import { AbstractHerder, healthOf, requireValidConfig } from '../abstract-herder.ts'
 import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
 import type {
   ConnectorInfo,
@@ -121,13 +121,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   async health(): Promise<Health> {
     if (!this.#isStarted) return { status: 'starting', message: 'Worker is still starting up.' }
     const probe = this.#components.loop.queue.add(() => undefined)
-    if (await settlesWithin(this.#options.clock, HEALTH_TIMEOUT_MS, probe)) {
-      const message = 'Worker has completed startup and is ready to handle requests.'
-      return { status: 'healthy', message }
-    }
-    const message =
-      'Worker was unable to handle this request and may be unable to handle other requests.'
-    return { status: 'unhealthy', message }
+    return healthOf(await settlesWithin(this.#options.clock, HEALTH_TIMEOUT_MS, probe))
   }
 
   info(name: string): Promise<ConnectorInfo> {

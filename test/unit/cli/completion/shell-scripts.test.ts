@@ -2,13 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { commandWords, completionScript, SHELLS } from '../../../../cli/completion/shell-scripts.ts'
-import { dumpLogCommand } from '../../../../cli/commands/dump-log.ts'
+import { dumpLogTool } from '../../../../cli/commands/dump-log.ts'
 import { storageCommand } from '../../../../cli/commands/storage.ts'
+import { toolCommand } from '../../../../cli/kafka-tool.ts'
 
 const words = commandWords(
   new Command('kafkette')
     .enablePositionalOptions()
-    .addCommand(dumpLogCommand())
+    .addCommand(toolCommand(dumpLogTool))
     .addCommand(storageCommand()),
 )
 
