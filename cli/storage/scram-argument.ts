@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { KafketteError } from '../../src/base/errors.ts'
+import type { KafketteError } from '../../src/base/errors.ts'
 import {
   MAX_SCRAM_ITERATIONS,
   MIN_SCRAM_ITERATIONS,
