@@ -74,7 +74,7 @@ export class Recording<T> {
   save(responses: Responses<T>): Responses<T> {
     // One line for each response keeps diffs readable.
     const lines = Object.entries(responses).map(
-      ([name, response]) => `${JSON.stringify(name)}: ${JSON.stringify(response)}`,
+      ([name, response]) => `${JSON.stringify(name)}: ${sortedJson(response)}`,
     )
     const head = `"release": ${JSON.stringify(this.#release)}, "fingerprint": "${this.#fingerprint}"`
     const text = `{${head}, "responses": {\n${lines.join(',\n')}\n}}\n`
@@ -109,12 +109,15 @@ export class Recording<T> {
 
 /** Stands in for JSON data that is too large to record. The order of keys does not matter. */
 export function digest(data: unknown): string {
-  const text = JSON.stringify(data, (_, value: unknown) =>
+  return createHash('sha256').update(sortedJson(data)).digest('hex').slice(0, 16)
+}
+
+function sortedJson(data: unknown): string {
+  return JSON.stringify(data, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value,
   )
-  return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
 function isForced(): boolean {

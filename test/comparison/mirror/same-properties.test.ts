@@ -2,7 +2,7 @@
 // clusters, and then take over from each other. The tests build on one another. The state of Java's
 // copy is recorded, so a replay has only Kafkette's copy. Skipped without Java and Maven.
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { kafketteDistribution } from '../../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../../launch/process/launched-process.ts'
 import { toBindings } from '../../../fixture/security/acl-notation.ts'
@@ -27,6 +27,8 @@ const FLOWS: readonly Flow[] = [
   { source: 'east', target: 'west' },
   { source: 'west', target: 'east' },
 ]
+/** Includes the start of a JVM, which is slow on a busy machine. */
+const TAKEOVER_TIMEOUT_MS = 90_000
 const EAST_TOPICS = ['empty', 'eu.sales', 'orders', 'payments', 'profiles', 'small', 'stamped']
 /** The end offsets on west, where `billing` belongs after it has consumed everything on east. */
 const BILLING_OFFSETS = {
@@ -328,9 +330,9 @@ describe.skipIf(kafka === null)("Apache Kafka's MirrorMaker and Kafkette's", () 
         const { east, west } = deployment
         const copyMore = async (): Promise<void> => {
           const [from = 0] = await east.endOffsets('orders')
-          await eventually(async () => {
+          await vi.waitFor(async () => {
             expect((await west.endOffsets('east.orders'))[0]).toBeGreaterThan(from + 10)
-          })
+          }, TAKEOVER_TIMEOUT_MS)
         }
         const stopProducing = east.keepProducing('orders', 3)
         try {

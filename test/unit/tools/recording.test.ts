@@ -88,6 +88,17 @@ describe('a recording', () => {
     expect(stale.load()).toBeNull()
   })
 
+  it('does not depend on the order of keys in a response', () => {
+    const texts = [
+      { a: 1, b: 2 },
+      { b: 2, a: 1 },
+    ].map((one) => {
+      new Recording({ name: 'example', command: 'compare', sources: [], root }).save({ one })
+      return readFileSync(join(root, FILE), 'utf8')
+    })
+    expect(texts[1]).toBe(texts[0])
+  })
+
   it('rejects a source that has moved', () => {
     expect(() => recording({ sources: ['gone.ts'] })).toThrow('No file matches gone.ts')
   })
