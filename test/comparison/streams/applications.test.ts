@@ -38,8 +38,11 @@ const BROKER_PROPERTIES = {
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
 }
-/** Java's application stays in its group after it closes, until its session expires. */
-const SHORT_SESSION = { 'session.timeout.ms': '1000', 'heartbeat.interval.ms': '100' }
+/**
+ * Java's application stays in its group after it closes, until its session expires. Only its first
+ * run has a short session, because one that expires on a busy machine duplicates records.
+ */
+const SHORT_SESSION = { 'session.timeout.ms': '3000', 'heartbeat.interval.ms': '100' }
 
 const kafka = await findKafka()
 let java: JavaRunner
@@ -160,7 +163,6 @@ describe.skipIf(kafka === null)('KafkaStreams', () => {
   it("continues from the offsets and changelogs of Java's application, as Java does", async () => {
     const spec = { topology: ALL_STORES, naming: 'generated', tickMs: 1000 } as const
     const properties = {
-      ...SHORT_SESSION,
       'commit.interval.ms': '50',
       'statestore.cache.max.bytes': '0',
     }
@@ -182,7 +184,7 @@ describe.skipIf(kafka === null)('KafkaStreams', () => {
       'windows-n2': 1,
     })
     const javaProperties = { 'bootstrap.servers': original.bootstrapServers, ...properties }
-    await java.start(spec, javaProperties)
+    await java.start(spec, { ...javaProperties, ...SHORT_SESSION })
     await processAll(theirs, before)
     await java.close()
     await eventually(async () => {
