@@ -39,7 +39,7 @@ async function execute(sqlText: string, binds: readonly Bind[]): Promise<readonl
       sqlText,
       binds,
       rowMode: 'array',
-      complete: (error, _statement, rows = []) => (error ? reject(error) : resolve(rows as Row[])),
+      complete: (error, _statement, rows = []) => (error ? reject(error) : resolve(rows)),
     })
   })
 }
