@@ -102,7 +102,6 @@ export interface ProducerIdSource {
 export interface TopicCreation {
   /** Creates a topic with the broker's defaults, or an internal topic with its own settings. */
   requestTopic(name: string): void
-  requestOffsetsTopic(): void
   /**
    * Creates the internal topics of a streams group with the client's principal. Returns the error
    * messages of the topics whose creation failed in the last `backoffMs`, which are not retried.

@@ -10,7 +10,7 @@ import type {
   AlterConfigsResponse,
 } from '../../src/wire/messages/33-alter-configs.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
-import { ResourceType } from '../metadata/configs-image.ts'
+import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import type { ControlContext } from './control-context.ts'
 import { isElrEnabled, MIN_ISR } from './eligible-replicas.ts'
 import {
@@ -30,11 +30,6 @@ const BROKER_ID = /^[0-9]{1,10}$/
 type ResourceRequest = IncrementalAlterConfigsRequest['resources'][number]
 type ConfigChange = ResourceRequest['configs'][number]
 type LegacyResource = AlterConfigsRequest['resources'][number]
-
-interface NamedResource {
-  readonly resourceType: number
-  readonly resourceName: string
-}
 
 /**
  * Handles IncrementalAlterConfigs for topics, brokers, client metrics and groups. The broker name
@@ -60,7 +55,7 @@ interface ConfigsRequest<Resource> {
   readonly validateOnly: boolean
 }
 
-function changeEach<Resource extends NamedResource>(
+function changeEach<Resource extends ConfigResource>(
   request: ConfigsRequest<Resource>,
   change: (resource: Resource) => readonly MetadataRecord[] | ApiError,
 ): ControllerResult<IncrementalAlterConfigsResponse> {
@@ -94,14 +89,14 @@ function replaceResource(
 }
 
 export function alterConfigsErrorResponse(
-  request: { readonly resources: readonly NamedResource[] },
+  request: { readonly resources: readonly ConfigResource[] },
   error: ApiError,
 ): Input<IncrementalAlterConfigsResponse> {
   return { responses: request.resources.map((resource) => responseFor(resource, error)) }
 }
 
 function responseFor(
-  { resourceType, resourceName }: NamedResource,
+  { resourceType, resourceName }: ConfigResource,
   error: ApiError,
 ): Input<IncrementalAlterConfigsResponse['responses'][number]> {
   return { resourceType, resourceName, ...error }
@@ -128,7 +123,7 @@ function alterResource(
 /** Validates the resulting configs and returns the records that change the named ones. */
 function recordsFor(
   context: ControlContext,
-  { resourceType, resourceName }: NamedResource,
+  { resourceType, resourceName }: ConfigResource,
   names: readonly string[],
   target: ReadonlyMap<string, string>,
 ): readonly MetadataRecord[] | ApiError {
@@ -155,7 +150,7 @@ function recordsFor(
 
 /** While ELR is enabled, all brokers must use the same min.insync.replicas (KIP-966). */
 function validateMinIsr(
-  { resourceType, resourceName }: NamedResource,
+  { resourceType, resourceName }: ConfigResource,
   target: ReadonlyMap<string, string>,
 ): string | null {
   if (resourceType !== ResourceType.BROKER) return null
@@ -164,13 +159,13 @@ function validateMinIsr(
   return `Cluster-level ${MIN_ISR} cannot be removed while ELR is enabled.`
 }
 
-function currentOf(context: ControlContext, resource: NamedResource): ReadonlyMap<string, string> {
+function currentOf(context: ControlContext, resource: ConfigResource): ReadonlyMap<string, string> {
   return context.image.configs.of(resource.resourceType, resource.resourceName)
 }
 
 function validateResource(
   context: ControlContext,
-  { resourceType, resourceName }: NamedResource,
+  { resourceType, resourceName }: ConfigResource,
 ): ApiError | null {
   if (resourceType === ResourceType.TOPIC) return validateTopic(context, resourceName)
   if (resourceType === ResourceType.BROKER) return validateBroker(context, resourceName)

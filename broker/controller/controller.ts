@@ -1,10 +1,8 @@
 import type { AclBinding, AclFilter } from '../../src/base/acl.ts'
 import { assert } from '../../src/base/assert.ts'
-import type { Config } from '../../src/base/config-def.ts'
-import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
+import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { RequestOf, ResponseOf } from '../../src/wire/request.ts'
 import type { Input } from '../../src/wire/schema.ts'
@@ -20,7 +18,7 @@ import {
   incrementalAlterConfigs,
   alterConfigsErrorResponse,
 } from './config-changes.ts'
-import type { ConfigRules } from './control-context.ts'
+import type { ControlContext } from './control-context.ts'
 import { registerController } from './controller-registration.ts'
 import { assignReplicasToDirs } from './directory-assignment.ts'
 import { updateFeatures } from './feature-changes.ts'
@@ -34,13 +32,8 @@ import { alterUserScramCredentials, alterScramErrorResponse } from './scram-chan
 import { createTopics, createTopicsErrorResponse } from './topic-creation.ts'
 import { deleteTopics, deleteTopicsErrorResponse } from './topic-deletion.ts'
 
-export interface ControllerOptions {
-  readonly nodeId: BrokerId
-  readonly clusterId: string
-  readonly config: Config
-  readonly configRules: ConfigRules
+export interface ControllerOptions extends Omit<ControlContext, 'image'> {
   readonly clock: Clock
-  readonly random: Random
   readonly events: EventSink
   /** `Raft.append`. */
   readonly append: AppendRecords

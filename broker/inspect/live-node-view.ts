@@ -2,12 +2,13 @@ import { assert } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { ShardSlot } from '../coordinator/runtime.ts'
+import type { CoordinatorShard } from '../coordinator/shard.ts'
 import type { BrokerServer } from '../node/broker-server.ts'
 import type { ControllerServer } from '../node/controller-server.ts'
 import type { RoleKind } from '../controller/quorum/quorum-state.ts'
 import { ClassicGroup } from '../group/classic-group.ts'
 import { dumpOfGroups, dumpOfReplay } from '../group/group-dump.ts'
-import type { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { GroupShard } from '../group/group-shard.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -16,15 +17,14 @@ import type {
   GroupView,
   NodeView,
   QuorumView,
+  ShardView,
   ShareShardView,
   TransactionShardView,
   TransactionView,
 } from './node-view.ts'
 import type { RaftManager } from '../node/raft-manager.ts'
 import type { Partition } from '../replica/partition.ts'
-import type { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
 import { dumpOfShareReplay, dumpOfShares } from '../share-coordinator/share-dump.ts'
-import type { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
 import { dumpOfTransactionReplay, dumpOfTransactions } from '../transaction/transaction-dump.ts'
 import type { TransactionShard } from '../transaction/transaction-shard.ts'
 
@@ -84,15 +84,22 @@ export class LiveNodeView implements NodeView {
   }
 
   groupShards(): Iterable<GroupShardView> {
-    return this.#broker === null ? [] : shardViews(this.#broker.groups)
+    return (this.#broker?.groups.slots() ?? []).map((slot) => ({
+      ...shardView(slot, dumpOfGroups),
+      groups: () => groupViews(slot.shard),
+    }))
   }
 
   transactionShards(): Iterable<TransactionShardView> {
-    return this.#broker === null ? [] : transactionShardViews(this.#broker.transactions)
+    return (this.#broker?.transactions.slots() ?? []).map((slot) => ({
+      ...shardView(slot, dumpOfTransactions),
+      transactions: () => transactionViews(slot.shard),
+    }))
   }
 
   shareShards(): Iterable<ShareShardView> {
-    return this.#broker === null ? [] : shareShardViews(this.#broker.shares.coordinator)
+    const slots = this.#broker?.shares.coordinator.slots() ?? []
+    return slots.map((slot) => shardView(slot, dumpOfShares))
   }
 }
 
@@ -171,25 +178,11 @@ function readerOf(log: PartitionLog, upTo: Offset): (offset: Offset) => Buffer {
   }
 }
 
-function transactionShardViews(
-  transactions: TransactionCoordinator,
-): readonly TransactionShardView[] {
-  return transactions.slots().map(({ partition, leaderEpoch, status, shard }) => ({
-    partition,
-    leaderEpoch,
-    isActive: status === 'active',
-    dump: () => dumpOfTransactions(shard),
-    transactions: () => transactionViews(shard),
-  }))
-}
-
-function shareShardViews(shares: ShareCoordinator): readonly ShareShardView[] {
-  return shares.slots().map(({ partition, leaderEpoch, status, shard }) => ({
-    partition,
-    leaderEpoch,
-    isActive: status === 'active',
-    dump: () => dumpOfShares(shard),
-  }))
+function shardView<Shard extends CoordinatorShard>(
+  { partition, leaderEpoch, status, shard }: ShardSlot<Shard>,
+  dumpOf: (shard: Shard) => string,
+): ShardView {
+  return { partition, leaderEpoch, isActive: status === 'active', dump: () => dumpOf(shard) }
 }
 
 function transactionViews(shard: TransactionShard): readonly TransactionView[] {
@@ -201,16 +194,6 @@ function transactionViews(shard: TransactionShard): readonly TransactionView[] {
     partitions: [...shard.partitionsOf(transaction)].map(({ topic, partition }) =>
       topicPartitionKey(topic, partition),
     ),
-  }))
-}
-
-function shardViews(groups: GroupCoordinator): readonly GroupShardView[] {
-  return groups.slots().map(({ partition, leaderEpoch, status, shard }) => ({
-    partition,
-    leaderEpoch,
-    isActive: status === 'active',
-    dump: () => dumpOfGroups(shard),
-    groups: () => groupViews(shard),
   }))
 }
 

@@ -49,7 +49,7 @@ export interface NodeView {
 }
 
 /** A coordinator's in-memory state for one partition of its internal topic. */
-interface ShardView {
+export interface ShardView {
   readonly partition: number
   readonly leaderEpoch: number
   /** Whether the shard is loaded and serving requests. */

@@ -17,10 +17,6 @@ export class OffsetMap {
     this.#maxBytes = maxBytes
   }
 
-  get size(): number {
-    return this.#offsets.size
-  }
-
   /** The last offset that the map covers; -1 initially. */
   get latestOffset(): Offset {
     return this.#latestOffset

@@ -76,11 +76,6 @@ export class SegmentList {
     return found
   }
 
-  /** The first of `from(offset)`. */
-  floor(offset: Offset): Segment {
-    return present(this.#segments[Math.max(0, this.#floorIndex(offset))], `a segment at ${offset}`)
-  }
-
   /** Deletes the oldest `count` segments, oldest first, so that a crash leaves no gap. */
   removeFirst(count: number): readonly Segment[] {
     const removed = this.#segments.slice(0, count)

@@ -378,11 +378,6 @@ export class Segment {
     return 1 + stored.length - errors.length
   }
 
-  close(): void {
-    this.persistIndexes()
-    this.closeFiles()
-  }
-
   closeFiles(): void {
     this.isClosed = true
     this.log.close()

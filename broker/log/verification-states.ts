@@ -29,10 +29,6 @@ export interface VerificationRequest {
 export class VerificationStates {
   readonly #byProducer = new Map<ProducerId, Verification>()
 
-  get size(): number {
-    return this.#byProducer.size
-  }
-
   of(producerId: ProducerId): Verification | null {
     return this.#byProducer.get(producerId) ?? null
   }
@@ -65,9 +61,5 @@ export class VerificationStates {
     for (const [producerId, { startedAtMs }] of this.#byProducer) {
       if (nowMs - startedAtMs >= expirationMs) this.#byProducer.delete(producerId)
     }
-  }
-
-  clear(): void {
-    this.#byProducer.clear()
   }
 }

@@ -2,6 +2,7 @@ import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { ExactInt64 } from '../../src/base/int64.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { FoundRecord } from '../log/timestamp-search.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { Partition } from './partition.ts'
 
@@ -56,13 +57,7 @@ export interface ListOffsetsResult {
   readonly leaderEpoch: LeaderEpoch
 }
 
-interface Found {
-  readonly offset: Offset
-  readonly timestampMs: ExactInt64
-  readonly leaderEpoch: LeaderEpoch
-}
-
-const NOTHING: Found = { offset: -1, timestampMs: -1, leaderEpoch: -1 }
+const NOTHING: FoundRecord = { offset: -1, timestampMs: -1, leaderEpoch: -1 }
 
 /** Results are in the order of the entries. A partition listed twice gets INVALID_REQUEST. */
 export function lookUpOffsets(
@@ -136,7 +131,7 @@ function find(
   partition: Partition,
   timestamp: ExactInt64,
   input: Pick<ListOffsetsInput, 'replicaId' | 'isolationLevel'>,
-): Found | 'not-available' {
+): FoundRecord | 'not-available' {
   const { log } = partition
   const isClient = input.replicaId === CONSUMER_ID
   const end = isClient ? clientEnd(partition, input.isolationLevel) : log.logEndOffset
@@ -165,7 +160,7 @@ function find(
 }
 
 /** If no record has a timestamp, the first record counts as having the largest. */
-function firstOf({ log }: Partition): Found | null {
+function firstOf({ log }: Partition): FoundRecord | null {
   const offset = log.logStartOffset
   if (offset >= log.logEndOffset) return null
   return { offset, timestampMs: -1, leaderEpoch: log.epochAt(offset) }

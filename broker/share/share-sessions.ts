@@ -59,10 +59,6 @@ export class ShareSessions {
     this.#maxSessions = maxSessions
   }
 
-  get size(): number {
-    return this.#sessions.size
-  }
-
   /** Opens, continues or closes the session of a ShareFetch request. */
   open(request: OpenShareSession): ShareSessionView | ErrorCode {
     const { groupId, memberId, epoch, wanted } = request

@@ -127,10 +127,6 @@ export class InputQueues {
     this.#environment = environment
   }
 
-  all(): Iterable<InputQueue> {
-    return this.#queues.values()
-  }
-
   /** Creates the queue on first use. */
   queue(topic: string, partition: number): InputQueue {
     const key = topicPartitionKey(topic, partition)

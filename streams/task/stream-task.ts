@@ -66,10 +66,6 @@ export class StreamTask {
     return this.#state.stores
   }
 
-  get streamTimeMs(): number {
-    return this.#state.streamTimeMs
-  }
-
   /** Whether a processor has called `commit` since the last `flush`. */
   get isCommitRequested(): boolean {
     return this.#state.isCommitRequested

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { AlterConfigsResponse } from '../../../src/wire/messages/33-alter-configs.ts'
 import type { Api } from '../../../src/wire/schema.ts'
-import { ResourceType } from '../../metadata/configs-image.ts'
+import { ResourceType, type ConfigResource } from '../../metadata/configs-image.ts'
 import type { NodeServices, RequestContext, Respond } from '../request-context.ts'
 import { forwardToController } from './forwarding.ts'
 
@@ -9,11 +9,6 @@ import { forwardToController } from './forwarding.ts'
 export interface ResourceResult {
   readonly errorCode: number
   readonly errorMessage: string | null
-}
-
-export interface ResourceName {
-  readonly resourceType: number
-  readonly resourceName: string
 }
 
 export const DONE: ResourceResult = { errorCode: ErrorCode.NONE, errorMessage: null }
@@ -30,7 +25,7 @@ export function invalidConfig(errorMessage: string): ResourceResult {
  * Serves AlterConfigs or IncrementalAlterConfigs on a broker. `preprocess` returns the result for a
  * resource that it rejects or handles locally, or null to forward it to the controller.
  */
-export function alterResources<Req extends { readonly resources: readonly ResourceName[] }>(
+export function alterResources<Req extends { readonly resources: readonly ConfigResource[] }>(
   api: Api<Req, AlterConfigsResponse>,
   context: RequestContext,
   request: Req,
@@ -70,7 +65,7 @@ export function alterResources<Req extends { readonly resources: readonly Resour
   })
 }
 
-function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<ResourceName> {
+function repeatedResources(resources: readonly ConfigResource[]): ReadonlySet<ConfigResource> {
   const byKey = Map.groupBy(resources, (each) => `${each.resourceType}:${each.resourceName}`)
   return new Set([...byKey.values()].filter((same) => same.length > 1).flat())
 }

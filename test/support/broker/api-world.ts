@@ -48,7 +48,6 @@ export class ApiWorld {
       advertisesFeatures: () => true,
       topicCreation: {
         requestTopic: (name: string) => this.requestedTopics.push(name),
-        requestOffsetsTopic: () => this.requestedTopics.push('__consumer_offsets'),
       },
       fetchSessions: new FetchSessions({
         clock: { monoMs: () => 0 } as Clock,
