@@ -138,7 +138,7 @@ function invariants(report: PlanReport): readonly string[] {
   return lines
 }
 
-export function checkLine(isMet: boolean | null, name: string, detail: string): string {
+function checkLine(isMet: boolean | null, name: string, detail: string): string {
   const mark =
     isMet === null ? colors.dim('--  ') : isMet ? colors.green('ok  ') : colors.red('FAIL')
   return `${mark} ${capitalize(displayName(name))}${detail === '' ? '' : `: ${detail}`}`

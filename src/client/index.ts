@@ -41,7 +41,6 @@ export type { ProducerDescription, TransactionToAbort } from './admin/admin-tran
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
 export type { Summary } from './client-metrics.ts'
 export type { ClientPorts } from './client-ports.ts'
-export { ClientConnection } from './network/connection.ts'
 export { Cluster } from './network/cluster.ts'
 export { Consumer, type RebalanceListener } from './consumer/consumer.ts'
 
