@@ -23,7 +23,8 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   topics: [topic('t')],
   workload: [
     producers(2, { everyMs: 30 }),
-    group({ ...SLOW, name: 'least', groupId: 'least' }),
+    // The first commit is due after at least half the interval, so the first kill precedes it.
+    group({ ...SLOW, name: 'least', groupId: 'least', commitEveryMs: 9000 }),
     group({ ...SLOW, name: 'most', groupId: 'most', commit: 'before-processing' }),
   ],
   faults: ['least', 'most'].flatMap((name) =>

@@ -5,8 +5,11 @@ import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import { shows } from '../lib/expectation.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** The step to the next seed to try when a seed generates an unsuitable plan. */
-const STRIDE = 1_000_000
+/**
+ * The step to the next seed to try when a seed generates an unsuitable plan. It is a prime, because
+ * every hundredth seed has the same kind of plan.
+ */
+const STRIDE = 1_000_003
 
 /** The seed generates the cluster, workload and faults. Every invariant must hold. */
 export const soakSwarm = scenario('soak-swarm', {

@@ -25,6 +25,9 @@ it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(
 it.each([
   ['rebalance-basic', 23_922, 'group-stabilizes'],
   ['internal-topic-trouble', 17_973, 'source-offsets-monotonic'],
+  ['zombie-consumer', 331_926, 'delivery-semantics'],
+  ['at-most-vs-at-least', 708_044, 'delivery-semantics'],
+  ['soak-swarm', 148_000, 'cluster-recovers'],
 ])('%s with seed %i exercises %s', async (name, seed, invariant) => {
   const report = await run(
     SIMULATED.find((each) => each.name === name)!,
