@@ -91,7 +91,7 @@ class AppRun {
       link: (index = 0) => environment.linkAt(index),
       findBroker: (target) => environment.findBroker(target),
       nowMs: () => this.#clock.nowMs(),
-      log: (text) => this.#log(String(text), { kind: 'log' }),
+      log: (text: unknown) => this.#log(String(text), { kind: 'log' }),
       onEvent: (listener) => void this.#listeners.push(listener),
     }
   }
@@ -192,8 +192,11 @@ class AppRun {
   ): Promise<unknown> {
     const hook: Hook | undefined = this.#options.scenario[name]
     const called = Promise.resolve(hook?.(this.#environment.cluster, this.#run))
-    const result = await clock.within(this.#timeoutMs, Promise.all([called]))
-    if (result !== undefined) return result[0]
+    const result = await clock.within(
+      this.#timeoutMs,
+      called.then((value) => ({ value })),
+    )
+    if (result !== undefined) return result.value
     const text = `"${name}" did not resolve within ${formatMs(this.#timeoutMs)}`
     throw new KafketteError('APPLICATION', this.#supervisor?.withOutput(text) ?? text)
   }

@@ -120,9 +120,9 @@ it.concurrent('loses records in each unreplicated kill of one broker', async ({ 
 })
 
 describe.concurrent('negative controls', () => {
-  const scenario = defineScenario<unknown>({
+  const scenario = defineScenario({
     ...BASE,
-    setup: () => 'good',
+    setup: (): unknown => 'good',
     expect: [
       { name: 'good', check: (_, { state }) => state === 'good' },
       { name: 'other', check: (_, { state }) => state !== 'other' },
