@@ -122,7 +122,7 @@ it('loads no registry code without the option, and no schema format until it is 
     return (await child.end()).stdout
   }
   const [off, on] = await Promise.all([loadedWith({}), loadedWith({ registry: true })])
-  expect(off.match(/(?<=\/registry\/).*/g)).toEqual(['registry-options.ts'])
+  expect(off.match(/(?<=\/registry\/).*/g)).toEqual(['produce-options.ts'])
   expect(on).toContain('registry/store/schema-store.ts')
   expect(on).not.toMatch(/\/(?:avro|json|protobuf|avsc|ajv|protobufjs|fastify)\//)
 })

@@ -199,6 +199,7 @@ it('every command has a test', () => {
     'mirror-maker',
     // Other files in this folder run these commands.
     'demo',
+    'docs',
     'lag-monitor',
     'chaos',
     'scenario',

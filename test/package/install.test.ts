@@ -126,7 +126,14 @@ describe('the tarball', () => {
         console.log(Object.keys(imported).filter((name) => imported[name] === required[name]).join())
       })`,
       )
-      const expected = Object.keys(await import(join(ROOT, `${path}.ts`))).sort()
+      const source = join(ROOT, `${path}.ts`)
+      // The jest entry point loads jest, which only the project has.
+      const list = `import(process.argv[1]).then((all) => console.log(Object.keys(all).join()))`
+      const names =
+        specifier === 'kafkette/jest'
+          ? (await project.run(`'${process.execPath}' -e '${list}' '${source}'`)).trim().split(',')
+          : Object.keys(await import(source))
+      const expected = names.sort()
       expect(await project.run('node list.cjs')).toBe(`${expected.join()}\n`)
     },
   )

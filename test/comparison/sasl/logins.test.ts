@@ -131,7 +131,8 @@ describe.skipIf(!isRunnable)('Apache Kafka and Kafkette', () => {
     const logins = loginsFor(ours)
     const valid = Object.keys(logins).filter((name) => logins[name]?.isValid)
     for (const outcomes of Object.values(expected)) {
-      expect(Object.keys(outcomes).filter((name) => outcomes[name] === 'ok')).toEqual(valid)
+      const accepted = Object.keys(outcomes).filter((name) => outcomes[name] === 'ok')
+      expect(accepted.sort()).toEqual(valid.toSorted())
     }
   })
 })
