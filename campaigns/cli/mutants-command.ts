@@ -6,11 +6,9 @@ import { createProgress } from '../campaign/progress.ts'
 import { readMutationRecord, withResult, writeMutationRecord } from '../mutants/mutation-record.ts'
 import { areAllKilled, resultLine, summaryLines } from '../mutants/mutation-report.ts'
 import { runMutants, mutantWorker, type MutationResult } from '../mutants/mutation-run.ts'
-import type { Mutant } from '../mutants/mutant.ts'
+import { MAX_SEEDS, type Mutant } from '../mutants/mutant.ts'
 import { MUTANTS } from '../mutants/mutants.ts'
 import type { SimOptions } from './options.ts'
-
-const MAX_SEEDS = 1000
 
 /** Runs each mutant in turn. Returns whether all were killed. */
 export async function mutantsCommand(options: SimOptions, signal: AbortSignal): Promise<boolean> {

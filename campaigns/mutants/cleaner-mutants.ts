@@ -1,7 +1,7 @@
-import type { Mutant } from './mutant.ts'
+import { mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in log compaction. */
-export const CLEANER_MUTANTS: readonly Mutant[] = [
+export const CLEANER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
   {
     name: 'compaction-takes-the-newest',
     says: 'the cleaner removes the newest record of a key along with the older ones',
@@ -12,11 +12,9 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
       'producer-state-matches-log',
       'reads-in-order',
     ],
-    profile: 'data',
     file: 'broker/log/batch-cleaner.ts',
     find: 'record.offset < map.get(record.key)',
     replace: 'record.offset <= map.get(record.key)',
-    maxSeeds: 1000,
   },
   {
     name: 'compaction-of-the-undecided',
@@ -31,6 +29,5 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
     file: 'broker/log/log-compactor.ts',
     find: 'limit: Math.min(log.lastStableOffset, log.flusher.recoveryPoint),',
     replace: 'limit: Math.min(log.highWatermark, log.flusher.recoveryPoint),',
-    maxSeeds: 1000,
   },
-]
+])

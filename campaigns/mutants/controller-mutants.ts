@@ -1,7 +1,7 @@
-import type { Mutant } from './mutant.ts'
+import { PRODUCER_ID_REUSED, mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in the active controller: leader elections, ISR changes, registrations and responses. */
-export const CONTROLLER_MUTANTS: readonly Mutant[] = [
+export const CONTROLLER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
   {
     name: 'unclean-election-by-default',
     says: 'a replica outside the ISR is elected although unclean elections are disabled (the default before KIP-106)',
@@ -11,37 +11,30 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
       'isr-completeness',
       'acknowledged-writes-survive',
     ],
-    profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: `const unclean = election === 'unclean' ? replicas.find(isAcceptableLeader) : undefined`,
     replace: `const unclean = replicas.find(isAcceptableLeader)`,
-    maxSeeds: 1000,
   },
   {
     name: 'last-leader-forgotten',
     says: 'the last leader is forgotten when all replicas shut down uncleanly, so no leader is ever elected',
     invariants: ['partitions-recover'],
-    profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: 'change.lastKnownElr = [partition.leader]',
     replace: 'change.lastKnownElr = []',
-    maxSeeds: 1000,
   },
   {
     name: 'fenced-broker-stays-in-the-isr',
     says: 'a fenced broker loses its leaderships but stays in the ISRs',
     invariants: ['valid-isr-changes', 'acks-all-waits', 'high-watermark-bounded'],
-    profile: 'data',
     file: 'broker/controller/replica-changes.ts',
     find: 'partition.isr.includes(removed) ? partition.isr.filter((id) => id !== removed) : null,',
     replace: 'partition.isr.includes(removed) ? partition.isr : null,',
-    maxSeeds: 1000,
   },
   {
     name: 'fenced-broker-joins-the-isr',
     says: 'a leader with stale metadata can add a fenced broker to the ISR (KIP-841)',
     invariants: ['valid-isr-changes', 'stale-fetches-ignored', 'isr-completeness'],
-    profile: 'data',
     file: 'broker/controller/alter-partition.ts',
     find: `  return members.every((member) => isEligible(context, member))
     ? ErrorCode.NONE
@@ -49,27 +42,22 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     replace: `  return members.every((member) => member.brokerId >= 0 || isEligible(context, member))
     ? ErrorCode.NONE
     : ErrorCode.INELIGIBLE_REPLICA`,
-    maxSeeds: 1000,
   },
   {
     name: 'leader-epoch-not-raised',
     says: 'the leader epoch is not bumped on an election, so the old leader is not fenced',
     invariants: ['leader-epoch-monotonic', 'one-leader-per-epoch', 'log-matching', 'CRASH'],
-    profile: 'data',
     file: 'broker/metadata/partition-state.ts',
     find: 'leaderEpoch: isLeaderNamed ? before.leaderEpoch + 1 : before.leaderEpoch,',
     replace: 'leaderEpoch: before.leaderEpoch,',
-    maxSeeds: 1000,
   },
   {
     name: 'partition-epoch-not-raised',
     says: 'an ISR change does not bump the partition epoch, which defeats compare-and-set',
     invariants: ['valid-isr-changes', 'leader-waits-for-isr', 'isr-completeness'],
-    profile: 'data',
     file: 'broker/metadata/partition-state.ts',
     find: 'partitionEpoch: before.partitionEpoch + 1,',
     replace: 'partitionEpoch: before.partitionEpoch + (isLeaderNamed ? 1 : 0),',
-    maxSeeds: 1000,
   },
   {
     name: 'broker-epoch-reused',
@@ -79,7 +67,6 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     file: 'broker/controller/broker-registration.ts',
     find: 'const epoch = isSame ? existing.epoch : nextOffset + fencing.length',
     replace: 'const epoch = existing?.epoch ?? nextOffset + fencing.length',
-    maxSeeds: 1000,
   },
   {
     name: 'controller-answers-before-commit',
@@ -90,10 +77,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
       'high-watermark-bounded',
       'one-broker-epoch',
       'metadata-applied-in-order',
-      'no-duplicates',
-      'sequence-gaps-rejected',
-      'old-producer-epoch-rejected',
-      'acknowledged-offset-correct',
+      ...PRODUCER_ID_REUSED,
       'CRASH',
       'cluster-recovers',
     ],
@@ -101,7 +85,6 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     file: 'broker/controller/deferred-responses.ts',
     find: 'if (last === undefined && offset <= this.#committedOffset) commit()',
     replace: 'if (last === undefined) commit()',
-    maxSeeds: 1000,
   },
   {
     name: 'controller-shares-the-image',
@@ -111,33 +94,22 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     file: 'broker/node/controller-server.ts',
     find: 'this.#options.quorum().publisher.image.clone()',
     replace: 'this.#options.quorum().publisher.image',
-    maxSeeds: 1000,
   },
   {
     name: 'producer-ids-lost-on-failover',
     says: 'a new controller allocates producer IDs from the start, so two producers get the same one',
-    invariants: [
-      'no-duplicates',
-      'sequence-gaps-rejected',
-      'old-producer-epoch-rejected',
-      'acknowledged-offset-correct',
-      'metadata-agreement',
-      'consumers-catch-up',
-    ],
+    invariants: [...PRODUCER_ID_REUSED, 'metadata-agreement', 'consumers-catch-up'],
     profile: 'quorum',
     file: 'broker/metadata/image.ts',
     find: '    copy.nextProducerId = this.nextProducerId\n',
     replace: '',
-    maxSeeds: 1000,
   },
   {
     name: 'reassignment-waits-for-those-that-leave',
     says: 'a reassignment waits for the removed replicas to be in the new ISR, so it never completes',
     invariants: ['reassignments-complete'],
-    profile: 'data',
     file: 'broker/controller/partition-election.ts',
     find: 'staying.every((id) => isr.includes(id))',
     replace: 'replicas.every((id) => isr.includes(id))',
-    maxSeeds: 1000,
   },
-]
+])

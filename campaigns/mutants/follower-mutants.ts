@@ -1,52 +1,38 @@
-import type { Mutant } from './mutant.ts'
+import { LOGS_DIVERGE, REPLICA_INCOMPLETE, mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in followers: appending fetched records and truncating. */
-export const FOLLOWER_MUTANTS: readonly Mutant[] = [
+export const FOLLOWER_MUTANTS: readonly Mutant[] = mutantsOf('data', [
   {
     name: 'one-step-truncation',
     says: 'a leader compares only epoch end offsets, so one truncation seems enough after two fast failovers (before KIP-279)',
-    invariants: ['log-matching', 'replicas-agree', 'safe-truncation', 'replicas-converge', 'CRASH'],
-    profile: 'data',
+    invariants: [...LOGS_DIVERGE, 'safe-truncation', 'replicas-converge', 'CRASH'],
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const isDiverging = end.epoch < entry.lastFetchedEpoch || end.endOffset < entry.fetchOffset',
     replace: 'const isDiverging = end.endOffset < entry.fetchOffset',
-    maxSeeds: 1000,
   },
   {
     name: 'divergence-not-told',
     says: 'a leader does not report the diverging epoch to a diverged follower (KIP-595)',
     invariants: [
-      'log-matching',
-      'replicas-agree',
-      'isr-completeness',
-      'leader-completeness',
+      ...LOGS_DIVERGE,
+      ...REPLICA_INCOMPLETE,
       'stale-fetches-ignored',
       'replicas-converge',
       'reads-are-stable',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'const diverging = entry.lastFetchedEpoch === -1 ? null : divergence(partition, entry)',
     replace: 'const diverging = null as ReturnType<typeof divergence>',
-    maxSeeds: 1000,
   },
   {
     name: 'cut-at-the-leaders-end-of-another-epoch',
     says: 'a follower that lacks the leader’s epoch truncates to the end of that epoch instead of its own',
-    invariants: [
-      'log-matching',
-      'replicas-agree',
-      'safe-truncation',
-      'partitions-recover',
-      'replicas-converge',
-    ],
-    profile: 'data',
+    invariants: [...LOGS_DIVERGE, 'safe-truncation', 'partitions-recover', 'replicas-converge'],
     file: 'broker/replica/follower/follower-truncation.ts',
     find: `  const common = own.epoch === leaderEpoch ? leaderEndOffset : Infinity
   return Math.min(own.endOffset, common, log.logEndOffset)`,
     replace: `  return Math.min(leaderEndOffset, log.logEndOffset)`,
-    maxSeeds: 1000,
   },
   {
     name: 'answers-matched-by-topic-only',
@@ -60,31 +46,25 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
       'partitions-recover',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/replica/follower/follower-fetcher.ts',
     find: 'const fetched = fetchedByIndex?.get(data.partitionIndex)',
     replace: 'const fetched = [...(fetchedByIndex?.values() ?? [])].at(-1)',
-    maxSeeds: 1000,
   },
   {
     name: 'follower-trusts-its-own-end',
     says: 'a follower uses its log end offset as its high watermark',
     invariants: ['high-watermark-bounded', 'reads-are-stable', 'replicas-agree'],
-    profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
     find: 'Math.min(data.highWatermark, log.logEndOffset)',
     replace: 'log.logEndOffset',
-    maxSeeds: 1000,
   },
   {
     name: 'high-watermark-only-with-records',
     says: 'a follower updates its high watermark only from responses with records, so it misses the last update',
     invariants: ['replicas-converge', 'partitions-recover'],
-    profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
     find: 'const hasMoved = highWatermark !== log.highWatermark',
     replace: 'const hasMoved = hasRecords && highWatermark !== log.highWatermark',
-    maxSeeds: 1000,
   },
   {
     name: 'resigned-leader-keeps-its-role',
@@ -96,30 +76,25 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
       'safe-truncation',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    const wasLeader = this.#role !== null
     this.#role = null
 `,
     replace: `    const wasLeader = this.#role !== null
 `,
-    maxSeeds: 1000,
   },
   {
     name: 'cut-to-the-checkpoint-on-start',
     says: 'a restarting replica truncates to its checkpointed high watermark (Kafka before KIP-101)',
     invariants: [
-      'isr-completeness',
-      'leader-completeness',
+      ...REPLICA_INCOMPLETE,
       'safe-truncation',
       'stale-fetches-ignored',
       'acknowledged-writes-survive',
     ],
-    profile: 'data',
     file: 'broker/replica/hosted-partitions.ts',
     find: '    log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))\n',
     replace:
       '    log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))\n    log.truncateTo(log.highWatermark)\n',
-    maxSeeds: 1000,
   },
-]
+])

@@ -1,16 +1,14 @@
-import type { Mutant } from './mutant.ts'
+import { mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs of the group coordinator. */
-export const GROUP_MUTANTS: readonly Mutant[] = [
+export const GROUP_MUTANTS: readonly Mutant[] = mutantsOf('groups', [
   {
     name: 'stale-generation-accepted',
     says: 'a member from an earlier generation can still commit offsets',
     invariants: ['stale-commits-rejected', 'committed-offset-current', 'delivery-semantics'],
-    profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: 'if (generation !== this.generation) return ErrorCode.ILLEGAL_GENERATION',
     replace: 'if (generation > this.generation) return ErrorCode.ILLEGAL_GENERATION',
-    maxSeeds: 1000,
   },
   {
     name: 'offsets-cache-differs-from-replay',
@@ -22,7 +20,6 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
       'generations-increase',
       'CRASH',
     ],
-    profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
     find: `    if (error !== ErrorCode.NONE) return error
     assert(
@@ -35,17 +32,14 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     }
     assert(
       lastOffset >=`,
-    maxSeeds: 1000,
   },
   {
     name: 'assignments-by-place',
     says: 'every member receives the first assignment that the group leader sent',
     invariants: ['single-owner'],
-    profile: 'groups',
     file: 'broker/group/membership.ts',
     find: 'assignment: assignments.get(memberId) ?? NO_BYTES,',
     replace: 'assignment: assignments.values().next().value ?? assignments.get(memberId),',
-    maxSeeds: 1000,
   },
   {
     name: 'generation-not-raised',
@@ -56,43 +50,35 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
       'stale-commits-rejected',
       'committed-offset-current',
     ],
-    profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: 'this.generation += 1\n',
     replace: 'this.generation = Math.max(1, this.generation)\n',
-    maxSeeds: 1000,
   },
   {
     name: 'late-sync-gets-nothing',
     says: 'a member whose SyncGroup arrives after the leader’s gets an empty assignment',
     invariants: ['group-stabilizes', 'consumers-catch-up', 'delivery-semantics'],
-    profile: 'groups',
     file: 'broker/group/membership.ts',
     find: 'response: syncResponse(group, group.member(memberId).assignment) }',
     replace: 'response: syncResponse(group, NO_BYTES) }',
-    maxSeeds: 1000,
   },
   {
     name: 'commit-of-a-stranger-accepted',
     says: 'a non-member can commit offsets if it knows the generation',
     invariants: ['stale-commits-rejected', 'committed-offset-current'],
-    profile: 'groups',
     file: 'broker/group/classic-group.ts',
     find: `    const error = this.validateMember(memberId, groupInstanceId)
     if (error !== ErrorCode.NONE) return error
     if (generation`,
     replace: `    if (generation`,
-    maxSeeds: 1000,
   },
   {
     name: 'coordinator-answers-before-commit',
     says: 'the coordinator responds once its record is in the local log, before it is replicated',
     invariants: ['committed-offset-current', 'generations-increase', 'acknowledged-writes-survive'],
-    profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
     find: 'const isCommitted = this.#log.highWatermark(this.#partition) > this.#lastOffset',
     replace: 'const isCommitted = this.#log.highWatermark(this.#partition) >= 0',
-    maxSeeds: 1000,
   },
   {
     name: 'uncommitted-not-loaded',
@@ -103,7 +89,6 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
       'generations-increase',
       'CRASH',
     ],
-    profile: 'groups',
     file: 'broker/coordinator/loader.ts',
     find: `    if (header.lastOffset < this.#offsetNext) return
     const batch = { bytes, header, position }`,
@@ -113,68 +98,55 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
       return
     }
     const batch = { bytes, header, position }`,
-    maxSeeds: 1000,
   },
   {
     name: 'committed-offset-of-the-record',
     says: 'the offset of the last processed record is committed instead of the next offset',
     invariants: ['committed-offset-current', 'delivery-semantics', 'reads-in-order'],
-    profile: 'groups',
     file: 'broker/group/offsets.ts',
     find: 'offset: partition.committedOffset,',
     replace: 'offset: Math.max(0, partition.committedOffset - 1),',
-    maxSeeds: 1000,
   },
   {
     name: 'subscription-of-the-first-join',
     says: 'the group leader receives members’ original subscriptions instead of their currently owned partitions',
     invariants: ['cooperative-handover', 'single-owner'],
-    profile: 'groups',
     file: 'broker/group/join.ts',
     find: 'group.setProtocols(member, copyProtocols(request.protocols))',
     replace:
       'if (!request.protocols.length) group.setProtocols(member, copyProtocols(request.protocols))',
-    maxSeeds: 1000,
   },
   {
     name: 'static-return-rebalances',
     says: 'the coordinator rebalances when a static member returns',
     invariants: ['static-membership'],
-    profile: 'groups',
     file: 'broker/group/join.ts',
     find: 'if (next === group.protocolName) {',
     replace: 'if (next === group.protocolName && group.members.size === 0) {',
-    maxSeeds: 1000,
   },
   {
     name: 'given-before-released',
     says: 'a partition is assigned to its next owner before the previous one has revoked it (KIP-848)',
     invariants: ['single-owner', 'delivery-semantics'],
-    profile: 'groups',
     file: 'broker/group/consumer/reconcile.ts',
     find: 'if (to.isOwned(topicId, partition) && !isOwn) isWaiting = true',
     replace: 'if (to.isOwned(topicId, partition) && isOwn) isWaiting = true',
-    maxSeeds: 1000,
   },
   {
     name: 'any-member-epoch-commits',
     says: 'a member can commit with a stale epoch, even for partitions that it never owned (KIP-848)',
     invariants: ['stale-commits-rejected', 'committed-offset-current'],
-    profile: 'groups',
     file: 'broker/group/consumer/consumer-group.ts',
     find: 'if (epoch === null || generation < epoch) return stale',
     replace: 'if (epoch !== null && generation > epoch) return stale',
-    maxSeeds: 1000,
   },
   {
     name: 'offsets-of-the-wrong-order',
     says: 'OffsetFetch returns the committed offset of the previous partition',
     invariants: ['delivery-semantics', 'committed-offset-current', 'reads-in-order'],
-    profile: 'groups',
     file: 'broker/group/offsets.ts',
     find: 'return fetchedOffset(partitionIndex, store.get(groupId, name, partitionIndex))',
     replace:
       'return fetchedOffset(partitionIndex, store.get(groupId, name, Math.max(0, partitionIndex - 1)))',
-    maxSeeds: 1000,
   },
-]
+])

@@ -1,18 +1,16 @@
-import type { Mutant } from './mutant.ts'
+import { WRITES_LOST, mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in a partition's log and producer state. */
-export const LOG_MUTANTS: readonly Mutant[] = [
+export const LOG_MUTANTS: readonly Mutant[] = mutantsOf('data', [
   {
     name: 'next-offset-is-the-last',
     says: 'the next batch starts at the last record’s offset instead of the one after it',
     invariants: ['offsets-increase', 'log-matching', 'CRASH'],
-    profile: 'data',
     file: 'broker/log/segment.ts',
     find: `    this.sizeBytes = position + sizeBytes
     this.endOffset = lastOffset + 1`,
     replace: `    this.sizeBytes = position + sizeBytes
     this.endOffset = Math.max(lastOffset, this.baseOffset + 1)`,
-    maxSeeds: 1000,
   },
   {
     name: 'index-entry-after-its-batch',
@@ -26,11 +24,9 @@ export const LOG_MUTANTS: readonly Mutant[] = [
       'partitions-recover',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/segment.ts',
     find: 'this.offsetIndex.append(lastOffset, position)',
     replace: 'this.offsetIndex.append(lastOffset, position + sizeBytes)',
-    maxSeeds: 1000,
   },
   {
     name: 'epoch-begins-with-its-last-record',
@@ -42,30 +38,24 @@ export const LOG_MUTANTS: readonly Mutant[] = [
       'stale-fetches-ignored',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/log-writer.ts',
     find: 'this.#log.epochs.assign(epoch, header.baseOffset)',
     replace: 'this.#log.epochs.assign(epoch, header.lastOffset)',
-    maxSeeds: 1000,
   },
   {
     name: 'retry-after-failed-fsync',
     says: 'a failed fsync is retried although its dirty pages are gone (PostgreSQL’s fsyncgate)',
     invariants: [
       'corruption-contained',
-      'isr-completeness',
-      'leader-completeness',
-      'acknowledged-writes-survive',
+      ...WRITES_LOST,
       'replicas-converge',
       'offsets-increase',
       'partitions-recover',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/log-flusher.ts',
     find: '    else this.fail(error)\n',
     replace: '',
-    maxSeeds: 1000,
   },
   {
     name: 'unclean-stop-not-recovered',
@@ -79,13 +69,11 @@ export const LOG_MUTANTS: readonly Mutant[] = [
       'partitions-recover',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/recovery.ts',
     find: `const mustRecover = !isCleanShutdown && isUnflushed
       const problem = mustRecover ? null : loadProblem(segment, next)`,
     replace: `const mustRecover = isCleanShutdown && isUnflushed
       const problem = loadProblem(segment, next) === 'offset index' ? 'offset index' : null`,
-    maxSeeds: 1000,
   },
   {
     name: 'lost-segment-end-overlooked',
@@ -97,77 +85,62 @@ export const LOG_MUTANTS: readonly Mutant[] = [
       'acknowledged-writes-survive',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/recovery.ts',
     find: 'const isBroken = next !== undefined && this.#isGap(segment, next)',
     replace: 'const isBroken = false as boolean',
-    maxSeeds: 1000,
   },
   {
     name: 'duplicate-appended-again',
     says: 'a duplicate batch is detected but appended anyway',
     invariants: ['no-duplicates'],
-    profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: `if (batch !== undefined) return { kind: 'duplicate', batch }`,
     replace: `if (batch !== undefined) return null`,
-    maxSeeds: 1000,
   },
   {
     name: 'out-of-order-on-duplicate',
     says: 'a duplicate is rejected as out of order, so clients resend it in a new epoch (seen in Redpanda)',
     invariants: ['sequence-gaps-rejected', 'no-duplicates'],
-    profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: `if (batch !== undefined) return { kind: 'duplicate', batch }`,
     replace: `if (batch !== undefined) return outOfOrder(header, producer)`,
-    maxSeeds: 1000,
   },
   {
     name: 'gap-in-the-sequence-accepted',
     says: 'any higher sequence number is accepted, even after a gap',
     invariants: ['sequence-gaps-rejected', 'producer-order', 'no-duplicates'],
-    profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: 'return header.baseSequence === (last + 1) % SEQUENCES',
     replace: 'return header.baseSequence > last || last + 1 === SEQUENCES',
-    maxSeeds: 1000,
   },
   {
     name: 'old-producer-epoch-accepted',
     says: 'a producer that was fenced by a newer epoch can still write',
     invariants: ['old-producer-epoch-rejected'],
-    profile: 'data',
     file: 'broker/log/producer-state.ts',
     find: 'if (producer !== undefined && header.producerEpoch < producer.epoch) {',
     replace: 'if (producer !== undefined && header.isControl) {',
-    maxSeeds: 1000,
   },
   {
     name: 'duplicate-answered-with-zero',
     says: 'a duplicate is acknowledged with offset 0 instead of its original offset (seen in Redpanda)',
     invariants: ['acknowledged-offset-correct', 'offsets-increase'],
-    profile: 'data',
     file: 'broker/log/log-writer.ts',
     find: '      baseOffset: lastOffset - offsetDelta,\n      lastOffset,',
     replace: '      baseOffset: 0,\n      lastOffset: Math.min(lastOffset, offsetDelta),',
-    maxSeeds: 1000,
   },
   {
     name: 'acknowledged-by-the-last-offset',
     says: 'a batch is acknowledged with its last offset instead of its base offset',
     invariants: ['acknowledged-offset-correct', 'offsets-increase', 'real-time-order'],
-    profile: 'data',
     file: 'broker/api/00-produce.ts',
     find: 'baseOffset: result.baseOffset,',
     replace: 'baseOffset: result.lastOffset,',
-    maxSeeds: 1000,
   },
   {
     name: 'retention-passes-the-high-watermark',
     says: 'retention deletes segments above the high watermark',
     invariants: ['log-start-bounded', 'high-watermark-bounded', 'CRASH'],
-    profile: 'data',
     file: 'broker/log/log-trimmer.ts',
     find: `      highWatermark,
       nowMs,
@@ -186,7 +159,6 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     const first = present(segments.all[count], 'the first segment after retention')
     this.#ensureSnapshotAt(first.baseOffset)
     log.logStartOffset = first.baseOffset`,
-    maxSeeds: 1000,
   },
   {
     name: 'unlimited-retention-taken-for-a-size',
@@ -197,10 +169,8 @@ export const LOG_MUTANTS: readonly Mutant[] = [
       'reads-in-order',
       'consumers-catch-up',
     ],
-    profile: 'data',
     file: 'broker/log/retention.ts',
     find: 'mayDelete && config.retentionBytes >= 0',
     replace: 'mayDelete && config.retentionBytes >= -1',
-    maxSeeds: 1000,
   },
-]
+])

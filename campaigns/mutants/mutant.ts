@@ -21,6 +21,31 @@ export interface Mutant {
   readonly maxSeeds: number
 }
 
+type MutantDefinition = Omit<Mutant, 'profile' | 'maxSeeds'> & Partial<Mutant>
+
+export const MAX_SEEDS = 1000
+
+// Invariants that one consequence of a bug violates together.
+export const LOGS_DIVERGE = ['log-matching', 'replicas-agree'] as const
+export const REPLICA_INCOMPLETE = ['isr-completeness', 'leader-completeness'] as const
+export const WRITES_LOST = [...REPLICA_INCOMPLETE, 'acknowledged-writes-survive'] as const
+export const PRODUCER_ID_REUSED = [
+  'no-duplicates',
+  'sequence-gaps-rejected',
+  'old-producer-epoch-rejected',
+  'acknowledged-offset-correct',
+] as const
+
+/** Completes definitions with the default profile of their area and the default seed limit. */
+export function mutantsOf(
+  profile: Profile,
+  definitions: readonly MutantDefinition[],
+): readonly Mutant[] {
+  return definitions.map(({ name, says, invariants, maxSeeds = MAX_SEEDS, ...rest }) => {
+    return { name, says, invariants, profile, ...rest, maxSeeds }
+  })
+}
+
 /** Returns the patched source. Throws unless each text to replace occurs exactly once. */
 export function mutateSource(mutant: Mutant, source: string): string {
   const changes = mutant.also === undefined ? [mutant] : [mutant, mutant.also]

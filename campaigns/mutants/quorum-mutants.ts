@@ -1,7 +1,7 @@
-import type { Mutant } from './mutant.ts'
+import { LOGS_DIVERGE, mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in the metadata quorum, and in the isolation of node incarnations. */
-export const QUORUM_MUTANTS: readonly Mutant[] = [
+export const QUORUM_MUTANTS: readonly Mutant[] = mutantsOf('quorum', [
   {
     name: 'vote-not-persisted-before-reply',
     says: 'a vote is sent before it is persisted, so a crash can undo it',
@@ -13,14 +13,12 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'majority-commit',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/raft.ts',
     find: `      const response = this.#elections.handleVote(request)
       this.#context.output(() => respond(response))
 `,
     replace: `      respond(this.#elections.handleVote(request))
 `,
-    maxSeeds: 1000,
   },
   {
     name: 'commit-of-older-epoch-entry',
@@ -31,22 +29,18 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'committed-metadata-kept',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/leader.ts',
     find: 'if (candidate <= this.epochStartOffset || candidate <= this.#highWatermark) return false',
     replace: 'if (candidate <= this.#highWatermark) return false',
-    maxSeeds: 1000,
   },
   {
     name: 'votes-twice',
     says: 'a voter votes for every candidate of an epoch whose log is long enough',
     invariants: ['one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/unattached.ts',
     find: `    if (isPreVote || this.votedKey === null) return isLogUpToDate
     return isSameReplica(this.votedKey, candidate)`,
     replace: `    return isLogUpToDate && (isPreVote || candidate.id >= 0)`,
-    maxSeeds: 1000,
   },
   {
     name: 'votes-for-a-shorter-log',
@@ -59,42 +53,34 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'metadata-agreement',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/elections.ts',
     find: '(lastOffsetEpoch === log.lastEpoch && lastOffset >= log.endOffset)',
     replace: '(lastOffsetEpoch === log.lastEpoch && lastOffset >= 0)',
-    maxSeeds: 1000,
   },
   {
     name: 'quorum-epoch-not-stored',
     says: 'an epoch in which the node has not voted is not persisted',
     invariants: ['quorum-epoch-monotonic', 'one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'if (isSameElection(election, this.#stored)) return',
     replace: 'if (isSameElection(election, this.#stored) || votedKeyOf(election) === null) return',
-    maxSeeds: 1000,
   },
   {
     name: 'quorum-state-not-read-at-start',
     says: 'after a restart, the quorum epoch is taken from the last log entry and the vote is lost',
     invariants: ['one-vote-per-epoch', 'one-quorum-leader', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'this.#stored = fromStored(found)',
     replace: 'this.#stored = fromStored(undefined)',
-    maxSeeds: 1000,
   },
   {
     name: 'quorum-epoch-back-after-restart',
     says: 'a node that has not voted in its epoch restarts in the previous epoch',
     invariants: ['quorum-epoch-monotonic'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
     find: 'if (lastLogEpoch > epoch) return new Unattached(lastLogEpoch, null, deadlineMs)',
     replace:
       'if (votedKey === null) return new Unattached(Math.max(0, epoch - 1), null, deadlineMs)',
-    maxSeeds: 1000,
   },
   {
     name: 'commits-without-a-majority',
@@ -105,11 +91,9 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'safe-metadata-truncation',
       'metadata-applied-in-order',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/leader.ts',
     find: 'ends[this.#voters.majority - 1]',
     replace: 'ends[Math.max(0, this.#voters.majority - 2)]',
-    maxSeeds: 1000,
   },
   {
     name: 'follower-acknowledges-before-fsync',
@@ -120,21 +104,17 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'safe-metadata-truncation',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
     find: 'if (state.isVoter && log.durableEnd < log.endOffset) return Infinity',
     replace: 'if (state.isVoter && log.durableEnd < 0) return Infinity',
-    maxSeeds: 1000,
   },
   {
     name: 'quorum-high-watermark-goes-back',
     says: 'a follower adopts the high watermark of every response, even a lower one from a new leader',
     invariants: ['metadata-watermark-monotonic', 'metadata-applied-in-order', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'if (next <= this.#highWatermark) return false',
     replace: 'if (next === this.#highWatermark) return false',
-    maxSeeds: 1000,
   },
   {
     name: 'diverging-quorum-log-served',
@@ -146,17 +126,14 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'quorum-leader-completeness',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'return end.epoch === epoch && end.endOffset >= offset ? null : end',
     replace: 'return end.epoch === epoch || end.endOffset >= offset ? null : end',
-    maxSeeds: 1000,
   },
   {
     name: 'drops-its-log-on-divergence',
     says: 'a diverged quorum replica deletes its entire log and fetches the leader’s from the start',
     invariants: ['committed-metadata-kept', 'safe-metadata-truncation', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: `    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
     const from = this.endOffset
@@ -168,7 +145,6 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
     this.#log.truncateTo(0)
     this.#generation += 1
     const to = this.endOffset`,
-    maxSeeds: 1000,
   },
   {
     name: 'high-watermark-taken-before-the-cut',
@@ -180,25 +156,21 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'metadata-applied-in-order',
       'CRASH',
     ],
-    profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
     find: 'if (divergingEpoch.epoch >= 0 && divergingEpoch.endOffset >= 0) {\n',
     replace: `if (divergingEpoch.epoch >= 0 && divergingEpoch.endOffset >= 0) {
       log.updateHighWatermark(highWatermark)
 `,
-    maxSeeds: 1000,
   },
   {
     name: 'applies-what-is-not-committed',
     says: 'metadata records are applied on arrival, before they are committed',
     invariants: ['metadata-applied-in-order', 'metadata-agreement', 'CRASH'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/commit-feed.ts',
     find: `    while (this.#nextOffset < this.#log.highWatermark) {
       const bytes = this.#log.read(this.#nextOffset, this.#log.highWatermark, MAX_READ_BYTES)`,
     replace: `    while (this.#nextOffset < this.#log.endOffset) {
       const bytes = this.#log.read(this.#nextOffset, this.#log.endOffset, MAX_READ_BYTES)`,
-    maxSeeds: 1000,
   },
   {
     name: 'dead-incarnation-callback',
@@ -207,8 +179,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
       'CRASH',
       'one-vote-per-epoch',
       'quorum-epoch-monotonic',
-      'log-matching',
-      'replicas-agree',
+      ...LOGS_DIVERGE,
       'offsets-increase',
       'one-leader-per-epoch',
       'replicas-converge',
@@ -223,27 +194,22 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
     replace: `  end(): void {
     this.#isAlive = Boolean(this)
   }`,
-    maxSeeds: 1000,
   },
   {
     name: 'snapshot-forgets-the-fence',
     says: 'a metadata snapshot omits which brokers are fenced',
     invariants: ['snapshot-matches-log'],
-    profile: 'quorum',
     file: 'broker/metadata/image-records.ts',
     find: 'const brokers = [...image.brokers.values()].map(registerBrokerRecord)',
     replace:
       'const brokers = [...image.brokers.values()].map((each) => registerBrokerRecord({ ...each, isFenced: false }))',
-    maxSeeds: 1000,
   },
   {
     name: 'metadata-let-go-beyond-the-snapshot',
     says: 'the metadata log deletes all committed records, not just those covered by a snapshot',
     invariants: ['snapshot-matches-log'],
-    profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
     find: 'this.#log.incrementLogStartOffset(next.endOffset)',
     replace: 'this.#log.incrementLogStartOffset(this.#highWatermark)',
-    maxSeeds: 1000,
   },
-]
+])

@@ -1,19 +1,17 @@
-import type { Mutant } from './mutant.ts'
+import { LOGS_DIVERGE, mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs in storage: corrupt data, and state that is derived from batches. */
-export const STORAGE_MUTANTS: readonly Mutant[] = [
+export const STORAGE_MUTANTS: readonly Mutant[] = mutantsOf('data', [
   {
     name: 'crc-skipped-in-replication',
     says: 'a follower does not verify CRCs, so a flipped bit is replicated',
     invariants: [
       'corruption-contained',
-      'log-matching',
-      'replicas-agree',
+      ...LOGS_DIVERGE,
       'no-phantom-reads',
       'replicas-converge',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/append-checks.ts',
     find: `    if (!isBatchCrcValid(records, at)) {
       return rejected(ErrorCode.CORRUPT_MESSAGE, \`Wrong CRC at offset \${header.baseOffset}\`)
@@ -22,7 +20,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 `,
     replace: `    if (header.partitionLeaderEpoch > leaderEpoch) {
 `,
-    maxSeeds: 1000,
   },
   {
     name: 'producer-state-kept-over-truncation',
@@ -36,20 +33,16 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
       'requests-complete',
       'CRASH',
     ],
-    profile: 'data',
     file: 'broker/log/log-trimmer.ts',
     find: 'if (!producers.isEmpty) loadProducers(',
     replace: 'if (producers.isEmpty) loadProducers(',
-    maxSeeds: 1000,
   },
   {
     name: 'offline-directory-not-heard',
     says: 'the controller ignores a failed log directory, so its replicas remain leaders',
     invariants: ['valid-isr-changes'],
-    profile: 'data',
     file: 'broker/controller/replica-changes.ts',
     find: 'broker.logDirs.filter((id) => offline.includes(id))',
     replace: 'broker.logDirs.filter(() => offline.length < 0)',
-    maxSeeds: 1000,
   },
-]
+])

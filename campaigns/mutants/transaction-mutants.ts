@@ -1,42 +1,36 @@
-import type { Mutant } from './mutant.ts'
+import { mutantsOf, type Mutant } from './mutant.ts'
 
 /** Bugs of transactions: at their coordinator, on partitions, in the offsets of groups and in the client. */
-export const TRANSACTION_MUTANTS: readonly Mutant[] = [
+export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', [
   {
     name: 'markers-before-the-decision',
     says: 'markers are sent once the decision is in the coordinator’s local log, before it is replicated',
     invariants: ['transaction-log-valid', 'atomic-transactions'],
-    profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'onAppended: () => this.#remember(next),',
     replace: `onAppended: () => {
         this.#remember(next)
         if (isPrepared(next.state)) this.#startMarkers(next)
       },`,
-    maxSeeds: 1000,
   },
   {
     name: 'complete-before-the-last-marker',
     says: 'a transaction is completed while one partition still lacks its marker',
     invariants: ['transaction-log-valid', 'transactions-end'],
-    profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
     find: 'if (this.#remaining.size > 0) return',
     replace: 'if (this.#remaining.size > 1) return',
-    maxSeeds: 1000,
   },
   {
     name: 'abort-forgets-a-partition',
     says: 'the last partition of an aborted transaction gets no marker, so its consumers block forever',
     invariants: ['transaction-log-valid', 'transactions-end'],
-    profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
     find: 'this.#remaining = transaction.partitions\n',
     replace: `const all = [...transaction.partitions]
     const forgotten = transaction.state === 'PrepareAbort' && all.length > 1 ? all.slice(-1) : []
     this.#remaining = transaction.partitions.without(forgotten)
 `,
-    maxSeeds: 1000,
   },
   {
     name: 'new-partitions-replace-the-old',
@@ -48,11 +42,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'transaction-log-valid',
       'requests-complete',
     ],
-    profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
     find: 'partitions: before.partitions.with(added),',
     replace: 'partitions: PartitionSet.of(added),',
-    maxSeeds: 1000,
   },
   {
     name: 'every-marker-commits',
@@ -63,21 +55,17 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'atomic-transactions',
       'exactly-once-processing',
     ],
-    profile: 'transactions',
     file: 'broker/transaction/marker-queue.ts',
     find: "transactionResult: transaction.state === 'PrepareCommit',",
     replace: "transactionResult: transaction.state.startsWith('Prepare'),",
-    maxSeeds: 1000,
   },
   {
     name: 'decided-ends-not-taken-up',
     says: 'a new coordinator does not complete the transactions that its predecessor had prepared',
     invariants: ['transactions-end', 'requests-complete', 'last-stable-offset-correct'],
-    profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'if (prepared.length === 0) return NO_OUTCOME',
     replace: 'if (prepared.length >= 0) return NO_OUTCOME',
-    maxSeeds: 1000,
   },
   {
     name: 'new-producer-keeps-the-epoch',
@@ -88,11 +76,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'sequence-gaps-rejected',
       'atomic-transactions',
     ],
-    profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
     find: 'const bumped = producerEpoch + 1\n',
     replace: 'const bumped = Math.max(0, producerEpoch)\n',
-    maxSeeds: 1000,
   },
   {
     name: 'time-out-without-a-new-epoch',
@@ -106,11 +92,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'zombie-producers-fenced',
       'transactions-end',
     ],
-    profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
     find: 'const plan = planOf(false, 2, mustRotate ? newProducerId : null)',
     replace: 'const plan = planOf(false, 0, mustRotate ? newProducerId : null)',
-    maxSeeds: 1000,
   },
   {
     name: 'late-end-ends-the-next',
@@ -123,19 +107,16 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'zombie-producers-fenced',
       'exactly-once-processing',
     ],
-    profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
     find: `    return isCurrentEpoch
       ? prepareBumped(transaction, isCommit, false, context)`,
     replace: `    return isCurrentEpoch || isRetryOverBump
       ? prepareBumped(transaction, isCommit, false, context)`,
-    maxSeeds: 1000,
   },
   {
     name: 'late-writes-join-the-open-transaction',
     says: 'a delayed write from an older transaction joins the producer’s open transaction',
     invariants: ['old-producer-epoch-rejected', 'transactions-isolated', 'atomic-transactions'],
-    profile: 'transactions',
     file: 'broker/log/producer-state.ts',
     find: 'producer.txnFirstOffset >= 0 && producer.epoch === epoch',
     replace: 'producer.txnFirstOffset >= 0 && producer.epoch >= epoch',
@@ -143,7 +124,6 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       find: 'if (producer !== undefined && header.producerEpoch < producer.epoch) {',
       replace: 'if (producer !== undefined && header.producerEpoch < 0) {',
     },
-    maxSeeds: 1000,
   },
   {
     name: 'unverified-writes-taken',
@@ -154,41 +134,33 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'last-stable-offset-correct',
       'requests-complete',
     ],
-    profile: 'transactions',
     file: 'broker/replica/produce/transactional-appends.ts',
     find: 'if (error !== undefined) results.errors.set(index, error)',
     replace: 'if (error === ErrorCode.NOT_COORDINATOR) results.errors.set(index, error)',
-    maxSeeds: 1000,
   },
   {
     name: 'last-stable-offset-one-too-far',
     says: 'the last stable offset is one too high, which exposes the first record of an open transaction',
     invariants: ['last-stable-offset-correct', 'reads-are-stable'],
-    profile: 'transactions',
     file: 'broker/log/local-log.ts',
     find: 'return Math.min(this.highWatermark, unstable)',
     replace: 'return Math.min(this.highWatermark, unstable + 1)',
-    maxSeeds: 1000,
   },
   {
     name: 'stable-before-the-marker-is-replicated',
     says: 'a transaction counts as decided once its marker is in the leader’s log, before it is replicated',
     invariants: ['last-stable-offset-correct', 'reads-are-stable'],
-    profile: 'transactions',
     file: 'broker/log/producer-state.ts',
     find: 'for (const ended of this.#unreplicated) first = Math.min(first, ended.firstOffset)',
     replace: '',
-    maxSeeds: 1000,
   },
   {
     name: 'committed-readers-see-open-transactions',
     says: 'isolation.level=read_committed reads up to the high watermark',
     invariants: ['reads-are-stable', 'no-dirty-reads', 'no-aborted-reads'],
-    profile: 'transactions',
     file: 'broker/replica/fetch/partition-read.ts',
     find: 'return reader.isCommittedOnly ? log.lastStableOffset : log.highWatermark',
     replace: 'return reader.isCommittedOnly ? log.highWatermark : log.highWatermark',
-    maxSeeds: 1000,
   },
   {
     name: 'aborted-list-lost-at-a-truncation',
@@ -199,73 +171,59 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       'replicas-converge',
       'reads-are-stable',
     ],
-    profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
     find: 'while (count > 0 && this.#at(count - 1).lastOffset >= offset) count -= 1',
     replace: 'if (offset > 0) count = 0',
-    maxSeeds: 1000,
   },
   {
     name: 'aborted-list-ends-too-early',
     says: 'the search for aborted transactions stops at the first entry with no open transaction before the range',
     invariants: ['aborted-index-matches-log', 'no-aborted-reads', 'reads-are-stable'],
-    profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
     find: 'if (transaction.lastStableOffset >= to) return true',
     replace: 'if (transaction.lastStableOffset >= from) return true',
-    maxSeeds: 1000,
   },
   {
     name: 'pending-offsets-not-waited-for',
     says: 'OffsetFetch returns the old offset while a transaction with a newer one is being committed',
     invariants: ['exactly-once-processing'],
-    profile: 'transactions',
     file: 'broker/group/offsets.ts',
     find: 'if (requireStable && store.isPending(groupId, name, partitionIndex)) {',
     replace: 'if (requireStable && store.isPending(groupId, name, -1 - partitionIndex)) {',
-    maxSeeds: 1000,
   },
   {
     name: 'offsets-of-open-transactions-count',
     says: 'a transactional offset commit takes effect as soon as it is written',
     invariants: ['exactly-once-processing', 'reads-in-order'],
-    profile: 'transactions',
     file: 'broker/group/offset-store.ts',
     find: 'if (producerId === NO_PRODUCER_ID) {',
     replace: 'if (producerId >= NO_PRODUCER_ID) {',
-    maxSeeds: 1000,
   },
   {
     name: 'offsets-of-aborted-transactions-count',
     says: 'transactional offset commits take effect even when the transaction aborts',
     invariants: ['exactly-once-processing', 'reads-in-order'],
-    profile: 'transactions',
     file: 'broker/group/offset-store.ts',
     find: 'if (table === undefined || !isCommitted) return',
     replace: 'if (table === undefined) return',
-    maxSeeds: 1000,
   },
   {
     name: 'transaction-forgotten-while-loading',
     says: 'a new coordinator forgets open transactions and starts new ones in their place',
     invariants: ['transaction-log-valid', 'transactions-end', 'atomic-transactions', 'CRASH'],
-    profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
     find: 'if (transaction === null || value === null) this.#entries.delete(transactionalId)',
     replace: `const isPast = !this.#isLoaded && transaction?.state === 'Ongoing'
     if (transaction === null || value === null || isPast) this.#entries.delete(transactionalId)`,
-    maxSeeds: 1000,
   },
   {
     name: 'commit-overlooks-a-lost-batch',
     says: 'the client commits a transaction although one of its batches failed while the commit was waiting',
     invariants: ['atomic-transactions'],
-    profile: 'transactions',
     file: 'src/client/producer/sender.ts',
     find: `      this.#options.transactions?.onBatchFailed(error)
       if (!batch.isDone) this.#fail(batch, error)`,
     replace: `      this.#fail(batch, error)
       this.#options.transactions?.onBatchFailed(error)`,
-    maxSeeds: 1000,
   },
-]
+])
