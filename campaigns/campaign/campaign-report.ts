@@ -1,6 +1,6 @@
 import { invariantLabel } from '../../simulator/invariants.ts'
 import { FAULT_KINDS, faultName } from '../../simulator/plan/fault.ts'
-import type { Probe } from '../../simulator/probes/probe.ts'
+import type { EventProbe } from '../../simulator/probes/index.ts'
 import type { Verdict } from '../../simulator/run/run-result.ts'
 import { swarmFlags, swarmText, type Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { CampaignResult } from './campaign.ts'
@@ -40,7 +40,7 @@ export interface ReportedFailure {
 export function reportOf(
   swarm: Swarm,
   result: CampaignResult,
-  probes?: readonly Probe[],
+  probes?: readonly EventProbe[],
 ): CampaignReport {
   const { outcomes, ending, wallMs, ranNow } = result
   const coverage = coverageOf(outcomes, probes)

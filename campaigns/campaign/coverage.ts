@@ -1,8 +1,7 @@
 import { invariantCode, INVARIANTS, type Invariant } from '../../simulator/invariants.ts'
 import { FAULT_KINDS, type FaultKind } from '../../simulator/plan/fault.ts'
 import type { Profile } from '../../simulator/plan/plan.ts'
-import { PROBES } from '../../simulator/probes/index.ts'
-import type { Probe } from '../../simulator/probes/probe.ts'
+import { PROBES, type EventProbe } from '../../simulator/probes/index.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
 export interface KindCoverage {
@@ -27,12 +26,12 @@ export interface Coverage {
 /** Summarizes what a campaign exercised, which shows how much a pass proves. */
 export function coverageOf(
   outcomes: readonly SeedOutcome[],
-  known: readonly Probe[] = PROBES,
+  known: readonly EventProbe[] = PROBES,
 ): Coverage {
   const profiles = new Set(outcomes.flatMap(({ profile }) => profile ?? []))
   const probes = sum(outcomes.map((outcome) => outcome.probes))
   const evaluated = sum(outcomes.map((outcome) => outcome.evaluated))
-  const isExpected = (probe: Probe): boolean =>
+  const isExpected = (probe: EventProbe): boolean =>
     probe.profiles.some((name) => hasName(profiles, name))
   return {
     faults: FAULT_KINDS.map((kind) => kindCoverage(kind, outcomes)),

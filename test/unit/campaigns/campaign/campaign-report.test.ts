@@ -7,12 +7,13 @@ import {
 } from '../../../../campaigns/campaign/campaign-report.ts'
 import { expectedInvariants } from '../../../../campaigns/campaign/coverage.ts'
 import type { SeedOutcome } from '../../../../campaigns/campaign/seed-outcome.ts'
-import type { Probe } from '../../../../simulator/probes/probe.ts'
+import type { EventProbe } from '../../../../simulator/probes/index.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
-const PROBES: readonly Probe[] = ['data', 'groups'].map((profile) => ({
+const PROBES: readonly EventProbe[] = ['data', 'groups'].map((profile) => ({
   name: `${profile}.seen`,
   says: 'it was seen',
+  kind: `${profile}.seen`,
   profiles: [profile],
   isHit: () => false,
 }))
