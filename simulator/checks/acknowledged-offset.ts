@@ -1,7 +1,6 @@
-import type { HistoryRule } from './history-rule.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
-import type { CheckRecorder } from './check-recorder.ts'
 import { isCommitted } from './partition-history.ts'
 
 /**

@@ -1,7 +1,6 @@
-import type { HistoryRule } from './history-rule.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { Send } from './indexed-operations.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
-import type { CheckRecorder } from './check-recorder.ts'
 
 /**
  * Two acknowledged records never share an offset, and a read of that offset returns the record. An

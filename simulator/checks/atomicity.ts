@@ -1,7 +1,6 @@
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER, type Send } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import type { Session, Transaction } from './transaction-index.ts'
 
 /**

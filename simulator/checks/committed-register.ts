@@ -6,12 +6,12 @@ import {
   type CommittedOperation,
 } from '../history/operation.ts'
 import { commitsOf, type Commit } from './commits.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import { RunningMax } from './running-max.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import { countUpTo } from './read-ranges.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /**
  * Once any member has its assignment in a newer generation, commits from older generations and lost
@@ -99,9 +99,7 @@ function newestGenerations(history: HistoryIndex): ReadonlyMap<string, Generatio
   for (const { operation, index } of history.ownerships) {
     if (operation.op !== 'assigned') continue
     const scope = generationScope(operation)
-    let generations = newest.get(scope)
-    if (generations === undefined) newest.set(scope, (generations = new Generations()))
-    generations.add(index, operation.generation)
+    getOrInsert(newest, scope, () => new Generations()).add(index, operation.generation)
   }
   return newest
 }
@@ -110,10 +108,7 @@ function registerOf(
   registers: Map<string, Register>,
   { group, topic, partition }: CommitOperation | CommittedOperation,
 ): Register {
-  const key = `${group} ${topic}-${partition}`
-  let register = registers.get(key)
-  if (register === undefined) registers.set(key, (register = new Register()))
-  return register
+  return getOrInsert(registers, `${group} ${topic}-${partition}`, () => new Register())
 }
 
 /** History indexes from the first commit of an offset to the completion of the last. */

@@ -14,7 +14,7 @@ export const compaction: HistoryRule = {
     for (const partition of history.lastingPartitions()) {
       const { topic, finalLog } = partition
       if (!history.planInfo.isCompacted(topic) || history.planInfo.mayExpire(topic)) continue
-      if (!history.evidence.isFinalReadComplete || !partition.hasFinalRead) {
+      if (!history.hasFinalLog(partition)) {
         recorder.unknown()
         continue
       }

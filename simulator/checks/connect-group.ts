@@ -1,11 +1,10 @@
 import { actorOf } from '../history/process-name.ts'
-import type { ConnectorChangeOperation, TaskRunOperation } from '../history/operation.ts'
+import type { TaskRunOperation } from '../history/operation.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { ConnectGroupPlan } from '../plan/workload-plan.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { EntryOf } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 
 /** Time allowed for a status to be written, replicated and read. */
 const STATUS_MS = 2000
@@ -56,7 +55,7 @@ export const oneWorkerPerTask: HistoryRule = {
   check(history, recorder) {
     const crashed = new Set(history.evidence.plan.faults.map(({ target }) => target))
     const last = new Map<string, EntryOf<TaskRunOperation>>()
-    for (const entry of taskRunsOf(history)) {
+    for (const entry of history.entriesOf('task-started', 'task-stopped')) {
       const { task, op, generation } = entry.operation
       const before = last.get(task)
       if (op === 'task-stopped') {
@@ -87,17 +86,14 @@ export const settledConnectors: HistoryRule = {
   invariant: 'configs-converge',
   check(history, recorder) {
     if (!history.isDurable || !history.evidence.isFinalReadComplete) return
-    const editions = new Map<string, Set<number>>()
-    for (const { operation } of taskRunsOf(history)) {
-      if (operation.op !== 'task-started') continue
-      const { task, edition } = operation
-      editions.set(task, new Set([edition]))
-    }
-    for (const [connector, changes] of changesOf(history)) {
+    const starts = history.entriesOf('task-started')
+    const editions = new Map(starts.map(({ operation }) => [operation.task, operation.edition]))
+    const updates = history.entriesOf('connector-changed').map(({ operation }) => operation)
+    for (const [connector, changes] of Map.groupBy(updates, (update) => update.connector)) {
       const own = [...editions].filter(
         ([task]) => task.slice(0, task.lastIndexOf('-')) === connector,
       )
-      const found = new Set(own.flatMap(([, each]) => [...each]))
+      const found = new Set(own.map(([, edition]) => edition))
       if (found.size === 0) continue
       recorder.evaluated()
       const description = `${connector} runs with configuration versions ${[...found].join(', ')}`
@@ -114,8 +110,8 @@ export const settledConnectors: HistoryRule = {
 export const ownStatuses: HistoryRule = {
   invariant: 'task-status-correct',
   check(history, recorder) {
-    for (const { operation, process, atMs } of history.taskRuns) {
-      if (operation.op !== 'task-status' || operation.forMs < STATUS_MS) continue
+    for (const { operation, process, atMs } of history.entriesOf('task-status')) {
+      if (operation.forMs < STATUS_MS) continue
       recorder.evaluated()
       const { task, state, isHere } = operation
       if (isHere && state === 'RUNNING') continue
@@ -154,23 +150,6 @@ export const deadLetters: HistoryRule = {
 function isPoison({ name, poisonEvery = 1 }: ConnectGroupPlan, line: string): boolean {
   const sequence = Number(line.slice(line.indexOf('#') + 1))
   return line.startsWith(`${name}-`) && sequence % poisonEvery === poisonEvery - 1
-}
-
-function taskRunsOf(history: HistoryIndex): readonly EntryOf<TaskRunOperation>[] {
-  return history.taskRuns.flatMap((entry) => {
-    const { operation } = entry
-    const isRun = operation.op === 'task-started' || operation.op === 'task-stopped'
-    return isRun ? [{ ...entry, operation }] : []
-  })
-}
-
-function changesOf(
-  history: HistoryIndex,
-): ReadonlyMap<string, readonly ConnectorChangeOperation[]> {
-  const changes = history.taskRuns
-    .map(({ operation }) => operation)
-    .filter((operation) => operation.op === 'connector-changed')
-  return Map.groupBy(changes, ({ connector }) => connector)
 }
 
 /** Returns the values of the final read_committed read, or null if it was incomplete. */

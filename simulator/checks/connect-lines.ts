@@ -1,8 +1,7 @@
 import type { LineOperation, TaskFailureOperation } from '../history/operation.ts'
 import { PLANNED_FAILURE } from '../plan/planned-failure.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
-import type { HistoryRule } from './history-rule.ts'
 
 /** Every line up to the committed source offset is in Kafka, as `task#sequence`. */
 export const committedLines: HistoryRule = {
@@ -28,10 +27,9 @@ export const sourceOffsets: HistoryRule = {
     const mayGoBack = history.planInfo.connectGroups.filter(
       ({ exactlyOnce }) => !exactlyOnce && !history.planInfo.hasNoZombies,
     )
-    const resets = history.taskRuns.filter(
-      ({ operation: each }) =>
-        each.op === 'connector-asked' && each.ask === 'reset-offsets' && each.error === undefined,
-    )
+    const resets = history
+      .entriesOf('connector-asked')
+      .filter(({ operation }) => operation.ask === 'reset-offsets' && operation.error === undefined)
     for (const { operation, atMs, index } of history.lines) {
       if (operation.op !== 'line-committed') continue
       while ((resets[0]?.index ?? Infinity) < index) {
@@ -78,7 +76,7 @@ export const runningTasks: HistoryRule = {
   check(history, recorder) {
     if (!history.isDurable) return
     recorder.evaluated(new Set(history.lines.map(({ operation }) => operation.task)).size)
-    for (const { operation, atMs } of history.taskFailures) {
+    for (const { operation, atMs } of history.entriesOf('task-failed')) {
       if (isExpectedFailure(history, operation)) continue
       recorder.violated(atMs, `task ${operation.task} failed: ${operation.error}`)
     }

@@ -1,4 +1,3 @@
-import type { ConnectorChangeOperation, SettingsOperation } from '../history/operation.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
@@ -24,8 +23,9 @@ export const readBackSettings: HistoryRule = {
     const changes = new Map<string, Change>()
     /** The last successful update by connector and worker. */
     const held = new Map<string, number>()
-    for (const { operation, process, index, atMs } of history.taskRuns) {
-      if (!isAboutSettings(operation)) continue
+    const steps = ['settings-asked', 'settings-refused', 'settings-read'] as const
+    const entries = history.entriesOf(...steps, 'connector-changed')
+    for (const { operation, process, index, atMs } of entries) {
       const { op, connector, edition } = operation
       const key = `${connector} ${edition}`
       const change = changes.get(key)
@@ -57,12 +57,6 @@ function problemOf(found: Change | undefined, since: Change | undefined): string
   return isStale ? 'although a later one was accepted' : null
 }
 
-function isAboutSettings(
-  operation: HistoryIndex['taskRuns'][number]['operation'],
-): operation is SettingsOperation | ConnectorChangeOperation {
-  return operation.op.startsWith('settings-') || operation.op === 'connector-changed'
-}
-
 /**
  * When a task fails or hangs, the other source tasks of its worker keep running, there or on
  * another worker. This is checked only if lines were flowing and no other fault starts.
@@ -76,7 +70,8 @@ export const isolatedTasks: HistoryRule = {
     if (!isSteady) return
     const lastMs = history.lines.at(-1)?.atMs ?? 0
     const running = new Map<string, string>()
-    for (const { operation, process, atMs } of history.taskRuns) {
+    const entries = history.entriesOf('task-started', 'task-stopped', 'task-misfortune')
+    for (const { operation, process, atMs } of entries) {
       if (operation.op === 'task-started') running.set(operation.task, process)
       if (operation.op === 'task-stopped') running.delete(operation.task)
       if (operation.op !== 'task-misfortune') continue
@@ -102,10 +97,9 @@ function isDisturbed(history: HistoryIndex, fromMs: number, untilMs: number): bo
       atProbe !== undefined ||
       (chaosAtMs + atMs >= fromMs - FLOWING_MS && chaosAtMs + atMs <= untilMs),
   )
-  const hasChange = history.taskRuns.some(
-    ({ operation, atMs }) =>
-      operation.op === 'connector-changed' && atMs >= fromMs - FLOWING_MS && atMs <= untilMs,
-  )
+  const hasChange = history
+    .entriesOf('connector-changed')
+    .some(({ atMs }) => atMs >= fromMs - FLOWING_MS && atMs <= untilMs)
   return hasFault || hasChange
 }
 

@@ -1,9 +1,9 @@
 import type { GroupPlan } from '../plan/workload-plan.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /**
  * A group that commits after processing receives every record up to its furthest position at least
@@ -30,9 +30,7 @@ function pollsByGroup(history: HistoryIndex): ReadonlyMap<string, readonly Poll[
     if (poll.operation.purpose !== 'group' || poll.isRejected) continue
     const group = history.planInfo.groupOf(poll.process)
     if (group === null || group.topic !== poll.operation.topic) continue
-    const list = polls.get(group.groupId) ?? []
-    list.push(poll)
-    polls.set(group.groupId, list)
+    getOrInsert(polls, group.groupId, () => []).push(poll)
   }
   return polls
 }
@@ -47,8 +45,7 @@ function checkAtLeastOnce(
   const reached = new Map<number, number>()
   for (const { operation } of polls) {
     const { partition, records = [] } = operation
-    const offsets = seen.get(partition) ?? new Set<number>()
-    seen.set(partition, offsets)
+    const offsets = getOrInsert(seen, partition, () => new Set())
     for (const { offset } of records) {
       offsets.add(offset)
       reached.set(partition, Math.max(offset, reached.get(partition) ?? -1))
@@ -57,7 +54,7 @@ function checkAtLeastOnce(
   for (const [partition, offsets] of seen) {
     const log = history.partitions.get(`${plan.topic}-${partition}`)
     if (log === undefined) continue
-    if (!history.evidence.isFinalReadComplete || !log.hasFinalRead) {
+    if (!history.hasFinalLog(log)) {
       recorder.unknown()
       continue
     }

@@ -1,7 +1,6 @@
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { ReadRanges } from './read-ranges.ts'
 
@@ -21,9 +20,8 @@ export const durability: HistoryRule = {
       // A read_committed consumer passes over aborted records without reading them.
       const shown = acked.filter((send) => history.transactions.isCommitted(send))
       checkRead(partition, shown, recorder)
-      if (history.evidence.isFinalReadComplete && partition.hasFinalRead) {
-        checkFinal(partition, acked, recorder)
-      } else recorder.unknown()
+      if (history.hasFinalLog(partition)) checkFinal(partition, acked, recorder)
+      else recorder.unknown()
     }
   },
 }

@@ -1,7 +1,6 @@
 import type { CopierPlan } from '../plan/workload-plan.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
-import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 import type { OffsetInTransaction } from './transaction-index.ts'
 

@@ -31,9 +31,3 @@ export interface CheckOutcome {
   readonly evaluated: number
   readonly violations: readonly Violation[]
 }
-
-/** Checks one invariant on a complete history, in O(n log n) of its length. */
-export interface HistoryCheck {
-  readonly invariant: Invariant
-  check(evidence: HistoryEvidence): CheckOutcome
-}

@@ -3,21 +3,12 @@ import type { HistoryEntry } from '../history/history.ts'
 import type {
   CommitOperation,
   CommittedOperation,
-  ConnectorChangeOperation,
-  ConnectorStepOperation,
   LineOperation,
-  PlannedFailureOperation,
   ListOffsetsOperation,
+  Operation,
   OwnershipOperation,
   PollOperation,
   SendOperation,
-  TaskFailureOperation,
-  TaskRunOperation,
-  TaskStatusOperation,
-  EndTransactionOperation,
-  OffsetInTransactionOperation,
-  SessionOperation,
-  SettingsOperation,
 } from '../history/operation.ts'
 import type { HistoryEvidence } from './history-check.ts'
 import { NEVER, type EntryOf, type Poll, type Send } from './indexed-operations.ts'
@@ -25,6 +16,7 @@ import { PartitionHistory } from './partition-history.ts'
 import { PlanInfo } from './plan-info.ts'
 import { TransactionIndex } from './transaction-index.ts'
 import { withoutGarbledRecords } from './unchecked-reads.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** A history indexed by partition and operation type, shared by all rules. */
 export class HistoryIndex {
@@ -34,47 +26,52 @@ export class HistoryIndex {
   readonly sends: Send[] = []
   /** Successful and rejected polls in completion order. */
   readonly polls: Poll[] = []
-  readonly offsetOperations: EntryOf<
+  readonly offsetOperations: readonly EntryOf<
     ListOffsetsOperation | CommitOperation | CommittedOperation
-  >[] = []
-  readonly ownerships: EntryOf<OwnershipOperation>[] = []
-  readonly lines: EntryOf<LineOperation>[] = []
-  readonly taskFailures: EntryOf<TaskFailureOperation>[] = []
-  readonly taskRuns: EntryOf<
-    | TaskRunOperation
-    | TaskStatusOperation
-    | ConnectorChangeOperation
-    | ConnectorStepOperation
-    | SettingsOperation
-    | PlannedFailureOperation
-  >[] = []
+  >[]
+  readonly ownerships: readonly EntryOf<OwnershipOperation>[]
+  readonly lines: readonly EntryOf<LineOperation>[]
   readonly partitions = new Map<string, PartitionHistory>()
   /** First send of each value. */
   readonly sendOf = new Map<string, Send>()
   /** Invocations that never completed. */
   readonly pending: readonly HistoryEntry[]
   readonly #deleted = new Set<string>()
-  readonly #transactionEntries: EntryOf<
-    SessionOperation | EndTransactionOperation | OffsetInTransactionOperation
-  >[] = []
   #transactions: TransactionIndex | null = null
 
   constructor(evidence: HistoryEvidence) {
     this.evidence = evidence
     this.planInfo = new PlanInfo(evidence.plan)
+    this.offsetOperations = this.entriesOf('list-offsets', 'commit', 'committed')
+    this.ownerships = this.entriesOf('assigned', 'revoked', 'lost')
+    this.lines = this.entriesOf('line-committed', 'line-sunk', 'line-refused')
     const open = new Map<number, HistoryEntry>()
     const openSends = new Map<number, Send>()
     for (const entry of evidence.entries) {
       if (entry.kind === 'invoke') open.set(entry.index, entry)
       else open.delete(entry.of)
-      this.#add(entry, openSends)
+      const { operation, kind } = entry
+      if (operation.op === 'send') this.#addSend(entry, operation, openSends)
+      if (operation.op === 'poll') this.#addPoll(entry, operation)
+      if (operation.op === 'delete-topic' && kind !== 'fail') this.#deleted.add(operation.topic)
     }
     this.pending = [...open.values()]
     if (this.planInfo.bitFlips > 0) this.#correctUncheckedReads()
   }
 
+  /** Returns the entries of these operations in history order. Each call scans the history. */
+  entriesOf<Op extends Operation['op']>(...ops: readonly Op[]): EntryOf<{ readonly op: Op }>[] {
+    const wanted = new Set<string>(ops)
+    return this.evidence.entries.filter((entry): entry is EntryOf<{ readonly op: Op }> =>
+      wanted.has(entry.operation.op),
+    )
+  }
+
   get transactions(): TransactionIndex {
-    this.#transactions ??= new TransactionIndex(this.sends, this.#transactionEntries)
+    this.#transactions ??= new TransactionIndex(
+      this.sends,
+      this.entriesOf('begin-session', 'end-transaction', 'offset-in-transaction'),
+    )
     return this.#transactions
   }
 
@@ -82,6 +79,11 @@ export class HistoryIndex {
   get isDurable(): boolean {
     const { budget } = this.evidence
     return budget.holdsDurability && !budget.isUnclean
+  }
+
+  /** Whether the final read covered the entire partition. */
+  hasFinalLog(partition: PartitionHistory): boolean {
+    return this.evidence.isFinalReadComplete && partition.hasFinalRead
   }
 
   /** Whether a request at this time cannot reach a deposed leader or coordinator. */
@@ -115,54 +117,6 @@ export class HistoryIndex {
   keepsAllRecords(topic: string): boolean {
     const { planInfo } = this
     return this.isLasting(topic) && !planInfo.mayExpire(topic) && !planInfo.isCompacted(topic)
-  }
-
-  #add(entry: HistoryEntry, openSends: Map<number, Send>): void {
-    const { operation } = entry
-    switch (operation.op) {
-      case 'send':
-        return this.#addSend(entry, operation, openSends)
-      case 'poll':
-        return this.#addPoll(entry, operation)
-      case 'assigned':
-      case 'revoked':
-      case 'lost':
-        this.ownerships.push({ ...entry, operation })
-        return
-      case 'line-committed':
-      case 'line-sunk':
-      case 'line-refused':
-        this.lines.push({ ...entry, operation })
-        return
-      case 'task-failed':
-        this.taskFailures.push({ ...entry, operation })
-        return
-      case 'task-started':
-      case 'task-stopped':
-      case 'task-status':
-      case 'connector-changed':
-      case 'connector-asked':
-      case 'settings-asked':
-      case 'settings-refused':
-      case 'settings-read':
-      case 'task-misfortune':
-        this.taskRuns.push({ ...entry, operation })
-        return
-      case 'delete-topic':
-        if (entry.kind !== 'fail') this.#deleted.add(operation.topic)
-        return
-      case 'list-offsets':
-      case 'commit':
-      case 'committed':
-        this.offsetOperations.push({ ...entry, operation })
-        return
-      case 'begin-session':
-      case 'end-transaction':
-      case 'offset-in-transaction':
-        this.#transactionEntries.push({ ...entry, operation })
-        return
-      default:
-    }
   }
 
   #addSend(entry: HistoryEntry, operation: SendOperation, openSends: Map<number, Send>): void {
@@ -220,11 +174,6 @@ export class HistoryIndex {
 
   #partition(topic: string, partition: number): PartitionHistory {
     const key = `${topic}-${partition}`
-    let found = this.partitions.get(key)
-    if (found === undefined) {
-      found = new PartitionHistory(topic, partition)
-      this.partitions.set(key, found)
-    }
-    return found
+    return getOrInsert(this.partitions, key, () => new PartitionHistory(topic, partition))
   }
 }

@@ -1,9 +1,8 @@
 import type { Invariant } from '../invariants.ts'
-import { CheckRecorder } from './check-recorder.ts'
-import type { CheckOutcome, HistoryCheck } from './history-check.ts'
-import { HistoryIndex } from './history-index.ts'
+import type { CheckOutcome, Violation } from './history-check.ts'
+import type { HistoryIndex } from './history-index.ts'
 
-/** A check that runs on the shared `HistoryIndex`. */
+/** Checks one invariant on a complete history, in O(n log n) of its length. */
 export interface HistoryRule {
   readonly invariant: Invariant
   check(history: HistoryIndex, recorder: CheckRecorder): void
@@ -15,10 +14,42 @@ export function outcomeOf(rule: HistoryRule, history: HistoryIndex): CheckOutcom
   return recorder.outcome()
 }
 
-/** Wraps a rule as a standalone check that builds its own index. */
-export function asCheck(rule: HistoryRule): HistoryCheck {
-  return {
-    invariant: rule.invariant,
-    check: (evidence) => outcomeOf(rule, new HistoryIndex(evidence)),
+/** One bug tends to cause many violations, and further ones add no information. */
+const VIOLATIONS_MAX = 20
+
+/** Collects the result of one rule while it runs. */
+export class CheckRecorder {
+  readonly invariant: Invariant
+  readonly #violations: Violation[] = []
+  #evaluated = 0
+  #isUnknown = false
+
+  constructor(invariant: Invariant) {
+    this.invariant = invariant
+  }
+
+  /** Counts evaluations that could have failed, so that campaigns can detect vacuous checks. */
+  evaluated(times = 1): void {
+    this.#evaluated += times
+  }
+
+  violated(atMs: number, message: string): void {
+    if (this.#violations.length >= VIOLATIONS_MAX) return
+    this.#violations.push({ invariant: this.invariant, message, atMs })
+  }
+
+  /** Records that evidence is missing, which rules out the verdict `valid`. */
+  unknown(): void {
+    this.#isUnknown = true
+  }
+
+  outcome(): CheckOutcome {
+    const verdict = this.#violations.length > 0 ? 'invalid' : this.#isUnknown ? 'unknown' : 'valid'
+    return {
+      invariant: this.invariant,
+      verdict,
+      evaluated: this.#evaluated,
+      violations: this.#violations,
+    }
   }
 }

@@ -16,9 +16,9 @@ import { groupDelivery } from './delivery.ts'
 import { durability } from './durability.ts'
 import { exactlyOnce } from './exactly-once.ts'
 import { compaction } from './compaction.ts'
-import type { CheckOutcome, HistoryCheck, HistoryEvidence } from './history-check.ts'
+import type { CheckOutcome, HistoryEvidence } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
-import { asCheck, outcomeOf, type HistoryRule } from './history-rule.ts'
+import { outcomeOf, type HistoryRule } from './history-rule.ts'
 import { requestsComplete, reachedEnd } from './liveness.ts'
 import { completeAssignment, singleOwner } from './ownership.ts'
 import { epochFencing, noDuplicates, noGaps, sessionOrder } from './producer-session.ts'
@@ -28,7 +28,8 @@ import { sharedAll, sharedOnce } from './shared-records.ts'
 import { staticMembers } from './static-members.ts'
 import { visibleEnd } from './visible-end.ts'
 
-const RULES: readonly HistoryRule[] = [
+/** One rule for each invariant that can be verified from the client history. */
+export const HISTORY_RULES: readonly HistoryRule[] = [
   offsetAssignment,
   realTimeOrder,
   visibleEnd,
@@ -73,13 +74,10 @@ const RULES: readonly HistoryRule[] = [
   sharedAll,
 ]
 
-/** One check for each invariant that can be verified from the client history. */
-export const HISTORY_CHECKS: readonly HistoryCheck[] = RULES.map(asCheck)
-
 /** Runs all checks on one shared index. */
 export function checkHistory(evidence: HistoryEvidence): readonly CheckOutcome[] {
   const history = new HistoryIndex(evidence)
-  return RULES.map((rule) => outcomeOf(rule, history))
+  return HISTORY_RULES.map((rule) => outcomeOf(rule, history))
 }
 
-export type { CheckOutcome, HistoryCheck, HistoryEvidence } from './history-check.ts'
+export type { CheckOutcome, HistoryEvidence } from './history-check.ts'

@@ -1,8 +1,7 @@
 import type { SendOperation } from '../history/operation.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 
 /**
@@ -17,7 +16,7 @@ export const noDuplicates: HistoryRule = {
     for (const partition of history.lastingPartitions()) {
       checkOnce(history, partition, recorder)
       const isSent = partition.sends.some(({ operation }) => hasKnownSession(operation))
-      if (isSent && !isFinal(history, partition)) recorder.unknown()
+      if (isSent && !history.hasFinalLog(partition)) recorder.unknown()
     }
   },
 }
@@ -63,10 +62,6 @@ export const sessionOrder: HistoryRule = {
 
 function hasKnownSession({ idempotent, producerId }: SendOperation): boolean {
   return idempotent && producerId >= 0
-}
-
-function isFinal(history: HistoryIndex, partition: PartitionHistory): boolean {
-  return history.evidence.isFinalReadComplete && partition.hasFinalRead
 }
 
 function checkOwners(history: HistoryIndex, recorder: CheckRecorder): void {
@@ -147,7 +142,7 @@ function checkSessions(
   partition: PartitionHistory,
   recorder: CheckRecorder,
 ): void {
-  const isRead = isFinal(history, partition)
+  const isRead = history.hasFinalLog(partition)
   const last = new Map<string, { readonly value: string; readonly offset: number }>()
   for (const send of partition.sends) {
     const { expects, producerId, producerEpoch, value } = send.operation

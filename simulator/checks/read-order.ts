@@ -1,9 +1,9 @@
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll, Send } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { countUpTo } from './read-ranges.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /**
  * Within an assignment, a reader's offsets increase and no visible record is skipped. A new
@@ -32,9 +32,7 @@ class CommittedStarts {
     for (const { operation, kind, process, index } of history.offsetOperations) {
       if (operation.op !== 'committed' || kind !== 'ok' || operation.offset === undefined) continue
       const key = `${process} ${operation.topic}-${operation.partition}`
-      let responses = this.#responses.get(key)
-      if (responses === undefined)
-        this.#responses.set(key, (responses = { indexes: [], offsets: [] }))
+      const responses = getOrInsert(this.#responses, key, () => ({ indexes: [], offsets: [] }))
       responses.indexes.push(index)
       responses.offsets.push(operation.offset)
     }

@@ -1,8 +1,7 @@
 import type { ReadRecord } from '../history/operation.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
-import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 
 /** Every record read was sent to that partition with that key. */
@@ -41,9 +40,8 @@ export const consistentReads: HistoryRule = {
       checkAgreement(partition, recorder)
       const isRead = partition.polls.some(({ operation }) => (operation.records ?? []).length > 0)
       if (!isRead) continue
-      if (history.evidence.isFinalReadComplete && partition.hasFinalRead) {
-        checkFinal(history, partition, recorder)
-      } else recorder.unknown()
+      if (history.hasFinalLog(partition)) checkFinal(history, partition, recorder)
+      else recorder.unknown()
     }
   },
 }

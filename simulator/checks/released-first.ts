@@ -1,6 +1,6 @@
 import { Holdings } from '../history/holdings.ts'
 import { commitsOf } from './commits.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 

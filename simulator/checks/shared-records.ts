@@ -1,8 +1,6 @@
 import type { SharedRecordOperation } from '../history/operation.ts'
 import { SharedOffsets } from '../history/shared-offsets.ts'
 import { SHARE_DELIVERY_LIMIT } from '../plan/share-group-settings.ts'
-import type { HistoryIndex } from './history-index.ts'
-import type { EntryOf } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /** An accepted record is not redelivered, and no record exceeds the delivery limit. */
@@ -11,7 +9,7 @@ export const sharedOnce: HistoryRule = {
   check(history, recorder) {
     if (!history.isDurable) return
     const accepted = new Set<string>()
-    for (const { operation, atMs } of sharedRecords(history)) {
+    for (const { operation, atMs } of history.entriesOf('share-delivered', 'share-accepted')) {
       const name = nameOf(operation)
       if (operation.op === 'share-accepted') {
         if (operation.isUnknown !== true) accepted.add(name)
@@ -37,7 +35,8 @@ export const sharedAll: HistoryRule = {
     if (!history.isDurable) return
     if (!history.evidence.isFinalReadComplete) return recorder.unknown()
     const settled = new SharedOffsets(SHARE_DELIVERY_LIMIT)
-    for (const { operation } of sharedRecords(history)) settled.note(operation)
+    for (const { operation } of history.entriesOf('share-delivered', 'share-accepted'))
+      settled.note(operation)
     for (const { groupId: group, topic } of history.planInfo.shareGroups) {
       for (const partition of history.lastingPartitions()) {
         if (partition.topic !== topic) continue
@@ -51,14 +50,6 @@ export const sharedAll: HistoryRule = {
       }
     }
   },
-}
-
-function sharedRecords({ evidence }: HistoryIndex): readonly EntryOf<SharedRecordOperation>[] {
-  return evidence.entries.flatMap((entry) => {
-    const { operation } = entry
-    const isShared = operation.op === 'share-delivered' || operation.op === 'share-accepted'
-    return isShared ? [{ ...entry, operation }] : []
-  })
 }
 
 function nameOf({ group, topic, partition, offset }: SharedRecordOperation): string {

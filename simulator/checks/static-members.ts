@@ -4,9 +4,8 @@ import { actorOf } from '../history/process-name.ts'
 import { plannedMember } from '../plan/group-members.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
 import { commitsOf } from './commits.ts'
-import type { CheckRecorder } from './check-recorder.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
-import type { HistoryRule } from './history-rule.ts'
 
 /**
  * A static member that returns within its session timeout keeps its assignment and generation. Of

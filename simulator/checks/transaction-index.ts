@@ -4,6 +4,7 @@ import type {
   SessionOperation,
 } from '../history/operation.ts'
 import { NEVER, type EntryOf, type Send } from './indexed-operations.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** The period during which a producer owns its transactional ID. */
 export interface Session {
@@ -68,21 +69,16 @@ export class TransactionIndex {
   }
 
   #transaction(name: string): Transaction {
-    let transaction = this.byName.get(name)
-    if (transaction === undefined) {
-      transaction = {
-        name,
-        sends: [],
-        offsets: [],
-        session: null,
-        commitRequestedIndex: NEVER,
-        endedIndex: NEVER,
-        outcome: 'unknown',
-        endedMs: 0,
-      }
-      this.byName.set(name, transaction)
-    }
-    return transaction
+    return getOrInsert(this.byName, name, () => ({
+      name,
+      sends: [],
+      offsets: [],
+      session: null,
+      commitRequestedIndex: NEVER,
+      endedIndex: NEVER,
+      outcome: 'unknown',
+      endedMs: 0,
+    }))
   }
 
   #add({ operation, kind, index, of, atMs }: TransactionEntry): void {

@@ -1,7 +1,7 @@
-import type { CheckRecorder } from './check-recorder.ts'
-import type { HistoryRule } from './history-rule.ts'
+import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { RunningMax } from './running-max.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /**
  * The latest offset returned by ListOffsets never decreases in real time, and a reader that only
@@ -21,11 +21,7 @@ export const visibleEnd: HistoryRule = {
 function checkLatest(history: HistoryIndex, recorder: CheckRecorder): void {
   const bySource = new Map<string, RunningMax>()
   const floors = new Map<number, number>()
-  const seenBy = (key: string): RunningMax => {
-    const seen = bySource.get(key) ?? new RunningMax()
-    bySource.set(key, seen)
-    return seen
-  }
+  const seenBy = (key: string): RunningMax => getOrInsert(bySource, key, () => new RunningMax())
   for (const { operation, process, kind, index, of, atMs } of history.offsetOperations) {
     if (operation.op !== 'list-offsets' || operation.which !== 'latest') continue
     if (!history.isLasting(operation.topic)) continue

@@ -5,6 +5,7 @@ import { SharedOffsets } from '../history/shared-offsets.ts'
 import { actorOf } from '../history/process-name.ts'
 import { SHARE_DELIVERY_LIMIT } from '../plan/share-group-settings.ts'
 import type { ShareGroupPlan, WorkloadPlan } from '../plan/workload-plan.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** Tracks the progress of the workload's clients as the history grows. */
 export class ClientProgress {
@@ -131,12 +132,7 @@ export class ClientProgress {
   }
 
   #nextOf(who: string): Map<string, number> {
-    let next = this.#next.get(who)
-    if (next === undefined) {
-      next = new Map()
-      this.#next.set(who, next)
-    }
-    return next
+    return getOrInsert(this.#next, who, () => new Map())
   }
 }
 

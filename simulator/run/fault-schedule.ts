@@ -1,4 +1,5 @@
 import type { Fault } from '../plan/fault.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 export interface FaultScheduleOptions {
   after(delayMs: number, fn: () => void): void
@@ -52,8 +53,6 @@ export class FaultSchedule {
   }
 
   #await(fault: Fault, name: string, hit: number): void {
-    const waiting = this.#waiting.get(name) ?? []
-    this.#waiting.set(name, waiting)
-    waiting.push({ fault, hitsLeft: hit })
+    getOrInsert(this.#waiting, name, () => []).push({ fault, hitsLeft: hit })
   }
 }

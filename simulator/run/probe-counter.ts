@@ -12,18 +12,13 @@ const NONE: readonly Counted[] = []
 export class ProbeCounter {
   readonly #all: readonly Counted[]
   /** Indexed by event kind, because most events match no probe. */
-  readonly #byKind = new Map<string, Counted[]>()
+  readonly #byKind: ReadonlyMap<string, readonly Counted[]>
   readonly #onHit: (name: string) => void
 
   constructor(probes: readonly EventProbe[], onHit: (name: string) => void) {
     this.#all = probes.map((probe) => ({ probe, hits: 0 }))
     this.#onHit = onHit
-    for (const counted of this.#all) {
-      const { kind } = counted.probe
-      const others = this.#byKind.get(kind)
-      if (others === undefined) this.#byKind.set(kind, [counted])
-      else others.push(counted)
-    }
+    this.#byKind = Map.groupBy(this.#all, ({ probe }) => probe.kind)
   }
 
   onEvent(event: NodeEvent): void {

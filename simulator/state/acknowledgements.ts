@@ -15,11 +15,6 @@ const SEQUENCES = 0x8000_0000
  * one of which must match.
  */
 export class AcknowledgementsCheck implements StateCheck {
-  readonly invariants = [
-    'reads-are-stable',
-    'acknowledged-offset-correct',
-    'acks-all-waits',
-  ] as const
   readonly #watch: ReplicaWatch
   readonly #highWatermarks: HighWatermarkCheck
 

@@ -8,7 +8,6 @@ import type { StateCheck } from './state-check.ts'
  * epoch. The same incarnation keeps its epoch, and no two running nodes share an epoch.
  */
 export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['one-broker-epoch'] as const
   readonly #metadata: MetadataWatch
 
   constructor(metadata: MetadataWatch) {

@@ -7,7 +7,6 @@ import type { StateCheck } from './state-check.ts'
  * there covers the entire prefix. The check does not apply after an unclean election.
  */
 export class CommittedPrefixCheck implements StateCheck {
-  readonly invariants = ['replicas-agree'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -17,26 +16,23 @@ export class CommittedPrefixCheck implements StateCheck {
   atBarrier(): void {
     const { state, report } = this.#watch
     if (!state.budget.holdsDurability) return
-    for (const model of this.#watch.models.values()) {
+    for (const replica of this.#watch.liveReplicas()) {
+      const { model } = replica
       if (model.isUnclean) continue
       const end = model.committed.at(-1)?.end ?? 0
-      for (const nodeId of model.replicas.keys()) {
-        const replica = this.#watch.live(model, nodeId)
-        if (replica === null) continue
-        const { log } = replica.partition
-        const last = Math.min(log.highWatermark, end, replica.log.endOffset) - 1
-        if (last < log.logStartOffset || !replica.log.isRooted) continue
-        const own = batchAt(replica.log.batches, last)
-        const committed = batchAt(model.committed, last)
-        if (own === null || committed === null) continue
-        report.evaluated('replicas-agree')
-        if (own === committed) continue
-        report.violated(
-          'replicas-agree',
-          `${replica.name} has epoch ${own.epoch} at ${last} below its high watermark ` +
-            `${log.highWatermark}, but a different batch of epoch ${committed.epoch} is committed there`,
-        )
-      }
+      const { log } = replica.partition
+      const last = Math.min(log.highWatermark, end, replica.log.endOffset) - 1
+      if (last < log.logStartOffset || !replica.log.isRooted) continue
+      const own = batchAt(replica.log.batches, last)
+      const committed = batchAt(model.committed, last)
+      if (own === null || committed === null) continue
+      report.evaluated('replicas-agree')
+      if (own === committed) continue
+      report.violated(
+        'replicas-agree',
+        `${replica.name} has epoch ${own.epoch} at ${last} below its high watermark ` +
+          `${log.highWatermark}, but a different batch of epoch ${committed.epoch} is committed there`,
+      )
     }
   }
 }

@@ -10,7 +10,6 @@ const ISR_EVENTS: ReadonlySet<string> = new Set(['partition.isr-shrunk', 'partit
  * ahead of the committed metadata. Otherwise a controller failover could lose the change.
  */
 export class ControllerResponsesCheck implements StateCheck {
-  readonly invariants = ['deposed-controller-fenced'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
 

@@ -9,6 +9,7 @@ import {
   TRANSACTIONS_TOPIC,
   type TransactionStep,
 } from './transaction-log.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** Indexed by Kafka's state IDs. `BEFORE` lists each state's valid predecessors; -1 is none. */
 const STATES = [
@@ -56,11 +57,6 @@ interface Known {
  * Events are ordered by a counter of observed appends. The log is read at barriers.
  */
 export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = [
-    'zombie-producers-fenced',
-    'transactions-isolated',
-    'transaction-log-valid',
-  ] as const
   readonly #watch: ReplicaWatch
   #now = 0
   /** When each batch was first appended, and when the transaction log was committed. */
@@ -96,9 +92,8 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   onCommitted(model: PartitionModel): void {
     if (model.topic !== TRANSACTIONS_TOPIC) return this.#noteWrites(model)
     this.#now += 1
-    const seen = this.#committed.get(model) ?? []
+    const seen = getOrInsert(this.#committed, model, () => [])
     seen.push({ end: model.committed.at(-1)?.end ?? 0, at: this.#now })
-    this.#committed.set(model, seen)
   }
 
   atBarrier(): void {
@@ -116,8 +111,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     if (marker === undefined || marker.isCommit === null) return
     const { producerId, producerEpoch, isCommit } = marker
     const key = `${model.key} ${producerId} ${producerEpoch}`
-    const markers = this.#markers.get(key) ?? []
-    this.#markers.set(key, markers)
+    const markers = getOrInsert(this.#markers, key, () => [])
     markers.push({ at: this.#now, isCommit, dataEpoch: lastEpochBefore(batches, index) })
   }
 
@@ -135,8 +129,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   #noteWrite(batch: Batch): void {
     const { producerId, producerEpoch: epoch } = batch
     const at = this.#appended.get(batch) ?? 0
-    const writes = this.#writes.get(producerId) ?? new Map<number, number>()
-    this.#writes.set(producerId, writes)
+    const writes = getOrInsert(this.#writes, producerId, () => new Map())
     writes.set(epoch, Math.max(at, writes.get(epoch) ?? 0))
   }
 

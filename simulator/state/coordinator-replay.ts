@@ -4,7 +4,7 @@ import { dumpOfShareReplay } from '../../broker/share-coordinator/share-dump.ts'
 import { dumpOfTransactionReplay } from '../../broker/transaction/transaction-dump.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Invariant } from '../invariants.ts'
-import { differenceOf } from './dump-difference.ts'
+import { dumpDifference } from './dump-difference.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
@@ -51,7 +51,6 @@ export const REPLAYED_SHARES: ReplayedCoordinator = {
 
 /** A coordinator's memory equals a replay of its log, after every load and at the end. */
 export class CoordinatorReplayCheck implements StateCheck {
-  readonly invariants: readonly Invariant[]
   readonly #watch: ReplicaWatch
   readonly #coordinator: ReplayedCoordinator
   /** Partitions loaded since the last check, by node. */
@@ -60,7 +59,6 @@ export class CoordinatorReplayCheck implements StateCheck {
   constructor(watch: ReplicaWatch, coordinator: ReplayedCoordinator) {
     this.#watch = watch
     this.#coordinator = coordinator
-    this.invariants = [coordinator.invariant]
   }
 
   onEvent(event: NodeEvent): void {
@@ -101,6 +99,7 @@ export class CoordinatorReplayCheck implements StateCheck {
     report.evaluated(invariant)
     const own = shard.dump()
     const due = replay((offset) => replica.log.bytesAt(offset), start, end)
-    if (own !== due) report.violated(invariant, `${replica.name}: ${differenceOf(own, due)}`)
+    const difference = dumpDifference(own, due, 'replaying the log')
+    if (difference !== null) report.violated(invariant, `${replica.name}: ${difference}`)
   }
 }

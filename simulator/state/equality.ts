@@ -6,18 +6,17 @@ import type { PartitionModel, ReplicaModel } from './partition-model.ts'
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
+import { getOrInsert } from '../get-or-insert.ts'
+import { END_OF_VALUE } from '../history/payload.ts'
 
 /** The number of acknowledged records per partition to verify at the end. */
 const SAMPLES = 32
-/** Separates a workload value from its padding. */
-const END_OF_VALUE = '|'
 
 /**
  * In an idle cluster, all replicas have the same log end, high watermark and bytes, and their epoch
  * caches match their batches. A sample of acknowledged records is at the reported offsets.
  */
 export class EqualityCheck implements StateCheck {
-  readonly invariants = ['replicas-converge', 'acknowledged-offset-correct'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #acknowledged = new Map<string, SendOperation[]>()
@@ -30,9 +29,7 @@ export class EqualityCheck implements StateCheck {
   onHistory({ kind, operation }: HistoryEntry): void {
     if (kind !== 'ok' || operation.op !== 'send' || operation.acks !== -1) return
     const key = `${operation.topic}-${operation.partition}`
-    const sends = this.#acknowledged.get(key)
-    if (sends === undefined) this.#acknowledged.set(key, [operation])
-    else sends.push(operation)
+    getOrInsert(this.#acknowledged, key, () => []).push(operation)
   }
 
   atEnd(): void {

@@ -1,6 +1,7 @@
 import type { HistoryEntry } from '../history/history.ts'
 import { generationScope, type CommitOperation } from '../history/operation.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** The commits of one partition by one group. */
 interface Commits {
@@ -15,7 +16,6 @@ interface Commits {
  * coordinator never stores an offset that only rejected commits contained.
  */
 export class GroupCommitsCheck implements StateCheck {
-  readonly invariants = ['stale-commits-rejected'] as const
   readonly #state: ClusterState
   readonly #report: StateReport
   readonly #groups = new Map<string, Map<string, Commits>>()
@@ -105,11 +105,8 @@ export class GroupCommitsCheck implements StateCheck {
   }
 
   #commitsOf({ group, topic, partition }: CommitOperation): Commits {
-    const partitions = this.#groups.get(group) ?? new Map<string, Commits>()
-    this.#groups.set(group, partitions)
+    const partitions = getOrInsert(this.#groups, group, () => new Map())
     const key = `${topic}-${partition}`
-    const commits = partitions.get(key) ?? { possible: new Map(), rejected: new Set() }
-    partitions.set(key, commits)
-    return commits
+    return getOrInsert(partitions, key, () => ({ possible: new Map(), rejected: new Set() }))
   }
 }

@@ -22,7 +22,6 @@ interface Seen {
  * generation older than one that a member has received.
  */
 export class GroupGenerationsCheck implements StateCheck {
-  readonly invariants = ['generations-increase'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #seen = new Map<string, Seen>()

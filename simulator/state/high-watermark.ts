@@ -5,6 +5,7 @@ import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 /** Offsets that were committed while too few replicas were in sync. */
 interface WeakCommit {
@@ -21,11 +22,6 @@ interface WeakCommit {
  * The ISRs are read during the event, because they may change later in the same step.
  */
 export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = [
-    'leader-waits-for-isr',
-    'high-watermark-bounded',
-    'high-watermark-monotonic',
-  ] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #weak = new Map<PartitionModel, WeakCommit[]>()
@@ -101,9 +97,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const inSync = role.inSync.committed.size
     const wanted = partition.effectiveMinInsyncReplicas
     if (inSync >= wanted) return
-    const commits = this.#weak.get(model) ?? []
-    commits.push({ from, to, inSync })
-    this.#weak.set(model, commits)
+    getOrInsert(this.#weak, model, () => []).push({ from, to, inSync })
     this.#watch.report.violated(
       'high-watermark-bounded',
       `${name} moved its high watermark to ${to} with an ISR of ${inSync}, but min.insync.replicas is ${wanted}`,

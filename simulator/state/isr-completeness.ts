@@ -11,7 +11,6 @@ import type { StateCheck } from './state-check.ts'
  * changes and at barriers, unless the faults or an unclean election allow data loss.
  */
 export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['isr-completeness'] as const
   readonly #metadata: MetadataWatch
   readonly #watch: ReplicaWatch
 

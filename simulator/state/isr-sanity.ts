@@ -18,7 +18,6 @@ import type { StateCheck } from './state-check.ts'
  *   that was reported as failed (KIP-858).
  */
 export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObserver {
-  readonly invariants = ['valid-isr-changes', 'leader-epoch-monotonic'] as const
   readonly #metadata: MetadataWatch
   readonly #watch: ReplicaWatch
   /** Partitions that have had an unclean election, by topic id and index. */

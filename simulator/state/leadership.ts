@@ -11,11 +11,6 @@ import type { StateCheck } from './state-check.ts'
  * data loss.
  */
 export class LeadershipCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = [
-    'one-leader-per-epoch',
-    'leader-epoch-monotonic',
-    'leader-completeness',
-  ] as const
   readonly #watch: ReplicaWatch
   readonly #committedAtStart = new Map<ReplicaModel, number>()
 

@@ -7,7 +7,6 @@ import type { StateCheck } from './state-check.ts'
  * one segment. It may decrease on restart, because DeleteRecords is checkpointed later.
  */
 export class LogStartCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['log-start-bounded'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {

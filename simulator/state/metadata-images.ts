@@ -9,7 +9,6 @@ import type { StateCheck } from './state-check.ts'
  * equals a replay of the committed records up to the same offset.
  */
 export class MetadataImagesCheck implements StateCheck {
-  readonly invariants = ['metadata-agreement', 'metadata-applied-in-order'] as const
   readonly #metadata: MetadataWatch
   readonly #applied = new Map<number, number>()
   readonly #compared = new Map<number, number>()

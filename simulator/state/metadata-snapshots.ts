@@ -23,7 +23,6 @@ interface Seen {
  * replay of the committed records, and a leader never replaces its log with one.
  */
 export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = ['snapshot-matches-log'] as const
   readonly #metadata: MetadataWatch
   readonly #committed: { readonly record: MetadataRecord; readonly offset: number }[] = []
   /** By end offset: most nodes take their snapshots at the same ones. */

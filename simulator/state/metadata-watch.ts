@@ -46,7 +46,6 @@ const PROBLEM_WORDS: Readonly<Record<LogProblem, string>> = {
  * into a reference image for the other checks.
  */
 export class MetadataWatch implements StateCheck {
-  readonly invariants = ['metadata-log-matching'] as const
   readonly state: ClusterState
   readonly report: StateReport
   readonly image = new MetadataImage()

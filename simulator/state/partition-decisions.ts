@@ -15,12 +15,6 @@ import type { StateCheck } from './state-check.ts'
  * - A read_committed consumer receives no record of an open or aborted transaction.
  */
 export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = [
-    'transactions-isolated',
-    'last-stable-offset-correct',
-    'aborted-index-matches-log',
-    'reads-are-stable',
-  ] as const
   readonly #watch: ReplicaWatch
   readonly #transactions = new Map<PartitionModel, PartitionTransactions>()
   readonly #stable = new Map<ReplicaModel, { readonly epoch: number; readonly offset: number }>()
@@ -86,9 +80,8 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   }
 
   #checkStable(model: PartitionModel, known: PartitionTransactions): void {
-    for (const nodeId of model.replicas.keys()) {
-      const replica = this.#watch.live(model, nodeId)
-      if (replica === null || !replica.partition.isLeader) continue
+    for (const replica of this.#watch.liveReplicas(model)) {
+      if (!replica.partition.isLeader) continue
       const { log, leaderEpoch: epoch } = replica.partition
       if (log.highWatermark !== known.endOffset) continue
       const { report } = this.#watch
@@ -116,9 +109,8 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   /** Queries the aborted transactions from the offsets at which the result changes. */
   #compareLists(): void {
     for (const [model, known] of this.#transactions) {
-      for (const nodeId of model.replicas.keys()) {
-        const replica = this.#watch.live(model, nodeId)
-        if (replica === null || this.#compared.get(replica) === known.ended.length) continue
+      for (const replica of this.#watch.liveReplicas(model)) {
+        if (this.#compared.get(replica) === known.ended.length) continue
         this.#compared.set(replica, known.ended.length)
         const newest = known.abortedIn(0, Infinity).slice(-3)
         const places = newest.flatMap(({ firstOffset, lastOffset }) => [firstOffset, lastOffset])

@@ -3,6 +3,9 @@ import type { Partition } from '../../broker/replica/partition.ts'
 import type { Batch } from './batch.ts'
 import type { LogModel } from './log-model.ts'
 
+/** With at least this expiration time, no producer expires during a run. */
+export const EXPIRATION_MIN_MS = 3_600_000
+
 /** The checker's model of a partition, combined from all of its replicas. */
 export class PartitionModel {
   readonly key: string

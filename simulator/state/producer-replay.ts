@@ -1,8 +1,6 @@
-import type { ReplicaModel } from './partition-model.ts'
+import { EXPIRATION_MIN_MS, type ReplicaModel } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
-
-const EXPIRATION_MIN_MS = 3_600_000
 
 interface Replayed {
   epoch: number
@@ -15,7 +13,6 @@ interface Replayed {
  * whose batches were deleted or compacted. Logs with transactions are skipped.
  */
 export class ProducerReplayCheck implements StateCheck {
-  readonly invariants = ['producer-state-matches-log'] as const
   readonly #watch: ReplicaWatch
   /** Each replica's log end at its last comparison, to skip unchanged logs. */
   readonly #compared = new Map<ReplicaModel, number>()
@@ -25,11 +22,8 @@ export class ProducerReplayCheck implements StateCheck {
   }
 
   atBarrier(): void {
-    for (const model of this.#watch.models.values()) {
-      for (const nodeId of model.replicas.keys()) {
-        const replica = this.#watch.live(model, nodeId)
-        if (replica?.partition.isLeader === true) this.#compare(replica)
-      }
+    for (const replica of this.#watch.liveReplicas()) {
+      if (replica.partition.isLeader) this.#compare(replica)
     }
   }
 

@@ -1,12 +1,11 @@
 import type { Batch } from './batch.ts'
-import type { PartitionModel, ReplicaObserver } from './partition-model.ts'
+import { EXPIRATION_MIN_MS, type PartitionModel, type ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 const SEQUENCES = 0x8000_0000
-/** With at least this expiration time, no producer expires during a run. */
-const EXPIRATION_MIN_MS = 3_600_000
 
 interface Session {
   epoch: number
@@ -19,11 +18,6 @@ interface Session {
  * first batch may have any sequence number.
  */
 export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = [
-    'no-duplicates',
-    'sequence-gaps-rejected',
-    'old-producer-epoch-rejected',
-  ] as const
   readonly #watch: ReplicaWatch
   readonly #sessions = new Map<PartitionModel, Map<number, Session>>()
 
@@ -36,8 +30,7 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     if (model.isUnclean || !this.#watch.state.budget.holdsDurability) return
     // The coordinator writes every transactional offset batch with sequence 0.
     if (model.topic === OFFSETS_TOPIC) return
-    const sessions = this.#sessions.get(model) ?? new Map<number, Session>()
-    this.#sessions.set(model, sessions)
+    const sessions = getOrInsert(this.#sessions, model, () => new Map())
     for (let index = fromIndex; index < model.committed.length; index += 1) {
       const batch = model.committed[index]
       if (batch === undefined || batch.producerId < 0 || batch.isControl) continue

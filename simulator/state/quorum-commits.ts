@@ -15,15 +15,6 @@ import type { StateCheck } from './state-check.ts'
  * - The entries of an epoch are first written by its leader.
  */
 export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
-  readonly invariants = [
-    'quorum-leader-completeness',
-    'metadata-agreement',
-    'majority-commit',
-    'metadata-watermark-monotonic',
-    'committed-metadata-kept',
-    'safe-metadata-truncation',
-    'deposed-controller-fenced',
-  ] as const
   readonly #metadata: MetadataWatch
   readonly #elections: QuorumElectionsCheck
   readonly #written = new Map<number, number>()

@@ -20,11 +20,6 @@ class Voter {
  * synced before the response is sent.
  */
 export class QuorumElectionsCheck implements StateCheck {
-  readonly invariants = [
-    'one-quorum-leader',
-    'one-vote-per-epoch',
-    'quorum-epoch-monotonic',
-  ] as const
   /** Leader by epoch. */
   readonly leaders = new Map<number, number>()
   readonly #state: ClusterState

@@ -6,6 +6,7 @@ import { PartitionModel, ReplicaModel, type ReplicaObserver } from './partition-
 import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
+import { getOrInsert } from '../get-or-insert.ts'
 
 const PROBLEMS = {
   order: 'offsets-increase',
@@ -25,7 +26,6 @@ interface Looked {
  * chained checksum matches the other replicas.
  */
 export class ReplicaWatch implements StateCheck {
-  readonly invariants = ['log-matching', 'offsets-increase', 'corruption-contained'] as const
   readonly state: ClusterState
   readonly report: StateReport
   /** By topic ID and partition, including deleted topics. */
@@ -60,7 +60,7 @@ export class ReplicaWatch implements StateCheck {
       for (const replica of looked.replicas) this.#look(replica, node)
       return
     }
-    const known = this.#replicasOf(node.nodeId)
+    const known = getOrInsert(this.#replicas, node.nodeId, () => new Map())
     const replicas = partitions.map((partition) => {
       const replica = known.get(partition) ?? this.#begin(node, partition, known)
       this.#look(replica, node)
@@ -97,6 +97,13 @@ export class ReplicaWatch implements StateCheck {
     return hosted === replica.partition ? replica : null
   }
 
+  /** The live replicas of one partition, or of all partitions. */
+  liveReplicas(only?: PartitionModel): readonly ReplicaModel[] {
+    return (only === undefined ? [...this.models.values()] : [only]).flatMap((model) =>
+      [...model.replicas.keys()].flatMap((nodeId) => this.live(model, nodeId) ?? []),
+    )
+  }
+
   raise(model: PartitionModel, highWatermark: number): void {
     if (highWatermark > model.trueHighWatermark) model.trueHighWatermark = highWatermark
   }
@@ -107,14 +114,6 @@ export class ReplicaWatch implements StateCheck {
     const { model, partition, log } = replica
     model.compactedTo = Math.max(model.compactedTo, partition.log.compactedTo)
     log.compacted()
-  }
-
-  #replicasOf(nodeId: number): Map<Partition, ReplicaModel> {
-    const known = this.#replicas.get(nodeId)
-    if (known !== undefined) return known
-    const added = new Map<Partition, ReplicaModel>()
-    this.#replicas.set(nodeId, added)
-    return added
   }
 
   #begin(
@@ -164,9 +163,7 @@ export class ReplicaWatch implements StateCheck {
     if (known !== undefined) return known
     const model = new PartitionModel(topic, partition, topicId)
     this.models.set(id, model)
-    const namesakes = this.modelsByKey.get(model.key)
-    if (namesakes === undefined) this.modelsByKey.set(model.key, [model])
-    else namesakes.push(model)
+    getOrInsert(this.modelsByKey, model.key, () => []).push(model)
     return model
   }
 

@@ -8,7 +8,6 @@ import type { StateCheck } from './state-check.ts'
  * position for such a follower therefore never exceeds that follower's log end offset.
  */
 export class ReplicationFencingCheck implements StateCheck {
-  readonly invariants = ['stale-fetches-ignored'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
@@ -22,12 +21,7 @@ export class ReplicationFencingCheck implements StateCheck {
   }
 
   atBarrier(): void {
-    for (const model of this.#watch.models.values()) {
-      for (const nodeId of model.replicas.keys()) {
-        const replica = this.#watch.live(model, nodeId)
-        if (replica !== null) this.#check(replica)
-      }
-    }
+    for (const replica of this.#watch.liveReplicas()) this.#check(replica)
   }
 
   #check(leader: ReplicaModel): void {

@@ -34,7 +34,6 @@ export interface StateReport {
  * logs are read only at barriers. Checks are stateful, so each run needs new instances.
  */
 export interface StateCheck {
-  readonly invariants: readonly Invariant[]
   /** A node ran one event (and is up). */
   afterNode?(node: NodeView): void
   onEvent?(event: NodeEvent): void

@@ -40,10 +40,9 @@ export function stepsFrom(
   const last = model.committed.at(-1)
   if (last === undefined) return []
   const { end } = last
-  for (const nodeId of model.replicas.keys()) {
-    const replica = watch.live(model, nodeId)
+  for (const replica of watch.liveReplicas(model)) {
     // A stale leader may still have divergent records at the same offsets.
-    if (replica === null || !replica.log.isRooted || !hasBatch(replica.log.batches, last)) continue
+    if (!replica.log.isRooted || !hasBatch(replica.log.batches, last)) continue
     const steps: TransactionStep[] = []
     for (let next = from; next < end;) {
       const before = next

@@ -8,7 +8,6 @@ import type { StateCheck } from './state-check.ts'
  * batch is below the leader's log start offset (KIP-101, KIP-279, KIP-320).
  */
 export class TruncationCheck implements StateCheck, ReplicaObserver {
-  readonly invariants = ['safe-truncation'] as const
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {

@@ -1,5 +1,5 @@
 import {
-  HISTORY_CHECKS,
+  HISTORY_RULES,
   type CheckOutcome,
   type HistoryEvidence,
 } from '../../../simulator/checks/index.ts'
@@ -19,6 +19,8 @@ import type {
   ReaderPlan,
   WorkloadPlan,
 } from '../../../simulator/plan/workload-plan.ts'
+import { HistoryIndex } from '../../../simulator/checks/history-index.ts'
+import { outcomeOf } from '../../../simulator/checks/history-rule.ts'
 
 export const TOPIC = 't-0'
 
@@ -266,8 +268,8 @@ export function outcome(
   script: HistoryScript,
   circumstances: Circumstances = {},
 ): CheckOutcome {
-  const check = HISTORY_CHECKS.find((one) => one.invariant === invariant)!
-  return check.check(evidenceOf(script.history.entries, circumstances))
+  const rule = HISTORY_RULES.find((one) => one.invariant === invariant)!
+  return outcomeOf(rule, new HistoryIndex(evidenceOf(script.history.entries, circumstances)))
 }
 
 /** The verdict and the number of evaluations, such as `valid 3`. */

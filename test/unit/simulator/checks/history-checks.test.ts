@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from 'vitest'
-import { checkHistory, HISTORY_CHECKS } from '../../../../simulator/checks/index.ts'
+import { checkHistory, HISTORY_RULES } from '../../../../simulator/checks/index.ts'
 import type { HistoryEntry } from '../../../../simulator/history/history.ts'
 import { INVARIANTS } from '../../../../simulator/invariants.ts'
 import { evidenceOf, HistoryScript, outcome } from '../../../support/simulator/history-script.ts'
@@ -7,7 +7,7 @@ import { evidenceOf, HistoryScript, outcome } from '../../../support/simulator/h
 const script = (): HistoryScript => new HistoryScript()
 
 test('every check has its own invariant, and empty histories are vacuously valid', () => {
-  const ids = HISTORY_CHECKS.map(({ invariant }) => invariant)
+  const ids = HISTORY_RULES.map(({ invariant }) => invariant)
   expect(new Set(ids).size).toBe(ids.length)
   for (const id of ids) expect(Object.keys(INVARIANTS)).toContain(id)
   for (const { verdict: result, evaluated } of checkHistory(evidenceOf([]))) {

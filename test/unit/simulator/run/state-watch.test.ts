@@ -10,8 +10,8 @@ function watched(hooks: Partial<StateCheck> = {}): { watch: StateWatch; calls: s
   const calls: string[] = []
   const watch = new StateWatch(() => 7)
   watch.use([
-    { invariants: ['log-matching'], atBarrier: () => calls.push('barrier'), ...hooks },
-    { invariants: [], afterNode: ({ nodeId }) => calls.push(`node ${nodeId}`) },
+    { atBarrier: () => calls.push('barrier'), ...hooks },
+    { afterNode: ({ nodeId }) => calls.push(`node ${nodeId}`) },
   ])
   return { watch, calls }
 }
