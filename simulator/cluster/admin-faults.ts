@@ -1,7 +1,7 @@
 import type { AdminOperation } from '../history/operation.ts'
 import { faultTopic, type Fault, type FaultKind } from '../plan/fault.ts'
 import { reassignmentOf } from '../plan/reassignment.ts'
-import { errorNameOf, outcomeOf } from '../workload/outcome.ts'
+import { beginOperation, errorNameOf, outcomeOf } from '../workload/outcome.ts'
 import type { AdminDone, ClusterAdmin } from './cluster-admin.ts'
 import type { FaultContext, Injected } from './fault-context.ts'
 
@@ -83,13 +83,11 @@ function recorded(
   run: (done: AdminDone) => void,
   next: AdminDone = () => undefined,
 ): void {
-  const index = history.invoke(PROCESS, operation)
+  const end = beginOperation({ history, process: PROCESS }, operation, (error) =>
+    outcomeOf('admin', error),
+  )
   run((error) => {
-    if (error === null) history.end(index, PROCESS, 'ok', operation)
-    else {
-      const kind = outcomeOf('admin', error)
-      history.end(index, PROCESS, kind, { ...operation, error: errorNameOf(error) })
-    }
+    end(error)
     next(error)
   })
 }

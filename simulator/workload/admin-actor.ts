@@ -8,24 +8,20 @@ import type { Actor } from '../run/backend.ts'
 import { ClientLink } from './client-link.ts'
 import { errorNameOf, errorOfCode, outcomeOf } from './outcome.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from './workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
-const CLOSING_MS = 100
 /** Limits the number of live topics, because each one adds load on every broker. */
 const TOPICS_MAX = 4
 const PARTITIONS_MAX = 3
 
 export function createAdminActor(plan: AdminPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new AdminIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, AdminIncarnation)
 }
 
 class AdminIncarnation implements Incarnation {
@@ -42,19 +38,13 @@ class AdminIncarnation implements Incarnation {
   constructor(plan: AdminPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: REQUEST_TIMEOUT_MS,
-      topics: [],
-    })
+    this.#link = ClientLink.of(context, REQUEST_TIMEOUT_MS, [])
     this.#wait()
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#closeWhenDone()
+    this.#link.closeWhenIdle(this, 'admin.closing')
   }
 
   pending(): string | null {
@@ -74,7 +64,7 @@ class AdminIncarnation implements Incarnation {
   }
 
   #wait(): void {
-    const delayMs = (this.#plan.everyMs * (500 + this.#context.random.below(1001))) / 1000
+    const delayMs = jitter(this.#context.random, this.#plan.everyMs)
     this.#link.after(delayMs, 'admin.next', () => this.#act())
   }
 
@@ -167,10 +157,5 @@ class AdminIncarnation implements Incarnation {
     const exists = errorOfCode(ErrorCode.TOPIC_ALREADY_EXISTS)?.code === errorNameOf(error)
     if (op !== 'create-topic' || exists || outcomeOf('admin', error) !== 'fail') return
     this.#topics.splice(this.#topics.indexOf(topic), 1)
-  }
-
-  #closeWhenDone(): void {
-    if (this.pending() === null) return this.#link.close()
-    this.#link.after(CLOSING_MS, 'admin.closing', () => this.#closeWhenDone())
   }
 }

@@ -6,11 +6,13 @@ import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import type { Timer } from '../../src/ports/clock.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
+import { type Incarnation, type IncarnationContext } from './workload-actor.ts'
 
 /** The backoff is short because chaos runs are short. */
 const RETRY_MS = 50
 const RETRY_MAX_MS = 400
 const METADATA_MAX_AGE_MS = 5000
+const CLOSING_MS = 100
 
 export interface ClientLinkOptions {
   readonly clientId: string
@@ -75,6 +77,15 @@ export class ClientLink {
     if (options.topics.length > 0) this.updater.track(options.topics)
   }
 
+  /** Connects an incarnation, with its process name as the client ID. */
+  static of(
+    { process, ports, bootstrap }: IncarnationContext,
+    requestTimeoutMs: number,
+    topics: readonly string[],
+  ): ClientLink {
+    return new ClientLink({ clientId: process, ports, bootstrap, requestTimeoutMs, topics })
+  }
+
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -123,6 +134,12 @@ export class ClientLink {
       if (!this.#isClosed) fn()
     })
     this.#timers.add(timer)
+  }
+
+  /** Polls until the client has nothing in flight, and then calls `close`. */
+  closeWhenIdle(client: Incarnation, tag: string, close = (): void => this.close()): void {
+    if (client.pending() === null) return close()
+    this.after(CLOSING_MS, tag, () => this.closeWhenIdle(client, tag, close))
   }
 
   close(): void {

@@ -1,6 +1,8 @@
 import { ConnectionError, KafketteError, TimeoutError } from '../../src/base/errors.ts'
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { type Operation } from '../history/operation.ts'
+import { type IncarnationContext } from './workload-actor.ts'
 
 /**
  * `fail` had no effect; `info` may have. A wrong `fail` is a false alarm, a wrong `info` hides a
@@ -103,6 +105,23 @@ export type OutcomeTable = keyof typeof TABLES
 export function outcomeOf(table: OutcomeTable, error: Error): Unsuccessful {
   if (!(error instanceof KafkaError)) return 'info'
   return TABLES[table].has(error.errorCode) ? 'fail' : 'info'
+}
+
+/**
+ * Records the invocation, and returns the function that records the completion. `onError` is the
+ * outcome of every error, or classifies each one. `result` is added on success.
+ */
+export function beginOperation<Op extends Operation>(
+  { history, process }: Pick<IncarnationContext, 'history' | 'process'>,
+  operation: Op,
+  onError: Unsuccessful | ((error: Error) => Unsuccessful),
+): (error: Error | null, result?: Partial<Op>) => void {
+  const index = history.invoke(process, operation)
+  return (error, result) => {
+    if (error === null) return history.end(index, process, 'ok', { ...operation, ...result })
+    const kind = typeof onError === 'string' ? onError : onError(error)
+    history.end(index, process, kind, { ...operation, error: errorNameOf(error) })
+  }
 }
 
 export function errorNameOf(error: Error): string {

@@ -28,7 +28,6 @@ export interface Incarnation {
   pending(): string | null
   /** Called when the client has crashed. Open operations complete as `info`. */
   abandon(): void
-  lagBehind?(ends: ReadonlyMap<string, number>): string | null
 }
 
 export class WorkloadActor implements Actor {
@@ -39,7 +38,7 @@ export class WorkloadActor implements Actor {
   #incarnation: Incarnation | null = null
   #incarnations = 0
   #isCalm = false
-  #isStopped = false
+  protected isStopped = false
 
   constructor(
     name: string,
@@ -66,7 +65,11 @@ export class WorkloadActor implements Actor {
       process: this.#process,
     })
     if (this.#isCalm) this.#incarnation.calm?.()
-    if (this.#isStopped) this.#incarnation.stop()
+    if (this.isStopped) this.#incarnation.stop()
+  }
+
+  protected get isStarted(): boolean {
+    return this.#incarnations > 0
   }
 
   get #process(): string {
@@ -79,19 +82,40 @@ export class WorkloadActor implements Actor {
   }
 
   stop(): void {
-    this.#isStopped = true
+    this.isStopped = true
     this.#incarnation?.stop()
   }
 
   pending(): string | null {
     return this.#incarnation?.pending() ?? null
   }
+}
 
-  /**
-   * For the liveness checks: describes how far a reader or group lags behind `ends`, which is keyed
-   * by `topicPartitionKey`. Returns null if it has caught up or reads none of these partitions.
-   */
-  lagBehind(ends: ReadonlyMap<string, number>): string | null {
-    return this.#incarnation?.lagBehind?.(ends) ?? null
+/** Creates an actor that starts a new `Client` after every crash. */
+export function createActor<Plan extends { readonly name: string }>(
+  plan: Plan,
+  context: WorkloadContext,
+  Client: new (plan: Plan, context: IncarnationContext) => Incarnation,
+): Actor {
+  return new WorkloadActor(plan.name, context, (incarnation) => new Client(plan, incarnation))
+}
+
+/** A client of the harness that has one task, which is pending until it is done or stopped. */
+export abstract class TaskActor extends WorkloadActor {
+  /** Names the task in messages. */
+  protected abstract readonly task: string
+
+  done(): boolean {
+    return this.isStarted && super.pending() === null
   }
+
+  override pending(): string | null {
+    if (this.isStopped) return null
+    return this.isStarted ? super.pending() : `${this.task} has not begun`
+  }
+}
+
+/** Returns a delay between half and one and a half times `meanMs`. */
+export function jitter(random: Random, meanMs: number): number {
+  return (meanMs * (500 + random.below(1001))) / 1000
 }

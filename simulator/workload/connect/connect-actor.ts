@@ -10,7 +10,7 @@ import {
   NUMBERED_SOURCE_CLASS,
   numberedSourcePlugin,
 } from './connect-plugins.ts'
-import { GroupProgress } from '../group/group-progress.ts'
+import { GroupProgress } from './group-progress.ts'
 import { StoredOffsets } from './stored-offsets.ts'
 import { topicEnds } from '../consumer/topic-ends.ts'
 import { bootstrapServers } from '../client-link.ts'
@@ -20,28 +20,17 @@ import {
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
+import {
+  CLIENT_SETTINGS,
+  CONSUMER_SETTINGS,
+  PRODUCER_SETTINGS,
+  STRING_CONVERTER,
+} from './worker-settings.ts'
 
 const RETRY_MS = 300
 const RESTART_MS = 1000
 const TICK_MS = 50
 const FLUSH_MS = 500
-const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
-/** Timeouts and backoffs are short because chaos runs are short. */
-const CLIENT_SETTINGS: Properties = {
-  'request.timeout.ms': '2000',
-  'retry.backoff.ms': '50',
-  'retry.backoff.max.ms': '400',
-  'reconnect.backoff.ms': '50',
-  'reconnect.backoff.max.ms': '400',
-  'metadata.max.age.ms': '5000',
-}
-/** A batch must fit in the smallest segment size, 1 KiB. */
-const PRODUCER_SETTINGS: Properties = { 'batch.size': '512' }
-const CONSUMER_SETTINGS: Properties = {
-  'session.timeout.ms': '6000',
-  'heartbeat.interval.ms': '1000',
-  'auto.offset.reset': 'earliest',
-}
 
 /**
  * Runs a real standalone Connect worker with a numbered source and a collecting sink on one topic.
@@ -95,7 +84,7 @@ class ConnectIncarnation implements Incarnation {
     this.#isOver = true
   }
 
-  lagBehind(ends: ReadonlyMap<string, number>): string | null {
+  #lagBehind(ends: ReadonlyMap<string, number>): string | null {
     if (this.#worker === null) {
       const why = this.#problem === null ? '' : `: ${this.#problem}`
       return `connect ${this.#context.process} has not started${why}`
@@ -138,7 +127,7 @@ class ConnectIncarnation implements Incarnation {
     }
     const ends = await this.#untilDone(() => topicEnds(topic, properties, this.#context.ports))
     return this.#holds(worker, () => {
-      this.#problem = this.lagBehind(ends)
+      this.#problem = this.#lagBehind(ends)
       return this.#problem === null
     })
   }
@@ -168,23 +157,14 @@ class ConnectIncarnation implements Incarnation {
   }
 
   #startWorker(): Promise<StandaloneWorker> {
-    const isClosed = (): boolean => this.#isStopped
-    const lines = { unacknowledged: 0 }
+    const lines = { isClosed: () => this.#isStopped, unacknowledged: 0 }
     this.#lines = lines
     return startStandalone({
       workerProperties: this.#workerProperties(),
       connectors: [this.#sourceProperties(), this.#sinkProperties()],
       ports: this.#context.ports,
       plugins: [
-        numberedSourcePlugin({
-          isClosed,
-          onEmitted: () => {
-            lines.unacknowledged += 1
-          },
-          onAcknowledged: () => {
-            lines.unacknowledged -= 1
-          },
-        }),
+        numberedSourcePlugin(lines),
         collectingSinkPlugin(({ originalPartition, offset }, line) => {
           if (this.#isAbandoned) return
           if (line !== null) this.#note({ op: 'line-sunk', ...line })
@@ -220,8 +200,8 @@ class ConnectIncarnation implements Incarnation {
       'offset.flush.timeout.ms': '2000',
       'offset.storage.file.filename': 'not used',
       ...CLIENT_SETTINGS,
-      ...addPrefix('producer.', { ...CLIENT_SETTINGS, ...PRODUCER_SETTINGS }),
-      ...addPrefix('consumer.', { ...CLIENT_SETTINGS, ...CONSUMER_SETTINGS }),
+      ...addPrefix('producer.', PRODUCER_SETTINGS),
+      ...addPrefix('consumer.', CONSUMER_SETTINGS),
     }
   }
 
@@ -233,7 +213,6 @@ class ConnectIncarnation implements Incarnation {
       'tasks.max': String(tasks),
       topic,
       'every.ms': String(everyMs),
-      'task.prefix': `${name}-source`,
     }
   }
 

@@ -3,7 +3,7 @@ import { ConfigError, messageOf } from '../../../src/base/errors.ts'
 import { clientNamesOf } from '../../plan/client-names.ts'
 import type { ConnectGroupPlan, WorkerRestart } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
-import { connectGroupSettings } from './connect-group-settings.ts'
+import { connectGroupSettings } from './worker-settings.ts'
 import { ConnectOperator, connectorNamesOf, reportOf } from './connect-operator.ts'
 import { ConnectScript } from './connect-script.ts'
 import { ConnectWire } from './connect-wire.ts'
@@ -105,7 +105,7 @@ class WorkerIncarnation implements Incarnation {
     this.#group.script.abandon(this.#context.process)
   }
 
-  lagBehind(): string | null {
+  #lagBehind(): string | null {
     // A worker shuts down cleanly only after the sink has caught up.
     if (this.#isOver) return null
     const worker = this.#worker
@@ -123,7 +123,7 @@ class WorkerIncarnation implements Incarnation {
     this.#worker = worker
     for (;;) {
       await this.#operator.care(worker.herder, this.#isCalm || this.#isStopped)
-      this.#problem = this.#unsettledPart() ?? this.lagBehind()
+      this.#problem = this.#unsettledPart() ?? this.#lagBehind()
       if (this.#isStopped && this.#problem === null) break
       await this.#wait(TICK_MS)
       const restart = this.#dueRestart()

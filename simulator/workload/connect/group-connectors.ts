@@ -1,28 +1,28 @@
 import { ConfigDef } from '../../../src/base/config-def.ts'
-import { RetriableConnectError } from '../../../connect/index.ts'
-import type {
-  ConnectorPlugin,
-  Properties,
-  SinkConnectorPlugin,
-  SinkRecord,
-  SinkTask,
-  SinkTaskContext,
-  SourceConnectorPlugin,
-  SourceRecord,
-  SourceTask,
-  SourceTaskContext,
-  StoredAt,
+import {
+  RetriableConnectError,
+  type ConnectorPlugin,
+  type Properties,
+  type SinkConnectorPlugin,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+  type SourceConnectorPlugin,
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+  type StoredAt,
 } from '../../../connect/index.ts'
 import type { History } from '../../history/history.ts'
 import type { TaskRunOperation } from '../../history/operation.ts'
 import { PLANNED_FAILURE } from '../../plan/planned-failure.ts'
 import type { ConnectScript } from './connect-script.ts'
 import type { GroupLines, LineSource } from '../group/group-lines.ts'
-import { decodeLine, encodeLine } from '../line.ts'
+import { decodeLine } from '../line.ts'
+import { createConnector, NumberedLines } from './connect-plugins.ts'
 
 export const GROUP_SOURCE_CLASS = 'chaos.GroupSourceConnector'
 export const GROUP_SINK_CLASS = 'chaos.GroupSinkConnector'
-const POLL_LINES = 3
 const OUTAGE_RETRY_MS = 500
 
 export interface GroupConnectorsOptions {
@@ -47,7 +47,7 @@ export function groupConnectors(options: GroupConnectorsOptions): readonly Conne
     className: GROUP_SOURCE_CLASS,
     version: '1',
     config: new ConfigDef([]),
-    create: () => ({ ...splitting(), exactlyOnceSupport: () => 'supported' as const }),
+    create: () => ({ ...createConnector(), exactlyOnceSupport: () => 'supported' as const }),
     createTask: () => new GroupSourceTask(options),
   }
   const sink: SinkConnectorPlugin = {
@@ -55,24 +55,10 @@ export function groupConnectors(options: GroupConnectorsOptions): readonly Conne
     className: GROUP_SINK_CLASS,
     version: '1',
     config: new ConfigDef([]),
-    create: splitting,
+    create: createConnector,
     createTask: () => new GroupSinkTask(options),
   }
   return [source, sink]
-}
-
-function splitting() {
-  let properties: Properties = {}
-  return {
-    start: (given: Properties) => {
-      properties = given
-    },
-    taskConfigs: (maxTasks: number) =>
-      Array.from({ length: maxTasks }, (_, index) => ({
-        ...properties,
-        task: `${properties['name'] ?? ''}-${index}`,
-      })),
-  }
 }
 
 class TaskRun {
@@ -106,11 +92,7 @@ class GroupSourceTask implements SourceTask {
   readonly #run: TaskRun
   #source: LineSource | null = null
   #context: SourceTaskContext | null = null
-  #task = ''
-  #topic = ''
-  #everyMs = 0
-  #next = 0
-  #polls = 0
+  #lines = new NumberedLines({})
 
   constructor(options: GroupConnectorsOptions) {
     this.#options = options
@@ -122,28 +104,24 @@ class GroupSourceTask implements SourceTask {
     this.#run.begin(properties)
     this.#source = lines.begin(process)
     this.#context = context
-    this.#task = properties['task'] ?? ''
-    this.#topic = properties['topic'] ?? ''
-    this.#everyMs = Number(properties['every.ms'] ?? '100')
-    const stored = context.offset({ task: this.#task })?.['sequence']
-    if (typeof stored !== 'number' || isAbandoned()) return
-    this.#next = stored + 1
-    history.note(process, { op: 'line-committed', task: this.#task, sequence: stored })
+    this.#lines = new NumberedLines(properties)
+    const sequence = isAbandoned() ? null : this.#lines.resume(context)
+    if (sequence === null) return
+    history.note(process, { op: 'line-committed', task: this.#lines.task, sequence })
   }
 
   async poll(): Promise<readonly SourceRecord[]> {
-    await this.#context?.sleep(this.#everyMs)
+    await this.#context?.sleep(this.#lines.everyMs)
     if (this.#options.lines.isClosed || this.#context?.signal.aborted === true) return []
-    const next = { task: this.#task, sequence: this.#next }
+    const { task, next: sequence } = this.#lines
     const { script, history, process } = this.#options
-    const failure = script.takePlannedFailure(next)
-    if (failure !== null) {
-      history.note(process, { op: 'task-misfortune', task: this.#task, how: failure })
-    }
+    const failure = script.takePlannedFailure({ task, sequence })
+    if (failure !== null) history.note(process, { op: 'task-misfortune', task, how: failure })
     if (failure === 'throw') throw new Error(PLANNED_FAILURE)
     if (failure === 'hang') await new Promise<never>(() => undefined)
-    this.#polls += 1
-    return Array.from({ length: 1 + (this.#polls % POLL_LINES) }, () => this.#line())
+    const records = this.#lines.take()
+    if (this.#source !== null) this.#source.unacknowledged += records.length
+    return records
   }
 
   commitRecord(record: SourceRecord, stored: StoredAt | null): void {
@@ -156,24 +134,6 @@ class GroupSourceTask implements SourceTask {
     if (this.#source !== null) this.#options.lines.end(this.#source)
     this.#source = null
     this.#run.end()
-  }
-
-  #line(): SourceRecord {
-    if (this.#source !== null) this.#source.unacknowledged += 1
-    const line = { task: this.#task, sequence: this.#next }
-    this.#next += 1
-    return {
-      topic: this.#topic,
-      kafkaPartition: null,
-      keySchema: null,
-      key: this.#task,
-      valueSchema: null,
-      value: encodeLine(line),
-      timestampMs: null,
-      headers: [],
-      sourcePartition: { task: this.#task },
-      sourceOffset: { sequence: line.sequence },
-    }
   }
 }
 

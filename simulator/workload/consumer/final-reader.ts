@@ -1,15 +1,12 @@
-import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { PollOperation } from '../../history/operation.ts'
 import { hasTransactions } from '../../plan/client-names.ts'
 import type { Plan } from '../../plan/plan.ts'
-import type { Actor } from '../../run/backend.ts'
-import type { NodePorts } from '../../../src/ports/ports.ts'
 import { ClientLink } from '../client-link.ts'
 import { queryOffset } from './offset-query.ts'
 import { PartitionFetcher } from './partition-fetcher.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'
 import {
-  WorkloadActor,
+  TaskActor,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
@@ -87,11 +84,6 @@ class TopicRead {
     this.#fetcher.stop()
   }
 
-  collectEnds(into: Map<string, number>): void {
-    for (const [partition, end] of this.#ends)
-      into.set(topicPartitionKey(this.#topic, partition), end)
-  }
-
   #begin(): void {
     const count = this.#link.partitionCount(this.#topic)
     if (count === 0) {
@@ -139,13 +131,7 @@ class FinalReaderIncarnation implements Incarnation {
   #isDone = false
 
   constructor(plan: FinalReaderPlan, context: IncarnationContext) {
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: READ_TIMEOUT_MS,
-      topics: plan.topics,
-    })
+    this.#link = ClientLink.of(context, READ_TIMEOUT_MS, plan.topics)
     const { topics, isolation = 'read_uncommitted' } = plan
     this.#reads = topics.map((topic) => new TopicRead(topic, context, this.#link, isolation))
   }
@@ -169,54 +155,16 @@ class FinalReaderIncarnation implements Incarnation {
   abandon(): void {
     this.#link.abandon()
   }
-
-  ends(): ReadonlyMap<string, number> {
-    const ends = new Map<string, number>()
-    for (const read of this.#reads) read.collectEnds(ends)
-    return ends
-  }
 }
 
 /**
  * Reads every partition after the faults are healed, from its log start offset to its end offset at
  * query time. Records at least one poll per partition, even if the partition is empty.
  */
-export class FinalReader implements Actor {
-  readonly name: string
-  readonly #actor: WorkloadActor
-  #incarnation: FinalReaderIncarnation | null = null
-  #isStarted = false
-  #isStopped = false
+export class FinalReader extends TaskActor {
+  protected readonly task = 'the final read'
 
   constructor(plan: FinalReaderPlan, context: WorkloadContext) {
-    this.name = plan.name
-    this.#actor = new WorkloadActor(plan.name, context, (incarnation) => {
-      this.#incarnation = new FinalReaderIncarnation(plan, incarnation)
-      return this.#incarnation
-    })
-  }
-
-  start(ports: NodePorts): void {
-    this.#isStarted = true
-    this.#actor.start(ports)
-  }
-
-  stop(): void {
-    this.#isStopped = true
-    this.#actor.stop()
-  }
-
-  done(): boolean {
-    return this.#isStarted && this.#actor.pending() === null
-  }
-
-  /** End offsets by `topicPartitionKey`. The map is complete once `done()` is true. */
-  ends(): ReadonlyMap<string, number> {
-    return this.#incarnation?.ends() ?? new Map()
-  }
-
-  pending(): string | null {
-    if (this.#isStopped) return null
-    return this.#isStarted ? this.#actor.pending() : 'the final read has not begun'
+    super(plan.name, context, (incarnation) => new FinalReaderIncarnation(plan, incarnation))
   }
 }

@@ -3,7 +3,7 @@ import { listOffsetsApi } from '../../../src/wire/messages/02-list-offsets.ts'
 import type { History } from '../../history/history.ts'
 import type { ListOffsetsOperation } from '../../history/operation.ts'
 import type { ClientLink } from '../client-link.ts'
-import { errorNameOf, errorOfCode } from '../outcome.ts'
+import { beginOperation, errorOfCode } from '../outcome.ts'
 
 const TIMESTAMPS = { latest: -1, earliest: -2 } as const
 
@@ -24,11 +24,11 @@ export function queryOffset(
   query: OffsetQuery,
   done: (error: Error | null, offset: number) => void,
 ): boolean {
-  const { link, history, process, topic, partition, which } = query
+  const { link, topic, partition, which } = query
   const leader = link.leaderOf(topic, partition)
   if (leader === null) return false
   const operation: ListOffsetsOperation = { op: 'list-offsets', topic, partition, which }
-  const index = history.invoke(process, operation)
+  const end = beginOperation(query, operation, 'fail')
   const requested = {
     partitionIndex: partition,
     currentLeaderEpoch: leader.leaderEpoch,
@@ -49,14 +49,10 @@ export function queryOffset(
     const missing =
       result === undefined ? new ConnectionError('the response omits the partition') : null
     const problem = error ?? missing ?? errorOfCode(result?.errorCode ?? 0)
-    if (problem === null) {
-      const offset = result?.offset ?? -1
-      history.end(index, process, 'ok', { ...operation, offset })
-      return done(null, offset)
-    }
-    history.end(index, process, 'fail', { ...operation, error: errorNameOf(problem) })
-    link.updater.requestUpdate()
-    done(problem, -1)
+    const offset = problem === null ? (result?.offset ?? -1) : -1
+    end(problem, { offset })
+    if (problem !== null) link.updater.requestUpdate()
+    done(problem, offset)
   })
   return true
 }

@@ -4,24 +4,20 @@ import { ClientLink } from '../client-link.ts'
 import { queryOffset } from './offset-query.ts'
 import { READ_TIMEOUT_MS } from './reader-actor.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
-const CLOSING_MS = 100
 const EARLIEST_EVERY = 5
 
 export function createOffsetsWatcherActor(
   plan: OffsetsWatcherPlan,
   context: WorkloadContext,
 ): Actor {
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new OffsetsWatcherIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, OffsetsWatcherIncarnation)
 }
 
 class OffsetsWatcherIncarnation implements Incarnation {
@@ -35,19 +31,13 @@ class OffsetsWatcherIncarnation implements Incarnation {
   constructor(plan: OffsetsWatcherPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: READ_TIMEOUT_MS,
-      topics: [plan.topic],
-    })
+    this.#link = ClientLink.of(context, READ_TIMEOUT_MS, [plan.topic])
     this.#wait()
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#closeWhenDone()
+    this.#link.closeWhenIdle(this, 'offsets.closing')
   }
 
   pending(): string | null {
@@ -60,7 +50,7 @@ class OffsetsWatcherIncarnation implements Incarnation {
   }
 
   #wait(): void {
-    const delayMs = (this.#plan.everyMs * (500 + this.#context.random.below(1001))) / 1000
+    const delayMs = jitter(this.#context.random, this.#plan.everyMs)
     this.#link.after(delayMs, 'offsets.next', () => this.#query())
   }
 
@@ -79,10 +69,5 @@ class OffsetsWatcherIncarnation implements Incarnation {
       if (isSent) this.#open += 1
     }
     this.#wait()
-  }
-
-  #closeWhenDone(): void {
-    if (this.pending() === null) return this.#link.close()
-    this.#link.after(CLOSING_MS, 'offsets.closing', () => this.#closeWhenDone())
   }
 }

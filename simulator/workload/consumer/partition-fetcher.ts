@@ -18,6 +18,7 @@ import { decodePayload } from '../../history/payload.ts'
 import type { ClientLink } from '../client-link.ts'
 import { errorNameOf } from '../outcome.ts'
 import { queryOffset } from './offset-query.ts'
+import { jitter } from '../workload-actor.ts'
 
 const FETCH_BYTES = 1_048_576
 const PARTITION_BYTES = 65_536
@@ -175,7 +176,7 @@ export class PartitionFetcher {
     const { everyMs, random } = this.#options
     this.#restartIfRecreated()
     this.#fetcher.send()
-    this.#tickIn((everyMs * (500 + random.below(1001))) / 1000)
+    this.#tickIn(jitter(random, everyMs))
   }
 
   /** A topic that was re-created under the same name is read from the beginning. */

@@ -1,43 +1,29 @@
-import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { ReaderPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { PartitionFetcher } from './partition-fetcher.ts'
 import {
-  WorkloadActor,
+  createActor,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
 export const READ_TIMEOUT_MS = 2000
-const CLOSING_MS = 100
 
 /** Consumes partitions without a group. Each incarnation starts from the beginning. */
 export function createReaderActor(plan: ReaderPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new ReaderIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, ReaderIncarnation)
 }
 
 class ReaderIncarnation implements Incarnation {
-  readonly #plan: ReaderPlan
   readonly #context: IncarnationContext
   readonly #link: ClientLink
   readonly #fetcher: PartitionFetcher
 
   constructor(plan: ReaderPlan, context: IncarnationContext) {
-    this.#plan = plan
     this.#context = context
-    this.#link = new ClientLink({
-      clientId: context.process,
-      ports: context.ports,
-      bootstrap: context.bootstrap,
-      requestTimeoutMs: READ_TIMEOUT_MS,
-      topics: [plan.topic],
-    })
+    this.#link = ClientLink.of(context, READ_TIMEOUT_MS, [plan.topic])
     this.#fetcher = new PartitionFetcher({
       link: this.#link,
       history: context.history,
@@ -54,7 +40,7 @@ class ReaderIncarnation implements Incarnation {
 
   stop(): void {
     this.#fetcher.stop()
-    this.#closeWhenDone()
+    this.#link.closeWhenIdle(this, 'reader.closing')
   }
 
   pending(): string | null {
@@ -65,21 +51,5 @@ class ReaderIncarnation implements Incarnation {
 
   abandon(): void {
     this.#link.abandon()
-  }
-
-  lagBehind(ends: ReadonlyMap<string, number>): string | null {
-    for (const partition of this.#plan.partitions) {
-      const key = topicPartitionKey(this.#plan.topic, partition)
-      const end = ends.get(key) ?? 0
-      const position = this.#fetcher.position(partition) ?? 0
-      if (position >= end) continue
-      return `reader ${this.#context.process} is at ${position} of ${end} of ${key}`
-    }
-    return null
-  }
-
-  #closeWhenDone(): void {
-    if (this.pending() === null) return this.#link.close()
-    this.#link.after(CLOSING_MS, 'reader.closing', () => this.#closeWhenDone())
   }
 }

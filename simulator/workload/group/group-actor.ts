@@ -5,32 +5,25 @@ import type { Actor } from '../../run/backend.ts'
 import { ClientLink } from '../client-link.ts'
 import { CommittedOffsets } from './committed-offsets.ts'
 import { GROUP_REQUEST_TIMEOUT_MS, GroupMemberIncarnation } from './group-member-incarnation.ts'
-import { GroupProgress } from './group-progress.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
+import { clientNamesOf } from '../../plan/client-names.ts'
 
 const WATCH_MS = 400
-const CLOSING_MS = 100
 
 export function createGroupActors(plan: GroupPlan, context: WorkloadContext): readonly Actor[] {
-  const progress = new GroupProgress(plan.groupId, plan.topic)
-  const members = Array.from({ length: plan.members }, (_, index) => {
-    const name = `${plan.name}-${index + 1}`
-    return new WorkloadActor(
-      name,
-      context,
-      (incarnation) =>
-        new GroupMemberIncarnation({ plan, number: index + 1, progress }, incarnation),
-    )
-  })
-  const watcher = new WorkloadActor(
-    `${plan.name}-watch`,
+  const members = clientNamesOf(plan).map((name, index) =>
+    createActor({ name, plan, number: index + 1 }, context, GroupMemberIncarnation),
+  )
+  const watcher = createActor(
+    { ...plan, name: `${plan.name}-watch` },
     context,
-    (incarnation) => new GroupWatcherIncarnation(plan, incarnation),
+    GroupWatcherIncarnation,
   )
   return [...members, watcher]
 }
@@ -48,14 +41,7 @@ class GroupWatcherIncarnation implements Incarnation {
   constructor(plan: GroupPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    const { process, ports, bootstrap } = context
-    const link = new ClientLink({
-      clientId: process,
-      ports,
-      bootstrap,
-      requestTimeoutMs: GROUP_REQUEST_TIMEOUT_MS,
-      topics: [plan.topic],
-    })
+    const link = ClientLink.of(context, GROUP_REQUEST_TIMEOUT_MS, [plan.topic])
     this.#link = link
     const coordinator = new Coordinator(link.cluster, CoordinatorType.GROUP, plan.groupId)
     const { groupId, topic } = plan
@@ -66,7 +52,7 @@ class GroupWatcherIncarnation implements Incarnation {
 
   stop(): void {
     this.#isStopped = true
-    this.#closeWhenDone()
+    this.#link.closeWhenIdle(this, 'group.closing')
   }
 
   pending(): string | null {
@@ -79,7 +65,7 @@ class GroupWatcherIncarnation implements Incarnation {
   }
 
   #wait(): void {
-    const delayMs = (WATCH_MS * (500 + this.#context.random.below(1001))) / 1000
+    const delayMs = jitter(this.#context.random, WATCH_MS)
     this.#link.after(delayMs, 'group.watch', () => this.#poll())
   }
 
@@ -96,10 +82,5 @@ class GroupWatcherIncarnation implements Incarnation {
       this.#isOpen = false
       this.#wait()
     })
-  }
-
-  #closeWhenDone(): void {
-    if (this.pending() === null) return this.#link.close()
-    this.#link.after(CLOSING_MS, 'group.closing', () => this.#closeWhenDone())
   }
 }

@@ -2,9 +2,8 @@ import { plannedMember } from '../../plan/group-members.ts'
 import type { GroupPlan } from '../../plan/workload-plan.ts'
 import { ClientLink } from '../client-link.ts'
 import type { GroupPartitions } from './group-partitions.ts'
-import type { GroupProgress } from './group-progress.ts'
 import { Membership, type MemberOfPlan } from './membership.ts'
-import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
+import { jitter, type Incarnation, type IncarnationContext } from '../workload-actor.ts'
 
 export const GROUP_REQUEST_TIMEOUT_MS = 2000
 
@@ -18,7 +17,6 @@ type State = 'running' | 'stopping' | 'over'
 export class GroupMemberIncarnation implements Incarnation {
   readonly #plan: GroupPlan
   readonly #context: IncarnationContext
-  readonly #progress: GroupProgress
   readonly #link: ClientLink
   readonly #membership: Membership
   readonly #partitions: GroupPartitions
@@ -26,18 +24,10 @@ export class GroupMemberIncarnation implements Incarnation {
   #isCalm = false
 
   constructor(member: MemberOfPlan, context: IncarnationContext) {
-    const { plan, number, progress } = member
+    const { plan, number } = member
     this.#plan = plan
     this.#context = context
-    this.#progress = progress
-    const { process, ports, bootstrap } = context
-    const link = new ClientLink({
-      clientId: process,
-      ports,
-      bootstrap,
-      requestTimeoutMs: GROUP_REQUEST_TIMEOUT_MS,
-      topics: [plan.topic],
-    })
+    const link = ClientLink.of(context, GROUP_REQUEST_TIMEOUT_MS, [plan.topic])
     this.#link = link
     this.#membership = new Membership(member, context, link)
     this.#partitions = this.#membership.partitions
@@ -69,10 +59,6 @@ export class GroupMemberIncarnation implements Incarnation {
     this.#state = 'over'
   }
 
-  lagBehind(ends: ReadonlyMap<string, number>): string | null {
-    return this.#progress.lagBehind(ends)
-  }
-
   #begin(): void {
     if (this.#state !== 'running') return
     this.#membership.join()
@@ -83,7 +69,7 @@ export class GroupMemberIncarnation implements Incarnation {
   }
 
   #commitLater(): void {
-    this.#link.after(this.#around(this.#plan.commitEveryMs), 'group.commit', () => {
+    this.#link.after(jitter(this.#context.random, this.#plan.commitEveryMs), 'group.commit', () => {
       if (this.#state !== 'running') return
       if (this.#membership.isSettled) this.#partitions.commitChanged(() => undefined)
       this.#commitLater()
@@ -91,15 +77,11 @@ export class GroupMemberIncarnation implements Incarnation {
   }
 
   #churnLater(): void {
-    this.#link.after(this.#around(this.#plan.churnEveryMs), 'group.churn', () => {
+    this.#link.after(jitter(this.#context.random, this.#plan.churnEveryMs), 'group.churn', () => {
       if (this.#state !== 'running' || this.#isCalm) return
       this.#churnLater()
       if (this.#membership.isSettled) this.#membership.churn()
     })
-  }
-
-  #around(ms: number): number {
-    return (ms * (500 + this.#context.random.below(1001))) / 1000
   }
 
   #end(): void {

@@ -5,7 +5,6 @@ import type { GroupPlan } from '../../plan/workload-plan.ts'
 import type { ClientLink } from '../client-link.ts'
 import type { CommittedOffsets } from './committed-offsets.ts'
 import { GroupProcessing } from './group-processing.ts'
-import type { GroupProgress } from './group-progress.ts'
 import { PartitionFetcher, type GatedBatch } from '../consumer/partition-fetcher.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
 
@@ -16,7 +15,6 @@ export interface GroupPartitionsOptions {
   readonly plan: GroupPlan
   readonly context: IncarnationContext
   readonly link: ClientLink
-  readonly progress: GroupProgress
   readonly group: ConsumerGroup
   readonly offsets: CommittedOffsets
   readonly isClassic: boolean
@@ -64,7 +62,7 @@ export class GroupPartitions {
       purpose: 'group',
       isolation: 'read_uncommitted',
       everyMs: POLL_MS,
-      onProgress: (partition, position) => this.#onProcessed(partition, position),
+      onProgress: (partition, position) => this.#processed.set(partition, position),
       ...(processing.isPlain ? {} : { gate: (batch) => processing.take(batch) }),
     })
   }
@@ -166,11 +164,6 @@ export class GroupPartitions {
   #stopConsuming(partition: number): void {
     this.#addedBy.delete(partition)
     this.#fetcher.unassign(partition)
-  }
-
-  #onProcessed(partition: number, position: number): void {
-    this.#processed.set(partition, position)
-    this.#options.progress.processed(partition, position)
   }
 
   /** At-most-once delivery: processes the batch only after its commit is acknowledged. */

@@ -1,6 +1,6 @@
 import { Admin } from '../../../src/client/index.ts'
 import { bootstrapServers } from '../client-link.ts'
-import type { Incarnation, IncarnationContext } from '../workload-actor.ts'
+import { jitter, type Incarnation, type IncarnationContext } from '../workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
 
@@ -66,7 +66,7 @@ export class GroupToolIncarnation implements Incarnation {
 
   #wait(): void {
     const { random, ports } = this.#tool.context
-    const delayMs = (this.#everyMs * (500 + random.below(1001))) / 1000
+    const delayMs = jitter(random, this.#everyMs)
     ports.clock.after(delayMs, 'chaos.group-tool.next', () => {
       void this.#round()
     })

@@ -13,7 +13,6 @@ import { errorNameOf } from '../outcome.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
 import { CommittedOffsets } from './committed-offsets.ts'
 import { GroupPartitions } from './group-partitions.ts'
-import type { GroupProgress } from './group-progress.ts'
 
 const RETRY_MS = 100
 /** One in this many new generations is followed by a commit with the previous one. */
@@ -23,7 +22,6 @@ export interface MemberOfPlan {
   readonly plan: GroupPlan
   /** Starts at 1. */
   readonly number: number
-  readonly progress: GroupProgress
 }
 
 /**
@@ -48,11 +46,7 @@ export class Membership {
   #lastAssignment: readonly number[] = []
   #probes = 0
 
-  constructor(
-    { plan, number, progress }: MemberOfPlan,
-    context: IncarnationContext,
-    link: ClientLink,
-  ) {
+  constructor({ plan, number }: MemberOfPlan, context: IncarnationContext, link: ClientLink) {
     this.#plan = plan
     this.#context = context
     this.#link = link
@@ -89,15 +83,7 @@ export class Membership {
         })
     this.#group = group
     const isClassic = this.#isClassic
-    this.partitions = new GroupPartitions({
-      plan,
-      context,
-      link,
-      progress,
-      group,
-      offsets,
-      isClassic,
-    })
+    this.partitions = new GroupPartitions({ plan, context, link, group, offsets, isClassic })
     this.#subscription.changeMode({ kind: 'topics', topics: [topic] })
     group.useHooks({
       onAssigned: (_added, done) => {

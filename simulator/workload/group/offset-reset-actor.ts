@@ -1,10 +1,14 @@
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { OffsetSpec, type Admin } from '../../../src/client/index.ts'
-import { PROBE_OFFSET, type CommitOperation } from '../../history/operation.ts'
+import {
+  PROBE_OFFSET,
+  type CommitOperation,
+  type CommittedOperation,
+} from '../../history/operation.ts'
 import type { OffsetResetPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
 import { GroupToolIncarnation, valueOrError, type GroupTool } from './group-tool.ts'
-import { errorNameOf, outcomeOf } from '../outcome.ts'
+import { beginOperation, outcomeOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
 const TARGETS = ['earliest', 'time', 'offset', 'latest'] as const
@@ -34,7 +38,7 @@ async function resetInactive(
   target: Target,
 ): Promise<void> {
   const { admin, context, isGone } = tool
-  const { history, process, ports } = context
+  const { ports } = context
   const wanted = partitions.map((partition) => ({ topic, partition }))
   const timestampMs = Math.floor(ports.clock.wallMs()) - SINCE_MS
   const offsets = await valueOrError(offsetsFor(admin, wanted, target, timestampMs))
@@ -45,19 +49,15 @@ async function resetInactive(
   if (!(await commit(groupId, offsets, more, tool))) return
   // Read the offsets back, so that the checker can compare them with the commit.
   const requested = wanted.map((each) => {
-    const operation = { op: 'committed', group: groupId, ...each } as const
-    return { operation, index: history.invoke(process, operation) }
+    const operation: CommittedOperation = { op: 'committed', group: groupId, ...each }
+    const key = topicPartitionKey(topic, each.partition)
+    return { key, end: beginOperation(context, operation, 'fail') }
   })
   const committed = await valueOrError(admin.groups.offsets(groupId))
   if (isGone()) return
-  for (const { operation, index } of requested) {
-    if (committed instanceof Error) {
-      history.end(index, process, 'fail', { ...operation, error: errorNameOf(committed) })
-      continue
-    }
-    const key = topicPartitionKey(operation.topic, operation.partition)
-    const offset = committed.get(key)?.offset ?? -1
-    history.end(index, process, 'ok', { ...operation, offset })
+  for (const { key, end } of requested) {
+    if (committed instanceof Error) end(committed)
+    else end(null, { offset: committed.get(key)?.offset ?? -1 })
   }
 }
 
@@ -78,27 +78,15 @@ async function commit(
   more: Partial<CommitOperation>,
   { admin, context, isGone }: GroupTool,
 ): Promise<boolean> {
-  const { history, process } = context
-  const invoked = offsets.map((each) => {
-    const operation: CommitOperation = {
-      op: 'commit',
-      group,
-      member: process,
-      generation: -1,
-      ...each,
-      ...more,
-    }
-    return { operation, index: history.invoke(process, operation) }
-  })
+  const common = { op: 'commit', group, member: context.process, generation: -1 } as const
+  const ends = offsets.map((each) =>
+    beginOperation(context, { ...common, ...each, ...more }, (error) => outcomeOf('commit', error)),
+  )
   const result = await valueOrError(admin.groups.alterOffsets(group, offsets))
   if (isGone()) return false
-  for (const { operation, index } of invoked) {
-    if (result instanceof Error) {
-      const error = errorNameOf(result)
-      history.end(index, process, outcomeOf('commit', result), { ...operation, error })
-    } else history.end(index, process, 'ok', operation)
-  }
-  return !(result instanceof Error)
+  const error = result instanceof Error ? result : null
+  for (const end of ends) end(error)
+  return error === null
 }
 
 async function offsetsFor(

@@ -15,11 +15,12 @@ import type { Actor } from '../../run/backend.ts'
 import { valueOrError } from './group-tool.ts'
 import { bootstrapServers } from '../client-link.ts'
 import {
-  WorkloadActor,
+  createActor,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
+import { clientNamesOf } from '../../plan/client-names.ts'
 
 const POLL_MS = 300
 const CLOSE_MS = 1000
@@ -41,14 +42,8 @@ export function createShareGroupActors(
   plan: ShareGroupPlan,
   context: WorkloadContext,
 ): readonly Actor[] {
-  return Array.from(
-    { length: plan.members },
-    (_, index) =>
-      new WorkloadActor(
-        `${plan.name}-${index + 1}`,
-        context,
-        (incarnation) => new ShareMemberIncarnation(plan, incarnation),
-      ),
+  return clientNamesOf(plan).map((name) =>
+    createActor({ ...plan, name }, context, ShareMemberIncarnation),
   )
 }
 

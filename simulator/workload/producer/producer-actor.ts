@@ -4,13 +4,13 @@ import type { Actor } from '../../run/backend.ts'
 import { RecordingProducer, type BatchRecord } from './recording-producer.ts'
 import { SequenceProber } from './sequence-prober.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
 } from '../workload-actor.ts'
 
-const CLOSING_MS = 100
 const IN_FLIGHT_MAX = 5
 /** Minimum mean batch interval after the faults end, so that lagging followers can catch up. */
 const CALM_EVERY_MS = 300
@@ -25,11 +25,7 @@ interface PartitionState {
 export function createProducerActor(plan: ProducerPlan, context: WorkloadContext): Actor {
   assert(plan.inFlight >= 1 && plan.inFlight <= IN_FLIGHT_MAX, `inFlight is ${plan.inFlight}`)
   assert(plan.partitions.length > 0, `producer ${plan.name} has no partitions`)
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new ProducerIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, ProducerIncarnation)
 }
 
 class ProducerIncarnation implements Incarnation {
@@ -64,7 +60,7 @@ class ProducerIncarnation implements Incarnation {
 
   stop(): void {
     this.#isStopped = true
-    this.#closeWhenDone()
+    this.#producer.link.closeWhenIdle(this, 'producer.closing', () => this.#producer.close())
   }
 
   pending(): string | null {
@@ -84,9 +80,8 @@ class ProducerIncarnation implements Incarnation {
   /** Pauses after a burst to keep the average rate. Bursts provoke reordering and duplicates. */
   #wait(batches: number): void {
     const { random } = this.#context
-    const jitter = 500 + random.below(1001)
     const everyMs = Math.max(this.#plan.everyMs, this.#isCalm ? CALM_EVERY_MS : 0)
-    const delayMs = (everyMs * batches * jitter) / 1000
+    const delayMs = jitter(random, everyMs * batches)
     this.#producer.link.after(delayMs, 'producer.next', () => this.#sendSome())
   }
 
@@ -125,10 +120,5 @@ class ProducerIncarnation implements Incarnation {
       value: `${this.#context.process}:${number}`,
       key: keys === 0 ? null : `k${number % keys}`,
     }
-  }
-
-  #closeWhenDone(): void {
-    if (this.pending() === null) return this.#producer.close()
-    this.#producer.link.after(CLOSING_MS, 'producer.closing', () => this.#closeWhenDone())
   }
 }

@@ -1,9 +1,7 @@
-import type { NodePorts } from '../../../src/ports/ports.ts'
-import type { Actor } from '../../run/backend.ts'
 import type { ClientLink } from '../client-link.ts'
 import { RecordingProducer } from './recording-producer.ts'
 import {
-  WorkloadActor,
+  TaskActor,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
@@ -91,37 +89,10 @@ class VerificationIncarnation implements Incarnation {
  * Checks that every partition accepts an acks=all send after the faults are healed. Each attempt
  * uses a unique value, which distinguishes it from an earlier attempt that was appended late.
  */
-export class VerificationProduce implements Actor {
-  readonly name: string
-  readonly #actor: WorkloadActor
-  #isStarted = false
-  #isStopped = false
+export class VerificationProduce extends TaskActor {
+  protected readonly task = 'the verification'
 
   constructor(plan: VerificationPlan, context: WorkloadContext) {
-    this.name = plan.name
-    this.#actor = new WorkloadActor(
-      plan.name,
-      context,
-      (incarnation) => new VerificationIncarnation(plan, incarnation),
-    )
-  }
-
-  start(ports: NodePorts): void {
-    this.#isStarted = true
-    this.#actor.start(ports)
-  }
-
-  stop(): void {
-    this.#isStopped = true
-    this.#actor.stop()
-  }
-
-  done(): boolean {
-    return this.#isStarted && this.#actor.pending() === null
-  }
-
-  pending(): string | null {
-    if (this.#isStopped) return null
-    return this.#isStarted ? this.#actor.pending() : 'the verification has not begun'
+    super(plan.name, context, (incarnation) => new VerificationIncarnation(plan, incarnation))
   }
 }

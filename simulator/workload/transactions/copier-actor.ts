@@ -9,7 +9,8 @@ import { CommittedOffsets } from '../group/committed-offsets.ts'
 import { PartitionFetcher } from '../consumer/partition-fetcher.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
@@ -21,11 +22,7 @@ const MOST_RECORDS = 200
 
 /** Copies one topic to another, committing the consumed offsets in the same transaction. */
 export function createCopierActor(plan: CopierPlan, context: WorkloadContext): Actor {
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new CopierIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, CopierIncarnation)
 }
 
 interface Waiting {
@@ -57,15 +54,9 @@ class CopierIncarnation implements Incarnation {
   constructor(plan: CopierPlan, context: IncarnationContext) {
     this.#plan = plan
     this.#context = context
-    const { history, process, ports, bootstrap } = context
+    const { history, process } = context
     const { topic, groupId, requestTimeoutMs } = plan
-    const link = new ClientLink({
-      clientId: process,
-      ports,
-      bootstrap,
-      requestTimeoutMs,
-      topics: [topic, plan.into],
-    })
+    const link = ClientLink.of(context, requestTimeoutMs, [topic, plan.into])
     this.#link = link
     const coordinator = new Coordinator(link.cluster, CoordinatorType.GROUP, groupId)
     this.#source = new GroupOffsets(link.cluster, coordinator)
@@ -109,16 +100,7 @@ class CopierIncarnation implements Incarnation {
 
   #beginSession(): void {
     this.#sessions += 1
-    const { transactionalId, timeoutMs, requestTimeoutMs, valueBytes, protocol } = this.#plan
-    const session = new TransactionalSession({
-      context: this.#context,
-      transactionalId,
-      name: `${this.#context.process}#${this.#sessions}`,
-      timeoutMs,
-      requestTimeoutMs,
-      valueBytes,
-      protocol,
-    })
+    const session = new TransactionalSession(this.#plan, this.#context, this.#sessions)
     this.#session = session
     session.begin((isReady) => {
       if (this.#isOver) return
@@ -163,8 +145,7 @@ class CopierIncarnation implements Incarnation {
   }
 
   #next(): void {
-    const jitter = 500 + this.#context.random.below(1001)
-    this.#after((this.#plan.everyMs * jitter) / 1000, () => {
+    this.#after(jitter(this.#context.random, this.#plan.everyMs), () => {
       if (this.#waiting.size > 0) return this.#copy()
       const isDone = this.#isStopped && this.#drained.size === this.#plan.partitions.length
       if (isDone) this.#end()

@@ -3,7 +3,8 @@ import type { TransactionalPlan } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
 import { TransactionalSession, type Ending } from './transactional-session.ts'
 import {
-  WorkloadActor,
+  createActor,
+  jitter,
   type Incarnation,
   type IncarnationContext,
   type WorkloadContext,
@@ -30,11 +31,7 @@ interface Zombie {
 /** Runs transactions sequentially, starting a new producer session when it is fenced. */
 export function createTransactionalActor(plan: TransactionalPlan, context: WorkloadContext): Actor {
   assert(plan.partitions.length > 0, `${plan.name} has no partitions`)
-  return new WorkloadActor(
-    plan.name,
-    context,
-    (incarnation) => new TransactionalIncarnation(plan, incarnation),
-  )
+  return createActor(plan, context, TransactionalIncarnation)
 }
 
 class TransactionalIncarnation implements Incarnation {
@@ -81,16 +78,7 @@ class TransactionalIncarnation implements Incarnation {
       return this.#end()
     }
     this.#sessions += 1
-    const { transactionalId, timeoutMs, requestTimeoutMs, valueBytes, protocol } = this.#plan
-    const session = new TransactionalSession({
-      context: this.#context,
-      transactionalId,
-      name: `${this.#context.process}#${this.#sessions}`,
-      timeoutMs,
-      requestTimeoutMs,
-      valueBytes,
-      protocol,
-    })
+    const session = new TransactionalSession(this.#plan, this.#context, this.#sessions)
     this.#session = session
     session.begin((isReady) => {
       if (this.#isOver) return
@@ -109,8 +97,7 @@ class TransactionalIncarnation implements Incarnation {
 
   #next(): void {
     const everyMs = Math.max(this.#plan.everyMs, this.#isCalm ? CALM_EVERY_MS : 0)
-    const jitter = 500 + this.#context.random.below(1001)
-    this.#after((everyMs * jitter) / 1000, () => {
+    this.#after(jitter(this.#context.random, everyMs), () => {
       const isTakenOver = this.#context.random.below(1000) < this.#plan.zombiePermille / 2
       if (this.#isStopped) this.#end()
       else if (isTakenOver && !this.#isCalm) this.#takeOver(this.#ready, false)

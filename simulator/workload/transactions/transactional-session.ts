@@ -5,9 +5,11 @@ import type { TransactionManager } from '../../../src/client/producer/transactio
 import type { SendOperation } from '../../history/operation.ts'
 import { encodePayload } from '../../history/payload.ts'
 import { clientProperties } from '../client-link.ts'
-import { errorNameOf } from '../outcome.ts'
+import { beginOperation, errorNameOf, type Unsuccessful } from '../outcome.ts'
 import { DELIVERY_TIMEOUTS } from '../producer/recording-producer.ts'
 import type { IncarnationContext } from '../workload-actor.ts'
+import { type CopierPlan, type TransactionalPlan } from '../../plan/workload-plan.ts'
+import { KafketteError } from '../../../src/base/errors.ts'
 
 /** Small enough to fit in a plan's smallest segment and to give a transaction several batches. */
 const BATCH_BYTES = 800
@@ -21,17 +23,6 @@ const LOCAL_ERRORS: ReadonlySet<string> = new Set([
   'TRANSACTION_ABORTED',
 ])
 const NO_MEMBER = { generation: -1, memberId: '', groupInstanceId: null }
-
-export interface TransactionalSessionOptions {
-  readonly context: IncarnationContext
-  readonly transactionalId: string
-  /** Unique within a run. Also used as the client ID. */
-  readonly name: string
-  readonly timeoutMs: number
-  readonly requestTimeoutMs: number
-  readonly valueBytes: number
-  readonly protocol: 1 | 2
-}
 
 export interface TransactionalRecord {
   readonly topic: string
@@ -49,21 +40,25 @@ export type Ending = 'ended' | 'failed' | 'over'
  * retries internally, so a failed operation may still have taken effect.
  */
 export class TransactionalSession {
+  /** Unique within a run. Also used as the client ID. */
   readonly name: string
-  readonly #options: TransactionalSessionOptions
+  readonly #plan: TransactionalPlan | CopierPlan
+  readonly #context: IncarnationContext
   readonly #producer: Producer
   readonly #transactions: TransactionManager
   #count = 0
   #transaction = ''
   #openSends = 0
 
-  constructor(options: TransactionalSessionOptions) {
-    this.#options = options
-    this.name = options.name
-    const { context, transactionalId, timeoutMs, requestTimeoutMs, protocol } = options
+  /** `number` counts the sessions of the incarnation. */
+  constructor(plan: TransactionalPlan | CopierPlan, context: IncarnationContext, number: number) {
+    this.#plan = plan
+    this.#context = context
+    this.name = `${context.process}#${number}`
+    const { transactionalId, timeoutMs, requestTimeoutMs, protocol } = plan
     const { bootstrap, ports } = context
     const properties = {
-      ...clientProperties({ clientId: options.name, bootstrap, requestTimeoutMs }),
+      ...clientProperties({ clientId: this.name, bootstrap, requestTimeoutMs }),
       'transactional.id': transactionalId,
       'transaction.timeout.ms': String(timeoutMs),
       'linger.ms': '0',
@@ -81,13 +76,11 @@ export class TransactionalSession {
 
   /** Initializes the producer, which fences earlier sessions with the same transactional ID. */
   begin(done: (isReady: boolean) => void): void {
-    const { history, process } = this.#options.context
-    const { transactionalId } = this.#options
+    const { transactionalId } = this.#plan
     const operation = { op: 'begin-session', transactionalId, session: this.name } as const
-    const index = history.invoke(process, operation)
+    const end = beginOperation(this.#context, operation, 'info')
     this.#transactions.init((error) => {
-      if (error === null) history.end(index, process, 'ok', operation)
-      else history.end(index, process, 'info', { ...operation, error: errorNameOf(error) })
+      end(error)
       done(error === null)
     })
   }
@@ -100,8 +93,6 @@ export class TransactionalSession {
   }
 
   send({ topic, partition, value, key, copyOf }: TransactionalRecord): void {
-    const { context, valueBytes } = this.#options
-    const { history, process } = context
     const identity = this.#transactions.acquire()
     const operation: SendOperation = {
       op: 'send',
@@ -116,21 +107,20 @@ export class TransactionalSession {
       transaction: this.#transaction,
       ...(copyOf === undefined ? {} : { copyOf }),
     }
-    const index = history.invoke(process, operation)
+    const end = beginOperation(this.#context, operation, outcomeOf)
     this.#openSends += 1
     const record = {
       topic,
       partition,
       key: key === undefined ? null : Buffer.from(key),
-      value: encodePayload(value, valueBytes),
+      value: encodePayload(value, this.#plan.valueBytes),
     }
     this.#producer.produce(record, (error, metadata) => {
       this.#openSends -= 1
-      if (error !== null) return endWithError(context, index, operation, error)
       const offset = metadata?.offset ?? -1
       // The broker acknowledged a duplicate but no longer knows its offset.
-      if (offset < 0) history.end(index, process, 'info', { ...operation, error: 'NO_OFFSET' })
-      else history.end(index, process, 'ok', { ...operation, offset })
+      const isUnknown = error === null && offset < 0
+      end(isUnknown ? new KafketteError('NO_OFFSET', 'the offset is unknown') : error, { offset })
     })
   }
 
@@ -140,31 +130,18 @@ export class TransactionalSession {
     offsets: readonly OffsetAndMetadata[],
     done: (ending: Ending) => void,
   ): void {
-    const { history, process } = this.#options.context
-    const transaction = this.#transaction
-    const invoked = offsets.map(({ topic, partition, offset }) => {
-      const operation = {
-        op: 'offset-in-transaction',
-        group,
-        transaction,
-        topic,
-        partition,
-        offset,
-      } as const
-      return { operation, index: history.invoke(process, operation) }
-    })
+    const common = { op: 'offset-in-transaction', group, transaction: this.#transaction } as const
+    const ends = offsets.map(({ topic, partition, offset }) =>
+      beginOperation(this.#context, { ...common, topic, partition, offset }, 'info'),
+    )
     this.#transactions.sendOffsets(offsets, { groupId: group, ...NO_MEMBER }, (error) => {
-      for (const { index, operation } of invoked) {
-        if (error === null) history.end(index, process, 'ok', operation)
-        else history.end(index, process, 'info', { ...operation, error: errorNameOf(error) })
-      }
+      for (const end of ends) end(error)
       done(this.#endingOf(error))
     })
   }
 
   end(isCommit: boolean, done: (ending: Ending) => void): void {
-    const { context, transactionalId } = this.#options
-    const { history, process } = context
+    const { transactionalId } = this.#plan
     const operation = {
       op: 'end-transaction',
       transactionalId,
@@ -172,14 +149,9 @@ export class TransactionalSession {
       transaction: this.#transaction,
       isCommit,
     } as const
-    const index = history.invoke(process, operation)
+    const end = beginOperation(this.#context, operation, outcomeOf)
     const ended = (error: Error | null): void => {
-      if (error === null) history.end(index, process, 'ok', operation)
-      else {
-        const name = errorNameOf(error)
-        const kind = LOCAL_ERRORS.has(name) ? 'fail' : 'info'
-        history.end(index, process, kind, { ...operation, error: name })
-      }
+      end(error)
       done(this.#endingOf(error))
     }
     if (isCommit) this.#transactions.commit(ended)
@@ -197,13 +169,7 @@ export class TransactionalSession {
   }
 }
 
-/** Only a record that was never sent is known to be absent from the log. */
-function endWithError(
-  { history, process }: IncarnationContext,
-  index: number,
-  operation: SendOperation,
-  problem: Error,
-): void {
-  const error = errorNameOf(problem)
-  history.end(index, process, LOCAL_ERRORS.has(error) ? 'fail' : 'info', { ...operation, error })
+/** Only a request that was never sent is known to have had no effect. */
+function outcomeOf(error: Error): Unsuccessful {
+  return LOCAL_ERRORS.has(errorNameOf(error)) ? 'fail' : 'info'
 }

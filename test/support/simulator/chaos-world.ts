@@ -8,6 +8,8 @@ import type { Actor } from '../../../simulator/run/backend.ts'
 import type { WorkloadContext } from '../../../simulator/workload/workload-actor.ts'
 import { SimClient } from '../sim/sim-client.ts'
 import { SimCluster } from '../sim/sim-cluster.ts'
+import { ClientProgress } from '../../../simulator/run/client-progress.ts'
+import { type WorkloadPlan } from '../../../simulator/plan/workload-plan.ts'
 
 type OperationOf<Op extends Operation['op'], Each = Operation> = Each extends Operation
   ? Op extends Each['op']
@@ -71,6 +73,23 @@ export class ChaosWorld {
   stop(actor: Actor, limitMs = 20_000): string | null {
     actor.stop()
     return this.settle(actor, limitMs)
+  }
+
+  /** Waits for a reader or group to reach the ends of the final read. On timeout, returns its lag. */
+  catchUp(client: WorkloadPlan, limitMs: number): string | null {
+    const progress = new ClientProgress([client])
+    for (const entry of this.history.entries) progress.onEntry(entry)
+    this.history.onEntry((entry) => progress.onEntry(entry))
+    const ends = new Map<string, { topic: string; end: number }>()
+    for (const { process, operation } of this.entries('list-offsets', 'ok')) {
+      const { topic, partition, which, offset: end = 0 } = operation
+      if (process === 'final' && which === 'latest')
+        ends.set(`${topic}-${partition}`, { topic, end })
+    }
+    if (ends.size === 0) return 'there was no final read'
+    const lag = (): string | null => progress.behind(ends, () => true)
+    this.cluster.world.runUntil(() => lag() === null, limitMs)
+    return lag()
   }
 
   leaderOf(topic: string, partition: number): number {

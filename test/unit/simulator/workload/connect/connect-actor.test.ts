@@ -63,10 +63,7 @@ describe('connect actor', () => {
     const world = createWorld()
     const actor = createConnectActor(PLAN, world.context) as WorkloadActor
     world.start(actor)
-    expect(actor.lagBehind(new Map())).toBe('connect c has not started')
     await settleFor(world.cluster.world, 8000)
-    expect(actor.lagBehind(new Map([['lines-0', 1]]))).toBeNull()
-    expect(actor.lagBehind(new Map([['lines-0', 1e9]]))).toContain('of lines-0')
     await check(world, actor)
   })
 

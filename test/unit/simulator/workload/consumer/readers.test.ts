@@ -7,7 +7,6 @@ import { createOffsetsWatcherActor } from '../../../../../simulator/workload/con
 import { createProducerActor } from '../../../../../simulator/workload/producer/producer-actor.ts'
 import { createReaderActor } from '../../../../../simulator/workload/consumer/reader-actor.ts'
 import { VerificationProduce } from '../../../../../simulator/workload/producer/verification-produce.ts'
-import type { WorkloadActor } from '../../../../../simulator/workload/workload-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
 
 const PRODUCER: ProducerPlan = {
@@ -63,7 +62,7 @@ describe('reader actor', () => {
     (isolation) => {
       const world = createWorld()
       const producer = createProducerActor(PRODUCER, world.context)
-      const reader = createReaderActor({ ...READER, isolation }, world.context) as WorkloadActor
+      const reader = createReaderActor({ ...READER, isolation }, world.context)
       world.start(producer)
       world.start(reader)
       world.cluster.world.runFor(2000)
@@ -77,9 +76,7 @@ describe('reader actor', () => {
       expect(final.done()).toBe(false)
       expect(world.settle(final)).toBeNull()
       expect(final.done()).toBe(true)
-      world.cluster.world.runUntil(() => reader.lagBehind(final.ends()) === null, 5000)
-      expect(reader.lagBehind(final.ends())).toBeNull()
-      expect(reader.lagBehind(new Map([['t-1', 1e9]]))).toContain('of t-1')
+      expect(world.catchUp({ ...READER, isolation }, 5000)).toBeNull()
       expect(world.stop(reader)).toBeNull()
       expect(gaps(world, 'r')).toEqual([])
       for (const partition of [0, 1]) {

@@ -7,7 +7,6 @@ import type { Actor } from '../../../../../simulator/run/backend.ts'
 import { FinalReader } from '../../../../../simulator/workload/consumer/final-reader.ts'
 import { createGroupActors } from '../../../../../simulator/workload/group/group-actor.ts'
 import { createProducerActor } from '../../../../../simulator/workload/producer/producer-actor.ts'
-import type { WorkloadActor } from '../../../../../simulator/workload/workload-actor.ts'
 import { ChaosWorld, historyProblems } from '../../../../support/simulator/chaos-world.ts'
 
 const PRODUCER: ProducerPlan = {
@@ -64,16 +63,14 @@ function begin(plan: Partial<GroupPlan>, seed = 1): GroupRun {
 
 /** Stops the producer, reads the topic, waits for the group to catch up, and stops it. */
 function finish({ world, actors }: GroupRun): ReadonlyMap<number, readonly string[]> {
-  const [producer, member, ...others] = actors
+  const [producer, ...others] = actors
   expect(world.stop(producer!)).toBeNull()
   const reader = new FinalReader({ name: 'final', topics: ['t'] }, world.context)
   world.start(reader)
   expect(world.settle(reader)).toBeNull()
-  const lag = (): string | null => (member as WorkloadActor).lagBehind(reader.ends())
-  world.cluster.world.runUntil(() => lag() === null, 20_000)
-  expect(lag()).toBeNull()
+  expect(world.catchUp(GROUP, 20_000)).toBeNull()
   world.cluster.world.runFor(1000)
-  for (const actor of [member!, ...others]) expect(world.stop(actor)).toBeNull()
+  for (const actor of others) expect(world.stop(actor)).toBeNull()
   expect(historyProblems(world.history.entries)).toEqual([])
   return new Map([0, 1, 2, 3].map((partition) => [partition, world.read('final', partition)]))
 }

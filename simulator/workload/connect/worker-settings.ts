@@ -4,16 +4,24 @@ import type { Address } from '../../../src/ports/network.ts'
 import type { ConnectGroupPlan } from '../../plan/workload-plan.ts'
 import { bootstrapServers } from '../client-link.ts'
 
-const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
+export const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 const MAX_REPLICAS = 3
 /** Timeouts and backoffs are short because chaos runs are short. */
-const CLIENT_SETTINGS: Properties = {
+export const CLIENT_SETTINGS: Properties = {
   'request.timeout.ms': '2000',
   'retry.backoff.ms': '50',
   'retry.backoff.max.ms': '400',
   'reconnect.backoff.ms': '50',
   'reconnect.backoff.max.ms': '400',
   'metadata.max.age.ms': '5000',
+}
+/** A batch must fit in the smallest segment size, 1 KiB. */
+export const PRODUCER_SETTINGS: Properties = { ...CLIENT_SETTINGS, 'batch.size': '512' }
+export const CONSUMER_SETTINGS: Properties = {
+  ...CLIENT_SETTINGS,
+  'session.timeout.ms': '6000',
+  'heartbeat.interval.ms': '1000',
+  'auto.offset.reset': 'earliest',
 }
 
 export function connectGroupSettings(
@@ -43,12 +51,9 @@ export function connectGroupSettings(
     ...internalTopic('status.storage', name, replicas),
     'offset.storage.partitions': '2',
     'status.storage.partitions': '1',
-    ...addPrefix('producer.', { ...CLIENT_SETTINGS, 'batch.size': '512' }),
+    ...addPrefix('producer.', PRODUCER_SETTINGS),
     ...addPrefix('consumer.', {
-      ...CLIENT_SETTINGS,
-      'session.timeout.ms': '6000',
-      'heartbeat.interval.ms': '1000',
-      'auto.offset.reset': 'earliest',
+      ...CONSUMER_SETTINGS,
       ...(exactlyOnce && { 'isolation.level': 'read_committed' }),
     }),
     ...addPrefix('admin.', CLIENT_SETTINGS),
