@@ -28,12 +28,10 @@ export interface CampaignReport extends Swarm {
   readonly isGood: boolean
 }
 
-export interface ReportedFailure {
-  readonly seed: number
-  readonly verdict: Verdict
-  readonly invariant: string | null
-  readonly reason: string | null
-  readonly atMs: number
+export interface ReportedFailure extends Pick<
+  SeedOutcome,
+  'seed' | 'verdict' | 'invariant' | 'reason' | 'atMs'
+> {
   readonly replay: string
 }
 

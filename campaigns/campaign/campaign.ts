@@ -1,7 +1,6 @@
-import { messageOf } from '../../src/base/errors.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
-import { harnessError, isFailure, type SeedOutcome } from './seed-outcome.ts'
-import type { SeedWorker } from './worker-process.ts'
+import { isFailure, type SeedOutcome } from './seed-outcome.ts'
+import { WorkerSlot, type SeedWorker } from './worker-process.ts'
 
 /** No new seed starts after this many failures, unless `keepGoing` is set. */
 export const MAX_FAILURES = 20
@@ -38,14 +37,15 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   const isOver = (): boolean =>
     options.signal.aborted || (!options.keepGoing && progress.failures >= MAX_FAILURES)
   const lane = async (): Promise<void> => {
-    const slot = new WorkerSlot(options)
+    const slot = new WorkerSlot(options.createWorker, options.signal)
     try {
       while (!isOver()) {
         const seed = left[progress.next]
         progress.next += 1
         if (seed === undefined) return
-        const outcome = await slot.run(seed)
-        if (outcome === null) return
+        const outcome = await slot.run(seed, options.swarm)
+        // Aborting kills the worker, which says nothing about its seed.
+        if (options.signal.aborted && outcome.verdict === 'harness-error') return
         outcomes.set(seed, outcome)
         progress.ranNow += 1
         if (isFailure(outcome)) progress.failures += 1
@@ -64,36 +64,5 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
     ending: isComplete ? 'complete' : ending,
     wallMs: performance.now() - fromMs,
     ranNow: progress.ranNow,
-  }
-}
-
-/** Holds one worker and replaces it when it dies. */
-class WorkerSlot {
-  readonly #options: CampaignOptions
-  #worker: SeedWorker | null = null
-
-  constructor(options: CampaignOptions) {
-    this.#options = options
-    options.signal.addEventListener('abort', () => this.close(), { once: true })
-  }
-
-  /** Null when the campaign was aborted meanwhile. */
-  async run(seed: number): Promise<SeedOutcome | null> {
-    const { createWorker, swarm, signal } = this.#options
-    const fromMs = performance.now()
-    this.#worker ??= createWorker()
-    try {
-      return await this.#worker.run(seed, swarm)
-    } catch (error) {
-      this.close()
-      return signal.aborted
-        ? null
-        : harnessError(seed, messageOf(error), performance.now() - fromMs)
-    }
-  }
-
-  close(): void {
-    this.#worker?.close()
-    this.#worker = null
   }
 }

@@ -32,7 +32,7 @@ export function coverageOf(
   const probes = sum(outcomes.map((outcome) => outcome.probes))
   const evaluated = sum(outcomes.map((outcome) => outcome.evaluated))
   const isExpected = (probe: EventProbe): boolean =>
-    probe.profiles.some((name) => hasName(profiles, name))
+    probe.profiles.some((name) => profiles.has(name))
   return {
     faults: FAULT_KINDS.map((kind) => kindCoverage(kind, outcomes)),
     probes: Object.fromEntries(known.map(({ name }) => [name, probes.get(name) ?? 0])),
@@ -71,10 +71,6 @@ function kindCoverage(kind: FaultKind, outcomes: readonly SeedOutcome[]): KindCo
     fired: counts.reduce((total, { fired }) => total + fired, 0),
     idle: counts.reduce((total, { idle }) => total + idle, 0),
   }
-}
-
-function hasName(profiles: ReadonlySet<string>, name: string): boolean {
-  return profiles.has(name)
 }
 
 function sum(counts: readonly Readonly<Record<string, number>>[]): ReadonlyMap<string, number> {

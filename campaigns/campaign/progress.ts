@@ -14,69 +14,25 @@ export interface Progress {
 
 /** Shows a bar on a terminal and plain lines otherwise. Standard output is left for the result. */
 export function createProgress(total: number, unit: string, stream = process.stderr): Progress {
-  return stream.isTTY ? new BarProgress(total, unit, stream) : new LineProgress(total, unit, stream)
-}
-
-class BarProgress implements Progress {
-  readonly #total: number
-  readonly #unit: string
-  readonly #log: ReturnType<typeof createLogUpdate>
-  readonly #fromMs = performance.now()
-  #shownAtMs = -Infinity
-
-  constructor(total: number, unit: string, stream: NodeJS.WriteStream) {
-    this.#total = total
-    this.#unit = unit
-    this.#log = createLogUpdate(stream)
+  const bar = stream.isTTY ? createLogUpdate(stream) : null
+  const fromMs = performance.now()
+  let shownAtMs = bar === null ? fromMs : -Infinity
+  const print = (line: string): void => {
+    if (bar === null) stream.write(`${line}\n`)
+    else bar.persist(line)
   }
-
-  show(done: number, note: string): void {
+  const show = (done: number, note: string): void => {
     const nowMs = performance.now()
-    if (nowMs - this.#shownAtMs < BAR_EVERY_MS && done < this.#total) return
-    this.#shownAtMs = nowMs
-    const full = Math.round((done / Math.max(1, this.#total)) * BAR_CHARS)
-    const bar = '█'.repeat(full) + '░'.repeat(BAR_CHARS - full)
-    const left = timeLeft(done, this.#total, nowMs - this.#fromMs)
-    this.#log(`${bar} ${done}/${this.#total} ${this.#unit}  ${note}  ${left}`)
+    const everyMs = bar === null ? LINE_EVERY_MS : done < total ? BAR_EVERY_MS : 0
+    if (nowMs - shownAtMs < everyMs) return
+    shownAtMs = nowMs
+    const left = timeLeft(done, total, nowMs - fromMs)
+    if (bar === null) return print(`${done} of ${total} ${unit}, ${note}, ${left}`)
+    const full = Math.round((done / Math.max(1, total)) * BAR_CHARS)
+    const cells = '█'.repeat(full) + '░'.repeat(BAR_CHARS - full)
+    bar(`${cells} ${done}/${total} ${unit}  ${note}  ${left}`)
   }
-
-  print(line: string): void {
-    this.#log.persist(line)
-  }
-
-  end(): void {
-    this.#log.done()
-  }
-}
-
-class LineProgress implements Progress {
-  readonly #total: number
-  readonly #unit: string
-  readonly #stream: NodeJS.WriteStream
-  readonly #fromMs = performance.now()
-  #shownAtMs = performance.now()
-
-  constructor(total: number, unit: string, stream: NodeJS.WriteStream) {
-    this.#total = total
-    this.#unit = unit
-    this.#stream = stream
-  }
-
-  show(done: number, note: string): void {
-    const nowMs = performance.now()
-    if (nowMs - this.#shownAtMs < LINE_EVERY_MS) return
-    this.#shownAtMs = nowMs
-    const left = timeLeft(done, this.#total, nowMs - this.#fromMs)
-    this.print(`${done} of ${this.#total} ${this.#unit}, ${note}, ${left}`)
-  }
-
-  print(line: string): void {
-    this.#stream.write(`${line}\n`)
-  }
-
-  end(): void {
-    // There is no bar to finish.
-  }
+  return { show, print, end: () => bar?.done() }
 }
 
 function timeLeft(done: number, total: number, tookMs: number): string {

@@ -10,7 +10,7 @@ import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
 import type { SeedTrace } from './determinism-messages.ts'
 import { harnessError, needsTurns, outcomeOf, type SeedOutcome } from './seed-outcome.ts'
-import type { SeedRequest } from './worker-messages.ts'
+import type { SeedRequest } from './worker-process.ts'
 
 let sharedKafkajs: KafkajsFactory | null = null
 

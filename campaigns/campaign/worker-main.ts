@@ -1,5 +1,5 @@
 import { enableCompileCache } from 'node:module'
-import type { RunnerModule, SeedRequest } from './worker-messages.ts'
+import type { RunnerModule, SeedRequest } from './worker-process.ts'
 
 // A campaign worker process. It runs the requested seeds one at a time, using the runner module
 // named by its argument, and exits with its parent.

@@ -1,12 +1,23 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { KafketteError } from '../../src/base/errors.ts'
+import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import type { Swarm } from '../../simulator/swarm/swarm-profile.ts'
-import type { SeedOutcome } from './seed-outcome.ts'
-import type { SeedRequest } from './worker-messages.ts'
+import { harnessError, type SeedOutcome } from './seed-outcome.ts'
 
 const MAIN = fileURLToPath(new URL('worker-main.ts', import.meta.url))
 const STDERR_KEPT_CHARS = 4000
+
+/** A request to a worker process. Responses arrive in request order. */
+export interface SeedRequest {
+  readonly seed: number
+  readonly swarm: Swarm
+  /** Continues after a violation, to see which other invariants detect it. */
+  readonly keepGoing: boolean
+}
+
+export interface RunnerModule {
+  readonly runSeed: (request: SeedRequest) => Promise<SeedOutcome>
+}
 
 /** Runs seeds one at a time. */
 export interface SeedWorker {
@@ -87,5 +98,33 @@ export class WorkerProcess implements SeedWorker {
     const waiting = this.#waiting
     this.#waiting = null
     if (waiting !== null) how(waiting)
+  }
+}
+
+/** Holds one worker, replaces it when it dies, and closes it when the signal aborts. */
+export class WorkerSlot {
+  readonly #createWorker: () => SeedWorker
+  #worker: SeedWorker | null = null
+
+  constructor(createWorker: () => SeedWorker, signal: AbortSignal) {
+    this.#createWorker = createWorker
+    signal.addEventListener('abort', () => this.close(), { once: true })
+  }
+
+  /** The outcome is a harness error if the worker dies or times out. */
+  async run(seed: number, swarm: Swarm): Promise<SeedOutcome> {
+    const fromMs = performance.now()
+    this.#worker ??= this.#createWorker()
+    try {
+      return await this.#worker.run(seed, swarm)
+    } catch (error) {
+      this.close()
+      return harnessError(seed, messageOf(error), performance.now() - fromMs)
+    }
+  }
+
+  close(): void {
+    this.#worker?.close()
+    this.#worker = null
   }
 }

@@ -75,11 +75,11 @@ async function dispatch(
     return (await campaignCommand(options, signal)) ? 0 : FAILED
   }
   if (seed !== undefined) {
-    const { seedCommand } = await import('./seed-command.ts')
+    const { seedCommand } = await import('./plan-command.ts')
     return await runOne(options, (observer) => seedCommand(options, seed, observer))
   }
   if (replay !== undefined) {
-    const { replayCommand } = await import('./replay-command.ts')
+    const { replayCommand } = await import('./plan-command.ts')
     return await runOne(options, (observer) => replayCommand(options, replay, observer))
   }
   if (options.shrink !== undefined) throw new ConfigError('--shrink requires --seed or --replay')

@@ -1,6 +1,5 @@
-import { harnessError, type SeedOutcome } from '../campaign/seed-outcome.ts'
-import { WorkerProcess, type SeedWorker } from '../campaign/worker-process.ts'
-import { messageOf } from '../../src/base/errors.ts'
+import type { SeedOutcome } from '../campaign/seed-outcome.ts'
+import { WorkerProcess, WorkerSlot, type SeedWorker } from '../campaign/worker-process.ts'
 import type { Mutant } from './mutant.ts'
 import { mutantLaunchOptions } from './mutant-process.ts'
 
@@ -46,7 +45,7 @@ export async function runMutants(options: MutationOptions): Promise<readonly Mut
   const left = [...options.mutants]
   const results = new Map<string, MutationResult>()
   const lane = async (): Promise<void> => {
-    const plain = new SeedRun(null, options)
+    const plain = new WorkerSlot(() => options.createWorker(null), options.signal)
     for (let mutant = left.shift(); mutant !== undefined; mutant = left.shift()) {
       if (options.signal.aborted) break
       const result = await runMutant(mutant, plain, options)
@@ -71,12 +70,13 @@ export function mutantWorker(
 
 async function runMutant(
   mutant: Mutant,
-  plain: SeedRun,
+  plain: WorkerSlot,
   options: MutationOptions,
 ): Promise<MutationResult> {
   const fromMs = performance.now()
   const most = Math.min(options.maxSeeds, mutant.maxSeeds)
-  const run = new SeedRun(mutant, options)
+  const mutated = new WorkerSlot(() => options.createWorker(mutant), options.signal)
+  const swarm = { profile: mutant.profile, size: 'full' } as const
   const kills = new Kills(mutant)
   let seeds = 0
   let errors = 0
@@ -92,13 +92,13 @@ async function runMutant(
   try {
     while (seeds < most) {
       const seed = options.fromSeed + seeds
-      const outcome = await run.seed(seed, mutant.profile)
+      const outcome = await mutated.run(seed, swarm)
       if (options.signal.aborted) return ended('interrupted')
       seeds += 1
       options.onSeed(mutant, seeds)
       if (kills.first === null) lastReason = outcome.reason
       if (isFailure(outcome) && kills.areNew(outcome)) {
-        kills.add(outcome, await plain.seed(seed, mutant.profile), seeds)
+        kills.add(outcome, await plain.run(seed, swarm), seeds)
         if (options.signal.aborted) return ended('interrupted')
         if (kills.first !== null && (!options.keepGoing || kills.isComplete)) return ended('killed')
       }
@@ -107,7 +107,7 @@ async function runMutant(
     }
     return ended('survived')
   } finally {
-    run.close()
+    mutated.close()
   }
 }
 
@@ -152,32 +152,4 @@ class Kills {
 
 function isFailure({ verdict }: SeedOutcome): boolean {
   return verdict === 'fail' || verdict === 'stuck'
-}
-
-/** Replaces the worker whenever it exits. */
-class SeedRun {
-  readonly #mutant: Mutant | null
-  readonly #options: MutationOptions
-  #worker: SeedWorker | null = null
-
-  constructor(mutant: Mutant | null, options: MutationOptions) {
-    this.#mutant = mutant
-    this.#options = options
-    options.signal.addEventListener('abort', () => this.close(), { once: true })
-  }
-
-  async seed(seed: number, profile: Mutant['profile']): Promise<SeedOutcome> {
-    this.#worker ??= this.#options.createWorker(this.#mutant)
-    try {
-      return await this.#worker.run(seed, { profile, size: 'full' })
-    } catch (error) {
-      this.close()
-      return harnessError(seed, messageOf(error), 0)
-    }
-  }
-
-  close(): void {
-    this.#worker?.close()
-    this.#worker = null
-  }
 }

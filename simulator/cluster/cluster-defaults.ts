@@ -57,18 +57,16 @@ export function propertiesOf(
     ...(node.isBroker ? [`PLAINTEXT://${node.name}:${CLIENT_PORT}`] : []),
     ...(node.isController ? [`CONTROLLER://${node.name}:${CONTROLLER_PORT}`] : []),
   ]
+  const replicas = String(Math.min(MAX_OFFSETS_REPLICAS, cluster.brokers))
+  const minIsr = String(Math.min(2, cluster.brokers))
   return {
     ...DEFAULTS,
-    'offsets.topic.replication.factor': String(Math.min(MAX_OFFSETS_REPLICAS, cluster.brokers)),
-    'transaction.state.log.replication.factor': String(
-      Math.min(MAX_OFFSETS_REPLICAS, cluster.brokers),
-    ),
-    'transaction.state.log.min.isr': String(Math.min(2, cluster.brokers)),
+    'offsets.topic.replication.factor': replicas,
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.min.isr': minIsr,
     ...rackOf(node.nodeId, cluster),
-    'share.coordinator.state.topic.replication.factor': String(
-      Math.min(MAX_OFFSETS_REPLICAS, cluster.brokers),
-    ),
-    'share.coordinator.state.topic.min.isr': String(Math.min(2, cluster.brokers)),
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.min.isr': minIsr,
     ...cluster.properties,
     'process.roles': roles.join(','),
     'node.id': String(node.nodeId),

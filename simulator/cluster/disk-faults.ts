@@ -1,4 +1,4 @@
-import type { DiskOperation } from '../../src/sim/sim-disk.ts'
+import type { DiskOperation, SimDisk } from '../../src/sim/sim-disk.ts'
 import { FAULT_DEFAULTS } from '../plan/fault-table.ts'
 import type { Fault } from '../plan/fault.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
@@ -17,18 +17,9 @@ export const DISK_FAULTS: Injectors = {
     })
       ? null
       : 'idle',
-  'lose-write': ({ world }, _fault, name) => {
-    const { isUp, disk } = world.node(name)
-    if (!isUp) return 'idle'
-    disk.loseNextAppend()
-    return null
-  },
-  'misdirect-write': ({ world }, _fault, name) => {
-    const { isUp, disk } = world.node(name)
-    if (!isUp) return 'idle'
-    disk.misdirectNextAppend()
-    return null
-  },
+  'lose-write': (context, _fault, name) => arm(context, name, (disk) => disk.loseNextAppend()),
+  'misdirect-write': (context, _fault, name) =>
+    arm(context, name, (disk) => disk.misdirectNextAppend()),
   'read-error': (context, _fault, name) => failNext(context, name, 'read'),
   'write-error': (context, _fault, name) => failNext(context, name, 'append'),
   'fsync-error': (context, _fault, name) => failNext(context, name, 'fsync'),
@@ -61,13 +52,18 @@ export const DISK_FAULTS: Injectors = {
       else disk.repairFolder(folder)
     })
   },
-  'corrupt-index': (context, fault, name) => corruptIndex(context, fault, name),
+  'corrupt-index': corruptIndex,
 }
 
-function failNext({ world }: FaultContext, name: string, operation: DiskOperation): Injected {
+function failNext(context: FaultContext, name: string, operation: DiskOperation): Injected {
+  return arm(context, name, (disk) => disk.failNext(operation, 'EIO'))
+}
+
+/** Prepares a one-time fault on the disk of a running node. */
+function arm({ world }: FaultContext, name: string, prepare: (disk: SimDisk) => void): Injected {
   const { isUp, disk } = world.node(name)
   if (!isUp) return 'idle'
-  disk.failNext(operation, 'EIO')
+  prepare(disk)
   return null
 }
 

@@ -1,4 +1,3 @@
-import type { Address } from '../../src/ports/network.ts'
 import type { SimRandom } from '../../src/sim/sim-random.ts'
 import type { SimNode } from '../../src/sim/sim-node.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'
@@ -9,13 +8,14 @@ import type { Actor } from '../run/backend.ts'
 import type { CorruptionTracker } from './corruption-tracker.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
+import { type ClusterAdmin } from './cluster-admin.ts'
 
 export interface FaultContext {
   readonly plan: Plan
   readonly world: SimWorld
   readonly cluster: SimCluster
   readonly history: History
-  readonly bootstrap: readonly Address[]
+  readonly admin: ClusterAdmin
   /** One stream for the random choices of all faults. */
   readonly random: SimRandom
   readonly holds: Holds

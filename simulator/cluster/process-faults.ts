@@ -34,6 +34,15 @@ export const PROCESS_FAULTS: Injectors = {
     cluster.noteLostDisk(name)
     return () => cluster.restart(name)
   },
+  'client-crash': (context, _fault, name) => {
+    const machine = context.world.node(name)
+    if (!machine.isUp || !context.actors.has(name)) return 'idle'
+    machine.crash()
+    return () => {
+      if (!machine.isUp) context.reviveClient(name)
+    }
+  },
+  'client-pause': (context, _fault, name) => pause(context, name),
 }
 
 function down(

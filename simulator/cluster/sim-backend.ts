@@ -11,7 +11,6 @@ import { problemOf, type Problem } from '../run/problem.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import type { Actor, Backend } from '../run/backend.ts'
 import { ADMIN_FAULTS } from './admin-faults.ts'
-import { CLIENT_FAULTS } from './client-faults.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
 import { CorruptionTracker } from './corruption-tracker.ts'
 import { DISK_FAULTS } from './disk-faults.ts'
@@ -36,12 +35,12 @@ const REVIVAL_MS = 500
 /** A node that cannot start because of its disk gets a new disk after this many attempts. */
 const REVIVALS_BEFORE_NEW_DISK = 2
 
-const MACHINE_FAULTS: Injectors = {
+const INJECTORS: Injectors = {
   ...PROCESS_FAULTS,
   ...DISK_FAULTS,
   ...NETWORK_FAULTS,
   ...TIME_FAULTS,
-  ...CLIENT_FAULTS,
+  ...ADMIN_FAULTS,
 }
 
 /** Injects a plan's faults into a simulated cluster. */
@@ -73,7 +72,7 @@ export class SimBackend implements Backend {
       world,
       cluster,
       history,
-      bootstrap: cluster.bootstrap,
+      admin: this.admin,
       random,
       holds: new Holds(world),
       corruption: new CorruptionTracker(cluster, random.fork('atlas')),
@@ -214,7 +213,7 @@ export class SimBackend implements Backend {
       if (typeof injected === 'function') undos.push(injected)
     }
     if (FAULTS[fault.kind].targets === 'topic') {
-      note('cluster', this.#injectAdmin(fault))
+      note('cluster', this.#injectOn(fault, 'cluster'))
     } else {
       const names = this.#resolve(fault)
       if (names.length === 0) note('', 'idle')
@@ -225,16 +224,9 @@ export class SimBackend implements Backend {
     if (undos.length > 0) this.#undoLater(fault, undos)
   }
 
-  #injectAdmin<K extends FaultKind>(fault: Fault<K>): Injected {
-    const kind: K = fault.kind
-    const inject = ADMIN_FAULTS[kind]
-    assert(inject !== undefined, `no injector for ${kind}`)
-    return inject(this.#context, this.admin, fault)
-  }
-
   #injectOn<K extends FaultKind>(fault: Fault<K>, name: string): Injected {
     const kind: K = fault.kind
-    const inject = MACHINE_FAULTS[kind]
+    const inject = INJECTORS[kind]
     assert(inject !== undefined, `no injector for ${kind}`)
     return inject(this.#context, fault, name)
   }

@@ -15,7 +15,7 @@ export interface EventProbe {
   /** The description that scenario reports show. */
   readonly says: string
   /** The profiles in which the probe is expected to be hit. */
-  readonly profiles: readonly string[]
+  readonly profiles: readonly Profile[]
   /** The only event kind that can hit the probe. */
   readonly kind: string
   isHit(event: NodeEvent): boolean

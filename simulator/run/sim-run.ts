@@ -78,9 +78,7 @@ export class SimRun {
   readonly #context: WorkloadContext
   readonly #clients: { readonly plan: WorkloadPlan; readonly actor: Actor }[] = []
   #isFinalReadComplete = false
-  #chaosAtMs: number | null = null
-  #healedAtMs: number | null = null
-  #membersStoppedAtMs: number | null = null
+  readonly #times: { chaosAtMs?: number; healedAtMs?: number; membersStoppedAtMs?: number } = {}
 
   constructor(plan: Plan, options: SimRunOptions) {
     this.plan = plan
@@ -116,11 +114,7 @@ export class SimRun {
         entries: this.history.entries,
         budget: this.#budget,
         isFinalReadComplete: this.#isFinalReadComplete,
-        ...(this.#chaosAtMs === null ? {} : { chaosAtMs: this.#chaosAtMs }),
-        ...(this.#healedAtMs === null ? {} : { healedAtMs: this.#healedAtMs }),
-        ...(this.#membersStoppedAtMs === null
-          ? {}
-          : { membersStoppedAtMs: this.#membersStoppedAtMs }),
+        ...this.#times,
       }),
     )
     return this.result(
@@ -247,7 +241,7 @@ export class SimRun {
   }
 
   *#chaos(): Steps<Ending | null> {
-    this.#chaosAtMs = this.#nowMs()
+    this.#times.chaosAtMs = this.#nowMs()
     this.backend.begin(this.plan.faults)
     yield* this.#wait(() => false, this.plan.chaosMs)
     return null
@@ -258,7 +252,7 @@ export class SimRun {
     backend.heal()
     for (const { actor } of this.#clients) actor.calm?.()
     const reason = yield* this.#settled(this.plan.healLimitMs, STABLE_MS, () => backend.pending())
-    this.#healedAtMs = this.#nowMs()
+    this.#times.healedAtMs = this.#nowMs()
     return reason === null ? null : this.#stuck(reason)
   }
 
@@ -279,7 +273,7 @@ export class SimRun {
     if (restless !== null) return this.#stuck(restless)
     const ends = this.#ends()
     yield* this.#arrival(ends)
-    this.#membersStoppedAtMs = this.#nowMs()
+    this.#times.membersStoppedAtMs = this.#nowMs()
     const notEnded = yield* this.#stop(() => true)
     return notEnded === null ? null : this.#stuck(notEnded)
   }

@@ -46,23 +46,4 @@ export class Sampler {
     }
     return this.pick(label, values)[0]
   }
-
-  /** Returns up to `count` of the values, in their original order. */
-  some<T>(label: string, values: readonly T[], count: number): readonly T[] {
-    const ranked = values.map((value, index) => ({
-      value,
-      index,
-      rank: this.#random.fork(`${label} ${index}`).u32(),
-    }))
-    return ranked
-      .toSorted((a, b) => a.rank - b.rank || a.index - b.index)
-      .slice(0, count)
-      .toSorted((a, b) => a.index - b.index)
-      .map(({ value }) => value)
-  }
-
-  /** Returns a stream for an unknown number of samples. */
-  stream(label: string): SimRandom {
-    return this.#random.fork(label)
-  }
 }

@@ -115,3 +115,7 @@ function topicOf(
     },
   }
 }
+
+export function allPartitions({ partitions }: TopicPlan): readonly number[] {
+  return Array.from({ length: partitions }, (_, index) => index)
+}

@@ -8,7 +8,13 @@ import type {
 } from '../plan/workload-plan.ts'
 import type { Sampler } from './sampler.ts'
 import type { SizeRule } from './swarm-size.ts'
-import { COPY_TOPIC, keepsRecords, KEYED_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
+import {
+  allPartitions,
+  COPY_TOPIC,
+  keepsRecords,
+  KEYED_TOPIC,
+  RECREATED_TOPIC,
+} from './topics-of-seed.ts'
 
 const MOST_PRODUCERS = 3
 const COPIER_PERMILLE = 600
@@ -138,8 +144,4 @@ function readerOf(
     isolation,
     everyMs: sampler.weighted('every', readerEveryMs),
   }
-}
-
-function allPartitions({ partitions }: TopicPlan): readonly number[] {
-  return Array.from({ length: partitions }, (_, index) => index)
 }

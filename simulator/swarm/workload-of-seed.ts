@@ -13,6 +13,7 @@ import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { Sampler } from './sampler.ts'
 import type { SizeRule } from './swarm-size.ts'
 import {
+  allPartitions,
   COPY_TOPIC,
   isCompacted,
   keepsRecords,
@@ -80,7 +81,7 @@ export function workloadOfSeed(
     const name = `admin-${index}`
     plans.push({ kind: 'admin', name, everyMs: sampler.pick(`${name} every`, [100, 400, 1500]) })
   }
-  if (counts.connects > 0) {
+  if (profile === 'connect') {
     // The Connect checks need a topic that keeps all records.
     const topic = sampler.pick('topic of connect', lasting.filter(keepsRecords))
     const forked = sampler.fork('connect')
@@ -138,13 +139,13 @@ interface Counts {
   readonly groups: number
   readonly watchers: number
   readonly admins: number
-  readonly connects: number
 }
+
+const NO_CLIENTS: Counts = { producers: 0, readers: 0, groups: 0, watchers: 0, admins: 0 }
 
 function countsOf(sampler: Sampler, profile: Profile, { maxProducers }: SizeRule): Counts {
   const some = (label: string, permille: number): number =>
     sampler.chance(label, permille) ? 1 : 0
-  const connects = profile === 'connect' ? 1 : 0
   switch (profile) {
     case 'data':
       return {
@@ -153,7 +154,6 @@ function countsOf(sampler: Sampler, profile: Profile, { maxProducers }: SizeRule
         groups: some('groups', 150),
         watchers: some('watchers', 500),
         admins: some('admins', 200),
-        connects,
       }
     case 'groups':
       return {
@@ -162,7 +162,6 @@ function countsOf(sampler: Sampler, profile: Profile, { maxProducers }: SizeRule
         groups: sampler.between('groups', 1, 2),
         watchers: some('watchers', 100),
         admins: some('admins', 150),
-        connects,
       }
     case 'quorum':
       return {
@@ -171,21 +170,13 @@ function countsOf(sampler: Sampler, profile: Profile, { maxProducers }: SizeRule
         groups: 0,
         watchers: some('watchers', 100),
         admins: sampler.between('admins', 1, 2),
-        connects,
       }
     case 'connect':
-      return { producers: 1, readers: 1, groups: 0, watchers: 0, admins: 0, connects }
+      return { ...NO_CLIENTS, producers: 1, readers: 1 }
     case 'shares':
-      return { producers: 1, readers: 0, groups: 0, watchers: 0, admins: 0, connects }
+      return { ...NO_CLIENTS, producers: 1 }
     case 'transactions':
-      return {
-        producers: some('producers', 400),
-        readers: 0,
-        groups: 0,
-        watchers: 0,
-        admins: 0,
-        connects,
-      }
+      return { ...NO_CLIENTS, producers: some('producers', 400) }
   }
 }
 
@@ -326,8 +317,4 @@ function kafkajsOf(sampler: Sampler, topic: TopicPlan): KafkajsPlan {
 function partitionsOf(sampler: Sampler, topic: TopicPlan): readonly number[] {
   const all = allPartitions(topic)
   return sampler.chance('one partition', 200) ? [sampler.pick('the partition', all)] : all
-}
-
-function allPartitions({ partitions }: TopicPlan): readonly number[] {
-  return Array.from({ length: partitions }, (_, index) => index)
 }

@@ -1,5 +1,5 @@
 import type { SeedOutcome } from '../../../campaigns/campaign/seed-outcome.ts'
-import type { SeedRequest } from '../../../campaigns/campaign/worker-messages.ts'
+import type { SeedRequest } from '../../../campaigns/campaign/worker-process.ts'
 
 // A fake runner for campaign workers. The seed determines the outcome.
 

@@ -10,7 +10,7 @@ import type { SeedOutcome } from '../../../../campaigns/campaign/seed-outcome.ts
 import type { EventProbe } from '../../../../simulator/probes/index.ts'
 import { outcome } from '../../../support/simulator/fake-seed-runner.ts'
 
-const PROBES: readonly EventProbe[] = ['data', 'groups'].map((profile) => ({
+const PROBES: readonly EventProbe[] = (['data', 'groups'] as const).map((profile) => ({
   name: `${profile}.seen`,
   says: 'it was seen',
   kind: `${profile}.seen`,

@@ -33,11 +33,4 @@ describe('Sampler', () => {
     expect(seldom).toBeGreaterThan(120)
     expect(seldom).toBeLessThan(300)
   })
-
-  it('returns a subset in the original order, limited to the available values', () => {
-    expect(Sampler.ofSeed(1).some('s', [1, 2, 3], 9)).toEqual([1, 2, 3])
-    const two = Sampler.ofSeed(1).some('s', [1, 2, 3, 4, 5], 2)
-    expect(two).toEqual(two.toSorted((a, b) => a - b))
-    expect(two).toHaveLength(2)
-  })
 })
