@@ -42,11 +42,12 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
   // These are notified by the watches in the order of construction.
   const isr = new IsrSanityCheck(metadata, replicas)
   const highWatermarks = new HighWatermarkCheck(replicas, metadata)
-  const truncation = new TruncationCheck(replicas)
+  replicas.observe(new TruncationCheck(replicas))
   const leadership = new LeadershipCheck(replicas)
-  const sessions = new ProducerSessionsCheck(replicas)
+  replicas.observe(new ProducerSessionsCheck(replicas))
   const partitionDecisions = new PartitionDecisionsCheck(replicas)
   const coordinatorDecisions = new CoordinatorDecisionsCheck(replicas)
+  replicas.observe(new LogStartCheck(replicas))
   return [
     elections,
     metadata,
@@ -61,11 +62,8 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
     new MetadataImagesCheck(metadata),
     new MetadataSnapshotsCheck(metadata),
     leadership,
-    truncation,
-    new LogStartCheck(replicas),
     new ReplicationFencingCheck(replicas),
     new CommittedPrefixCheck(replicas),
-    sessions,
     new ProducerReplayCheck(replicas),
     new AcknowledgementsCheck(replicas, highWatermarks),
     new GroupGenerationsCheck(replicas, metadata),

@@ -1,17 +1,15 @@
 import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
-import type { StateCheck } from './state-check.ts'
 
 /**
  * A replica's log start offset only increases, never passes the high watermark, and leaves at least
  * one segment. It may decrease on restart, because DeleteRecords is checkpointed later.
  */
-export class LogStartCheck implements StateCheck, ReplicaObserver {
+export class LogStartCheck implements ReplicaObserver {
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
-    watch.observe(this)
   }
 
   onLogStart(replica: ReplicaModel, before: number, now: number): void {

@@ -1,7 +1,6 @@
 import type { Batch } from './batch.ts'
 import { EXPIRATION_MIN_MS, type PartitionModel, type ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
-import type { StateCheck } from './state-check.ts'
 import { getOrInsert } from '../get-or-insert.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
@@ -17,13 +16,12 @@ interface Session {
  * numbers, a new epoch starts at sequence 0, and epochs never decrease. As in Kafka, a producer's
  * first batch may have any sequence number.
  */
-export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
+export class ProducerSessionsCheck implements ReplicaObserver {
   readonly #watch: ReplicaWatch
   readonly #sessions = new Map<PartitionModel, Map<number, Session>>()
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
-    watch.observe(this)
   }
 
   onCommitted(model: PartitionModel, fromIndex: number): void {

@@ -1,18 +1,16 @@
 import { hasBatch, indexAt } from './batch.ts'
 import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
-import type { StateCheck } from './state-check.ts'
 
 /**
  * A follower never truncates a batch that its current leader has, or a committed batch, unless the
  * batch is below the leader's log start offset (KIP-101, KIP-279, KIP-320).
  */
-export class TruncationCheck implements StateCheck, ReplicaObserver {
+export class TruncationCheck implements ReplicaObserver {
   readonly #watch: ReplicaWatch
 
   constructor(watch: ReplicaWatch) {
     this.#watch = watch
-    watch.observe(this)
   }
 
   onTruncating(replica: ReplicaModel, to: number): void {

@@ -117,10 +117,11 @@ export function beginOperation<Op extends Operation>(
   onError: Unsuccessful | ((error: Error) => Unsuccessful),
 ): (error: Error | null, result?: Partial<Op>) => void {
   const index = history.invoke(process, operation)
-  return (error, result) => {
-    if (error === null) return history.end(index, process, 'ok', { ...operation, ...result })
-    const kind = typeof onError === 'string' ? onError : onError(error)
-    history.end(index, process, kind, { ...operation, error: errorNameOf(error) })
+  const end = (kind: 'ok' | Unsuccessful, fields: object): void =>
+    history.end(index, process, kind, { ...operation, ...fields })
+  return (error, result = {}) => {
+    if (error === null) end('ok', result)
+    else end(typeof onError === 'string' ? onError : onError(error), { error: errorNameOf(error) })
   }
 }
 

@@ -50,7 +50,7 @@ test('names, sentences and profiles are well-formed', () => {
 })
 
 test('every profile expects some probes', () => {
-  for (const profile of ['data', 'groups', 'quorum']) {
+  for (const profile of ['data', 'groups', 'quorum'] as const) {
     expect(PROBES.filter(({ profiles }) => profiles.includes(profile)).length).toBeGreaterThan(30)
   }
 })
