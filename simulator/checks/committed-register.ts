@@ -11,7 +11,7 @@ import { RunningMax } from './running-max.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 import { countUpTo } from './read-ranges.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /**
  * Once any member has its assignment in a newer generation, commits from older generations and lost

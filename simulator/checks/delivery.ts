@@ -3,7 +3,7 @@ import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
 import type { PartitionHistory } from './partition-history.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /**
  * A group that commits after processing receives every record up to its furthest position at least

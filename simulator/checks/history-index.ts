@@ -16,7 +16,7 @@ import { PartitionHistory } from './partition-history.ts'
 import { PlanInfo } from './plan-info.ts'
 import { TransactionIndex } from './transaction-index.ts'
 import { withoutGarbledRecords } from './unchecked-reads.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** A history indexed by partition and operation type, shared by all rules. */
 export class HistoryIndex {

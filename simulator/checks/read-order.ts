@@ -3,7 +3,7 @@ import type { HistoryIndex } from './history-index.ts'
 import type { Poll, Send } from './indexed-operations.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { countUpTo } from './read-ranges.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /**
  * Within an assignment, a reader's offsets increase and no visible record is skipped. A new

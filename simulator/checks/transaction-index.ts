@@ -4,7 +4,7 @@ import type {
   SessionOperation,
 } from '../history/operation.ts'
 import { NEVER, type EntryOf, type Send } from './indexed-operations.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** The period during which a producer owns its transactional ID. */
 export interface Session {

@@ -1,7 +1,7 @@
 import type { CheckRecorder, HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { RunningMax } from './running-max.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /**
  * The latest offset returned by ListOffsets never decreases in real time, and a reader that only

@@ -1,5 +1,5 @@
 import type { SharedRecordOperation } from './operation.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** The records that share groups have finished with: accepted, or at the delivery limit. */
 export class SharedOffsets {

@@ -5,7 +5,7 @@ import { SharedOffsets } from '../history/shared-offsets.ts'
 import { actorOf } from '../history/process-name.ts'
 import { SHARE_DELIVERY_LIMIT } from '../plan/share-group-settings.ts'
 import type { ShareGroupPlan, WorkloadPlan } from '../plan/workload-plan.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** Tracks the progress of the workload's clients as the history grows. */
 export class ClientProgress {

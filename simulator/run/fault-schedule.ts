@@ -1,5 +1,5 @@
 import type { Fault } from '../plan/fault.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 export interface FaultScheduleOptions {
   after(delayMs: number, fn: () => void): void

@@ -9,7 +9,7 @@ import {
   TRANSACTIONS_TOPIC,
   type TransactionStep,
 } from './transaction-log.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** Indexed by Kafka's state IDs. `BEFORE` lists each state's valid predecessors; -1 is none. */
 const STATES = [

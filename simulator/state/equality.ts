@@ -6,7 +6,7 @@ import type { PartitionModel, ReplicaModel } from './partition-model.ts'
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import { END_OF_VALUE } from '../history/payload.ts'
 
 /** The number of acknowledged records per partition to verify at the end. */

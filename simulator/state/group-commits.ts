@@ -1,7 +1,7 @@
 import type { HistoryEntry } from '../history/history.ts'
 import { generationScope, type CommitOperation } from '../history/operation.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** The commits of one partition by one group. */
 interface Commits {

@@ -5,7 +5,7 @@ import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** Offsets that were committed while too few replicas were in sync. */
 interface WeakCommit {

@@ -1,7 +1,7 @@
 import type { Batch } from './batch.ts'
 import { EXPIRATION_MIN_MS, type PartitionModel, type ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 const SEQUENCES = 0x8000_0000

@@ -6,7 +6,7 @@ import { PartitionModel, ReplicaModel, type ReplicaObserver } from './partition-
 import { LogModel, type LogProblem } from './log-model.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
-import { getOrInsert } from '../get-or-insert.ts'
+import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 const PROBLEMS = {
   order: 'offsets-increase',
