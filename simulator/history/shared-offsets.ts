@@ -1,5 +1,4 @@
 import type { SharedRecordOperation } from './operation.ts'
-import { getOrInsert } from '../../src/base/get-or-insert.ts'
 
 /** The records that share groups have finished with: accepted, or at the delivery limit. */
 export class SharedOffsets {
@@ -13,7 +12,9 @@ export class SharedOffsets {
   note({ op, group, topic, partition, offset, deliveryCount = 0 }: SharedRecordOperation): void {
     if (op === 'share-delivered' && deliveryCount < this.#deliveryLimit) return
     const key = `${group} ${topic}-${partition}`
-    getOrInsert(this.#offsets, key, () => new Set()).add(offset)
+    const offsets = this.#offsets.get(key)
+    if (offsets === undefined) this.#offsets.set(key, new Set([offset]))
+    else offsets.add(offset)
   }
 
   /** `key` is a `topic-partition`. */
