@@ -1,6 +1,7 @@
-import { changesOf, copiesLines } from '../lib/connect-evidence.ts'
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** Connectors are reconfigured while workers are killed. No task may run a partial update. */
@@ -11,8 +12,6 @@ export const connectConfigRace = scenario('connect-config-race', {
   lesson:
     'Task configurations take effect only with their commit record, so no worker runs a partial update.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [connectWorkers({ changeEveryMs: 1000, delayMs: 500 })],
   faults: [
     at('3s', 'client-kill', 'worker-1', { until: '5s' }),
@@ -24,7 +23,7 @@ export const connectConfigRace = scenario('connect-config-race', {
   expect: [
     copiesLines(50),
     shows('connector configurations change during the run', (evidence) => {
-      const count = changesOf(evidence).length
+      const count = entriesOf(evidence, 'connector-changed').length
       return { isMet: count >= 8, detail: `${count} times` }
     }),
   ],

@@ -1,6 +1,6 @@
 import { copiesLines, countSinkLines } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -12,8 +12,6 @@ export const connectDlq = scenario('connect-dlq', {
   summary: 'A sink rejects every seventh record, which goes to the dead letter queue',
   lesson:
     'With errors.tolerance=all, failed records are kept only in the dead letter queue, so monitor it.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
   topics: [topic('t'), topic('dead-letters', { partitions: 1 })],
   workload: [connectWorkers({ poisonEvery: 7 })],
   chaos: '8s',

@@ -1,6 +1,7 @@
 import { copiesLines } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** Two workers, including the leader, are killed. The new leader must keep applying changes. */
@@ -9,9 +10,6 @@ export const connectLeaderLoss = scenario('connect-leader-loss', {
   number: 62,
   summary: 'Two of three Connect workers, including the leader, are killed during reconfiguration',
   lesson: 'The Connect leader keeps its state in the config topic, so any worker can take over.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     // The early restart ensures that the surviving worker is not the first leader.
     connectWorkers({
@@ -29,11 +27,11 @@ export const connectLeaderLoss = scenario('connect-leader-loss', {
   profile: 'connect',
   expect: [
     copiesLines(50),
-    shows('settings are changed by more than one leader', ({ history, mode }) => {
-      const changes = history.filter(({ operation }) => operation.op === 'connector-changed')
+    shows('settings are changed by more than one leader', (evidence) => {
+      const changes = entriesOf(evidence, 'connector-changed')
       const { size } = new Set(changes.map(({ process }) => process))
       // Real workers may start so slowly that the restart comes after the kills.
-      const isMet = changes.length >= 3 && (size > 1 || mode !== 'sim')
+      const isMet = changes.length >= 3 && (size > 1 || evidence.mode !== 'sim')
       return { isMet, detail: `${changes.length} changes by ${size} leaders` }
     }),
   ],

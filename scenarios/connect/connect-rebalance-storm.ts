@@ -1,13 +1,13 @@
 import {
   copiesLines,
-  shutsDownCleanly,
-  shutdownTimes,
-  movesOf,
   countSinkLines,
-  taskRunsOf,
+  movesOf,
+  shutdownTimes,
+  shutsDownCleanly,
 } from '../lib/connect-evidence.ts'
-import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { during, entriesOf } from '../lib/evidence.ts'
+import { shows, showsIn } from '../lib/expectation.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const WORKERS = 4
@@ -28,8 +28,6 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   summary: 'A Connect worker joins or leaves every 300 ms; each line is copied exactly once',
   lesson: 'A task runs on one worker at a time and resumes from its last committed offset.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     connectWorkers({
       workers: WORKERS,
@@ -45,25 +43,20 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   expect: [
     shutsDownCleanly(6),
     shows('tasks start in many generations', (evidence) => {
-      const starts = taskRunsOf(evidence).filter(({ operation }) => operation.op === 'task-started')
+      const starts = entriesOf(evidence, 'task-started')
       const { size } = new Set(starts.map(({ operation }) => operation.generation))
       return {
         isMet: size >= (evidence.mode === 'sim' ? 8 : 4),
         detail: `${size} generations, ${movesOf(evidence).length} task moves`,
       }
     }),
-    shows(
-      'lines arrive in the storm',
-      (evidence) => {
-        const times = shutdownTimes(evidence)
-        const [fromMs, untilMs] = [times[1] ?? 0, times.at(-1) ?? 0]
-        const history = evidence.history.filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
-        const count = countSinkLines({ ...evidence, history })
-        return { isMet: count > 0, detail: `${count}` }
-      },
-      // On a busy machine, a task may move again before it commits anything.
-      { modes: ['sim'] },
-    ),
+    // On a busy machine, a task may move again before it commits anything.
+    showsIn(['sim'], 'lines arrive in the storm', (evidence) => {
+      const times = shutdownTimes(evidence)
+      const storm = { fromMs: times[1] ?? 0, untilMs: times.at(-1) ?? 0 }
+      const count = countSinkLines(during(evidence, storm))
+      return { isMet: count > 0, detail: `${count}` }
+    }),
     copiesLines(100),
   ],
   invariants: [

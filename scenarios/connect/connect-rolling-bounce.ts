@@ -1,6 +1,7 @@
-import { copiesLines, shutsDownCleanly, taskRunsOf } from '../lib/connect-evidence.ts'
+import { copiesLines, shutsDownCleanly } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** Clean restarts after the kills. The last one outlasts the rebalance delay, so tasks must move. */
@@ -17,9 +18,6 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
   summary: 'Connect workers are killed and restarted one at a time; every line arrives',
   lesson:
     'A worker that returns within the rebalance delay gets its tasks back and resumes from the stored offsets.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [connectWorkers({ delayMs: 3000, restarts: RESTARTS })],
   faults: [
     at('2s', 'client-kill', 'worker-1', { until: '3s' }),
@@ -32,7 +30,9 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
     copiesLines(100),
     shutsDownCleanly(3),
     shows('tasks start on restarted workers', (evidence) => {
-      const incarnations = new Set(taskRunsOf(evidence).map(({ process }) => process))
+      const incarnations = new Set(
+        entriesOf(evidence, 'task-started').map(({ process }) => process),
+      )
       const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) =>
         incarnations.has(each),
       )

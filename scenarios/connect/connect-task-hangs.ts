@@ -1,6 +1,7 @@
 import { copiesLines } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -14,8 +15,6 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
   lesson:
     'After task.shutdown.graceful.timeout.ms, the worker abandons a task and ignores its output.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     // With two workers, the hung task always shares its worker with other source tasks.
     // `task-isolation` needs 1 s without a reconfiguration before the hang and 2.5 s after it.
@@ -30,12 +29,9 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('the hung task is replaced', ({ history }) => {
-      const beyond = history.some(
-        ({ operation }) =>
-          operation.op === 'line-sunk' &&
-          operation.task === 'worker-source-0' &&
-          operation.sequence > 80,
+    shows('the hung task is replaced', (evidence) => {
+      const beyond = entriesOf(evidence, 'line-sunk').some(
+        ({ operation }) => operation.task === 'worker-source-0' && operation.sequence > 80,
       )
       return { isMet: beyond, detail: beyond ? 'it made progress again' : 'it made no progress' }
     }),

@@ -1,7 +1,7 @@
-import { copiesLines, movesOf, taskRunsOf } from '../lib/connect-evidence.ts'
-import { firstFaultMs } from '../lib/evidence.ts'
+import { copiesLines, movesOf } from '../lib/connect-evidence.ts'
+import { during, entriesOf, firstFaultMs } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -14,9 +14,6 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
   summary: 'One of three Connect workers is killed; its tasks move after the rebalance delay',
   lesson:
     'The tasks of a lost worker stay unassigned for scheduled.rebalance.max.delay.ms in case it returns.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   // The killed worker may have only sink tasks. The late change restarts the source tasks as well,
   // which then report the stored offsets that `source-records-durable` checks.
   workload: [connectWorkers({ changeEveryMs: 11_000 })],
@@ -34,10 +31,7 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
     }),
     shows('all other tasks keep running', (evidence) => {
       const fromMs = firstFaultMs(evidence) ?? Infinity
-      const stops = taskRunsOf(evidence).filter(
-        ({ atMs, operation }) =>
-          operation.op === 'task-stopped' && atMs >= fromMs && atMs < fromMs + 5000,
-      )
+      const stops = entriesOf(during(evidence, { fromMs, untilMs: fromMs + 5000 }), 'task-stopped')
       return { isMet: stops.length === 0, detail: `${stops.length} were stopped` }
     }),
   ],

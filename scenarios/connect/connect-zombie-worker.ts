@@ -1,6 +1,6 @@
 import { copiesLines, movesOf } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A worker is paused until its tasks move. Its later writes and status updates must be ignored. */
@@ -11,8 +11,6 @@ export const connectZombieWorker = scenario('connect-zombie-worker', {
     'A Connect worker is paused past its session timeout and resumes after its tasks have moved',
   lesson: 'The writes of a zombie worker are fenced, and its status updates are ignored.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [connectWorkers({ exactlyOnce: true, delayMs: 500 })],
   faults: [at('3s', 'client-pause', 'worker-2', { until: '11s' })],
   chaos: '14s',

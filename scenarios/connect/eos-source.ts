@@ -1,6 +1,13 @@
-import { copiesLines, COPIES_TWICE, duplicateLines } from '../lib/connect-evidence.ts'
-import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts'
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { countDuplicates } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, changeClients, connectWorkers, leaderOf } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
+
+const COPIES_TWICE = shows('lines are copied twice', (evidence) => {
+  const count = countDuplicates(evidence, 't')
+  return { isMet: count > 0, detail: `${count}` }
+})
 
 /** Workers and a broker are killed. An exactly-once source (KIP-618) must write each line once. */
 export const eosSource = scenario('eos-source', {
@@ -9,9 +16,6 @@ export const eosSource = scenario('eos-source', {
   summary: 'An exactly-once source writes each line once while workers and a broker are killed',
   lesson:
     'Records and source offsets share a transaction, and new tasks fence the producers of old ones.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [connectWorkers({ exactlyOnce: true, delayMs: 1000 })],
   faults: [
     at('2s', 'client-kill', 'worker-1', { until: '3s' }),
@@ -21,19 +25,20 @@ export const eosSource = scenario('eos-source', {
   chaos: '14s',
   profile: 'connect',
   expect: [copiesLines(50)],
-  figures: [duplicateLines],
+  // Counts duplicate lines as a read_uncommitted consumer sees them.
+  figures: [
+    {
+      name: 'lines in the log more than once, aborted ones included',
+      value: (evidence) => countDuplicates(evidence, 't'),
+    },
+  ],
   invariants: ['exactly-once-source', 'source-records-durable', 'sink-receives-all'],
   negativeControls: [
     {
       name: 'without transactions',
       description:
         'With exactly.once.source.support=disabled, lines after the last stored offset are copied again.',
-      change: (plan) => ({
-        ...plan,
-        workload: plan.workload.map((client) =>
-          client.kind === 'connect-group' ? { ...client, exactlyOnce: false } : client,
-        ),
-      }),
+      change: changeClients('connect-group', { exactlyOnce: false }),
       mustShow: [COPIES_TWICE],
     },
     {

@@ -1,6 +1,7 @@
 import { copiesLines } from '../lib/connect-evidence.ts'
+import { appliedFaults, eventsOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers, leaderOf } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const POLICY = { topic: 'worker-offset', name: 'cleanup.policy' } as const
@@ -18,8 +19,6 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
   lesson:
     'Failed offset commits are retried. Until they succeed, a crash causes duplicates but no loss.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   // A source task reports its stored offset when it starts, and each change restarts all tasks.
   workload: [connectWorkers({ changeEveryMs: 4000 })],
   faults: [
@@ -33,14 +32,13 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    shows('the leaders of both internal topics are killed', ({ fired }) => {
-      const count = fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle).length
+    shows('the leaders of both internal topics are killed', (evidence) => {
+      const count = appliedFaults(evidence, 'crash').length
       return { isMet: count === 2, detail: `${count}` }
     }),
-    shows('a worker rejects the wrong policy', ({ events }) => {
-      const { length } = events.filter(
-        ({ event: { kind, fields } }) =>
-          kind === 'workload.worker-refused' && POLICY_ERROR.test(String(fields['reason'])),
+    shows('a worker rejects the wrong policy', (evidence) => {
+      const { length } = eventsOf(evidence, 'workload.worker-refused').filter(({ event }) =>
+        POLICY_ERROR.test(String(event.fields['reason'])),
       )
       return { isMet: length > 0, detail: `${length} times` }
     }),

@@ -1,6 +1,7 @@
-import { copiesLines, stepsOf } from '../lib/connect-evidence.ts'
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { at, connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -13,9 +14,6 @@ export const pauseStopResume = scenario('pause-stop-resume', {
   summary: 'A source is paused, stopped, reset and resumed while a worker is killed',
   lesson:
     'A connector’s offsets can be changed only while it is stopped, and its state survives worker restarts.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     connectWorkers({
       delayMs: 500,
@@ -34,19 +32,18 @@ export const pauseStopResume = scenario('pause-stop-resume', {
   expect: [
     copiesLines(100),
     shows('offsets are changed when the source is stopped, and not while it runs', (evidence) => {
-      const requested = stepsOf(evidence).filter(({ ask }) => ask === 'reset-offsets')
+      const steps = entriesOf(evidence, 'connector-asked').map(({ operation }) => operation)
+      const requested = steps.filter(({ ask }) => ask === 'reset-offsets')
       const isMet =
         requested.length === 2 &&
         requested[0]?.error !== undefined &&
         requested[1]?.error === undefined
       return { isMet, detail: requested.map(({ error }) => error ?? 'done').join('; ') }
     }),
-    shows('the source restarts from the beginning', ({ history }) => {
-      const firsts = history.filter(
-        ({ operation }) => operation.op === 'line-sunk' && operation.sequence === 0,
-      )
-      const isMet = firsts.length > 3
-      return { isMet, detail: `a first line arrived ${firsts.length} times` }
+    shows('the source restarts from the beginning', (evidence) => {
+      const lines = entriesOf(evidence, 'line-sunk')
+      const { length } = lines.filter(({ operation }) => operation.sequence === 0)
+      return { isMet: length > 3, detail: `a first line arrived ${length} times` }
     }),
   ],
   invariants: ['task-status-correct', 'sink-receives-all'],

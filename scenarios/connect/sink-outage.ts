@@ -1,6 +1,7 @@
-import { copiesLines, longestSinkGapMs } from '../lib/connect-evidence.ts'
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A sink's target system is down for six seconds. The sink must retry and skip no record. */
@@ -9,16 +10,14 @@ export const sinkOutage = scenario('sink-outage', {
   number: 60,
   summary: 'A sink’s target system is down for six seconds; the sink retries and skips nothing',
   lesson: 'A sink task that throws RetriableException receives the same records until it succeeds.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [connectWorkers({ sinkOutage: { afterMs: 4000, forMs: 6000 } })],
   chaos: '14s',
   profile: 'connect',
   expect: [
     copiesLines(100),
     shows('nothing arrives for more than five seconds, then everything', (evidence) => {
-      const gapMs = longestSinkGapMs(evidence)
+      const times = entriesOf(evidence, 'line-sunk').map(({ atMs }) => atMs)
+      const gapMs = Math.max(0, ...times.map((atMs, index) => atMs - (times[index - 1] ?? atMs)))
       return { isMet: gapMs > 5000, detail: `the longest gap is ${Math.round(gapMs)} ms` }
     }),
   ],

@@ -1,8 +1,7 @@
 import type { Evidence } from '../lib/evidence.ts'
-import { shows } from '../lib/expectation.ts'
+import { listOf, shows } from '../lib/expectation.ts'
 import { neverProcessed, processedTwice } from '../lib/group-evidence.ts'
-import { listOf } from '../lib/outcome.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, changeClients, group, producers } from '../lib/plan-builders.ts'
 import { scenario, type Figure } from '../lib/scenario.ts'
 
 /** Slow processing makes it likely that a kill interrupts a batch. */
@@ -18,9 +17,6 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   summary: 'Consumers are killed between processing and committing, causing duplicates or loss',
   lesson:
     'Committing after processing gives at-least-once delivery. Committing first gives at-most-once.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2, { everyMs: 30 }),
     // The first commit is due after at least half the interval, so the first kill precedes it.
@@ -61,12 +57,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
     {
       name: 'both commit first',
       description: 'A consumer that commits before processing loses records when it is killed.',
-      change: (plan) => ({
-        ...plan,
-        workload: plan.workload.map((client) =>
-          client.kind === 'group' ? { ...client, commit: 'before-processing' as const } : client,
-        ),
-      }),
+      change: changeClients('group', { commit: 'before-processing' }),
       mustFail: ['committing after processing causes duplicates but no loss'],
     },
   ],

@@ -1,7 +1,7 @@
 import type { CommittedOperation } from '../../simulator/history/operation.ts'
-import type { Evidence } from '../lib/evidence.ts'
+import { entriesOf, type Evidence } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, group, producers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** The minimum lag after a five-second pause. */
@@ -16,9 +16,6 @@ export const consumerLag = scenario('consumer-lag', {
   number: 48,
   summary: 'A consumer is paused; its lag grows, is reported exactly and returns to zero',
   lesson: 'Lag is the log end offset minus the committed offset.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2),
     // The session outlasts the pause, so the member keeps its partitions.
@@ -57,7 +54,7 @@ export const consumerLag = scenario('consumer-lag', {
     {
       name: 'no pause',
       description: 'Without the pause, the group keeps up and the lag stays small.',
-      change: (plan) => ({ ...plan, faults: [] }),
+      change: { faults: [] },
       mustFail: [`the lag of the paused consumer exceeds ${MIN_LAG}`],
     },
   ],
@@ -66,13 +63,9 @@ export const consumerLag = scenario('consumer-lag', {
 type Lag = CommittedOperation & { readonly lag: number }
 
 /** The responses that reported a lag, in order. */
-function lags({ history }: Evidence): readonly Lag[] {
-  const found: Lag[] = []
-  for (const { kind, operation } of history) {
-    if (kind !== 'ok' || operation.op !== 'committed' || operation.lag === undefined) continue
-    found.push({ ...operation, lag: operation.lag })
-  }
-  return found
+function lags(evidence: Evidence): readonly Lag[] {
+  const responses = entriesOf(evidence, 'committed', 'ok').map(({ operation }) => operation)
+  return responses.filter((each): each is Lag => each.lag !== undefined)
 }
 
 function mostLag(evidence: Evidence): number {

@@ -1,8 +1,8 @@
-import { chaosBeginMs } from '../lib/evidence.ts'
+import { chaosBeginMs, during } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { ownershipsOf, processesAll, revocationsOf } from '../lib/group-evidence.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { at, changeClients, group, producers, topic } from '../lib/plan-builders.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7]
 /** On real processes, the first member briefly owns every partition while the group forms. */
@@ -17,8 +17,6 @@ export const cooperative = scenario('cooperative', {
   number: 45,
   summary: 'A member joins a cooperative group and another is killed; few partitions move',
   lesson: 'A cooperative rebalance revokes only the partitions that change owner.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
   topics: [topic('t', { partitions: PARTITIONS.length })],
   workload: [
     producers(2, { partitions: PARTITIONS }),
@@ -41,15 +39,10 @@ export const cooperative = scenario('cooperative', {
     }),
     shows('most partitions stay where they are in every round', (evidence) => {
       const fromMs = chaosBeginMs(evidence) + FORMED_MS
-      const rounds = ownershipsOf(evidence, 'g').filter(
-        ({ atMs, operation }) => operation.op === 'revoked' && atMs >= fromMs,
-      )
-      const most = Math.max(
-        0,
-        ...rounds
-          .filter(({ operation }) => operation.isLeaving !== true)
-          .map(({ operation }) => operation.partitions.length),
-      )
+      const sizes = ownershipsOf(during(evidence, { fromMs, untilMs: Infinity }), 'g')
+        .filter(({ operation }) => operation.op === 'revoked' && operation.isLeaving !== true)
+        .map(({ operation }) => operation.partitions.length)
+      const most = Math.max(0, ...sizes)
       return { isMet: most <= 2, detail: `at most ${most} revoked from a member` }
     }),
     processesAll('member'),
@@ -79,12 +72,7 @@ export const cooperative = scenario('cooperative', {
     {
       name: 'an eager assignor',
       description: 'An eager assignor revokes every partition in every rebalance.',
-      change: (plan) => ({
-        ...plan,
-        workload: plan.workload.map((client) =>
-          client.kind === 'group' ? { ...client, assignor: 'range' as const } : client,
-        ),
-      }),
+      change: changeClients('group', { assignor: 'range' }),
       mustFail: ['most partitions stay where they are in every round'],
     },
   ],

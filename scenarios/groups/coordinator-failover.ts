@@ -1,9 +1,8 @@
-import type { Evidence } from '../lib/evidence.ts'
+import { appliedFaults, entriesOf } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { generationsOf, consumesAcked, processesAll } from '../lib/group-evidence.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { consumesAcked, generationsOf, processesAll } from '../lib/group-evidence.ts'
+import { at, coordinatorOf, group, kafkajs, producers } from '../lib/plan-builders.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 /**
  * The group coordinator is killed during a rebalance, and again between commits. Generations must
@@ -14,9 +13,6 @@ export const coordinatorFailover = scenario('coordinator-failover', {
   number: 49,
   summary: 'The group coordinator is killed during a rebalance, and its successor between commits',
   lesson: 'All coordinator state is in __consumer_offsets, so a new leader can rebuild it.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2),
     group({ commitEveryMs: 100, sessionTimeoutMs: 4000, churnEveryMs: 3000 }),
@@ -41,8 +37,10 @@ export const coordinatorFailover = scenario('coordinator-failover', {
       return { isMet: generations.length > 1 && isGrowing, detail: generations.join(', ') }
     }),
     shows('commits resume after every crash', (evidence) => {
-      const crashes = evidence.fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle)
-      const resumed = crashes.filter(({ atMs }) => hasCommitAfter(evidence, atMs))
+      const crashes = appliedFaults(evidence, 'crash')
+      const commits = entriesOf(evidence, 'commit', 'ok')
+      const lastMs = commits.findLast(({ operation }) => operation.group === 'g')?.atMs ?? 0
+      const resumed = crashes.filter(({ atMs }) => atMs < lastMs)
       return {
         isMet: crashes.length > 0 && resumed.length === crashes.length,
         detail: `after ${resumed.length} of ${crashes.length}`,
@@ -77,11 +75,3 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     },
   ],
 })
-
-/** Whether the group committed an offset after `fromMs`. */
-function hasCommitAfter({ history }: Evidence, fromMs: number): boolean {
-  return history.some(
-    ({ atMs, kind, operation }) =>
-      operation.op === 'commit' && operation.group === 'g' && kind === 'ok' && atMs > fromMs,
-  )
-}

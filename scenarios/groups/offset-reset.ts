@@ -1,8 +1,6 @@
-import type { HistoryEntry } from '../../simulator/history/history.ts'
-import type { CommitOperation } from '../../simulator/history/operation.ts'
-import { completedSends, type Evidence, type Mode } from '../lib/evidence.ts'
+import { entriesOf, type Evidence, type Mode } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, coordinatorOf, group, producers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A record's timestamp is taken slightly before the record is sent. */
@@ -17,9 +15,6 @@ export const offsetReset = scenario('offset-reset', {
   number: 52,
   summary: 'Offset resets succeed for an empty group and are rejected for an active one',
   lesson: 'Stop all members of a group before you reset its offsets.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2),
     group(),
@@ -38,7 +33,8 @@ export const offsetReset = scenario('offset-reset', {
   expect: [
     ...(['earliest', 'time', 'offset', 'latest'] as const).map((target) =>
       shows(`offsets are reset to ${target}`, (evidence) => {
-        const { length } = resets(evidence).filter(({ operation }) => operation.resetTo === target)
+        const commits = entriesOf(evidence, 'commit', 'ok')
+        const { length } = commits.filter(({ operation }) => operation.resetTo === target)
         return { isMet: length > 0, detail: `${length} partitions` }
       }),
     ),
@@ -47,7 +43,7 @@ export const offsetReset = scenario('offset-reset', {
       return { isMet: wrong.length === 0, detail: wrong[0] ?? 'no record on the wrong side' }
     }),
     shows('resets of an active group are rejected', (evidence) => {
-      const { rejected, accepted } = probes(evidence)
+      const [rejected, accepted] = [countProbes(evidence, 'fail'), countProbes(evidence, 'ok')]
       const isMet = rejected > 0 && accepted === 0
       return { isMet, detail: `${rejected} rejected, ${accepted} accepted` }
     }),
@@ -55,26 +51,13 @@ export const offsetReset = scenario('offset-reset', {
   invariants: ['stale-commits-rejected', 'committed-offset-current'],
 })
 
-type Reset = HistoryEntry & { readonly operation: CommitOperation }
-
-function resets({ history }: Evidence): readonly Reset[] {
-  return history.filter(
-    (entry): entry is Reset =>
-      entry.kind === 'ok' &&
-      entry.operation.op === 'commit' &&
-      entry.operation.resetTo !== undefined,
-  )
-}
-
 /** Records on the wrong side of an offset that was looked up by timestamp. */
 function wrongTimes(evidence: Evidence): readonly string[] {
   const slackMs = SLACK_MS[evidence.mode]
-  const invokedMs = new Map<string, number>()
-  for (const { kind, atMs, operation } of evidence.history) {
-    if (kind === 'invoke' && operation.op === 'send') invokedMs.set(operation.value, atMs)
-  }
-  const sends = completedSends(evidence).filter(({ kind }) => kind === 'ok')
-  return resets(evidence).flatMap(({ operation, of }) => {
+  const invoked = entriesOf(evidence, 'send', 'invoke')
+  const invokedMs = new Map(invoked.map(({ operation, atMs }) => [operation.value, atMs]))
+  const sends = entriesOf(evidence, 'send', 'ok')
+  return entriesOf(evidence, 'commit', 'ok').flatMap(({ operation, of }) => {
     const { resetTo, partition, offset, sinceMs = 0 } = operation
     if (resetTo !== 'time') return []
     const requestedMs = evidence.history[of]?.atMs ?? 0
@@ -91,15 +74,8 @@ function wrongTimes(evidence: Evidence): readonly string[] {
   })
 }
 
-function probes({ history }: Evidence): { readonly rejected: number; readonly accepted: number } {
-  const ends = history.filter(
-    ({ operation, process }) =>
-      process.startsWith('resetter') &&
-      operation.op === 'commit' &&
-      operation.expects === 'refused',
-  )
-  return {
-    rejected: ends.filter(({ kind }) => kind === 'fail').length,
-    accepted: ends.filter(({ kind }) => kind === 'ok').length,
-  }
+function countProbes(evidence: Evidence, kind: 'ok' | 'fail'): number {
+  return entriesOf(evidence, 'commit', kind).filter(
+    ({ operation, process }) => process.startsWith('resetter') && operation.expects === 'refused',
+  ).length
 }

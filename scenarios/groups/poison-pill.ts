@@ -1,9 +1,8 @@
 import { DEAD_LETTERS, isPoison } from '../../simulator/plan/poison.ts'
 import { finalValues, type Evidence } from '../lib/evidence.ts'
-import { shows } from '../lib/expectation.ts'
+import { listOf, shows } from '../lib/expectation.ts'
 import { neverProcessed, processedBy } from '../lib/group-evidence.ts'
-import { listOf } from '../lib/outcome.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, changeClients, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -15,8 +14,6 @@ export const poisonPill = scenario('poison-pill', {
   number: 50,
   summary: 'Three groups handle a poison record by retrying, skipping or dead-lettering it',
   lesson: 'Without an error-handling policy, one bad record blocks its partition forever.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
   topics: [topic('t'), topic(DEAD_LETTERS, { partitions: 1 })],
   workload: [
     producers(2),
@@ -61,12 +58,7 @@ export const poisonPill = scenario('poison-pill', {
     {
       name: 'no error handling',
       description: 'Every group retries forever, so all of them block.',
-      change: (plan) => ({
-        ...plan,
-        workload: plan.workload.map((client) =>
-          client.kind === 'group' ? { ...client, poison: 'block' as const } : client,
-        ),
-      }),
+      change: changeClients('group', { poison: 'block' }),
       mustFail: ['dead-lettering loses no record'],
     },
   ],

@@ -1,8 +1,7 @@
 import { shows, sometimes } from '../lib/expectation.ts'
-import { generationsOf, consumesAcked, processesAll } from '../lib/group-evidence.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { consumesAcked, generationsOf, processesAll } from '../lib/group-evidence.ts'
+import { at, group, kafkajs, producers, topic } from '../lib/plan-builders.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 const KAFKAJS = {
   groupId: 'k',
@@ -17,8 +16,6 @@ export const rebalanceBasic = scenario('rebalance-basic', {
   number: 43,
   summary: 'Members join, leave and are killed; each generation reassigns the partitions',
   lesson: 'A partition has one owner per generation, and the generation ID fences previous owners.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
   topics: [topic('t', { partitions: 6 })],
   workload: [
     producers(2, { partitions: [0, 1, 2, 3, 4, 5] }),

@@ -1,9 +1,8 @@
-import type { Evidence } from '../lib/evidence.ts'
+import { chaosBeginMs, during, type Evidence } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { generationsOf, processedBy, processesAll, revocationsOf } from '../lib/group-evidence.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, type Figure } from '../lib/scenario.ts'
-import { chaosSpan } from '../lib/span.ts'
 
 const KINDS = ['eager', 'cooperative', 'kip848'] as const
 const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
@@ -26,7 +25,6 @@ export const rebalanceStorm = scenario('rebalance-storm', {
   summary: 'Members join or leave every 300 ms in eager, cooperative and KIP-848 groups',
   lesson:
     'Eager groups stop for every change, cooperative groups revoke only what moves, and KIP-848 groups have no group-wide barrier.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: c3({ 'group.consumer.session.timeout.ms': '1000' }),
   topics: [topic('t', { partitions: PARTITIONS.length })],
   workload: [
@@ -81,8 +79,6 @@ function figuresOf(name: string): readonly Figure[] {
 }
 
 function processedInStorm(evidence: Evidence, name: string): number {
-  const { fromMs } = chaosSpan(evidence)
-  const untilMs = fromMs + STORM.churnForMs
-  const history = evidence.history.filter(({ atMs }) => atMs >= fromMs && atMs < untilMs)
-  return processedBy({ ...evidence, history }, name).size
+  const fromMs = chaosBeginMs(evidence)
+  return processedBy(during(evidence, { fromMs, untilMs: fromMs + STORM.churnForMs }), name).size
 }

@@ -1,7 +1,7 @@
-import { chaosBeginMs, type Evidence } from '../lib/evidence.ts'
+import { chaosBeginMs, during, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { generationsOf, ownershipsOf, processesAll } from '../lib/group-evidence.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, group, producers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const SESSION_MS = 3000
@@ -18,9 +18,6 @@ export const staticMembership = scenario('static-membership', {
   number: 46,
   summary: 'Static members restart within and after their session timeout, and one is fenced',
   lesson: 'group.instance.id lets a member restart without a rebalance, but it must be unique.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2),
     group({ isStatic: true, sessionTimeoutMs: SESSION_MS }),
@@ -64,7 +61,6 @@ export const staticMembership = scenario('static-membership', {
       name: 'dynamic members',
       description: 'Without group.instance.id, every restart causes a rebalance.',
       change: (plan) => ({
-        ...plan,
         workload: plan.workload
           .filter(({ name }) => name !== 'twin')
           .map((client) => (client.kind === 'group' ? { ...client, isStatic: false } : client)),
@@ -83,14 +79,8 @@ export const staticMembership = scenario('static-membership', {
 /** Counts the first group's generations that started in this part of the chaos phase. */
 function generationsBetween(evidence: Evidence, fromMs: number, untilMs: number): number {
   const beganMs = chaosBeginMs(evidence)
-  const before = new Set(
-    ownershipsOf(evidence, 'g')
-      .filter(({ atMs }) => atMs < beganMs + fromMs)
-      .map(({ operation }) => operation.generation),
-  )
-  const upTo = {
-    ...evidence,
-    history: evidence.history.filter(({ atMs }) => atMs < beganMs + untilMs),
-  }
-  return generationsOf(upTo, 'g', beganMs + fromMs).filter((each) => !before.has(each)).length
+  const earlier = ownershipsOf(during(evidence, { fromMs: 0, untilMs: beganMs + fromMs }), 'g')
+  const before = new Set(earlier.map(({ operation }) => operation.generation))
+  const part = during(evidence, { fromMs: beganMs + fromMs, untilMs: beganMs + untilMs })
+  return generationsOf(part, 'g').filter((each) => !before.has(each)).length
 }

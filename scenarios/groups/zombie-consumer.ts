@@ -1,10 +1,8 @@
-import type { Evidence } from '../lib/evidence.ts'
+import { appliedFaults, during, entriesOf, undoneMs, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { consumesAcked, ownershipsOf, processedTwice, processesAll } from '../lib/group-evidence.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { at, group, kafkajs, producers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { faultOverlap } from '../lib/span.ts'
 
 /** The kafkajs members run as separate clients, so that one can be paused. */
 const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300 } as const
@@ -19,9 +17,6 @@ export const zombieConsumer = scenario('zombie-consumer', {
   summary: 'A consumer is paused past its session timeout and then tries to commit',
   lesson:
     'A consumer that misses its session timeout is removed from the group. Its commit is rejected and its records are processed again.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2),
     // The first commit is due after at least half the interval, so the paused member has not committed.
@@ -44,7 +39,9 @@ export const zombieConsumer = scenario('zombie-consumer', {
       return { isMet: count === 2, detail: `${count} of 2` }
     }),
     shows('their stale commits are rejected', (evidence) => {
-      const kinds = staleCommits(evidence)
+      const kinds = entriesOf(evidence, 'commit')
+        .filter(({ operation }) => operation.expects === 'refused')
+        .map(({ kind }) => kind)
       const isMet = kinds.length > 0 && !kinds.includes('ok')
       return { isMet, detail: `${kinds.length} commits: ${[...new Set(kinds)].join(', ')}` }
     }),
@@ -91,19 +88,9 @@ function losses(evidence: Evidence, groupId: string, member: string): number {
 
 /** Counts the partitions that `member` reads while the other kafkajs consumer is paused. */
 function partitionsReadBy(evidence: Evidence, member: string): number {
-  const pause = faultOverlap(evidence, ({ row }) => row.target === 'kjs-a')
-  const partitions = new Set<number>()
-  for (const { atMs, process, operation } of evidence.history) {
-    if (pause === null || atMs < pause.fromMs || atMs > pause.untilMs) continue
-    if (process === member && operation.op === 'poll') partitions.add(operation.partition)
-  }
-  return partitions.size
-}
-
-/** The outcomes of commits from expired members. */
-function staleCommits({ history }: Evidence): readonly string[] {
-  return history.flatMap(({ kind, operation }) => {
-    const isStale = operation.op === 'commit' && operation.expects === 'refused'
-    return isStale && kind !== 'invoke' ? [kind] : []
-  })
+  const pause = appliedFaults(evidence).find(({ row }) => row.target === 'kjs-a')
+  if (pause === undefined) return 0
+  const paused = during(evidence, { fromMs: pause.atMs, untilMs: undoneMs(pause) })
+  const polls = entriesOf(paused, 'poll').filter(({ process }) => process === member)
+  return new Set(polls.map(({ operation }) => operation.partition)).size
 }

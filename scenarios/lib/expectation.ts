@@ -1,11 +1,16 @@
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
 import {
+  ackLatenciesMs,
   chaosBeginMs,
-  completedSends,
+  chaosSpan,
+  entriesOf,
+  finalValues,
   firstFaultMs,
+  lostValues,
   type CompletedSend,
   type Evidence,
   type Mode,
+  type ObservedEvent,
 } from './evidence.ts'
 
 export interface Judgement {
@@ -40,6 +45,8 @@ export function sometimes(probe: string): Expectation {
   }
 }
 
+/** The number of values that `listOf` shows. */
+const SHOWN = 3
 /** Extra time per mode. A JVM restarts slowly on a busy machine. */
 const SLACK: Readonly<Record<Mode, Duration>> = { sim: '0s', real: '2s', kafka: '25s' }
 
@@ -75,25 +82,26 @@ export function within(
   }
 }
 
+type Judge = (evidence: Evidence) => Judgement & { readonly isMet: boolean }
+
 /** A custom expectation about the evidence of a run. */
-export function shows(
-  name: string,
-  judge: (evidence: Evidence) => { readonly isMet: boolean; readonly detail: string },
-  options: { readonly modes?: readonly Mode[] } = {},
-): Expectation {
+export function shows(name: string, judge: Judge): Expectation {
+  return { name, judge }
+}
+
+/** Like `shows`, for an expectation that only some modes can check. */
+export function showsIn(modes: readonly Mode[], name: string, judge: Judge): Expectation {
+  const unchecked = { isMet: null, detail: 'not checked in this mode' }
   return {
     name,
-    judge: (evidence) => {
-      const applies = options.modes?.includes(evidence.mode) ?? true
-      return applies ? judge(evidence) : { isMet: null, detail: 'not checked in this mode' }
-    },
+    judge: (evidence) => (modes.includes(evidence.mode) ? judge(evidence) : unchecked),
   }
 }
 
 /** Expects at least one completed send that matches. */
 export function showsSend(name: string, matches: (send: CompletedSend) => boolean): Expectation {
   return shows(name, (evidence) => {
-    const count = completedSends(evidence).filter(matches).length
+    const count = entriesOf(evidence, 'send').filter(matches).length
     return { isMet: count > 0, detail: `${count} sends` }
   })
 }
@@ -103,9 +111,17 @@ export function leaderChange(topic: string, partition: number): Condition {
   return {
     description: `${topic}-${partition} has a new leader`,
     firstMs: ({ events }, fromMs) => {
-      const before = leaderEpochs(events, topic, partition).filter(({ atMs }) => atMs < fromMs)
+      const changes = events
+        .filter(({ event }) => ['partition.leader-changed', 'watch.partition'].includes(event.kind))
+        .filter((each) => isAbout(each, topic, partition))
+        .map(({ atMs, event: { fields } }) => ({
+          atMs,
+          epoch: Number(fields['leaderEpoch']),
+          leader: Number(fields['leader']),
+        }))
+      const before = changes.filter(({ atMs }) => atMs < fromMs)
       const known = Math.max(-1, ...before.map(({ epoch }) => epoch))
-      const found = leaderEpochs(events, topic, partition).find(
+      const found = changes.find(
         ({ atMs, epoch, leader }) => atMs >= fromMs && leader >= 0 && epoch > known,
       )
       return found?.atMs ?? null
@@ -117,15 +133,10 @@ export function isrSize(topic: string, partition: number, size: number): Conditi
   return {
     description: `the ISR of ${topic}-${partition} has ${size}`,
     firstMs: ({ events }, fromMs) => {
-      const found = events.find(({ atMs, event }) => {
-        const { fields } = event
-        const isSamePartition = fields['topic'] === topic && fields['partition'] === partition
-        return (
-          atMs >= fromMs &&
-          isSamePartition &&
-          Array.isArray(fields['isr']) &&
-          fields['isr'].length === size
-        )
+      const found = events.find((each) => {
+        const { isr } = each.event.fields
+        const hasSize = Array.isArray(isr) && isr.length === size
+        return hasSize && each.atMs >= fromMs && isAbout(each, topic, partition)
       })
       return found?.atMs ?? null
     },
@@ -137,10 +148,9 @@ export function ackedBy(topic: string, partition: number): Condition {
   return {
     description: `${topic}-${partition} acknowledges acks=all`,
     firstMs: (evidence, fromMs) =>
-      completedSends(evidence).find(
-        ({ atMs, kind, operation }) =>
+      entriesOf(evidence, 'send', 'ok').find(
+        ({ atMs, operation }) =>
           atMs >= fromMs &&
-          kind === 'ok' &&
           operation.acks === -1 &&
           operation.topic === topic &&
           operation.partition === partition,
@@ -148,17 +158,62 @@ export function ackedBy(topic: string, partition: number): Condition {
   }
 }
 
-function leaderEpochs(
-  events: Evidence['events'],
-  topic: string,
-  partition: number,
-): readonly { readonly atMs: number; readonly epoch: number; readonly leader: number }[] {
-  const found = []
-  for (const { atMs, event } of events) {
-    const { fields, kind } = event
-    if (kind !== 'partition.leader-changed' && kind !== 'watch.partition') continue
-    if (fields['topic'] !== topic || fields['partition'] !== partition) continue
-    found.push({ atMs, epoch: Number(fields['leaderEpoch']), leader: Number(fields['leader']) })
+function isAbout({ event: { fields } }: ObservedEvent, topic: string, partition: number): boolean {
+  return fields['topic'] === topic && fields['partition'] === partition
+}
+
+/** Expects data loss, for scenarios that demonstrate an unsafe configuration. */
+export function losesAcked(acks?: -1 | 0 | 1): Expectation {
+  return shows('acknowledged records are lost', (evidence) => {
+    const lost = lostValues(evidence, acks)
+    return { isMet: lost.length > 0, detail: listOf(lost) }
+  })
+}
+
+export const LOSES_NOTHING: Expectation = shows('no acknowledged record is lost', (evidence) => {
+  const lost = lostValues(evidence)
+  return { isMet: lost.length === 0, detail: listOf(lost) }
+})
+
+/** Every send is acknowledged, possibly after retries. */
+export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
+  const failed = entriesOf(evidence, 'send').filter(({ kind }) => kind !== 'ok')
+  const [first] = failed
+  const cause = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
+  return { isMet: failed.length === 0, detail: `${failed.length} unacknowledged${cause}` }
+})
+
+/**
+ * Limits the latency of sends that start between the first fault and the end of the chaos phase.
+ */
+export function acksWithin(limitMs: number): Expectation {
+  // A busy real machine can stall for longer than the limit.
+  return showsIn(['sim'], `every ack within ${limitMs} ms`, (evidence) => {
+    const span = { ...chaosSpan(evidence), fromMs: firstFaultMs(evidence) ?? 0 }
+    const waitedMs = Math.round(ackLatenciesMs(evidence, span).at(-1) ?? 0)
+    return { isMet: waitedMs <= limitMs, detail: `the longest wait was ${waitedMs} ms` }
+  })
+}
+
+export const NO_DUPLICATES: Expectation = shows('every value is in the log once', (evidence) => {
+  const repeated = repeatedValues(evidence)
+  return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
+})
+
+/** Values that are in the log more than once. */
+export function repeatedValues(evidence: Evidence): readonly string[] {
+  const seen = new Set<string>()
+  const repeated = new Set<string>()
+  for (const value of finalValues(evidence)) {
+    if (seen.has(value)) repeated.add(value)
+    seen.add(value)
   }
-  return found
+  return [...repeated]
+}
+
+/** `3: a, b, c` or `12: a, b, c and 9 more`. */
+export function listOf(values: readonly string[]): string {
+  if (values.length === 0) return 'none'
+  const more = values.length > SHOWN ? ` and ${values.length - SHOWN} more` : ''
+  return `${values.length}: ${values.slice(0, SHOWN).join(', ')}${more}`
 }

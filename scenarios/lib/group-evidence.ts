@@ -1,34 +1,34 @@
 import type { OwnershipOperation } from '../../simulator/history/operation.ts'
-import { completedSends, finalValues, type Evidence } from './evidence.ts'
-import { shows, type Expectation } from './expectation.ts'
-import { listOf } from './outcome.ts'
-import { chaosSpan } from './span.ts'
+import {
+  acksIn,
+  chaosSpan,
+  entriesOf,
+  finalValues,
+  valuesOf,
+  type EntryOf,
+  type Evidence,
+} from './evidence.ts'
+import { listOf, shows, type Expectation } from './expectation.ts'
 
 /** The topic that the consumer groups read. */
 const TOPIC = 't'
 
-/** An assignment or revocation of partitions. */
-export interface Ownership {
-  readonly atMs: number
-  readonly process: string
-  readonly operation: OwnershipOperation
-}
+type Ownership = EntryOf<OwnershipOperation['op']>
 
 /** The assignments and revocations that a group's members recorded, in order. */
 export function ownershipsOf({ history }: Evidence, groupId: string): readonly Ownership[] {
-  return history.flatMap(({ atMs, process, operation }) => {
-    const isOwnership = 'partitions' in operation && operation.group === groupId
-    return isOwnership ? [{ atMs, process, operation }] : []
-  })
+  return history.filter(
+    (entry): entry is Ownership =>
+      'partitions' in entry.operation && entry.operation.group === groupId,
+  )
 }
 
-/** The generations or member epochs in which partitions were assigned since `fromMs`. */
-export function generationsOf(evidence: Evidence, groupId: string, fromMs = 0): readonly number[] {
-  const generations = new Set<number>()
-  for (const { atMs, operation } of ownershipsOf(evidence, groupId)) {
-    if (operation.op === 'assigned' && atMs >= fromMs) generations.add(operation.generation)
-  }
-  return [...generations]
+/** The generations or member epochs in which partitions were assigned. */
+export function generationsOf(evidence: Evidence, groupId: string): readonly number[] {
+  const assigned = ownershipsOf(evidence, groupId).filter(
+    ({ operation }) => operation.op === 'assigned',
+  )
+  return [...new Set(assigned.map(({ operation }) => operation.generation))]
 }
 
 /** Counts revocations from members that stayed in the group. */
@@ -39,15 +39,12 @@ export function revocationsOf(evidence: Evidence, groupId: string): number {
 }
 
 /** How often each value was delivered to members whose names start with `name`. */
-export function processedBy({ history }: Evidence, name: string): ReadonlyMap<string, number> {
+export function processedBy(evidence: Evidence, name: string): ReadonlyMap<string, number> {
+  const polls = entriesOf(evidence, 'poll', 'ok').filter(
+    ({ process, operation }) => operation.purpose === 'group' && process.startsWith(`${name}-`),
+  )
   const counts = new Map<string, number>()
-  for (const { kind, process, operation } of history) {
-    if (kind !== 'ok' || operation.op !== 'poll' || operation.purpose !== 'group') continue
-    if (!process.startsWith(`${name}-`)) continue
-    for (const { value } of operation.records ?? []) {
-      counts.set(value, (counts.get(value) ?? 0) + 1)
-    }
-  }
+  for (const value of valuesOf(polls)) counts.set(value, (counts.get(value) ?? 0) + 1)
   return counts
 }
 
@@ -81,8 +78,7 @@ export function consumesAcked(name: string): Expectation {
   return shows(`${name} gets what was acknowledged`, (evidence) => {
     const processed = processedBy(evidence, name)
     const untilMs = chaosSpan(evidence).untilMs - IN_FLIGHT_MS
-    const missing = completedSends(evidence)
-      .filter(({ kind, atMs }) => kind === 'ok' && atMs < untilMs)
+    const missing = acksIn(evidence, { fromMs: 0, untilMs })
       .map(({ operation }) => operation.value)
       .filter((value) => !processed.has(value))
     return { isMet: missing.length === 0, detail: `never consumed: ${listOf(missing)}` }

@@ -65,7 +65,8 @@ async function attempt(
       : failuresOf(control, report)
   }
   const plan = scenario.plan(choice.seed)
-  const run = await runPlanScenario(scenario, control.change?.(plan) ?? plan, choice)
+  const change = typeof control.change === 'function' ? control.change(plan) : control.change
+  const run = await runPlanScenario(scenario, { ...plan, ...change }, choice)
   const failures = failuresOf(control, { ...run.report, checks: run.report.outcomes })
   return control.mustFail !== undefined && !failures.isDetected
     ? failures

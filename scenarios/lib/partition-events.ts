@@ -1,5 +1,4 @@
-import type { Evidence } from './evidence.ts'
-import type { Span } from './span.ts'
+import { during, type Evidence, type Span } from './evidence.ts'
 
 /** The state of a partition as reported by one event. */
 export interface PartitionMoment {
@@ -35,18 +34,15 @@ export function momentsOf({ events }: Evidence, topic: string): readonly Partiti
 }
 
 /** The smallest ISR of any partition within the span, or Infinity if none was reported. */
-export function smallestIsr(evidence: Evidence, topic: string, { fromMs, untilMs }: Span): number {
-  const sizes = momentsOf(evidence, topic)
-    .filter(({ atMs, isr }) => atMs >= fromMs && atMs < untilMs && isr.length > 0)
+export function smallestIsr(evidence: Evidence, topic: string, span: Span): number {
+  const sizes = momentsOf(during(evidence, span), topic)
+    .filter(({ isr }) => isr.length > 0)
     .map(({ isr }) => isr.length)
   return Math.min(Infinity, ...sizes)
 }
 
 /** How many leader epochs began within the span, over all partitions of the topic. */
-export function epochsBegun(evidence: Evidence, topic: string, { fromMs, untilMs }: Span): number {
-  const begun = new Set<string>()
-  for (const { atMs, name, leader, epoch } of momentsOf(evidence, topic)) {
-    if (leader >= 0 && atMs >= fromMs && atMs < untilMs) begun.add(`${name} ${epoch}`)
-  }
-  return begun.size
+export function epochsBegun(evidence: Evidence, topic: string, span: Span | null): number {
+  const led = momentsOf(during(evidence, span), topic).filter(({ leader }) => leader >= 0)
+  return new Set(led.map(({ name, epoch }) => `${name} ${epoch}`)).size
 }

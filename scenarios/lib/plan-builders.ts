@@ -5,13 +5,16 @@ import {
   type FaultParams,
   type KindOfName,
 } from '../../simulator/plan/fault.ts'
-import type { ClusterPlan, TopicPlan } from '../../simulator/plan/plan.ts'
+import type { ClusterPlan, Plan, TopicPlan } from '../../simulator/plan/plan.ts'
 import type {
   ConnectGroupPlan,
+  CopierPlan,
   GroupPlan,
+  KafkajsPlan,
   OffsetsWatcherPlan,
   ProducerPlan,
   ReaderPlan,
+  TransactionalPlan,
   WorkloadPlan,
 } from '../../simulator/plan/workload-plan.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
@@ -140,6 +143,72 @@ export function group(shape: Omit<Partial<GroupPlan>, 'kind'> = {}): GroupPlan {
   }
 }
 
+/** A producer and a group of three members. */
+export function kafkajs(shape: Partial<KafkajsPlan>): KafkajsPlan {
+  return {
+    kind: 'kafkajs',
+    name: 'kafkajs',
+    topic: 't',
+    partitions: [0, 1, 2],
+    groupId: 'g',
+    members: 3,
+    idempotent: true,
+    everyMs: 40,
+    ...shape,
+  }
+}
+
+/** A producer that commits transactions with one record in each of three partitions. */
+export function transactional(
+  name: string,
+  shape: Omit<Partial<TransactionalPlan>, 'kind' | 'name'> = {},
+): TransactionalPlan {
+  return {
+    kind: 'transactional',
+    name,
+    transactionalId: name,
+    topic: 't',
+    partitions: [0, 1, 2],
+    everyMs: 30,
+    records: 3,
+    valueBytes: 40,
+    transfers: false,
+    openMs: 0,
+    abortPermille: 0,
+    latePermille: 0,
+    zombiePermille: 0,
+    timeoutMs: 10_000,
+    requestTimeoutMs: 2000,
+    protocol: 2,
+    ...shape,
+  }
+}
+
+/** Copies `t` into `copy`, exactly once. */
+export function copier(shape: Omit<Partial<CopierPlan>, 'kind'> = {}): CopierPlan {
+  return {
+    kind: 'copier',
+    name: 'copier',
+    transactionalId: 'copier',
+    groupId: 'copier',
+    topic: 't',
+    partitions: [0, 1, 2],
+    into: 'copy',
+    everyMs: 30,
+    valueBytes: 40,
+    abortPermille: 0,
+    timeoutMs: 10_000,
+    requestTimeoutMs: 2000,
+    protocol: 2,
+    ...shape,
+  }
+}
+
+/** The coordinator of the transactional ID at the time the fault fires. */
+export function txnCoordinatorOf(transactionalId: string): string {
+  return `txn-coordinator(${transactionalId})`
+}
+
 /** Three distributed Connect workers with three source tasks and three sink tasks. */
 export function connectWorkers(
   shape: Omit<Partial<ConnectGroupPlan>, 'kind'> = {},
@@ -182,11 +251,14 @@ export function at<Name extends FaultName>(
   } as Fault
 }
 
-/** Flattens a mix of single faults or clients and lists of them. */
-export function flat<T extends Fault | WorkloadPlan>(
-  parts: readonly (T | readonly T[])[],
-): readonly T[] {
-  return parts.flat() as readonly T[]
+/** The change of a negative control that gives every client of one kind these settings. */
+export function changeClients<Kind extends WorkloadPlan['kind']>(
+  kind: Kind,
+  settings: Partial<Extract<WorkloadPlan, { kind: Kind }>>,
+): (plan: Plan) => Partial<Plan> {
+  return ({ workload }) => ({
+    workload: workload.map((each) => (each.kind === kind ? { ...each, ...settings } : each)),
+  })
 }
 
 function partitionsTo(count: number): readonly number[] {

@@ -1,3 +1,6 @@
+import { createKafkajsFactory } from '../../campaigns/kafkajs/kafkajs-actor.ts'
+import { usesKafkajs } from '../../simulator/plan/client-names.ts'
+import type { RunOptions } from '../../simulator/run/run-plan.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
@@ -16,9 +19,9 @@ import { startKafkaBackend } from '../real/kafka-backend.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
 import { describeCheck, failureLabel } from './display-names.ts'
-import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
+import type { Evidence, Mode, ObservedEvent } from './evidence.ts'
+import type { Judgement } from './expectation.ts'
 import { STANDARD_FIGURES } from './figures.ts'
-import { kafkajsClients } from './kafkajs-clients.ts'
 import type { PlanScenario } from './scenario.ts'
 import { timelineOf, type TimelineRow } from './timeline.ts'
 
@@ -33,11 +36,8 @@ export interface RunChoice {
   readonly viewer?: RunViewer
 }
 
-export interface JudgedExpectation {
+export interface JudgedExpectation extends Judgement {
   readonly name: string
-  /** Null if the expectation is not checked in this mode. */
-  readonly isMet: boolean | null
-  readonly detail: string
 }
 
 export interface PlanReport {
@@ -112,7 +112,9 @@ export async function runPlanScenario(
     lesson: scenario.lesson,
     skipped,
     expectations,
-    invariants: checkCounts(scenario, result),
+    invariants: Object.fromEntries(
+      scenario.invariants.map((id) => [id, result.evaluated[id] ?? null]),
+    ),
     outcomes: result.outcomes,
     figures: Object.fromEntries(figures.map((each) => [each.name, each.value(evidence)])),
     timeline: timelineOf(evidence, scenario.watch),
@@ -174,6 +176,13 @@ async function runIn(
   }
 }
 
+/** The run options for a plan's kafkajs clients. kafkajs is loaded only if the plan has any. */
+function kafkajsClients(plan: Plan): Pick<RunOptions, 'createKafkajs'> {
+  if (!plan.workload.some(usesKafkajs)) return {}
+  const create = createKafkajsFactory()
+  return { createKafkajs: (client, context) => [create(client, context)] }
+}
+
 async function watchBackend(
   plan: Plan,
   backend: ProcessBackend,
@@ -223,11 +232,4 @@ function verdictOf(
     return { verdict: 'fail', broken: idle, reason }
   }
   return { verdict: 'pass', broken: null, reason: null }
-}
-
-function checkCounts(
-  scenario: PlanScenario,
-  { evaluated }: RunResult,
-): Readonly<Record<string, number | null>> {
-  return Object.fromEntries(scenario.invariants.map((id) => [id, evaluated[id] ?? null]))
 }

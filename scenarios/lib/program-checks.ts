@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { CustomExpectation, Figures, Hook, RunContext } from '../../chaos/index.ts'
 import { present } from '../../src/base/assert.ts'
-import { listOf } from './outcome.ts'
+import { listOf } from './expectation.ts'
 
 /** Each check returns what it saw, or throws. */
 export type EvidenceChecks<Evidence> = Readonly<Record<string, (evidence: Evidence) => string>>

@@ -1,14 +1,13 @@
 // How to add a scenario to the catalogue
 //
 // Create a file named after the scenario in a subfolder of scenarios/, export the result of
-// `scenario()`, and register it in scenarios/catalogue.ts. A scenario is plain data, so the same
+// `scenario()`, and register it in scenarios/plans.ts. A scenario is plain data, so the same
 // file runs in the simulator, on real processes and against Apache Kafka.
 //
 //   export const pausedLeader = scenario('paused-leader', {
 //     section: 'A', number: 76,
 //     summary: 'One line for the list', lesson: 'The conclusion that ends the report.',
-//     modes: ['sim', 'real', 'kafka'],
-//     cluster: c3(), topics: [topic('t')], workload: [producers(4), readers(2)],
+//     workload: [producers(4), readers(2)],
 //     faults: [at('3s', 'pause', leaderOf('t', 0), { until: '8s' })],
 //     expect: [sometimes('replica.truncated'), within('3s', leaderChange('t', 0))],
 //     invariants: ['one-leader-per-epoch', 'acknowledged-writes-survive'],
@@ -35,9 +34,9 @@ import type { RunResult } from '../../simulator/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { RunReport, Scenario } from '../../chaos/index.ts'
 import { parseDurationMs, type Duration } from '../../src/base/duration.ts'
-import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
+import { MODES, type Evidence, type Mode, type ObservedEvent } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
-import { flat } from './plan-builders.ts'
+import { c3, topic } from './plan-builders.ts'
 
 export const SECTIONS = {
   A: 'Replication and failover',
@@ -75,7 +74,8 @@ export interface NegativeControl {
   readonly name: string
   /** One sentence that describes the defect and its consequence. */
   readonly description: string
-  change?(plan: Plan): Plan
+  /** Replaces these fields of the plan. */
+  readonly change?: Partial<Plan> | ((plan: Plan) => Partial<Plan>)
   /** The name of a mutant in campaigns/mutants. Mutants run only in the simulator. */
   readonly mutant?: string
   /** The number of consecutive seeds to try until the control fails. Default: 1. */
@@ -100,10 +100,14 @@ export interface Listing {
   readonly defaultMode: Mode
 }
 
-export interface PlanScenarioDefinition extends Omit<Listing, 'name' | 'defaultMode'> {
+export interface PlanScenarioDefinition extends Omit<Listing, 'name' | 'modes' | 'defaultMode'> {
+  /** Default: every mode. */
+  readonly modes?: readonly Mode[]
   /** Default: the first of `modes`. */
   readonly defaultMode?: Mode
+  /** Default: `c3()`, which has three brokers and three controllers. */
   readonly cluster?: ClusterPlan
+  /** Default: `topic('t')`, which clients use unless they name another topic. */
   readonly topics?: readonly TopicPlan[]
   readonly workload?: readonly (WorkloadPlan | readonly WorkloadPlan[])[]
   readonly faults?: readonly (Fault | readonly Fault[])[]
@@ -166,7 +170,7 @@ const CHAOS = '12s'
 const HEAL_LIMIT = '30s'
 
 export function scenario(name: string, definition: PlanScenarioDefinition): PlanScenario {
-  const { modes, expect, negativeControls = [], figures = [] } = definition
+  const { modes = MODES, expect, negativeControls = [], figures = [] } = definition
   const [firstMode] = modes
   assert(firstMode !== undefined, `Scenario ${name} needs at least one mode`)
   assert(expect.length > 0, `Scenario ${name} needs at least one expectation`)
@@ -177,7 +181,7 @@ export function scenario(name: string, definition: PlanScenarioDefinition): Plan
     )
   }
   const build = definition.plan ?? planOf(name, definition)
-  const [topic] = definition.topics ?? []
+
   return {
     name,
     section: definition.section,
@@ -190,7 +194,7 @@ export function scenario(name: string, definition: PlanScenarioDefinition): Plan
     expect,
     invariants: definition.invariants,
     figures,
-    watch: definition.watch ?? { topic: topic?.name ?? 't', partition: 0 },
+    watch: definition.watch ?? { topic: definition.topics?.[0]?.name ?? 't', partition: 0 },
     negativeControls,
     simulate: definition.simulate ?? null,
     program: definition.program,
@@ -199,19 +203,16 @@ export function scenario(name: string, definition: PlanScenarioDefinition): Plan
 }
 
 function planOf(name: string, definition: PlanScenarioDefinition): (seed: number) => Plan {
-  const { cluster, topics, workload } = definition
-  assert(
-    cluster !== undefined && topics !== undefined && workload !== undefined,
-    `Scenario ${name} needs cluster, topics and workload, or a plan`,
-  )
-  const faults = flat(definition.faults ?? []).toSorted((a, b) => a.atMs - b.atMs)
+  const { cluster = c3(), topics = [topic('t')], workload } = definition
+  assert(workload !== undefined, `Scenario ${name} needs a workload or a plan`)
+  const faults = (definition.faults ?? []).flat().toSorted((a, b) => a.atMs - b.atMs)
   return (seed) => ({
     name,
     seed,
     profile: definition.profile ?? 'data',
     cluster,
     topics,
-    workload: flat(workload),
+    workload: workload.flat(),
     faults,
     chaosMs: parseDurationMs(definition.chaos ?? CHAOS),
     healLimitMs: parseDurationMs(definition.healLimit ?? HEAL_LIMIT),

@@ -1,7 +1,7 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { describeFaultEnd, describeFired } from '../../simulator/run/describe-fired.ts'
 import type { FiredFault } from '../../simulator/run/run-result.ts'
-import { chaosBeginMs, completedSends, type Evidence } from './evidence.ts'
+import { chaosBeginMs, entriesOf, type Evidence } from './evidence.ts'
 
 /** The state of the partition that the timeline follows. */
 export interface PartitionState {
@@ -107,9 +107,8 @@ function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonl
       return [{ atMs, text, weight: 0 }]
     }
     case 'partition.high-watermark':
-      return fields['leaderEpoch'] === undefined
-        ? []
-        : [{ atMs, text: null, weight: 2, change: highWatermark(Number(fields['highWatermark'])) }]
+      if (fields['leaderEpoch'] === undefined) return []
+      return watermarkMoment(atMs, Number(fields['highWatermark']))
     case 'partition.offline':
       return [{ atMs, text: `The replica of ${name} on ${node} went offline`, weight: 1 }]
     case 'log.tail-cut':
@@ -124,20 +123,16 @@ function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonl
 /** Outside the simulator, the high watermark is taken from the consumers' fetch responses. */
 function watermarkMoments(evidence: Evidence, watched: Watched): readonly Moment[] {
   if (evidence.mode === 'sim') return []
-  return evidence.history.flatMap(({ atMs, kind, operation }): readonly Moment[] => {
-    if (kind !== 'ok' || operation.op !== 'poll') return []
+  return entriesOf(evidence, 'poll', 'ok').flatMap(({ atMs, operation }): readonly Moment[] => {
     if (operation.topic !== watched.topic || operation.partition !== watched.partition) return []
-    const { highWatermark: value } = operation
-    return value === undefined
-      ? []
-      : [{ atMs, text: null, weight: 2, change: highWatermark(value) }]
+    return watermarkMoment(atMs, operation.highWatermark)
   })
 }
 
 /** The first failed send for each combination of error and acks, with the number of failures. */
 function sendMoments(evidence: Evidence): readonly Moment[] {
   const firsts = new Map<string, { readonly atMs: number; count: number; client: string }>()
-  for (const { atMs, process, kind, operation } of completedSends(evidence)) {
+  for (const { atMs, process, kind, operation } of entriesOf(evidence, 'send')) {
     if (kind === 'ok') continue
     const acks = operation.acks === -1 ? 'all' : String(operation.acks)
     const key = `${operation.error ?? 'an error'} with acks=${acks}`
@@ -152,8 +147,9 @@ function sendMoments(evidence: Evidence): readonly Moment[] {
   }))
 }
 
-function highWatermark(value: number): Partial<PartitionState> {
-  return { highWatermark: value }
+function watermarkMoment(atMs: number, highWatermark: number | undefined): readonly Moment[] {
+  if (highWatermark === undefined) return []
+  return [{ atMs, text: null, weight: 2, change: { highWatermark } }]
 }
 
 function sorted(value: unknown): readonly number[] {

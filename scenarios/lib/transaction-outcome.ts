@@ -1,6 +1,5 @@
-import type { Evidence } from './evidence.ts'
-import { shows, type Expectation } from './expectation.ts'
-import { listOf } from './outcome.ts'
+import { entriesOf, finalPolls, valuesOf, type Evidence } from './evidence.ts'
+import { listOf, shows, type Expectation } from './expectation.ts'
 
 /** The outcomes of EndTxn requests, as the clients saw them. */
 export interface TransactionCounts {
@@ -10,10 +9,9 @@ export interface TransactionCounts {
   readonly failed: number
 }
 
-export function transactionCounts({ history }: Evidence, client?: string): TransactionCounts {
+export function transactionCounts(evidence: Evidence, client?: string): TransactionCounts {
   const counts = { committed: 0, aborted: 0, failed: 0 }
-  for (const { kind, operation, process } of history) {
-    if (operation.op !== 'end-transaction' || kind === 'invoke') continue
+  for (const { kind, operation, process } of entriesOf(evidence, 'end-transaction')) {
     if (client !== undefined && process !== client && !process.startsWith(`${client}/`)) continue
     if (kind !== 'ok') counts.failed += 1
     else if (operation.isCommit) counts.committed += 1
@@ -37,24 +35,15 @@ export function commitsAtLeast(minimum: number, client?: string): Expectation {
 }
 
 /** The values that the final read_committed read found in a topic. */
-export function committedValues({ history }: Evidence, topic: string): readonly string[] {
-  const values: string[] = []
-  for (const { kind, operation } of history) {
-    if (kind !== 'ok' || operation.op !== 'poll' || operation.purpose !== 'final') continue
-    if (operation.isolation !== 'read_committed' || operation.topic !== topic) continue
-    for (const { value } of operation.records ?? []) values.push(value)
-  }
-  return values
+export function committedValues(evidence: Evidence, topic: string): readonly string[] {
+  return valuesOf(finalPolls(evidence, topic, true))
 }
 
 /** Every record of `from` is in `into` exactly once. */
 export function copiedExactlyOnce(from: string, into: string): Expectation {
   return shows(`each committed record of ${from} is in ${into} once`, (evidence) => {
-    const copyOf = new Map<string, string>()
-    for (const { kind, operation } of evidence.history) {
-      if (kind !== 'invoke' || operation.op !== 'send' || operation.copyOf === undefined) continue
-      copyOf.set(operation.value, operation.copyOf)
-    }
+    const sends = entriesOf(evidence, 'send', 'invoke').map(({ operation }) => operation)
+    const copyOf = new Map(sends.map((send) => [send.value, send.copyOf]))
     const copies = committedValues(evidence, into).flatMap((value) => copyOf.get(value) ?? [])
     const inputs = positionsOf(evidence, from)
     const twice = copies.filter((position, index) => copies.indexOf(position) !== index)
@@ -67,16 +56,14 @@ export function copiedExactlyOnce(from: string, into: string): Expectation {
 }
 
 /** The positions of the workload's committed records, without the harness's final test writes. */
-function positionsOf({ history, plan }: Evidence, topic: string): ReadonlySet<string> {
-  const senders = new Map<string, string>()
+function positionsOf(evidence: Evidence, topic: string): ReadonlySet<string> {
+  const sends = entriesOf(evidence, 'send', 'invoke')
+  const senders = new Map(sends.map(({ operation, process }) => [operation.value, process]))
   const positions = new Set<string>()
-  for (const { kind, operation, process } of history) {
-    if (kind === 'invoke' && operation.op === 'send') senders.set(operation.value, process)
-    if (kind !== 'ok' || operation.op !== 'poll' || operation.purpose !== 'final') continue
-    if (operation.isolation !== 'read_committed' || operation.topic !== topic) continue
+  for (const { operation } of finalPolls(evidence, topic, true)) {
     for (const { value, offset } of operation.records ?? []) {
       const sender = senders.get(value)?.split('/')[0] ?? ''
-      const isFromWorkload = plan.workload.some(({ name }) => name === sender)
+      const isFromWorkload = evidence.plan.workload.some(({ name }) => name === sender)
       if (isFromWorkload) positions.add(`${topic}-${operation.partition}@${offset}`)
     }
   }

@@ -1,7 +1,7 @@
 // Judges the mirroring scenarios. Every order has a unique value, which identifies its copies.
 import type { Figures } from '../../chaos/index.ts'
 import { compareRecords, type RecordComparison } from '../../src/base/compare-records.ts'
-import { listOf } from '../lib/outcome.ts'
+import { listOf } from '../lib/expectation.ts'
 import { verify, verifyNone, type EvidenceChecks } from '../lib/program-checks.ts'
 
 export const CHECKS = {

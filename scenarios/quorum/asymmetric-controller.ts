@@ -1,7 +1,6 @@
-import type { Evidence } from '../lib/evidence.ts'
-import { shows, sometimes } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, CONTROLLER, producers, readers, topic } from '../lib/plan-builders.ts'
+import { eventsOf, type Evidence } from '../lib/evidence.ts'
+import { LOSES_NOTHING, shows, sometimes } from '../lib/expectation.ts'
+import { at, CONTROLLER, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const FAILOVER_LIMIT_MS = 5000
@@ -17,8 +16,6 @@ export const asymmetricController = scenario('asymmetric-controller', {
   summary: 'The active controller can send but not receive; it resigns and another takes over',
   lesson: 'A quorum leader must resign when it stops receiving fetches from a majority.',
   modes: ['sim'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(3), readers(1), { kind: 'admin', name: 'admin', everyMs: 250 }],
   faults: [at('2s', 'cut', CONTROLLER, { until: '10s', params: { direction: 'in' } })],
   chaos: '14s',
@@ -46,12 +43,11 @@ export const asymmetricController = scenario('asymmetric-controller', {
   figures: [{ name: 'elections', value: electionsSince }],
 })
 
-function failoverMs({ events, fired }: Evidence): number {
-  const [cut] = fired
+function failoverMs(evidence: Evidence): number {
+  const [cut] = evidence.fired
   if (cut === undefined) return Infinity
-  const next = events.find(
-    ({ atMs, event }) =>
-      event.kind === 'controller.activated' && atMs > cut.atMs && event.node !== cut.node,
+  const next = eventsOf(evidence, 'controller.activated').find(
+    ({ atMs, event }) => atMs > cut.atMs && event.node !== cut.node,
   )
   return (next?.atMs ?? Infinity) - cut.atMs
 }

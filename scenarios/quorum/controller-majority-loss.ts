@@ -1,9 +1,17 @@
-import { ackedBy, shows, sometimes, within } from '../lib/expectation.ts'
-import { chaosBeginMs, type Evidence } from '../lib/evidence.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
+import {
+  acksIn,
+  after,
+  chaosBeginMs,
+  during,
+  entriesOf,
+  eventsOf,
+  faultOverlap,
+  type Evidence,
+  type Span,
+} from '../lib/evidence.ts'
+import { ackedBy, LOSES_NOTHING, shows, showsIn, sometimes, within } from '../lib/expectation.ts'
 import { at, cluster, otherController, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 const RESTART_MS = 10_000
 /** The quorum leader notices the lost majority only after the fetch timeout. */
@@ -19,7 +27,6 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
   number: 28,
   summary: 'Two of three controllers are down; writes continue, but metadata cannot change',
   lesson: 'Producing and consuming need no controller until a leader or an ISR has to change.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: cluster({ brokers: 5, controllers: 3 }),
   topics: [topic('t'), topic('alone', { partitions: 5, rf: 1, minIsr: 1 })],
   workload: [
@@ -38,26 +45,16 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
       const { length } = acksIn(evidence, withoutQuorum(evidence))
       return { isMet: length > 0, detail: `${length} acknowledged` }
     }),
-    shows(
-      'every partition accepts writes',
-      (evidence) => {
-        const keys = new Set(
-          acksIn(evidence, withoutQuorum(evidence)).map(
-            ({ operation }) => `${operation.topic}-${operation.partition}`,
-          ),
-        )
-        return { isMet: keys.size === 8, detail: `${keys.size} of 8 acknowledge` }
-      },
-      { modes: ['sim'] },
-    ),
-    shows(
-      'no leader is elected',
-      (evidence) => {
-        const count = electionsIn(evidence, withoutQuorum(evidence))
-        return { isMet: count === 0, detail: `${count} elections` }
-      },
-      { modes: ['sim', 'real'] },
-    ),
+    showsIn(['sim'], 'every partition accepts writes', (evidence) => {
+      const sends = acksIn(evidence, withoutQuorum(evidence)).map(({ operation }) => operation)
+      const { size } = new Set(sends.map((send) => `${send.topic}-${send.partition}`))
+      return { isMet: size === 8, detail: `${size} of 8 acknowledge` }
+    }),
+    showsIn(['sim', 'real'], 'no leader is elected', (evidence) => {
+      const outage = during(evidence, withoutQuorum(evidence))
+      const { length } = eventsOf(outage, 'controller.leader-elected')
+      return { isMet: length === 0, detail: `${length} elections` }
+    }),
     shows('admin requests fail', (evidence) => {
       const { created, failed } = creationsIn(evidence, withoutQuorum(evidence))
       return {
@@ -84,33 +81,15 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
 
 /** From the resignation of the remaining controller until the others restart. */
 function withoutQuorum(evidence: Evidence): Span | null {
-  return after(
-    faultOverlap(evidence, ({ row }) => row.kind === 'crash'),
-    RESIGN_MS,
-  )
-}
-
-function electionsIn({ events }: Evidence, span: Span | null): number {
-  return events.filter(
-    ({ atMs, event }) =>
-      event.kind === 'controller.leader-elected' &&
-      span !== null &&
-      atMs >= span.fromMs &&
-      atMs < span.untilMs,
-  ).length
+  return after(faultOverlap(evidence, 'crash'), RESIGN_MS)
 }
 
 function creationsIn(
-  { history }: Evidence,
+  evidence: Evidence,
   span: Span | null,
 ): { readonly created: number; readonly failed: number } {
-  let created = 0
-  let failed = 0
-  for (const { atMs, kind, operation } of history) {
-    const isAdmin = operation.op === 'create-topic' || operation.op === 'delete-topic'
-    if (!isAdmin || span === null || atMs < span.fromMs || atMs >= span.untilMs) continue
-    if (kind === 'ok') created += 1
-    if (kind === 'info' || kind === 'fail') failed += 1
-  }
-  return { created, failed }
+  const part = during(evidence, span)
+  const ended = [...entriesOf(part, 'create-topic'), ...entriesOf(part, 'delete-topic')]
+  const created = ended.filter(({ kind }) => kind === 'ok').length
+  return { created, failed: ended.length - created }
 }

@@ -1,18 +1,8 @@
-import type { Evidence } from '../lib/evidence.ts'
-import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import {
-  at,
-  c3,
-  leaderOf,
-  offsetsWatcher,
-  producers,
-  readers,
-  topic,
-} from '../lib/plan-builders.ts'
-import { scenario } from '../lib/scenario.ts'
+import { acksIn, after, faultOverlap, type Evidence } from '../lib/evidence.ts'
+import { leaderChange, LOSES_NOTHING, shows, sometimes, within } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
-import { acksIn, after, faultOverlap } from '../lib/span.ts'
+import { at, leaderOf, offsetsWatcher, producers, readers } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
 
 /** Time for the session to expire and the first election to finish. */
 const MOVED_MS = 3000
@@ -28,8 +18,6 @@ export const metadataLag = scenario('metadata-lag', {
   lesson:
     'Some node always has stale metadata. Epochs turn that into a rejected request instead of lost data.',
   modes: ['sim'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(4), readers(2), offsetsWatcher()],
   faults: [
     at('2s', 'cut', leaderOf('t', 0), { until: '12s', params: { peers: 'controllers' } }),
@@ -39,17 +27,13 @@ export const metadataLag = scenario('metadata-lag', {
   expect: [
     within('4s', leaderChange('t', 0)),
     shows('the partition moves twice meanwhile', (evidence) => {
-      const span = faultOverlap(evidence, ({ row }) => row.kind === 'cut')
-      const moves = span === null ? 0 : epochsBegun(evidence, 't', span)
+      const moves = epochsBegun(evidence, 't', faultOverlap(evidence, 'cut'))
       return { isMet: moves >= 2, detail: `${moves} new leader epochs in the topic` }
     }),
-    shows('fetches with a mismatched epoch are rejected', (evidence) => staleFetches(evidence)),
+    shows('fetches with a mismatched epoch are rejected', staleFetches),
     shows('producers switch to the new leader', (evidence) => {
       const moved = evidence.probes['produce.leader-lost-while-waiting'] ?? 0
-      const span = after(
-        faultOverlap(evidence, ({ row }) => row.kind === 'cut'),
-        MOVED_MS,
-      )
+      const span = after(faultOverlap(evidence, 'cut'), MOVED_MS)
       const acked = acksIn(evidence, span, ({ operation }) => operation.partition === 0).length
       return {
         isMet: acked > 0,

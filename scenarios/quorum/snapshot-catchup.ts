@@ -1,7 +1,6 @@
-import { shows, sometimes } from '../lib/expectation.ts'
-import type { Evidence } from '../lib/evidence.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
+import { eventsOf } from '../lib/evidence.ts'
+import { LOSES_NOTHING, shows, sometimes } from '../lib/expectation.ts'
+import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const VOTER = 'c1'
@@ -26,7 +25,6 @@ export const snapshotCatchup = scenario('snapshot-catchup', {
       'metadata.max.retention.bytes': '4000',
     },
   }),
-  topics: [topic('t')],
   workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 60 }],
   faults: [
     at('1s', 'kill', VOTER, { until: '10s' }),
@@ -40,7 +38,8 @@ export const snapshotCatchup = scenario('snapshot-catchup', {
   expect: [
     sometimes('quorum.snapshot-taken'),
     shows('the controller and the broker install a snapshot', (evidence) => {
-      const nodes = installedOn(evidence)
+      const installed = eventsOf(evidence, 'quorum.snapshot-installed')
+      const nodes = new Set(installed.map(({ event }) => event.node))
       return { isMet: nodes.size >= 2, detail: `on ${[...nodes].join(' and ') || 'none'}` }
     }),
     LOSES_NOTHING,
@@ -54,9 +53,3 @@ export const snapshotCatchup = scenario('snapshot-catchup', {
     'acknowledged-writes-survive',
   ],
 })
-
-function installedOn({ events }: Evidence): ReadonlySet<string> {
-  return new Set(
-    events.flatMap(({ event }) => (event.kind === 'quorum.snapshot-installed' ? [event.node] : [])),
-  )
-}

@@ -1,9 +1,7 @@
-import type { Plan } from '../../simulator/plan/plan.ts'
-import type { Evidence } from '../lib/evidence.ts'
-import { shows, sometimes } from '../lib/expectation.ts'
-import { listOf, LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, CONTROLLER, producers, readers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { eventsOf, undoneMs, type Evidence } from '../lib/evidence.ts'
+import { listOf, LOSES_NOTHING, shows, sometimes } from '../lib/expectation.ts'
+import { at, CONTROLLER, producers, readers } from '../lib/plan-builders.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 const WIPED = 'c1'
 
@@ -18,8 +16,6 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   lesson:
     'Replace a voter’s disk only while a majority of the other voters has all committed metadata.',
   modes: ['sim'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 200 }],
   faults: [
     at('2s', 'kill', WIPED, { until: '3s' }),
@@ -35,11 +31,9 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
       const detail = tookMs === Infinity ? 'never' : `after ${Math.round(tookMs)} ms`
       return { isMet: tookMs < 5000, detail }
     }),
-    shows('a leader is elected after that', ({ events, fired }) => {
-      const wipedMs = fired.find(({ row }) => row.kind === 'wipe-disk')?.atMs ?? Infinity
-      const { length } = events.filter(
-        ({ atMs, event }) => event.kind === 'quorum.elected' && atMs > wipedMs,
-      )
+    shows('a leader is elected after that', (evidence) => {
+      const wipedMs = evidence.fired.find(({ row }) => row.kind === 'wipe-disk')?.atMs ?? Infinity
+      const { length } = eventsOf(evidence, 'quorum.elected').filter(({ atMs }) => atMs > wipedMs)
       return { isMet: length > 0, detail: `${length} elections` }
     }),
     shows('no committed topic is lost', (evidence) => {
@@ -62,7 +56,14 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
       name: 'wiped before the election',
       description:
         'Of the two voters with the newest records, one is wiped as the other is killed.',
-      change: wipedBefore,
+      // Isolates the third voter so that it lags, then kills one of the others and wipes the second.
+      change: {
+        faults: [
+          at('1s', 'cut', 'c3', { until: '4100ms', params: { peers: 'nodes' } }),
+          at('4s', 'kill', 'c1', { until: '12s' }),
+          at('4s', 'wipe-disk', 'c2', { until: '4200ms' }),
+        ],
+      },
       seeds: 3,
       mustFail: [
         'CRASH',
@@ -76,29 +77,14 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   ],
 })
 
-/** Isolates the third voter so that it lags, then kills one of the others and wipes the second. */
-function wipedBefore(plan: Plan): Plan {
-  return {
-    ...plan,
-    faults: [
-      at('1s', 'cut', 'c3', { until: '4100ms', params: { peers: 'nodes' } }),
-      at('4s', 'kill', 'c1', { until: '12s' }),
-      at('4s', 'wipe-disk', 'c2', { until: '4200ms' }),
-    ],
-  }
-}
-
 /** The time from the restart with an empty disk until the voter is a follower. */
-function rejoinedMs({ events, fired }: Evidence): number {
-  const wipe = fired.find(({ row }) => row.kind === 'wipe-disk')
+function rejoinedMs(evidence: Evidence): number {
+  const wipe = evidence.fired.find(({ row }) => row.kind === 'wipe-disk')
   if (wipe === undefined) return Infinity
-  const fromMs = wipe.atMs + (wipe.row.untilMs ?? Infinity) - wipe.row.atMs
-  const found = events.find(
+  const fromMs = undoneMs(wipe)
+  const found = eventsOf(evidence, 'quorum.role-changed').find(
     ({ atMs, event }) =>
-      atMs >= fromMs &&
-      event.node === wipe.node &&
-      event.kind === 'quorum.role-changed' &&
-      event.fields['to'] === 'follower',
+      atMs >= fromMs && event.node === wipe.node && event.fields['to'] === 'follower',
   )
   return (found?.atMs ?? Infinity) - fromMs
 }

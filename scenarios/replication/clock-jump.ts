@@ -1,6 +1,5 @@
-import { finalValues, firstFaultMs, type Evidence } from '../lib/evidence.ts'
-import { shows } from '../lib/expectation.ts'
-import { acksWithin, LOSES_NOTHING } from '../lib/outcome.ts'
+import { appliedFaults, during, eventsOf, finalValues, firstFaultMs } from '../lib/evidence.ts'
+import { acksWithin, LOSES_NOTHING, shows } from '../lib/expectation.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -29,12 +28,13 @@ export const clockJump = scenario('clock-jump', {
   ],
   chaos: '10s',
   expect: [
-    shows('the clocks jump', ({ fired }) => {
-      const count = fired.filter(({ isIdle }) => !isIdle).length
+    shows('the clocks jump', (evidence) => {
+      const count = appliedFaults(evidence).length
       return { isMet: count > 3, detail: `${count} jumps` }
     }),
     shows('no rebalance', (evidence) => {
-      const count = rebalances(evidence)
+      const span = { fromMs: firstFaultMs(evidence) ?? 0, untilMs: Infinity }
+      const count = eventsOf(during(evidence, span), 'group.rebalanced').length
       return { isMet: count === 0, detail: `${count} generations after the first jump` }
     }),
     LOSES_NOTHING,
@@ -52,7 +52,7 @@ export const clockJump = scenario('clock-jump', {
       name: 'retention of half an hour',
       description:
         'Retention uses the wall clock, so a jump beyond retention.ms deletes new records.',
-      change: (plan) => ({ ...plan, topics: [topicKeptFor(HOUR_MS / 2)] }),
+      change: { topics: [topicKeptFor(HOUR_MS / 2)] },
       mustFail: ['no acknowledged record is lost'],
     },
   ],
@@ -62,11 +62,4 @@ function topicKeptFor(retentionMs: number): ReturnType<typeof topic> {
   return topic('t', {
     configs: { 'retention.ms': String(retentionMs), 'internal.segment.bytes': SEGMENT_BYTES },
   })
-}
-
-function rebalances(evidence: Evidence): number {
-  const fromMs = firstFaultMs(evidence) ?? 0
-  return evidence.events.filter(
-    ({ atMs, event }) => atMs >= fromMs && event.kind === 'group.rebalanced',
-  ).length
 }

@@ -1,6 +1,5 @@
-import { leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { acksWithin, NO_SEND_FAILS } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { acksWithin, leaderChange, NO_SEND_FAILS, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A leader performs a controlled shutdown. Leadership must move first, so that no send fails. */
@@ -10,9 +9,6 @@ export const failoverClean = scenario('failover-clean', {
   summary: 'A leader shuts down cleanly; leadership moves first and no send fails',
   lesson:
     'A controlled shutdown interrupts writes for milliseconds, but a crash does so for a session timeout.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [at('2s', 'stop', leaderOf('t', 0), { until: '5s' })],
   chaos: '8s',
@@ -29,10 +25,7 @@ export const failoverClean = scenario('failover-clean', {
       name: 'kill -9',
       description:
         'Without a controlled shutdown, the partition is unavailable until the session expires.',
-      change: (plan) => ({
-        ...plan,
-        faults: [at('2s', 'kill', leaderOf('t', 0), { until: '5s' })],
-      }),
+      change: { faults: [at('2s', 'kill', leaderOf('t', 0), { until: '5s' })] },
       mustFail: ['sometimes broker.left', 'every ack within 200 ms'],
     },
   ],

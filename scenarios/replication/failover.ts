@@ -1,15 +1,12 @@
 import type { FigureRow, RunReport } from '../../chaos/index.ts'
-import { ackedBy, leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { losesAcked } from '../lib/outcome.ts'
+import { ackedBy, leaderChange, losesAcked, sometimes, within } from '../lib/expectation.ts'
 import {
   at,
-  c3,
   CONTROLLER,
   leaderOf,
   offsetsWatcher,
   producers,
   readers,
-  topic,
 } from '../lib/plan-builders.ts'
 import { scenario, type ProgramJson } from '../lib/scenario.ts'
 
@@ -23,10 +20,7 @@ export const failover = scenario('failover', {
   number: 1,
   summary: 'A leader and then the active controller are killed; no acknowledged record is lost',
   lesson: 'With acks=all, the new leader always has every acknowledged record.',
-  modes: ['sim', 'real', 'kafka'],
   defaultMode: 'real',
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(4), readers(2), offsetsWatcher()],
   faults: [
     at('2s', 'kill', leaderOf('t', 0), { until: '6s' }),
@@ -53,7 +47,6 @@ export const failover = scenario('failover', {
       name: 'acks=1',
       description: 'With acks=1, a leader that loses power loses acknowledged records.',
       change: (plan) => ({
-        ...plan,
         workload: [...producers(4, { acks: 1, idempotent: false, everyMs: 10 }), ...readers(2)],
         cluster: {
           ...plan.cluster,

@@ -1,8 +1,8 @@
-import { sometimes, shows } from '../lib/expectation.ts'
+import { chaosSpan } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
 import { at, c3, leaderOf, producers, readers, replicaOf, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
-import { chaosSpan } from '../lib/span.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 /** Short sessions, so that a leader is replaced before its clients time out. */
 const SHORT_SESSIONS = { 'broker.session.timeout.ms': '400', 'broker.heartbeat.interval.ms': '100' }

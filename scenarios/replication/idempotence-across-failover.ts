@@ -1,8 +1,7 @@
-import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
-import { completedSends } from '../lib/evidence.ts'
-import { listOf, repeatedValues } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { entriesOf } from '../lib/evidence.ts'
+import { leaderChange, NO_DUPLICATES, shows, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers } from '../lib/plan-builders.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 /**
  * As in Apache Kafka, producer state loaded from disk has only each producer's last batch. With
@@ -21,9 +20,6 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
   summary: 'Retries reach a different leader, which deduplicates them from its log',
   lesson:
     'Sequence numbers are stored in the log, so a new leader can distinguish a duplicate from a gap.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     producers(2, ONE_IN_FLIGHT),
     producers(1, { ...ONE_IN_FLIGHT, name: 'prober', probes: true }),
@@ -45,12 +41,9 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
     within('4s', leaderChange('t', 0), { after: '2s' }),
     sometimes('produce.repeat-answered'),
     sometimes('replica.truncated'),
-    shows('every value is in the log once', (evidence) => {
-      const repeated = repeatedValues(evidence)
-      return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
-    }),
+    NO_DUPLICATES,
     shows('no retry is rejected as out of order', (evidence) => {
-      const rejected = completedSends(evidence).filter(
+      const rejected = entriesOf(evidence, 'send').filter(
         ({ operation }) =>
           operation.expects !== 'gap' && operation.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       )

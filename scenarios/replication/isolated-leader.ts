@@ -1,9 +1,14 @@
-import { lostValues, type Evidence } from '../lib/evidence.ts'
-import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
-import { losesAcked, LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { acksIn, after, faultOverlap, lostValues } from '../lib/evidence.ts'
+import {
+  leaderChange,
+  LOSES_NOTHING,
+  losesAcked,
+  shows,
+  sometimes,
+  within,
+} from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 /** Time for in-flight responses to arrive after the leader is isolated. */
 const IN_FLIGHT_MS = 50
@@ -18,7 +23,6 @@ export const isolatedLeader = scenario('isolated-leader', {
   summary: 'A leader is isolated from the cluster but not from its clients; acks=1 writes are lost',
   lesson: 'With acks=1, a broker that is no longer the leader can still acknowledge writes.',
   modes: ['sim', 'real'],
-  cluster: c3(),
   topics: [topic('t', { partitions: 1 })],
   workload: [
     producers(1, { name: 'careless', partitions: [0], acks: 1, idempotent: false }),
@@ -35,11 +39,12 @@ export const isolatedLeader = scenario('isolated-leader', {
   expect: [
     within('3500ms', leaderChange('t', 0)),
     shows('the isolated leader accepts acks=1 writes', (evidence) => {
-      const acked = acksIn(evidence, isolation(evidence), ({ operation }) => operation.acks === 1)
+      const span = faultOverlap(evidence, 'cut')
+      const acked = acksIn(evidence, span, ({ operation }) => operation.acks === 1)
       return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
     shows('acks=all writes wait for a new leader', (evidence) => {
-      const span = after(isolation(evidence), IN_FLIGHT_MS)
+      const span = after(faultOverlap(evidence, 'cut'), IN_FLIGHT_MS)
       const changedMs = leaderChange('t', 0).firstMs(evidence, span?.fromMs ?? 0)
       if (span === null || changedMs === null) return { isMet: false, detail: 'no leader change' }
       const alone = { fromMs: span.fromMs, untilMs: changedMs }
@@ -60,16 +65,11 @@ export const isolatedLeader = scenario('isolated-leader', {
     {
       name: 'acks=all for everyone',
       description: 'With acks=all, the isolated leader acknowledges nothing, so nothing is lost.',
-      change: (plan) => ({
-        ...plan,
+      change: {
         workload: [...producers(2, { partitions: [0] }), ...readers(1, { partitions: [0] })],
-      }),
+      },
       mustFail: ['acknowledged records are lost'],
       mustShow: [LOSES_NOTHING],
     },
   ],
 })
-
-function isolation(evidence: Evidence): Span | null {
-  return faultOverlap(evidence, ({ row }) => row.kind === 'cut')
-}

@@ -1,7 +1,7 @@
+import { acksIn, after, faultOverlap } from '../lib/evidence.ts'
 import { isrSize, shows, within } from '../lib/expectation.ts'
 import { at, c3, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, faultOverlap } from '../lib/span.ts'
 
 const LAG_MS = 1500
 /** The leader checks for lagging followers every half of `replica.lag.time.max.ms`. */
@@ -16,7 +16,6 @@ export const isrShrink = scenario('isr-shrink', {
   number: 3,
   summary: 'A follower falls behind, leaves the ISR, catches up and rejoins',
   lesson: 'acks=all waits for the current ISR, from which lagging followers are removed.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: c3({ 'replica.lag.time.max.ms': String(LAG_MS) }),
   topics: [topic('t', { partitions: 1 })],
   workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],
@@ -26,17 +25,8 @@ export const isrShrink = scenario('isr-shrink', {
   expect: [
     within(`${SHRUNK_MS}ms`, isrSize('t', 0, 2)),
     shows('writes continue without the lagging follower', (evidence) => {
-      const acked = acksIn(
-        evidence,
-        after(
-          faultOverlap(evidence, () => true),
-          SHRUNK_MS,
-        ),
-      )
-      return {
-        isMet: acked.length > 20,
-        detail: `${acked.length} acknowledged while it was cut off`,
-      }
+      const { length } = acksIn(evidence, after(faultOverlap(evidence, 'cut'), SHRUNK_MS))
+      return { isMet: length > 20, detail: `${length} acknowledged while it was cut off` }
     }),
     within('7500ms', isrSize('t', 0, 3)),
   ],
@@ -52,7 +42,7 @@ export const isrShrink = scenario('isr-shrink', {
       name: 'replica.lag.time.max.ms=30000',
       description:
         'Writes stall for up to 30 seconds while the leader waits for the lagging follower.',
-      change: (plan) => ({ ...plan, cluster: c3({ 'replica.lag.time.max.ms': '30000' }) }),
+      change: { cluster: c3({ 'replica.lag.time.max.ms': '30000' }) },
       mustFail: ['writes continue without the lagging follower'],
     },
   ],

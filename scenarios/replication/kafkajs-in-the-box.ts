@@ -1,8 +1,7 @@
-import { completedSends } from '../lib/evidence.ts'
+import { entriesOf } from '../lib/evidence.ts'
 import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
 import { consumesAcked } from '../lib/group-evidence.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
+import { at, kafkajs, leaderOf, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -15,8 +14,6 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   summary: 'Unmodified kafkajs runs deterministically through lost responses and a killed leader',
   lesson: 'With simulated sockets, timers and randomness, a third-party client replays exactly.',
   modes: ['sim'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [kafkajs({ name: 'box' }), readers(1)],
   faults: [
     at('2s', 'lost-response', leaderOf('t', 0)),
@@ -27,7 +24,7 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   chaos: '12s',
   expect: [
     shows('kafkajs sends and is acknowledged', (evidence) => {
-      const acked = completedSends(evidence).filter(({ kind }) => kind === 'ok')
+      const acked = entriesOf(evidence, 'send', 'ok')
       return { isMet: acked.length > 50, detail: `${acked.length} acknowledged` }
     }),
     consumesAcked('box'),

@@ -1,5 +1,4 @@
-import { leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
+import { leaderChange, LOSES_NOTHING, sometimes, within } from '../lib/expectation.ts'
 import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -42,7 +41,7 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
     {
       name: 'min.insync.replicas=1',
       description: 'The leader commits records alone, and loses them in the power cut.',
-      change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
+      change: { topics: [topic('t', { partitions: 1, minIsr: 1 })] },
       mustFail: ['no acknowledged record is lost'],
     },
   ],

@@ -1,7 +1,5 @@
-import { shows, sometimes } from '../lib/expectation.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { listOf, repeatedValues } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { listOf, NO_DUPLICATES, repeatedValues, shows, sometimes } from '../lib/expectation.ts'
+import { at, kafkajs, leaderOf, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -12,21 +10,12 @@ export const lostAck = scenario('lost-ack', {
   number: 33,
   summary: 'Responses are lost and batches are retried; idempotence prevents duplicates',
   lesson: 'A request without a response may have succeeded, so only idempotent retries are safe.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [1, 2, 3, 4, 5, 6].map((second) =>
     at(`${second}s`, 'lost-response', leaderOf('t', second % 3)),
   ),
   chaos: '9s',
-  expect: [
-    sometimes('produce.repeat-answered'),
-    shows('every value is in the log once', (evidence) => {
-      const repeated = repeatedValues(evidence)
-      return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
-    }),
-  ],
+  expect: [sometimes('produce.repeat-answered'), NO_DUPLICATES],
   invariants: [
     'no-duplicates',
     'acknowledged-offset-correct',
@@ -37,10 +26,7 @@ export const lostAck = scenario('lost-ack', {
     {
       name: 'idempotence off',
       description: 'Without idempotence, kafkajs retries write duplicates.',
-      change: (plan) => ({
-        ...plan,
-        workload: [kafkajs({ idempotent: false, everyMs: 10 }), ...readers(1)],
-      }),
+      change: { workload: [kafkajs({ idempotent: false, everyMs: 10 }), ...readers(1)] },
       mustFail: ['every value is in the log once'],
       mustShow: [
         shows('duplicates are counted', (evidence) => {

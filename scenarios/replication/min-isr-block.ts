@@ -1,5 +1,5 @@
+import { acksIn, chaosBeginMs, undoneMs, type Evidence } from '../lib/evidence.ts'
 import { ackedBy, shows, showsSend, within } from '../lib/expectation.ts'
-import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
 import { at, cluster, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -14,7 +14,6 @@ export const minIsrBlock = scenario('min-isr-block', {
   number: 4,
   summary: 'Two followers are down; acks=all writes are rejected and acks=1 writes continue',
   lesson: 'min.insync.replicas trades availability for durability.',
-  modes: ['sim', 'real', 'kafka'],
   // With five combined nodes, the quorum survives the loss of two.
   cluster: cluster({ brokers: 5, controllers: 5, layout: 'combined' }),
   topics: [topic('t', { partitions: 1 })],
@@ -53,7 +52,7 @@ export const minIsrBlock = scenario('min-isr-block', {
     {
       name: 'min.insync.replicas=1',
       description: 'The leader acknowledges writes that exist on only one disk.',
-      change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
+      change: { topics: [topic('t', { partitions: 1, minIsr: 1 })] },
       mustFail: ['acks=all writes are rejected', 'no acks=all write succeeds with an ISR of one'],
     },
     {
@@ -72,10 +71,7 @@ export const minIsrBlock = scenario('min-isr-block', {
 })
 
 function acksAlone(evidence: Evidence, acks: -1 | 1): number {
-  const undone = evidence.fired.map(({ row, atMs }) => atMs + (row.untilMs ?? Infinity) - row.atMs)
   const fromMs = chaosBeginMs(evidence) + ALONE_MS
-  return completedSends(evidence).filter(
-    ({ atMs, kind, operation }) =>
-      kind === 'ok' && operation.acks === acks && atMs > fromMs && atMs < Math.min(...undone),
-  ).length
+  const untilMs = Math.min(...evidence.fired.map(undoneMs))
+  return acksIn(evidence, { fromMs, untilMs }, ({ operation }) => operation.acks === acks).length
 }

@@ -1,10 +1,9 @@
 import type { Fault } from '../../simulator/plan/fault.ts'
-import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
+import { acksIn, chaosBeginMs, chaosSpan, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
-import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
+import { at, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { chaosSpan } from '../lib/span.ts'
 
 const CHAOS_MS = 20_000
 const ELECTION_MS = 200
@@ -24,8 +23,6 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   lesson:
     'A leader change adds latency, but in-flight batches are retried without loss or duplicates.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(2), readers(1)],
   faults: [shutdowns(), elections()],
   chaos: `${CHAOS_MS}ms`,
@@ -76,11 +73,8 @@ function every(stepMs: number, lastMs: number): readonly number[] {
 
 function acksBySecond(evidence: Evidence): readonly number[] {
   const beginMs = chaosBeginMs(evidence)
-  const counts = Array.from({ length: CHAOS_MS / 1000 }, () => 0)
-  for (const { atMs, kind } of completedSends(evidence)) {
-    const second = Math.floor((atMs - beginMs) / 1000)
-    const before = counts[second]
-    if (kind === 'ok' && before !== undefined) counts[second] = before + 1
-  }
-  return counts
+  return Array.from({ length: CHAOS_MS / 1000 }, (_, second) => {
+    const fromMs = beginMs + second * 1000
+    return acksIn(evidence, { fromMs, untilMs: fromMs + 1000 }).length
+  })
 }

@@ -1,9 +1,8 @@
-import type { Condition } from '../lib/expectation.ts'
-import { shows, within } from '../lib/expectation.ts'
+import { chaosSpan } from '../lib/evidence.ts'
+import { shows, within, type Condition } from '../lib/expectation.ts'
 import { momentsOf, smallestIsr } from '../lib/partition-events.ts'
-import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
+import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { chaosSpan } from '../lib/span.ts'
 
 /**
  * A topic is reassigned under load while one of the target brokers is down. The reassignment must
@@ -15,9 +14,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
   summary: 'A topic moves from brokers 1, 2, 3 to 3, 4, 5 under load while broker 4 is killed',
   lesson:
     'New replicas join the ISR before old ones are removed, so an interrupted reassignment is safe.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: cluster({ brokers: 5, controllers: 3 }),
-  topics: [topic('t')],
   workload: [producers(2, { valueBytes: 400 }), readers(1)],
   faults: [
     at('1s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '1 2 3' } }),

@@ -1,6 +1,6 @@
+import { entriesOf, finalValues, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { at, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -12,7 +12,6 @@ export const reorderAttempt = scenario('reorder-attempt', {
   summary: 'Connections fail with five requests in flight; the log keeps the send order',
   lesson: 'Sequence numbers let the broker reject a batch that arrives ahead of an earlier one.',
   modes: ['sim', 'real'],
-  cluster: c3(),
   topics: [topic('t', { partitions: 1 })],
   workload: [
     producers(3, { partitions: [0], inFlight: 5, everyMs: 15, requestTimeoutMs: 1500 }),
@@ -34,7 +33,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
       return { isMet: count === 0, detail: `${count} records out of order` }
     }),
     shows('everything sent arrives', (evidence) => {
-      const open = completedSends(evidence).filter(
+      const open = entriesOf(evidence, 'send').filter(
         ({ kind, operation }) => kind !== 'ok' && operation.expects === undefined,
       ).length
       return { isMet: open === 0, detail: `${open} without an ack` }

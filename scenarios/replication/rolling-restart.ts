@@ -1,9 +1,8 @@
-import { shows, sometimes } from '../lib/expectation.ts'
-import { NO_SEND_FAILS } from '../lib/outcome.ts'
+import { chaosSpan } from '../lib/evidence.ts'
+import { NO_SEND_FAILS, shows, sometimes } from '../lib/expectation.ts'
 import { smallestIsr } from '../lib/partition-events.ts'
-import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
+import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { chaosSpan } from '../lib/span.ts'
 
 /** Every node is restarted in turn under load. No send may fail, and no ISR may drop below two. */
 export const rollingRestart = scenario('rolling-restart', {
@@ -11,10 +10,8 @@ export const rollingRestart = scenario('rolling-restart', {
   number: 12,
   summary: 'All combined broker and controller nodes restart one at a time; no send fails',
   lesson: 'A rolling restart is invisible to clients if each step waits for the ISR to recover.',
-  modes: ['sim', 'real', 'kafka'],
   // With combined nodes, each step restarts both a broker and a controller.
   cluster: cluster({ brokers: 3, controllers: 3, layout: 'combined' }),
-  topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [
     at('1s', 'stop', 'n1', { until: '2s' }),
@@ -44,14 +41,13 @@ export const rollingRestart = scenario('rolling-restart', {
     {
       name: 'without waiting',
       description: 'Each node stops before the previous one has recovered.',
-      change: (plan) => ({
-        ...plan,
+      change: {
         faults: [
           at('1s', 'stop', 'n1', { until: '4s' }),
           at('1500ms', 'stop', 'n2', { until: '4500ms' }),
           at('2s', 'stop', 'n3', { until: '5s' }),
         ],
-      }),
+      },
       mustFail: ['no ISR below two', 'no send fails'],
     },
   ],

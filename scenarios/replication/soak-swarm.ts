@@ -2,6 +2,7 @@ import { budgetOf } from '../../simulator/plan/fault-budget.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { planOfSeed } from '../../simulator/swarm/plan-of-seed.ts'
+import { appliedFaults } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -20,9 +21,9 @@ export const soakSwarm = scenario('soak-swarm', {
   modes: ['sim'],
   plan: recoverablePlan,
   expect: [
-    shows('faults happen', ({ fired }) => {
-      const count = fired.filter(({ isIdle }) => !isIdle).length
-      return { isMet: count > 0, detail: `${count} of ${fired.length} applied` }
+    shows('faults happen', (evidence) => {
+      const count = appliedFaults(evidence).length
+      return { isMet: count > 0, detail: `${count} of ${evidence.fired.length} applied` }
     }),
     shows('client operations succeed', ({ history }) => {
       const count = history.filter(({ kind }) => kind === 'ok').length

@@ -1,9 +1,8 @@
 import type { Fault } from '../../simulator/plan/fault.ts'
-import type { Evidence } from '../lib/evidence.ts'
+import { acksIn, after, faultOverlap, type CompletedSend, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4]
 const MINORITY = ['n1', 'n2', 'left', 'left-reader']
@@ -38,11 +37,11 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
   chaos: '12s',
   expect: [
     shows('the minority acknowledges no acks=all write', (evidence) => {
-      const acked = acksIn(evidence, after(split(evidence), IN_FLIGHT_MS), isOf('left'))
+      const acked = acksOf(evidence, 'left', IN_FLIGHT_MS)
       return { isMet: acked.length === 0, detail: `${acked.length} acknowledged` }
     }),
     shows('the majority continues to accept writes', (evidence) => {
-      const acked = acksIn(evidence, after(split(evidence), FAILOVER_MS), isOf('right'))
+      const acked = acksOf(evidence, 'right', FAILOVER_MS)
       return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
     sometimes('broker.fenced-for-silence'),
@@ -63,10 +62,8 @@ function isolate(name: string): Fault {
   return at('2s', 'cut', name, { until: '9s', params: { peers: MAJORITY.join(',') } })
 }
 
-function split(evidence: Evidence): Span | null {
-  return faultOverlap(evidence, ({ row }) => row.kind === 'cut')
-}
-
-function isOf(client: string): (send: { readonly process: string }) => boolean {
-  return ({ process }) => process === client || process.startsWith(`${client}/`)
+/** The acknowledgements that a client got during the partition, after its first `skippedMs`. */
+function acksOf(evidence: Evidence, client: string, skippedMs: number): readonly CompletedSend[] {
+  const span = after(faultOverlap(evidence, 'cut'), skippedMs)
+  return acksIn(evidence, span, ({ process }) => process.split('/')[0] === client)
 }

@@ -1,6 +1,5 @@
-import type { HistoryEntry } from '../../simulator/history/history.ts'
-import type { Evidence, ObservedEvent } from '../lib/evidence.ts'
-import { shows, sometimes } from '../lib/expectation.ts'
+import { countFetchErrors, entriesOf, type Evidence, type ObservedEvent } from '../lib/evidence.ts'
+import { shows, showsIn, sometimes } from '../lib/expectation.ts'
 import {
   at,
   c3,
@@ -12,9 +11,6 @@ import {
   topic,
 } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-
-/** Only the simulator can time the faults precisely enough. */
-const IN_SIMULATION = { modes: ['sim'] } as const
 
 /**
  * A leader is killed just after its high watermark advanced. The new leader has the records but an
@@ -61,22 +57,16 @@ export const staleHw = scenario('stale-hw', {
   expect: [
     sometimes('leader.began-with-uncommitted'),
     sometimes('leader.end-withheld'),
-    shows(
-      'ListOffsets succeeds after retries',
-      (evidence) => {
-        const lookups = evidence.history.filter(isLookup)
-        const rejected = lookups.findIndex(isWithheld)
-        const hasSucceeded = lookups.slice(rejected).some(({ kind }) => kind === 'ok')
-        const count = lookups.filter(isWithheld).length
-        return {
-          isMet: rejected !== -1 && hasSucceeded,
-          detail: `${count} times OFFSET_NOT_AVAILABLE`,
-        }
-      },
-      IN_SIMULATION,
-    ),
+    // Only the simulator can time the faults precisely enough.
+    showsIn(['sim'], 'ListOffsets succeeds after retries', (evidence) => {
+      const lookups = entriesOf(evidence, 'list-offsets')
+      const rejected = lookups.filter(({ operation }) => operation.error === 'OFFSET_NOT_AVAILABLE')
+      const firstIndex = rejected[0]?.index ?? Infinity
+      const isMet = lookups.some(({ kind, index }) => kind === 'ok' && index > firstIndex)
+      return { isMet, detail: `${rejected.length} times OFFSET_NOT_AVAILABLE` }
+    }),
     shows('no reader is reset', (evidence) => {
-      const count = resets(evidence)
+      const count = countFetchErrors(evidence, 'OFFSET_OUT_OF_RANGE')
       return { isMet: count === 0, detail: `${count} times OFFSET_OUT_OF_RANGE` }
     }),
   ],
@@ -125,18 +115,4 @@ function seenBefore({ history }: Evidence, beforeMs: number): number {
     if (operation.op === 'list-offsets') seen = Math.max(seen, operation.offset ?? -1)
   }
   return seen
-}
-
-function isLookup({ operation, kind }: HistoryEntry): boolean {
-  return operation.op === 'list-offsets' && kind !== 'invoke'
-}
-
-function isWithheld({ operation }: HistoryEntry): boolean {
-  return operation.op === 'list-offsets' && operation.error === 'OFFSET_NOT_AVAILABLE'
-}
-
-function resets({ history }: Evidence): number {
-  return history.filter(
-    ({ operation }) => operation.op === 'poll' && operation.error === 'OFFSET_OUT_OF_RANGE',
-  ).length
 }

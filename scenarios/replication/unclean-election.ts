@@ -1,7 +1,5 @@
-import type { Plan } from '../../simulator/plan/plan.ts'
-import type { Evidence } from '../lib/evidence.ts'
-import { shows, sometimes } from '../lib/expectation.ts'
-import { losesAcked, LOSES_NOTHING } from '../lib/outcome.ts'
+import { countFetchErrors } from '../lib/evidence.ts'
+import { LOSES_NOTHING, losesAcked, shows, sometimes } from '../lib/expectation.ts'
 import {
   at,
   cluster,
@@ -25,7 +23,6 @@ export const uncleanElection = scenario('unclean-election', {
   summary:
     'All ISR members are killed and a lagging replica is elected; acknowledged records are lost',
   lesson: 'Unclean leader election restores availability at the cost of acknowledged records.',
-  modes: ['sim', 'real', 'kafka'],
   // On real processes the two killed brokers are also voters, so the quorum needs five.
   cluster: cluster({
     brokers: 5,
@@ -46,7 +43,7 @@ export const uncleanElection = scenario('unclean-election', {
     losesAcked(),
     sometimes('replica.truncated'),
     shows('consumers beyond the new log end are reset', (evidence) => {
-      const count = resets(evidence)
+      const count = countFetchErrors(evidence, 'OFFSET_OUT_OF_RANGE')
       return { isMet: count > 0, detail: `${count} fetches got OFFSET_OUT_OF_RANGE` }
     }),
   ],
@@ -56,19 +53,9 @@ export const uncleanElection = scenario('unclean-election', {
       name: 'unclean.leader.election.enable=false',
       // The last known leader may still be elected (KIP-966). It has every acknowledged record.
       description: 'The partition stays offline until its last leader returns, and loses nothing.',
-      change: withoutFlag,
+      change: { topics: [topic('t', { partitions: 1 })] },
       mustFail: [losesAcked().name],
       mustShow: [sometimes('leader.none'), LOSES_NOTHING],
     },
   ],
 })
-
-function withoutFlag(plan: Plan): Plan {
-  return { ...plan, topics: [topic('t', { partitions: 1 })] }
-}
-
-function resets({ history }: Evidence): number {
-  return history.filter(
-    ({ operation }) => operation.op === 'poll' && operation.error === 'OFFSET_OUT_OF_RANGE',
-  ).length
-}

@@ -1,14 +1,5 @@
-import { leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { losesAcked } from '../lib/outcome.ts'
-import {
-  at,
-  c3,
-  leaderOf,
-  offsetsWatcher,
-  producers,
-  readers,
-  topic,
-} from '../lib/plan-builders.ts'
+import { leaderChange, losesAcked, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, offsetsWatcher, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -22,9 +13,6 @@ export const zombieLeader = scenario('zombie-leader', {
     'A paused leader is replaced; the records that it appends on resuming are never acknowledged',
   lesson:
     'A leader may not know that it was replaced, so every request is fenced by the leader epoch.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(4), readers(2), offsetsWatcher()],
   faults: [at('2s', 'pause', leaderOf('t', 0), { until: '7s' })],
   chaos: '10s',
@@ -47,13 +35,12 @@ export const zombieLeader = scenario('zombie-leader', {
     {
       name: 'acks=1',
       description: 'With acks=1, the stale leader acknowledges records that it later truncates.',
-      change: (plan) => ({
-        ...plan,
+      change: {
         workload: [
           ...producers(4, { acks: 1, idempotent: false, requestTimeoutMs: 8000 }),
           ...readers(2),
         ],
-      }),
+      },
       seeds: 5,
       mustShow: [losesAcked()],
     },

@@ -1,20 +1,19 @@
-import { finalValues, type Evidence } from '../lib/evidence.ts'
-import { shows, sometimes, type Expectation } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { countFetchErrors, entriesOf, finalValues } from '../lib/evidence.ts'
+import { LOSES_NOTHING, shows, sometimes, type Expectation } from '../lib/expectation.ts'
+import { at, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** A consumer that reads the leader's corrupt segment must detect it and decode nothing. */
-const READER_REJECTS: Expectation = shows('a consumer rejects corrupt batches', ({ history }) => {
-  const rejected = history.filter(
-    ({ kind, operation }) =>
-      kind === 'fail' && operation.op === 'poll' && operation.error === 'CORRUPT_MESSAGE',
-  ).length
+const READER_REJECTS: Expectation = shows('a consumer rejects corrupt batches', (evidence) => {
+  const rejected = countFetchErrors(evidence, 'CORRUPT_MESSAGE')
   return { isMet: rejected > 0, detail: `${rejected} times` }
 })
 
 const ONLY_WHAT_WAS_SENT: Expectation = shows('no corrupt value is read', (evidence) => {
-  const unsent = unsentValues(evidence)
+  const sent = new Set(
+    entriesOf(evidence, 'send', 'invoke').map(({ operation }) => operation.value),
+  )
+  const unsent = finalValues(evidence, 't').filter((value) => !sent.has(value)).length
   return { isMet: unsent === 0, detail: `${unsent} values` }
 })
 
@@ -29,7 +28,6 @@ export const bitFlip = scenario('bit-flip', {
   summary: 'Bits flip in old segments of two replicas; followers and consumers reject the batches',
   lesson: 'Every reader verifies the CRC, so corruption does not spread.',
   modes: ['sim', 'real'],
-  cluster: c3(),
   topics: [topic('t', { partitions: 1, configs: { 'internal.segment.bytes': '100000' } })],
   workload: [
     // The CRC does not cover the first 17 bytes of a batch, so large batches keep flips out of them.
@@ -50,7 +48,10 @@ export const bitFlip = scenario('bit-flip', {
   ],
   chaos: '18s',
   expect: [
-    shows('a follower rejects corrupt batches', rejectedBatches),
+    shows('a follower rejects corrupt batches', ({ probes }) => {
+      const count = probes['replica.corrupt-batch-refused'] ?? 0
+      return { isMet: count > 0, detail: `${count} times` }
+    }),
     READER_REJECTS,
     ONLY_WHAT_WAS_SENT,
     LOSES_NOTHING,
@@ -74,16 +75,3 @@ export const bitFlip = scenario('bit-flip', {
     },
   ],
 })
-
-function rejectedBatches({ probes }: Evidence): { isMet: boolean; detail: string } {
-  const count = probes['replica.corrupt-batch-refused'] ?? 0
-  return { isMet: count > 0, detail: `${count} times` }
-}
-
-function unsentValues(evidence: Evidence): number {
-  const sent = new Set<string>()
-  for (const { operation } of evidence.history) {
-    if (operation.op === 'send') sent.add(operation.value)
-  }
-  return finalValues(evidence, 't').filter((value) => !sent.has(value)).length
-}

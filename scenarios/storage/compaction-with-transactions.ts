@@ -1,9 +1,8 @@
 import { COMPACTED, EAGER_CLEANER } from './compaction.ts'
-import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { entriesOf, finalValues, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { c3, readers, topic } from '../lib/plan-builders.ts'
+import { c3, readers, topic, transactional } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional } from '../lib/transaction-builders.ts'
 
 /** Enough keys that the last write to some of them is aborted. */
 const KEYS = { partitions: [0], keys: 60, valueBytes: 100 }
@@ -65,6 +64,6 @@ function finalOf(evidence: Evidence, producer: string): number {
 }
 
 function ackedOf(evidence: Evidence, producer: string): number {
-  const sends = completedSends(evidence).filter(({ kind }) => kind === 'ok')
+  const sends = entriesOf(evidence, 'send', 'ok')
   return sends.filter(({ operation }) => operation.value.startsWith(producer)).length
 }

@@ -1,4 +1,4 @@
-import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { entriesOf, finalValues, valuesOf, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -22,7 +22,6 @@ export const compaction = scenario('compaction', {
   summary: 'A few keys are overwritten repeatedly; compaction keeps the newest record of each',
   lesson:
     'Compaction removes records but never changes offsets, so a lagging consumer just skips ahead.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: c3(EAGER_CLEANER),
   topics: [topic('t', { partitions: 1, configs: COMPACTED })],
   workload: [
@@ -65,7 +64,7 @@ export const compaction = scenario('compaction', {
     {
       name: 'a topic that keeps everything',
       description: 'With cleanup.policy=delete, every value remains.',
-      change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1 })] }),
+      change: { topics: [topic('t', { partitions: 1 })] },
       mustFail: ['most old values are gone'],
     },
     {
@@ -78,12 +77,10 @@ export const compaction = scenario('compaction', {
 })
 
 function ackedCount(evidence: Evidence): number {
-  return completedSends(evidence).filter(({ kind }) => kind === 'ok').length
+  return entriesOf(evidence, 'send', 'ok').length
 }
 
-function readBy({ history }: Evidence, reader: string): number {
-  return history.reduce((sum, { process, kind, operation }) => {
-    const isOwn = process.startsWith(reader) && kind === 'ok' && operation.op === 'poll'
-    return isOwn ? sum + (operation.records?.length ?? 0) : sum
-  }, 0)
+function readBy(evidence: Evidence, reader: string): number {
+  const polls = entriesOf(evidence, 'poll', 'ok')
+  return valuesOf(polls.filter(({ process }) => process.startsWith(reader))).length
 }

@@ -2,7 +2,7 @@ import { crashSweep } from '../lib/crash-sweep.ts'
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, cluster, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
+import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
 const NODE = 'n1'
 /** Long enough for appends, segment rolls, checkpoints, retention and re-creating a topic. */
@@ -74,7 +74,7 @@ export const crashEverywhere = scenario('crash-everywhere', {
       name: 'fsync without effect',
       description:
         'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
-      change: (plan) => ({ ...plan, faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
+      change: (plan) => ({ faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
       mustFail: [
         'replicas-converge',
         'one-vote-per-epoch',

@@ -1,8 +1,6 @@
-import type { Evidence } from '../lib/evidence.ts'
-import { finalValues } from '../lib/evidence.ts'
-import { ackedBy, shows, within } from '../lib/expectation.ts'
-import { listOf } from '../lib/outcome.ts'
-import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
+import { acksIn, appliedFaults, finalValues, type Evidence } from '../lib/evidence.ts'
+import { ackedBy, listOf, shows, within } from '../lib/expectation.ts'
+import { at, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const SECOND_RECREATION_MS = 6000
@@ -17,8 +15,6 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   summary: 'A topic is deleted and re-created under load; no old record reappears',
   lesson:
     'Topics are identified by ID, so a re-created topic shares only its name with the old one.',
-  modes: ['sim', 'real', 'kafka'],
-  cluster: c3(),
   topics: [topic('t'), topic('other', { partitions: 1 })],
   workload: [
     producers(3),
@@ -33,7 +29,7 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   chaos: '10s',
   expect: [
     shows('the topic is deleted and re-created', (evidence) => {
-      const { length } = recreations(evidence)
+      const { length } = appliedFaults(evidence, 'recreate-topic')
       return { isMet: length === 2, detail: `${length} times` }
     }),
     shows('records of the old topic were acknowledged', (evidence) => {
@@ -56,19 +52,9 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   ],
 })
 
-/** The times at which the topic was re-created. */
-function recreations({ fired }: Evidence): readonly number[] {
-  return fired.flatMap(({ row, isIdle, atMs }) =>
-    row.kind === 'recreate-topic' && !isIdle ? [atMs] : [],
-  )
-}
-
 /** Values acknowledged before the last deletion. */
 function oldValues(evidence: Evidence): readonly string[] {
-  const untilMs = recreations(evidence).at(-1) ?? 0
-  return evidence.history.flatMap(({ kind, atMs, operation }) =>
-    operation.op === 'send' && operation.topic === 't' && kind === 'ok' && atMs < untilMs
-      ? [operation.value]
-      : [],
-  )
+  const untilMs = appliedFaults(evidence, 'recreate-topic').at(-1)?.atMs ?? 0
+  const sends = acksIn(evidence, { fromMs: 0, untilMs }, ({ operation }) => operation.topic === 't')
+  return sends.map(({ operation }) => operation.value)
 }

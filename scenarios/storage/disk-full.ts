@@ -1,6 +1,5 @@
-import { ackedBy, leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { ackedBy, leaderChange, LOSES_NOTHING, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const SPACE_FREED_MS = 8000
@@ -15,8 +14,6 @@ export const diskFull = scenario('disk-full', {
   summary: 'A leader’s disk fills up; it shuts down, its partitions move and it rejoins later',
   lesson: 'A broker that cannot write must give up leadership, and a partial append is discarded.',
   modes: ['sim', 'real'],
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [
     at('2s', 'disk-full', leaderOf('t', 0), {

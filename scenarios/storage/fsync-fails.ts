@@ -1,6 +1,5 @@
-import { leaderChange, sometimes, within } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { leaderChange, LOSES_NOTHING, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -14,7 +13,6 @@ export const fsyncFails = scenario('fsync-fails', {
   summary: 'One fsync fails on a leader; the broker stops instead of retrying',
   lesson: 'After a failed fsync, the only reliable copy is on another broker.',
   modes: ['sim', 'real'],
-  cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '8000' } })],
   workload: [producers(3), readers(1)],
   faults: [at('2s', 'failing-sync', leaderOf('t', 0))],

@@ -1,5 +1,4 @@
-import { shows, sometimes } from '../lib/expectation.ts'
-import { acksWithin, LOSES_NOTHING } from '../lib/outcome.ts'
+import { acksWithin, LOSES_NOTHING, shows, sometimes } from '../lib/expectation.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -27,7 +26,6 @@ export const logDirLoss = scenario('log-dir-loss', {
   summary: 'One of two log directories fails; the broker keeps serving the other',
   lesson:
     'The broker reports a failed directory, and the controller moves only the affected partitions.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.dirs': '/disk-1,/disk-2',
     // Apache Kafka detects a failed directory when it writes this checkpoint.
@@ -53,7 +51,7 @@ export const logDirLoss = scenario('log-dir-loss', {
     {
       name: 'one log directory',
       description: 'With a single log directory, the fault does not apply.',
-      change: (plan) => ({ ...plan, cluster: c3() }),
+      change: { cluster: c3() },
       mustFail: ['sometimes replica.offline', LOSES_SOME.name],
     },
     {

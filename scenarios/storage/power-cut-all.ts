@@ -1,6 +1,5 @@
-import { ackedBy, sometimes, within } from '../lib/expectation.ts'
-import { losesAcked, LOSES_NOTHING } from '../lib/outcome.ts'
-import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
+import { ackedBy, LOSES_NOTHING, losesAcked, sometimes, within } from '../lib/expectation.ts'
+import { at, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const RESTART_MS = 6000
@@ -15,7 +14,6 @@ export const powerCutAll = scenario('power-cut-all', {
   summary: 'All nodes lose power together; the replicas converge, but unsynced records are lost',
   lesson: 'Replication does not protect unsynced data when every replica loses power.',
   modes: ['sim'],
-  cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '20000' } })],
   workload: [producers(3), readers(1)],
   faults: [
@@ -42,10 +40,7 @@ export const powerCutAll = scenario('power-cut-all', {
     {
       name: 'kill -9 of everything',
       description: 'Killing the processes leaves the page cache intact, so nothing is lost.',
-      change: (plan) => ({
-        ...plan,
-        faults: [at('4s', 'kill', 'all', { until: `${RESTART_MS}ms` })],
-      }),
+      change: { faults: [at('4s', 'kill', 'all', { until: `${RESTART_MS}ms` })] },
       mustFail: ['acknowledged records are lost'],
       mustShow: [LOSES_NOTHING],
     },

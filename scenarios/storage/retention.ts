@@ -1,4 +1,4 @@
-import type { Evidence } from '../lib/evidence.ts'
+import { entriesOf, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes, type Expectation } from '../lib/expectation.ts'
 import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -15,7 +15,6 @@ export const retention = scenario('retention', {
   summary: 'Retention by size and time deletes records that paused consumers have not read',
   lesson:
     'Retention does not wait for consumers. OFFSET_OUT_OF_RANGE tells them that they missed records.',
-  modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.retention.check.interval.ms': '500',
     // Shortens Apache Kafka's delay before the first retention check.
@@ -62,10 +61,7 @@ export const retention = scenario('retention', {
     {
       name: 'no limits',
       description: 'Without retention limits, the paused consumers miss nothing.',
-      change: (plan) => ({
-        ...plan,
-        topics: plan.topics.map(({ name }) => topic(name, { partitions: 1 })),
-      }),
+      change: { topics: ['t', 'u'].map((name) => topic(name, { partitions: 1 })) },
       mustFail: ['sometimes log.segments-deleted', 'retention.bytes causes OFFSET_OUT_OF_RANGE'],
     },
   ],
@@ -74,11 +70,9 @@ export const retention = scenario('retention', {
 /** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
 function fallsOutOfRange(config: string, reader: string, topicName: string): Expectation {
   return shows(`${config} causes OFFSET_OUT_OF_RANGE`, (evidence) => {
-    const rejected = evidence.history.filter(
-      ({ process, kind, operation }) =>
+    const rejected = entriesOf(evidence, 'poll', 'fail').filter(
+      ({ process, operation }) =>
         process.startsWith(reader) &&
-        kind === 'fail' &&
-        operation.op === 'poll' &&
         operation.topic === topicName &&
         operation.error === 'OFFSET_OUT_OF_RANGE',
     ).length
@@ -88,11 +82,11 @@ function fallsOutOfRange(config: string, reader: string, topicName: string): Exp
 }
 
 /** The number of offsets that the consumer skipped. */
-function gapOf({ history }: Evidence, reader: string): number {
+function gapOf(evidence: Evidence, reader: string): number {
   let gap = 0
   let next: number | null = null
-  for (const { process, kind, operation } of history) {
-    if (!process.startsWith(reader) || kind !== 'ok' || operation.op !== 'poll') continue
+  for (const { process, operation } of entriesOf(evidence, 'poll', 'ok')) {
+    if (!process.startsWith(reader)) continue
     const { position, records = [] } = operation
     if (next !== null && position > next) gap += position - next
     next = (records.at(-1)?.offset ?? position - 1) + 1

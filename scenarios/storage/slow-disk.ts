@@ -1,9 +1,7 @@
-import type { Evidence } from '../lib/evidence.ts'
-import { isrSize, shows, sometimes, within } from '../lib/expectation.ts'
-import { LOSES_NOTHING } from '../lib/outcome.ts'
+import { ackLatenciesMs, after, faultOverlap, type Evidence, type Span } from '../lib/evidence.ts'
+import { isrSize, LOSES_NOTHING, shows, sometimes, within } from '../lib/expectation.ts'
 import { at, c3, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { after, faultOverlap, type Span } from '../lib/span.ts'
 
 /** The lag timeout plus the time to detect it. */
 const ISR_SHRINK_MS = 5000
@@ -70,28 +68,15 @@ export const slowDisk = scenario('slow-disk', {
 })
 
 function stall(evidence: Evidence): Span | null {
-  return faultOverlap(evidence, ({ row }) => row.kind === 'slow-node')
-}
-
-/** The sorted latencies of acknowledged sends that started within the span. */
-function waitsMs({ history }: Evidence, span: Span | null): readonly number[] {
-  const begun = new Map<number, number>()
-  const waits: number[] = []
-  for (const { index, of, atMs, kind, operation } of history) {
-    if (operation.op !== 'send' || span === null) continue
-    if (kind === 'invoke' && atMs >= span.fromMs && atMs < span.untilMs) begun.set(index, atMs)
-    const beganMs = begun.get(of)
-    if (kind === 'ok' && beganMs !== undefined) waits.push(atMs - beganMs)
-  }
-  return waits.sort((a, b) => a - b)
+  return faultOverlap(evidence, 'slow-node')
 }
 
 /** Returns -1 if there were no sends. */
 function slowestMs(evidence: Evidence, span: Span | null): number {
-  return Math.round(waitsMs(evidence, span).at(-1) ?? -1)
+  return Math.round(ackLatenciesMs(evidence, span).at(-1) ?? -1)
 }
 
 function percentile99Ms(evidence: Evidence, span: Span | null): number {
-  const waits = waitsMs(evidence, span)
+  const waits = ackLatenciesMs(evidence, span)
   return Math.round(waits[Math.floor((waits.length * 99) / 100)] ?? -1)
 }

@@ -1,7 +1,6 @@
-import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
 import { finalValues, lostValues } from '../lib/evidence.ts'
-import { listOf } from '../lib/outcome.ts'
-import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { leaderChange, listOf, shows, sometimes, within } from '../lib/expectation.ts'
+import { at, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /**
@@ -16,7 +15,6 @@ export const tornWrite = scenario('torn-write', {
   lesson:
     'Recovery truncates the log at the first invalid batch, and replication restores the rest.',
   modes: ['sim', 'real'],
-  cluster: c3(),
   topics: [
     topic('t', { configs: { 'internal.segment.bytes': '100000' } }),
     topic('u', { partitions: 1, configs: { 'internal.segment.bytes': '100000' } }),

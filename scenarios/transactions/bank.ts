@@ -1,8 +1,14 @@
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
+import {
+  at,
+  leaderOf,
+  readers,
+  topic,
+  transactional,
+  txnCoordinatorOf,
+} from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
 import { commitsAtLeast, committedValues } from '../lib/transaction-outcome.ts'
 
 const BANK = { transfers: true, partitions: [0, 1, 2, 3], abortPermille: 150, openMs: 10 } as const
@@ -25,9 +31,7 @@ export const bank = scenario('bank', {
   number: 37,
   summary: 'Transfers between accounts continue while brokers are killed; the total stays zero',
   lesson: 'A transaction is committed on all of its partitions or on none.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
-  cluster: c3(),
   topics: [topic('t', { partitions: 4 })],
   workload: [
     transactional('teller-1', BANK),

@@ -1,8 +1,13 @@
 import { sometimes } from '../lib/expectation.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
+import {
+  at,
+  kafkajs,
+  leaderOf,
+  readers,
+  transactional,
+  txnCoordinatorOf,
+} from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
 import { commitsAtLeast } from '../lib/transaction-outcome.ts'
 
 const STARTED = { name: 'transaction.markers-started', hit: 1 } as const
@@ -19,8 +24,6 @@ export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', 
     'The outcome is logged before any marker is sent, so the next coordinator can complete it.',
   modes: ['sim', 'real'],
   profile: 'transactions',
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     transactional('payer', { openMs: 5, abortPermille: 200 }),
     // No kafkajs consumers: 2.2.4 returns aborted records when two producers' transactions overlap.

@@ -1,9 +1,15 @@
 import type { Fault } from '../../simulator/plan/fault.ts'
-import type { Plan } from '../../simulator/plan/plan.ts'
+
+import { appliedFaults } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import {
+  at,
+  changeClients,
+  readers,
+  transactional,
+  txnCoordinatorOf,
+} from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
 import { commitsAtLeast } from '../lib/transaction-outcome.ts'
 
 const ENDS = { openMs: 60, everyMs: 10, requestTimeoutMs: 700, abortPermille: 400 } as const
@@ -30,10 +36,7 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
   number: 39,
   summary: 'A delayed EndTxn arrives during the next transaction and is rejected',
   lesson: 'A request can arrive after its retry, so each transaction needs its own producer epoch.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
-  cluster: c3(),
-  topics: [topic('t')],
   workload: [
     ...CLIENTS.map((name) => transactional(name, ENDS)),
     readers(1, { isolation: 'read_committed' }),
@@ -42,8 +45,8 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
   chaos: '13s',
   expect: [
     commitsAtLeast(20),
-    shows('requests were held until after their retry', ({ fired }) => {
-      const held = fired.filter(({ isIdle, row }) => row.kind === 'hold' && !isIdle)
+    shows('requests were held until after their retry', (evidence) => {
+      const held = appliedFaults(evidence, 'hold')
       return { isMet: held.length > 0, detail: `${held.length} times` }
     }),
   ],
@@ -60,7 +63,7 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
       name: 'transaction protocol 1',
       description:
         'With clients older than 4.0, the delayed EndTxn ends the next transaction (KAFKA-17754).',
-      change: (plan) => ({ ...plan, workload: withProtocol1(plan) }),
+      change: changeClients('transactional', { protocol: 1 }),
       seeds: 10,
       mustFail: ['atomic-transactions', 'no-aborted-reads', 'no-dirty-reads'],
     },
@@ -79,7 +82,3 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
     },
   ],
 })
-
-function withProtocol1({ workload }: Plan): Plan['workload'] {
-  return workload.map((client) => ('protocol' in client ? { ...client, protocol: 1 } : client))
-}

@@ -1,7 +1,15 @@
 import { sometimes } from '../lib/expectation.ts'
-import { at, c3, coordinatorOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import {
+  at,
+  coordinatorOf,
+  copier,
+  leaderOf,
+  producers,
+  readers,
+  topic,
+  txnCoordinatorOf,
+} from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { copier, txnCoordinatorOf } from '../lib/transaction-builders.ts'
 import { commitsAtLeast, copiedExactlyOnce } from '../lib/transaction-outcome.ts'
 
 const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
@@ -16,9 +24,7 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   number: 36,
   summary: 'A topic is copied exactly once while coordinators, leaders and the copier are killed',
   lesson: 'Exactly-once processing commits the output and the input offsets in one transaction.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
-  cluster: c3(),
   topics: [topic('t'), topic('copy'), topic('kjs-copy')],
   workload: [
     producers(2),

@@ -1,7 +1,7 @@
+import { entriesOf } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import { at, c3, readers, transactional } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional } from '../lib/transaction-builders.ts'
 import { commitsAtLeast } from '../lib/transaction-outcome.ts'
 
 const TIMEOUT_MS = 1500
@@ -9,17 +9,16 @@ const TIMEOUT_MS = 1500
 const SLACK_MS = 1500
 
 /** Measured per partition, because a blocked partition does not block the others. */
-const READERS_RESUME = shows('read_committed resumes after the timeout', ({ history, mode }) => {
+const READERS_RESUME = shows('read_committed resumes after the timeout', (evidence) => {
   const lastMs = new Map<number, number>()
   let longestMs = 0
-  for (const { atMs, kind, operation, process } of history) {
-    if (process !== 'reader' || kind !== 'ok' || operation.op !== 'poll') continue
-    if ((operation.records ?? []).length === 0) continue
+  for (const { atMs, operation, process } of entriesOf(evidence, 'poll', 'ok')) {
+    if (process !== 'reader' || (operation.records ?? []).length === 0) continue
     const { partition } = operation
     longestMs = Math.max(longestMs, atMs - (lastMs.get(partition) ?? atMs))
     lastMs.set(partition, atMs)
   }
-  const allowedMs = TIMEOUT_MS + SLACK_MS + (mode === 'sim' ? 0 : 3000)
+  const allowedMs = TIMEOUT_MS + SLACK_MS + (evidence.mode === 'sim' ? 0 : 3000)
   const isMet = longestMs > TIMEOUT_MS / 2 && longestMs < allowedMs
   return { isMet, detail: `the longest wait was ${Math.round(longestMs)} ms` }
 })
@@ -33,10 +32,8 @@ export const hangingTransaction = scenario('hanging-transaction', {
   number: 40,
   summary: 'A producer is killed mid-transaction; read_committed consumers wait for the timeout',
   lesson: 'An open transaction blocks read_committed consumers for up to transaction.timeout.ms.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
-  topics: [topic('t')],
   workload: [
     transactional('dying', { openMs: 5000, everyMs: 10, timeoutMs: TIMEOUT_MS }),
     transactional('late', { latePermille: 500, timeoutMs: TIMEOUT_MS, everyMs: 100 }),

@@ -1,8 +1,7 @@
-import type { Evidence } from '../lib/evidence.ts'
+import { entriesOf, type Evidence } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
-import { c3, readers, topic } from '../lib/plan-builders.ts'
+import { readers, topic, transactional } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional } from '../lib/transaction-builders.ts'
 
 const EVERYTHING = 'everything'
 const COMMITTED = 'committed'
@@ -17,9 +16,7 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
   summary: 'Both isolation levels read committed, open and aborted transactions',
   lesson:
     'read_committed waits for open transactions and skips aborted records, which stay in the log.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
-  cluster: c3(),
   topics: [topic('t', { partitions: 1 })],
   workload: [
     transactional('commits', { partitions: [0], everyMs: 200 }),
@@ -72,14 +69,10 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
 })
 
 /** The time at which a consumer first received each value of a producer. */
-function seenOf(
-  { history }: Evidence,
-  reader: string,
-  producer: string,
-): ReadonlyMap<string, number> {
+function seenOf(evidence: Evidence, reader: string, producer: string): ReadonlyMap<string, number> {
   const seen = new Map<string, number>()
-  for (const { atMs, kind, operation, process } of history) {
-    if (process !== reader || kind !== 'ok' || operation.op !== 'poll') continue
+  for (const { atMs, operation, process } of entriesOf(evidence, 'poll', 'ok')) {
+    if (process !== reader) continue
     for (const { value } of operation.records ?? []) {
       if (value.startsWith(producer) && !seen.has(value)) seen.set(value, atMs)
     }

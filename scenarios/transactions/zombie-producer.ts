@@ -1,8 +1,7 @@
+import { entriesOf } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { kafkajs } from '../lib/kafkajs-clients.ts'
-import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import { at, c3, kafkajs, readers, transactional } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { transactional } from '../lib/transaction-builders.ts'
 import { commitsAtLeast, committedValues, transactionCounts } from '../lib/transaction-outcome.ts'
 
 /** The coordinator returns the first error, and partition leaders return the second. */
@@ -18,10 +17,8 @@ export const zombieProducer = scenario('zombie-producer', {
   number: 38,
   summary: 'A producer resumes after another has taken its transactional ID, and is fenced',
   lesson: 'InitProducerId bumps the producer epoch, which fences the previous producer.',
-  modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
-  topics: [topic('t')],
   workload: [
     transactional('replaced', { zombiePermille: 300, everyMs: 60 }),
     transactional('sleeper', { openMs: 400, timeoutMs: 1500 }),
@@ -41,19 +38,12 @@ export const zombieProducer = scenario('zombie-producer', {
       return { isMet: failed > 0, detail: `${failed} EndTxn requests failed` }
     }),
     shows('no fenced transaction is committed', (evidence) => {
-      const { history } = evidence
-      const rejected = new Set<string>()
-      for (const { kind, operation } of history) {
-        if (operation.op !== 'end-transaction' || kind === 'invoke') continue
-        if (FENCED.has(operation.error ?? '')) rejected.add(operation.transaction)
-      }
+      const ends = entriesOf(evidence, 'end-transaction').map(({ operation }) => operation)
+      const fenced = ends.filter(({ error }) => FENCED.has(error ?? ''))
+      const rejected = new Set(fenced.map(({ transaction }) => transaction))
       const seen = new Set(committedValues(evidence, 't'))
-      const found = history.filter(
-        ({ kind, operation }) =>
-          kind === 'invoke' &&
-          operation.op === 'send' &&
-          rejected.has(operation.transaction ?? '') &&
-          seen.has(operation.value),
+      const found = entriesOf(evidence, 'send', 'invoke').filter(
+        ({ operation }) => rejected.has(operation.transaction ?? '') && seen.has(operation.value),
       )
       return { isMet: rejected.size > 0 && found.length === 0, detail: `${found.length} records` }
     }),

@@ -1,7 +1,6 @@
 // A kafkajs copier restarts on schedule after a crash, and copies each record exactly once.
 import { describe, expect, it } from 'vitest'
-import { at, producers, topic } from '../../scenarios/lib/plan-builders.ts'
-import { copier, transactional } from '../../scenarios/lib/transaction-builders.ts'
+import { at, copier, producers, topic, transactional } from '../../scenarios/lib/plan-builders.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { validatePlan } from '../../simulator/plan/validate-plan.ts'

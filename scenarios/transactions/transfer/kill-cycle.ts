@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { coordinatorOf, leaderOf, type Cluster, type RunContext } from '../../../chaos/index.ts'
 import { findBrokerInstability } from '../../../fixture/internal.ts'
 import { until } from '../../../src/real/until.ts'
-import { txnCoordinatorOf } from '../../lib/transaction-builders.ts'
+import { txnCoordinatorOf } from '../../lib/plan-builders.ts'
 import type { CopyProcess } from './copy-process.ts'
 
 const DOWN_MS = 1000
