@@ -1,26 +1,18 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../observer/model/recording.ts'
-import type { CheckReport, RunReport, Violation } from './report.ts'
+import type { RunOutcome } from './app-run.ts'
+import type { CheckReport, Violation } from './report.ts'
 
 /** The verdict and the explanation of a run, for its replay. `endMs` is when the test ended. */
-export function outcomeOf(
-  {
-    verdict,
-    error,
-    violation,
-    checks,
-  }: Pick<RunReport, 'verdict' | 'error' | 'violation' | 'checks'>,
-  endMs: number,
-): Outcome {
-  const remedy = violation?.remedy ?? null
+export function outcomeOf(run: RunOutcome, endMs: number): Outcome {
+  const { verdict, error, violation, checks } = run
+  const remedies = violation?.remedy ? [`Remedy: ${violation.remedy}`] : []
   // The application's output may contain colours and cursor movements.
   const plain = stripVTControlCharacters
   return {
     verdict,
     summary: plain(violation?.summary ?? error ?? 'Every expectation was met.'),
-    details: [...(remedy === null ? [] : [`Remedy: ${remedy}`]), ...checks.map(describeCheck)].map(
-      plain,
-    ),
+    details: [...remedies, ...checks.map(describeCheck)].map(plain),
     violationMs: violation === null ? null : timeOf(violation, endMs),
     timeline: violation?.timeline ?? [],
   }
@@ -31,6 +23,11 @@ function timeOf({ record, timeline }: Violation, endMs: number): number {
   return (record === null ? undefined : timeline.at(-1)?.atMs) ?? endMs
 }
 
-function describeCheck({ name, passed, detail }: CheckReport): string {
-  return `${passed ? 'Passed' : 'Failed'}: ${name}${detail === '' ? '' : ` (${detail})`}`
+/** One line about a check. `passed` is null if the check did not run. */
+export function describeCheck(
+  check: Omit<CheckReport, 'passed'> & { readonly passed: boolean | null },
+): string {
+  const { name, passed, detail } = check
+  const result = passed === null ? 'Not checked' : passed ? 'Passed' : 'Failed'
+  return `${result}: ${name}${detail === '' ? '' : ` (${detail})`}`
 }

@@ -10,6 +10,7 @@ import type {
 import { findBrokerInstability, OWN_CLIENT_ID } from '../fixture/internal.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
+import { wrapSeed } from './limits.ts'
 import type { RecordPosition } from './report.ts'
 import type { DeliveryExpectation, Scenario } from './scenario.ts'
 import { aliasesOf, deliveriesOf, inputOf, isRemote } from './scenario-fields.ts'
@@ -17,7 +18,6 @@ import { aliasesOf, deliveriesOf, inputOf, isRemote } from './scenario-fields.ts
 const DEFAULT_BROKERS = 3
 const DEFAULT_PARTITIONS = 3
 const MAX_REPLICAS = 3
-const SEEDS = 2 ** 31
 /** The client IDs, group IDs and transactional IDs of Connect workers and their tasks. */
 const CONNECT_IDS = 'connect(or)?($|-)'
 /** MirrorMaker names its clients after the flow, and its group after the source cluster. */
@@ -76,7 +76,7 @@ export class RunEnvironment {
     for (const [index, alias] of aliasesOf(scenario).entries()) {
       const options = index === 0 ? { ...main, onEvent: onMainEvent } : scenario.clusters?.[alias]
       // The seed decides a cluster's ID and its topic IDs, so each cluster needs its own.
-      const own = options?.dataDir === undefined && { seed: (seed + index) % SEEDS }
+      const own = options?.dataDir === undefined && { seed: wrapSeed(seed + index) }
       this.clusters.set(alias, await startCluster({ ...withDefaults(options), ...own, signal }))
     }
   }

@@ -4,7 +4,7 @@ import { definiteViolation, type Delivery } from './delivery.ts'
 import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
 import type { OutputWatch } from './output-watch.ts'
 import { quote } from './record-id.ts'
-import type { CheckReport, Violation, ViolationKind } from './report.ts'
+import type { CheckReport, NegativeControlReport, Violation, ViolationKind } from './report.ts'
 import type { CustomExpectation, RunContext, ScheduledFault } from './scenario.ts'
 
 /** Collects the results of a run's expectations. The first violation is the one that is reported. */
@@ -68,6 +68,22 @@ export class Judge {
     this.checks.push(report)
     if (!report.passed) this.fail('check', `Check ${quote(name)} failed: ${report.detail}`)
   }
+}
+
+/** Judges a negative control by the names of what failed in its run. */
+export function judgeFailures(
+  mustFail: readonly string[],
+  failed: readonly string[],
+  label: (name: string) => string,
+  error: string | null = null,
+): Pick<NegativeControlReport, 'isDetected' | 'detail'> {
+  const found = mustFail.filter((name) => failed.includes(name)).map(label)
+  if (found.length > 0)
+    return { isDetected: true, detail: `Failed as expected: ${found.join(', ')}.` }
+  const result = failed.length === 0 ? 'it passed' : `it failed ${failed.map(label).join(', ')}`
+  const instead = error === null ? result : `it ended with an error: ${error}`
+  const expected = mustFail.map(label).join(' or ')
+  return { isDetected: false, detail: `Expected a failure of ${expected}, but ${instead}.` }
 }
 
 function describeCounts(delivery: Delivery): string {

@@ -13,6 +13,8 @@ import { parseDurationMs, type Duration } from '../src/base/duration.ts'
 import { ConfigError, KafketteError } from '../src/base/errors.ts'
 import { outcomeOf } from './app-outcome.ts'
 import { runApp, type RunOutcome } from './app-run.ts'
+import { judgeFailures } from './judge.ts'
+import { MAX_RUNS, MAX_SEED } from './limits.ts'
 import { formatReport } from './report-text.ts'
 import type {
   NegativeControlReport,
@@ -27,8 +29,6 @@ import { duration, fn, scheduleOf } from './validate-faults.ts'
 import { applyControl, defineScenario } from './validate.ts'
 
 const RUN_DEFAULTS = { seed: 1, runs: 1, shrink: '15s', repeats: 3 } as const
-const MAX_SEED = 2 ** 31 - 1
-const MAX_RUNS = 10_000
 
 export interface RunOptions {
   /** Fixes the schedule and the brokers' random choices, but not the application's timing. Default 1. */
@@ -122,13 +122,8 @@ type Result = Pick<ScenarioReport, 'verdict' | 'runs'>
 async function runSeeds(scenario: Scenario, options: RunOptions): Promise<Result> {
   const runs: RunReport[] = []
   for (const seed of seedsOf(options)) {
-    options.onProgress?.({
-      kind: 'run-started',
-      seed,
-      negativeControl: null,
-      text: `Seed ${seed}`,
-      atMs: null,
-    })
+    const text = `Seed ${seed}`
+    options.onProgress?.({ kind: 'run-started', seed, negativeControl: null, text, atMs: null })
     runs.push(await runSeed(scenario, seed, options))
     if (runs.at(-1)?.verdict !== 'pass') break
   }
@@ -183,16 +178,7 @@ function judgeControl(
 ): NegativeControlReport {
   const failed = checks.filter(({ passed }) => !passed).map((check) => check.name)
   if (violation !== null && violation.kind !== 'check') failed.push(violation.kind)
-  const found = mustFail.filter((each) => failed.includes(each))
-  const list = (names: readonly string[], separator = ', '): string =>
-    names.map((each) => `"${each}"`).join(separator)
-  const result = failed.length === 0 ? 'it passed' : `it failed ${list(failed)}`
-  const instead = error === null ? result : `it ended with an error: ${error}`
-  const detail =
-    found.length > 0
-      ? `Failed as expected: ${list(found)}.`
-      : `Expected a failure of ${list(mustFail, ' or ')}, but ${instead}.`
-  return { name, description, isDetected: found.length > 0, detail }
+  return { name, description, ...judgeFailures(mustFail, failed, (each) => `"${each}"`, error) }
 }
 
 function seedsOf({ seed = RUN_DEFAULTS.seed, runs = RUN_DEFAULTS.runs }: RunOptions): number[] {

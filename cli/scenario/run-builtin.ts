@@ -7,12 +7,11 @@ import { SCENARIOS } from '../../scenarios/catalogue.ts'
 import { jittered } from '../../scenarios/lib/jitter.ts'
 import { listJson, listText } from '../../scenarios/lib/list.ts'
 import {
-  canRunNegativeControl,
-  needsClone,
+  IS_CLONE,
   runNegativeControl,
   type ControlResult,
 } from '../../scenarios/lib/negative-controls.ts'
-import { verdictLine } from '../../scenarios/lib/plan-report-text.ts'
+import { planResult, verdictLine, type SeedResult } from '../../scenarios/lib/plan-report-text.ts'
 import { runPlanScenario, type RunChoice } from '../../scenarios/lib/plan-run.ts'
 import { runProgram, runProgramControls } from '../../scenarios/lib/program-run.ts'
 import { releasedName } from '../../scenarios/lib/released-names.ts'
@@ -22,7 +21,6 @@ import {
   type RunOptions as ParsedOptions,
 } from '../../scenarios/lib/run-options.ts'
 import type { CatalogueEntry, Program, PlanScenario } from '../../scenarios/lib/scenario.ts'
-import { planResult, type SeedResult } from '../../scenarios/lib/seed-result.ts'
 import { withInvariantCodes } from '../../simulator/invariants.ts'
 import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -51,7 +49,7 @@ export async function runBuiltin(
   }
   const scenario = scenarioNamed(name)
   const options = runOptions(scenario, flags)
-  if (options.junitFile !== null) writeJUnit(options.junitFile, '')
+  if (options.junit !== undefined) writeJUnit(options.junit, '')
   await viewRuns(flags, { isSimulated: options.mode === 'sim' }, async (viewer) => {
     await runUntilInterrupted(scenario, { ...options, viewer })
     return true
@@ -68,8 +66,8 @@ async function runUntilInterrupted(scenario: CatalogueEntry, options: RunOptions
   })
   try {
     const cases = await runAs(scenario, options)
-    const { junitFile } = options
-    if (junitFile !== null) writeJUnit(junitFile, formatTestCases(scenario.name, cases))
+    const { junit } = options
+    if (junit !== undefined) writeJUnit(junit, formatTestCases(scenario.name, cases))
     process.exitCode = cases.every(({ problem }) => problem === null) ? 0 : FAILURE_EXIT_CODE
   } catch (error) {
     throw hasErrorCode(error, 'MISSING_REQUIREMENT') ? new ConfigError(messageOf(error)) : error
@@ -92,12 +90,12 @@ function startingWith(text: string, names: readonly string[]): string {
 }
 
 async function runAs(scenario: CatalogueEntry, options: RunOptions): Promise<readonly TestCase[]> {
-  if (options.wantsNegativeControls) return runControls(scenario, options)
+  if (options.negativeControls) return runControls(scenario, options)
   if (options.seeds.first !== options.seeds.last) return runMany(scenario, options)
   const result = await runSeed(scenario, choiceOf(options), options)
   options.viewer?.keep()
   writeOut(result, options)
-  process.stdout.write(options.isJson ? `${result.json}\n` : result.text)
+  process.stdout.write(options.json ? `${result.json}\n` : result.text)
   return [result.testCase]
 }
 
@@ -106,11 +104,11 @@ async function runSeed(
   choice: RunChoice,
   options: RunOptions,
 ): Promise<SeedResult> {
-  const { mode, records, seeds, isJson, isJittered, isVerbose } = options
+  const { mode, records, seeds, json, isJittered, verbose = false } = options
   const isSingle = seeds.first === seeds.last
   const run = async (program: Promise<Program>): Promise<SeedResult> =>
     runProgram(scenario, await program, choice, (line) => {
-      if (isSingle && !isJson) process.stdout.write(`${line}\n`)
+      if (isSingle && !json) process.stdout.write(`${line}\n`)
     })
   if (!('plan' in scenario)) return run(scenario.program())
   if (records !== null && scenario.bulkProgram) return run(scenario.bulkProgram(records))
@@ -118,7 +116,7 @@ async function runSeed(
   if (mode === 'real' && isSingle && scenario.program) return run(scenario.program())
   const plan = scenario.plan(choice.seed)
   const { report } = await runPlanScenario(scenario, isJittered ? jittered(plan) : plan, choice)
-  return planResult(report, isVerbose)
+  return planResult(report, verbose)
 }
 
 /** Prints one line per failed seed, followed by the totals. */
@@ -145,7 +143,7 @@ async function runMany(
     if (result.verdict === 'pass') continue
     failures.push({ seed, broken: result.broken, reason: result.reason })
     writeOut(result, options)
-    if (!options.isJson)
+    if (!options.json)
       process.stdout.write(`seed ${seed} ${verdictLine(result)}: ${result.summary}\n`)
   }
   const [runs, failed] = [cases.length, failures.length]
@@ -155,7 +153,7 @@ async function runMany(
   } as const
   const json = { scenario: scenario.name, mode: options.mode, runs, failed, ...end, failures }
   process.stdout.write(
-    options.isJson
+    options.json
       ? `${JSON.stringify(json, withInvariantCodes)}\n`
       : `${runs - failed} of ${runs} seeds passed\n${verdictLine(end)}\n`,
   )
@@ -175,7 +173,7 @@ async function runControls(
   for await (const result of running) {
     results.push(result)
     cases.push(toControlCase(result, result))
-    if (!options.isJson) process.stdout.write(`${formatControl(result, result.seed)}\n`)
+    if (!options.json) process.stdout.write(`${formatControl(result, result.seed)}\n`)
   }
   if (results.length === 0) {
     throw new ConfigError(
@@ -193,7 +191,7 @@ async function runControls(
     detail,
   }))
   process.stdout.write(
-    options.isJson
+    options.json
       ? `${JSON.stringify({ scenario: scenario.name, verdict, broken, twins })}\n`
       : `${verdictLine({ verdict, broken })}\n`,
   )
@@ -205,20 +203,16 @@ async function* runPlanControls(
   options: RunOptions,
 ): AsyncIterable<ControlResult> {
   const choice = choiceOf(options)
-  const controls = scenario.negativeControls.filter((control) =>
-    canRunNegativeControl(control, choice),
-  )
-  for (const { name } of scenario.negativeControls.filter((control) =>
-    needsClone(control, choice),
-  )) {
-    printWarning(`skipping "${name}": its mutant is available only in a clone`)
-  }
+  // A mutant needs its own process, which only simulation mode provides.
+  const isSimulated = options.mode === 'sim'
+  const controls = scenario.negativeControls.filter(({ name, mutant }) => {
+    if (mutant === undefined || (isSimulated && IS_CLONE)) return true
+    if (isSimulated) printWarning(`skipping "${name}": its mutant is available only in a clone`)
+    return false
+  })
   // A control with a mutant runs in another process, which the viewer cannot observe.
-  if (
-    options.viewer !== undefined &&
-    controls.length > 0 &&
-    controls.every(({ mutant }) => mutant !== undefined)
-  ) {
+  const hasOnlyMutants = controls.length > 0 && controls.every(({ mutant }) => mutant !== undefined)
+  if (options.viewer !== undefined && hasOnlyMutants) {
     throw new ConfigError(
       `The negative controls of "${scenario.name}" apply mutants, which --html and --dashboard cannot show`,
     )
@@ -242,18 +236,18 @@ function choiceOf(options: RunOptions): RunChoice {
   return {
     mode: options.mode,
     seed: options.seeds.first,
-    bootstrapServers: options.bootstrapServers,
+    bootstrapServers: options.bootstrapServer ?? null,
     viewer: options.viewer,
     onNotice: (text) => {
-      if (!options.isJson) process.stderr.write(`${colors.dim(text)}\n`)
+      if (!options.json) process.stderr.write(`${colors.dim(text)}\n`)
     },
   }
 }
 
 /** With several seeds, each failure overwrites the files of the previous one. */
-function writeOut(result: SeedResult, { outDirectory }: RunOptions): void {
-  if (outDirectory === null) return
-  mkdirSync(outDirectory, { recursive: true })
+function writeOut(result: SeedResult, { out }: RunOptions): void {
+  if (out === undefined) return
+  mkdirSync(out, { recursive: true })
   const files = { 'verdict.json': `${result.json}\n`, ...result.files() }
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(outDirectory, name), text)
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(out, name), text)
 }

@@ -1,10 +1,8 @@
 import { Option } from 'commander'
+import { MAX_RUNS, MAX_SEED } from '../../chaos/limits.ts'
 import { parsePort } from '../http-flags.ts'
 import { duration, integer, list } from '../option-values.ts'
 import { tokenFileOption, type TokenFlags } from '../secret-input.ts'
-
-const MAX_SEED = 2 ** 31 - 1
-const MAX_RUNS = 10_000
 
 /** The flags that show a run in a browser. */
 export interface ViewFlags extends TokenFlags {

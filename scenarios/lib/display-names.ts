@@ -16,14 +16,3 @@ export function failureLabel(name: string): string {
 export function capitalize(text: string): string {
   return text.replace(/^(?!kafkajs|kjs)[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())
 }
-
-/** One line about a check for a replay. `passed` is null if the check did not run. */
-export function describeCheck(check: {
-  readonly name: string
-  readonly passed: boolean | null
-  readonly detail: string
-}): string {
-  const { name, passed, detail } = check
-  const result = passed === null ? 'Not checked' : passed ? 'Passed' : 'Failed'
-  return `${result}: ${displayName(name)}${detail === '' ? '' : ` (${detail})`}`
-}

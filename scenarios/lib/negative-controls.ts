@@ -1,24 +1,31 @@
 import { withInvariantNames } from '../../simulator/invariants.ts'
 import type { NegativeControlReport } from '../../chaos/index.ts'
+import { judgeFailures } from '../../chaos/judge.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type * as MutantProcess from '../../campaigns/mutants/mutant-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import { runPlanScenario, type PlanRun, type PlanReport, type RunChoice } from './plan-run.ts'
+import {
+  NEVER_EXERCISED,
+  runPlanScenario,
+  type PlanRun,
+  type PlanReport,
+  type RunChoice,
+} from './plan-run.ts'
 import { currentName } from './released-names.ts'
 import type { NegativeControl, PlanScenario } from './scenario.ts'
 
 /** Mutants patch the sources, so they are not bundled and the package cannot load this file. */
 const MUTANT_PROCESS = new URL('../../campaigns/mutants/mutant-process.ts', import.meta.url).href
-const IS_CLONE = import.meta.url.endsWith('.ts')
+export const IS_CLONE = import.meta.url.endsWith('.ts')
 
 export interface ControlResult extends NegativeControlReport {
   readonly seed: number
   readonly tookMs: number
 }
 
-interface ChildReport extends Pick<PlanReport, 'broken'> {
+interface ChildReport extends Pick<PlanReport, 'broken' | 'reason'> {
   readonly expectations: readonly { readonly name: string; readonly isMet: boolean | null }[]
   readonly checks: readonly { readonly invariant: string; readonly verdict: string }[]
 }
@@ -39,16 +46,6 @@ export async function runNegativeControl(
     if (outcome.isDetected) return result(seed, outcome)
     if (seed === choice.seed + (control.seeds ?? 1) - 1) return result(choice.seed, outcome)
   }
-}
-
-/** A mutant needs its own process, which only simulation mode provides. */
-export function canRunNegativeControl(control: NegativeControl, { mode }: RunChoice): boolean {
-  return control.mutant === undefined || (mode === 'sim' && IS_CLONE)
-}
-
-/** Whether the control is unavailable only because this is the installed package. */
-export function needsClone(control: NegativeControl, { mode }: RunChoice): boolean {
-  return control.mutant !== undefined && mode === 'sim' && !IS_CLONE
 }
 
 type Attempt = Pick<NegativeControlReport, 'isDetected' | 'detail'>
@@ -74,22 +71,18 @@ async function attempt(
 }
 
 function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {
-  const broken = new Set<string>()
-  if (report.broken !== null) broken.add(report.broken)
-  for (const { invariant, verdict } of report.checks)
-    if (verdict === 'invalid') broken.add(invariant)
-  for (const { name, isMet } of report.expectations) if (isMet === false) broken.add(name)
-  const found = mustFail.filter((name) => broken.has(name))
-  if (found.length > 0) return { isDetected: true, detail: `Failed as expected: ${labels(found)}.` }
-  const instead = broken.size === 0 ? 'it passed' : `it failed ${labels([...broken])}`
-  return {
-    isDetected: false,
-    detail: `Expected a failure of ${labels(mustFail, ' or ')}, but ${instead}.`,
+  const { broken, reason, checks, expectations } = report
+  const failed = [
+    ...checks.filter(({ verdict }) => verdict === 'invalid').map(({ invariant }) => invariant),
+    ...expectations.filter(({ isMet }) => isMet === false).map(({ name }) => name),
+  ]
+  // An invariant that could not be checked fails a run, but has not detected the defect.
+  const isUnknown = checks.some((each) => each.invariant === broken && each.verdict === 'unknown')
+  if (broken !== null && (isUnknown || reason === NEVER_EXERCISED)) {
+    return judgeFailures(mustFail, failed, failureLabel, `${failureLabel(broken)}: ${reason}`)
   }
-}
-
-function labels(names: readonly string[], separator = ', '): string {
-  return names.map(failureLabel).join(separator)
+  const all = new Set(broken === null ? failed : [broken, ...failed])
+  return judgeFailures(mustFail, [...all], failureLabel)
 }
 
 function checkMustShow(
@@ -119,28 +112,18 @@ async function runWithMutant(
   mutant: string,
   seed: number,
 ): Promise<ChildReport | string> {
-  const { execArgv, env } = (
-    (await import(MUTANT_PROCESS)) as typeof MutantProcess
-  ).mutantLaunchOptions(mutant)
-  const args = [
-    ...execArgv,
-    MAIN,
-    'scenario',
-    name,
-    '--mode',
-    'sim',
-    '--seed',
-    String(seed),
-    '--json',
-  ]
+  const { mutantLaunchOptions } = (await import(MUTANT_PROCESS)) as typeof MutantProcess
+  const { execArgv, env } = mutantLaunchOptions(mutant)
+  const flags = ['--mode', 'sim', '--seed', String(seed), '--json']
+  const args = [...execArgv, MAIN, 'scenario', name, ...flags]
   const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
   const { stdout, stderr } = await child.exited
   try {
-    const { broken, expectations, checks } = JSON.parse(stdout, withInvariantNames) as ChildReport
+    const report = JSON.parse(stdout, withInvariantNames) as ChildReport
     return {
-      broken: broken === null ? null : currentName(broken),
-      expectations: expectations.map((each) => ({ ...each, name: currentName(each.name) })),
-      checks,
+      ...report,
+      broken: report.broken === null ? null : currentName(report.broken),
+      expectations: report.expectations.map((each) => ({ ...each, name: currentName(each.name) })),
     }
   } catch (error) {
     return `The run with mutant ${mutant} printed no report (${messageOf(error)}): ${stderr.trim()}`

@@ -1,4 +1,5 @@
 import Table from 'cli-table3'
+import type { TestCase } from '../../chaos/report-junit.ts'
 import { invariantCode, withInvariantCodes } from '../../simulator/invariants.ts'
 import { faultName } from '../../simulator/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
@@ -13,8 +14,39 @@ const PLAIN = { head: [], border: [] }
 const SCREEN_ROWS = 18
 const TEXT_WIDTH = 88
 
+/** One run of a plan or a program, in every output format. `broken` is the released name. */
+export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broken' | 'reason'> {
+  /** What failed and why. */
+  readonly summary: string
+  readonly json: string
+  readonly text: string
+  readonly testCase: TestCase
+  /** The files that `--out` writes beside verdict.json, by name. */
+  files(): Readonly<Record<string, string>>
+}
+
+export function planResult(report: PlanReport, isVerbose: boolean): SeedResult {
+  const { seed, verdict, broken, reason, tookMs } = withReleasedNames(report)
+  const [summary, text] = [failureReason(report), planReportText(report, isVerbose)]
+  const problem = broken === null ? null : { message: summary, type: broken }
+  return {
+    seed,
+    verdict,
+    broken,
+    reason,
+    summary,
+    json: planReportJson(report),
+    text,
+    testCase: { name: `seed ${seed}`, tookMs, text, problem },
+    files: () => ({
+      'history.jsonl': `${report.history.map((entry) => JSON.stringify(entry)).join('\n')}\n`,
+      'story.md': timelineMarkdown(report),
+    }),
+  }
+}
+
 /** Formats the timeline, metrics, expectations and invariants. The last line is the verdict. */
-export function planReportText(report: PlanReport, isVerbose: boolean): string {
+function planReportText(report: PlanReport, isVerbose: boolean): string {
   const parts = [
     `Scenario ${report.scenario} (mode ${report.mode}, seed ${report.seed})`,
     timelineTable(report.timeline, isVerbose),
@@ -39,7 +71,7 @@ export function verdictLine({ verdict, broken }: Pick<PlanReport, 'verdict' | 'b
     : `verdict: ${colors.red('fail')} (${invariantCode(broken ?? 'unknown')})`
 }
 
-export function withReleasedNames(report: PlanReport): PlanReport {
+function withReleasedNames(report: PlanReport): PlanReport {
   const { broken, expectations, figures: values } = report
   return {
     ...report,
@@ -52,7 +84,7 @@ export function withReleasedNames(report: PlanReport): PlanReport {
 }
 
 /** The report as one line of JSON. The history is written to a separate file. */
-export function planReportJson(report: PlanReport): string {
+function planReportJson(report: PlanReport): string {
   const { history, outcomes, ...rest } = withReleasedNames(report)
   const checks = outcomes.map(({ invariant, verdict, evaluated }) => ({
     invariant,
@@ -63,7 +95,7 @@ export function planReportJson(report: PlanReport): string {
 }
 
 /** The complete timeline as a Markdown table. */
-export function timelineMarkdown(report: PlanReport): string {
+function timelineMarkdown(report: PlanReport): string {
   const rows = report.timeline.map(
     ({ atMs, text, state }) =>
       `| ${seconds(atMs)} | ${text} | ${state === null ? ' | | |' : `${state.leader} | ${state.isr.join(' ')} | ${state.highWatermark} | ${state.epoch} |`}`,
@@ -122,7 +154,7 @@ function figures({ figures: values }: PlanReport): string {
 }
 
 /** The `verdict:` line has only the code of an invariant, so the reason adds its name. */
-export function failureReason({ broken, reason }: PlanReport): string {
+function failureReason({ broken, reason }: PlanReport): string {
   return `${failureLabel(broken ?? 'unknown')}: ${reason ?? ''}`
 }
 

@@ -8,17 +8,20 @@ import type { Invariant } from '../../simulator/invariants.ts'
 import type { FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
-import { startExternalBackend } from '../real/external-backend.ts'
+import {
+  startExternalBackend,
+  startKafkaBackend,
+  startKafketteBackend,
+} from '../real/start-backend.ts'
 import { unsupportedFaults, type FaultSupport } from '../real/process-fault-kinds.ts'
 import type { ProcessBackend } from '../real/process-backend.ts'
-import { startKafketteBackend } from '../real/kafkette-backend.ts'
 import { runOnProcesses } from '../real/run-on-processes.ts'
 import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
-import { startKafkaBackend } from '../real/kafka-backend.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
-import { describeCheck, failureLabel } from './display-names.ts'
+import { describeCheck } from '../../chaos/app-outcome.ts'
+import { displayName, failureLabel } from './display-names.ts'
 import type { Evidence, Mode, ObservedEvent } from './evidence.ts'
 import type { Judgement } from './expectation.ts'
 import { STANDARD_FIGURES } from './figures.ts'
@@ -68,6 +71,7 @@ export interface PlanRun {
   readonly evidence: Evidence
 }
 
+export const NEVER_EXERCISED = 'the run never exercised this invariant'
 /** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
 const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
 
@@ -132,7 +136,9 @@ function outcomeOf({ simulate }: PlanScenario, report: PlanReport, { atMs }: Run
   return {
     verdict,
     summary: (broken === null ? lesson : `${failureLabel(broken)}: ${reason}`) + sweep,
-    details: expectations.map((each) => describeCheck({ ...each, passed: each.isMet })),
+    details: expectations.map((each) =>
+      describeCheck({ ...each, name: displayName(each.name), passed: each.isMet }),
+    ),
     violationMs: broken === null ? null : atMs,
     timeline: [],
   }
@@ -205,7 +211,7 @@ function startBackend(
   }
   if (bootstrapServers !== null) return startExternalBackend(plan, bootstrapServers)
   onNotice(`Starting Apache Kafka on ${nodes}`)
-  return startKafkaBackend(plan, { env: process.env, onNotice })
+  return startKafkaBackend(plan, onNotice)
 }
 
 type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason'>
@@ -228,8 +234,7 @@ function verdictOf(
     (id) => (result.evaluated[id] ?? 0) === 0 && !RARELY_EXERCISED.has(id),
   )
   if (mode === 'sim' && idle !== undefined) {
-    const reason = 'the run never exercised this invariant'
-    return { verdict: 'fail', broken: idle, reason }
+    return { verdict: 'fail', broken: idle, reason: NEVER_EXERCISED }
   }
   return { verdict: 'pass', broken: null, reason: null }
 }

@@ -6,16 +6,13 @@ import {
   type RunReport,
   type TimelineEntry,
 } from '../../chaos/index.ts'
+import { wrapSeed } from '../../chaos/limits.ts'
 import { formatEntry, formatRun } from '../../chaos/report-text.ts'
 import { toTestCase } from '../../chaos/report-junit.ts'
 import type { ControlResult } from './negative-controls.ts'
-import { verdictLine } from './plan-report-text.ts'
+import { verdictLine, type SeedResult } from './plan-report-text.ts'
 import type { RunChoice } from './plan-run.ts'
 import type { Listing, Program } from './scenario.ts'
-import type { SeedResult } from './seed-result.ts'
-
-/** The catalogue accepts larger seeds than the runner. */
-const SEEDS = 2 ** 31
 
 /** `onLine` receives each line of the timeline as it happens. */
 export async function runProgram(
@@ -87,5 +84,6 @@ export async function runProgramControls(
 
 function runOptions(name: string, { seed, viewer }: RunChoice): RunOptions {
   const rerun = (): string => `npx kafkette scenario ${name} --seed ${seed}`
-  return { seed: seed % SEEDS, shrink: 0, viewer, rerun }
+  // The catalogue accepts larger seeds than the runner.
+  return { seed: wrapSeed(seed), shrink: 0, viewer, rerun }
 }

@@ -19,18 +19,12 @@ export interface RunFlags {
 }
 
 /** The validated options. */
-export interface RunOptions {
+export interface RunOptions extends Omit<RunFlags, 'seed' | 'seeds' | 'records'> {
   readonly mode: Mode
   /** An inclusive range. */
   readonly seeds: { readonly first: number; readonly last: number }
   /** Whether the seed shifts the fault times, which `--seeds` enables. */
   readonly isJittered: boolean
-  readonly isJson: boolean
-  readonly isVerbose: boolean
-  readonly wantsNegativeControls: boolean
-  readonly junitFile: string | null
-  readonly outDirectory: string | null
-  readonly bootstrapServers: string | null
   /** The value of `--records`, or null to run the scenario's regular plan. */
   readonly records: number | null
 }
@@ -50,15 +44,10 @@ export function runOptions(scenario: CatalogueEntry, flags: RunFlags): RunOption
     throw new ConfigError(`--bootstrap-server requires --mode kafka, not ${mode}`)
   }
   return {
+    ...flags,
     mode,
     seeds: range ?? { first: seed, last: seed },
     isJittered: range !== null,
-    isJson: flags.json ?? false,
-    isVerbose: flags.verbose ?? false,
-    wantsNegativeControls: flags.negativeControls ?? false,
-    junitFile: flags.junit ?? null,
-    outDirectory: flags.out ?? null,
-    bootstrapServers: flags.bootstrapServer ?? null,
     records: flags.records === undefined ? null : recordsOf(scenario, mode, flags.records),
   }
 }

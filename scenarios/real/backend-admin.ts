@@ -46,10 +46,6 @@ export class BackendAdmin {
     await this.#admin.deleteTopics(names)
   }
 
-  async topicNames(): Promise<readonly string[]> {
-    return (await this.#admin.listTopics()).map(({ name }) => name)
-  }
-
   /** Sends the fault's admin request. Rejects if the cluster does. */
   async send(fault: Fault, topics: readonly TopicPlan[]): Promise<void> {
     const name = faultTopic(fault)

@@ -60,7 +60,7 @@ export class ClusterWatch {
   #snapshot = NOTHING
   #lastController = -1
   #isClosed = false
-  #timer: NodeJS.Timeout | null = null
+  #timer: NodeJS.Timeout | undefined
 
   /** `onEvent` receives a `watch.partition` or `watch.controller` event for each change. */
   constructor(nodes: readonly ProcessNode[], onEvent: (event: NodeEvent) => void) {
@@ -84,7 +84,7 @@ export class ClusterWatch {
 
   close(): void {
     this.#isClosed = true
-    if (this.#timer !== null) clearTimeout(this.#timer)
+    clearTimeout(this.#timer)
     for (const connection of this.#connections.values()) connection.close()
     this.#connections.clear()
   }
@@ -141,9 +141,7 @@ export class ClusterWatch {
   ): Promise<Res | null> {
     const connection = this.#connection(node, port)
     return new Promise((resolve) => {
-      connection.request(api, version, body, TIMEOUT_MS, (_, response) => {
-        resolve(response)
-      })
+      connection.request(api, version, body, TIMEOUT_MS, (_, response) => resolve(response))
     })
   }
 

@@ -1,20 +1,11 @@
-import { KafkaServer, type KafkaServerOptions } from '../../launch/process/kafka-server.ts'
+import type { Distribution } from '../../launch/process/distribution.ts'
+import { KafkaServer } from '../../launch/process/kafka-server.ts'
 import type { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import type { NodeLayout } from './node-layout.ts'
-import type { NodeAddresses, ProcessNode } from './process-node.ts'
+import type { NodeAddresses, NodeOptions, ProcessNode } from './process-node.ts'
 
 /** There is no timeout, because a fault may keep a starting node from reaching the quorum. */
 const STARTUP = { intervalMs: 100, timeoutMs: Infinity }
 const CONTROLLED_SHUTDOWN_TIMEOUT_MS = 15_000
-
-export interface KafkaNodeOptions extends Pick<
-  KafkaServerOptions,
-  'distribution' | 'clusterId' | 'properties'
-> {
-  readonly layout: NodeLayout
-  /** Called when the process exits without being stopped. */
-  readonly onDied: (output: string) => void
-}
 
 /** An Apache Kafka broker that faults can kill, pause and restart. */
 export class KafkaNode implements ProcessNode {
@@ -28,15 +19,17 @@ export class KafkaNode implements ProcessNode {
   #process: LaunchedProcess | null = null
   #isPaused = false
 
-  constructor({ layout, onDied, ...options }: KafkaNodeOptions) {
+  constructor(distribution: Distribution, { layout, clusterId, onDied, ...options }: NodeOptions) {
     this.id = layout.id
     this.name = layout.name
     this.isVoter = layout.isVoter
     this.addresses = layout.addresses
     this.directories = layout.directories
     this.#onDied = onDied
-    const { port } = layout.addresses.client
-    this.#server = new KafkaServer({ ...options, id: layout.id, port, logDir: layout.directory })
+    const [logDir = ''] = layout.directories
+    const node = { id: layout.id, port: layout.addresses.client.port, logDir }
+    const properties = { ...options.properties, ...ownProperties(layout.addresses) }
+    this.#server = new KafkaServer({ ...node, distribution, clusterId, properties })
   }
 
   get isUp(): boolean {
@@ -96,5 +89,20 @@ export class KafkaNode implements ProcessNode {
     this.#process = null
     this.#isPaused = false
     return running
+  }
+}
+
+/** Apache Kafka advertises its controller listener too, so that must also point to the proxy. */
+function ownProperties({
+  host,
+  client,
+  controller,
+}: NodeAddresses): Readonly<Record<string, string>> {
+  const advertised = [`PLAINTEXT://${host}:${client.proxyPort}`]
+  if (controller !== null) advertised.push(`CONTROLLER://${host}:${controller.proxyPort}`)
+  return {
+    'advertised.listeners': advertised.join(','),
+    'share.coordinator.state.topic.min.isr': '1',
+    'transaction.state.log.min.isr': '1',
   }
 }

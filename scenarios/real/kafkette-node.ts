@@ -1,23 +1,10 @@
 import type { NodeStatus } from '../../broker/index.ts'
 import { Broker, type ProcessBroker } from '../../fixture/internal.ts'
-import type { NodeEvent } from '../../src/ports/events.ts'
 import { NodeDisks } from './node-disks.ts'
-import type { NodeLayout } from './node-layout.ts'
-import type { NodeAddresses, ProcessNode } from './process-node.ts'
+import type { NodeAddresses, NodeOptions, ProcessNode } from './process-node.ts'
 
-export interface KafketteNodeOptions {
-  /** The class, which is loaded lazily. */
-  readonly runner: typeof ProcessBroker
-  readonly layout: NodeLayout
-  readonly clusterId: string
-  readonly properties: Readonly<Record<string, string>>
-  readonly startTimeoutMs: number
-  readonly onEvent: (event: NodeEvent) => void
-  /** Called when the process exits without being stopped. */
-  readonly onDied: (reason: string) => void
-  /** Called instead of `onDied` when the node shuts down because of an injected disk failure. */
-  readonly onDiskFailure: (node: ProcessNode) => void
-}
+/** Long enough for a node that restarts while a fault has taken down the quorum. */
+const START_TIMEOUT_MS = 120_000
 
 /** A Kafkette broker process that faults can kill, pause and restart. */
 export class KafketteNode implements ProcessNode {
@@ -31,33 +18,31 @@ export class KafketteNode implements ProcessNode {
   #isPaused = false
   #hasDiskFailure = false
 
-  constructor({ layout, runner: Runner, ...options }: KafketteNodeOptions) {
+  /** `Runner` is a parameter because it is loaded lazily. */
+  constructor(
+    Runner: typeof ProcessBroker,
+    { layout, clusterId, properties, ...options }: NodeOptions,
+  ) {
     this.id = layout.id
     this.name = layout.name
     this.isVoter = layout.isVoter
     this.addresses = layout.addresses
     this.directories = layout.directories
     this.disks = new NodeDisks(layout.directories.length)
-    const { name } = layout
-    const spec = {
-      clusterId: options.clusterId,
-      properties: options.properties,
-      isTemporary: true,
-    }
     this.#broker = new Broker({
       id: layout.id,
       host: layout.addresses.host,
       port: layout.addresses.client.proxyPort,
-      startTimeoutMs: options.startTimeoutMs,
+      startTimeoutMs: START_TIMEOUT_MS,
       describeQuorum: () => 'check the other nodes of the cluster',
       run: () =>
         new Runner({
           id: layout.id,
-          spec,
+          spec: { clusterId, properties, isTemporary: true },
           disks: this.disks,
           onEvent: (event) => {
             if (event.kind === 'node.failed') this.#hasDiskFailure = this.disks.hasFailed
-            options.onEvent({ ...event, node: name })
+            options.onEvent({ ...event, node: layout.name })
           },
           onDied: (reason) => {
             if (!this.#broker.died()) return

@@ -1,17 +1,10 @@
+import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
-import type { LinkTable, ListenerRole } from './link-table.ts'
-import { ProxiedConnection } from './proxied-connection.ts'
+import { ProxiedConnection, type ProxyTarget } from './proxied-connection.ts'
 
-export interface LinkProxyOptions {
-  readonly table: LinkTable
-  readonly role: ListenerRole
-  readonly node: string
-  readonly host: string
+export interface LinkProxyOptions extends ProxyTarget {
   /** The proxy's port, which the node advertises. */
   readonly proxyPort: number
-  /** The port on which the node listens. */
-  readonly port: number
-  readonly hostOf: (clientId: string) => string
 }
 
 /** A TCP proxy in front of one listener. Clients and other nodes connect through it. */
@@ -23,41 +16,28 @@ export class LinkProxy {
   constructor(options: LinkProxyOptions) {
     this.#options = options
     this.#server = createServer({ allowHalfOpen: true }, (socket) => {
-      this.#connections.add(
-        new ProxiedConnection({
-          ...options,
-          socket,
-          onClosed: (connection) => this.#connections.delete(connection),
-        }),
-      )
+      const onClosed = (): void => void this.#connections.delete(connection)
+      const connection: ProxiedConnection = new ProxiedConnection(options, socket, onClosed)
+      this.#connections.add(connection)
     })
     options.table.onChange(() => {
       for (const connection of this.#connections) connection.pump()
     })
   }
 
-  get node(): string {
-    return this.#options.node
-  }
-
   get connections(): Iterable<ProxiedConnection> {
     return this.#connections
   }
 
-  listen(): Promise<void> {
+  async listen(): Promise<void> {
     const { host, proxyPort } = this.#options
-    return new Promise((resolve, reject) => {
-      this.#server.once('error', reject)
-      this.#server.listen({ host, port: proxyPort }, resolve)
-    })
+    await once(this.#server.listen({ host, port: proxyPort }), 'listening')
   }
 
   close(): Promise<void> {
     for (const connection of [...this.#connections]) connection.reset()
     return new Promise((resolve) => {
-      this.#server.close(() => {
-        resolve()
-      })
+      this.#server.close(() => resolve())
     })
   }
 }

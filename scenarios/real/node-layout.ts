@@ -1,10 +1,12 @@
 import { join } from 'node:path'
+import { resolveTarget } from '../../simulator/plan/resolve-target.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { rackOf } from '../../simulator/plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../../simulator/plan/consumer-group-settings.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { HOST, serverProperties, type Properties } from '../../launch/process/properties.ts'
-import type { NodeAddresses } from './process-node.ts'
+import type { ClusterSnapshot } from './cluster-watch.ts'
+import type { NodeLayout } from './process-node.ts'
 
 /** Overrides of Apache Kafka's defaults that suit a short run. A plan can override them in turn. */
 const SERVER_DEFAULTS: Properties = {
@@ -25,16 +27,6 @@ const SERVER_DEFAULTS: Properties = {
   'transaction.state.log.num.partitions': '3',
 }
 
-export interface NodeLayout {
-  readonly id: number
-  readonly name: string
-  readonly isVoter: boolean
-  /** The first log directory, which holds the metadata log. */
-  readonly directory: string
-  readonly directories: readonly string[]
-  readonly addresses: NodeAddresses
-}
-
 /**
  * Assigns ports and directories to one node per broker: `n1`, `n2` and so on. The first nodes are
  * also the controllers, because real clusters always use combined mode.
@@ -50,7 +42,7 @@ export async function layOut(plan: Plan, directory: string): Promise<readonly No
       id,
       name: `n${id}`,
       isVoter,
-      directory: first,
+
       directories: [first, ...otherDirs.map((_, index) => `${first}-disk-${index + 2}`)],
       addresses: {
         host: HOST,
@@ -94,6 +86,24 @@ export function hostOf(clientId: string): string {
 export function nodeNameOf(literal: string): string | null {
   const [, id] = /^[bcn](\d+)$/.exec(literal) ?? []
   return id === undefined ? null : `n${id}`
+}
+
+/** Resolves a fault's target for a cluster of processes, in which every node is a broker. */
+export function resolveOnProcesses(
+  target: string,
+  layouts: readonly NodeLayout[],
+  { controller, partitions }: ClusterSnapshot,
+  clients: readonly string[],
+): readonly string[] {
+  const nodes = layouts.map(({ id, name, isVoter }) => ({
+    nodeId: id,
+    name,
+    isBroker: true,
+    isController: isVoter,
+  }))
+  const partitionsOf = (name: string) =>
+    [...partitions.values()].filter(({ topic }) => topic === name)
+  return resolveTarget(nodeNameOf(target) ?? target, { nodes, controller, partitionsOf }, clients)
 }
 
 async function portPair(): Promise<{ readonly port: number; readonly proxyPort: number }> {

@@ -1,5 +1,5 @@
 import { messageOf, TimeoutError } from '../../src/base/errors.ts'
-import { poll } from '../../src/real/until.ts'
+import { poll, within } from '../../src/real/until.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -12,29 +12,29 @@ import type { FiredFault } from '../../simulator/run/run-result.ts'
 import type { Backend } from '../../simulator/run/backend.ts'
 import { ClientHost } from './client-host.ts'
 import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
-import { resolveOnProcesses } from './fault-targets.ts'
 import { LinkProxy } from './link-proxy.ts'
 import { LinkTable, type Undo } from './link-table.ts'
 import { NodeSupervisor } from './node-supervisor.ts'
-import { onExit } from './on-exit.ts'
 import { canInject, type FaultSupport } from './process-fault-kinds.ts'
 import { clog, injectOn, type FaultContext } from './process-faults.ts'
 import { BackendAdmin } from './backend-admin.ts'
-import { hostOf } from './node-layout.ts'
+import { hostOf, resolveOnProcesses } from './node-layout.ts'
 import type { ProcessNode } from './process-node.ts'
 
 /** How long a fault waits for fresh metadata before it uses the last poll. */
 const FRESH_SNAPSHOT_MS = 300
 const PREPARE_LIMIT_MS = 30_000
+const INTERRUPTED = 130
+const TERMINATED = 143
 
 export interface ProcessBackendOptions {
   readonly mode: 'real' | 'kafka'
   readonly plan: Plan
   readonly nodes: readonly ProcessNode[]
   /** With `clients-only` the cluster is external: there are no proxies and no node faults. */
-  readonly faultSupport?: FaultSupport
+  readonly faultSupport: FaultSupport
   /** Deletes the cluster's files. */
-  readonly release: () => void
+  readonly release?: () => void
 }
 
 /**
@@ -75,8 +75,8 @@ export class ProcessBackend implements Backend {
     this.mode = options.mode
     this.nodes = options.nodes
     this.#plan = options.plan
-    this.#faultSupport = options.faultSupport ?? 'processes'
-    this.#release = options.release
+    this.#faultSupport = options.faultSupport
+    this.#release = options.release ?? (() => undefined)
     this.#random = SimRandom.ofSeed(options.plan.seed).fork('backend')
     this.bootstrap = this.nodes.map(({ addresses: { host, client } }) => ({
       host,
@@ -95,11 +95,12 @@ export class ProcessBackend implements Backend {
   }
 
   /** Starts all nodes. If one fails, cleans up and rejects with its error. */
-  async start(): Promise<void> {
+  async start(): Promise<this> {
     try {
       for (const proxy of this.#proxies) await proxy.listen()
       await Promise.all(this.nodes.map((node) => node.start()))
       this.#watch.start()
+      return this
     } catch (error) {
       await this.close()
       throw error
@@ -256,7 +257,7 @@ export class ProcessBackend implements Backend {
       this.#recordFired(fault, fault.target, true)
       return
     }
-    if (isAdministrative(fault)) {
+    if (FAULTS[fault.kind].targets === 'topic') {
       this.#recordFired(fault, 'administrator', false)
       await this.admin.send(fault, this.#plan.topics).catch(() => undefined)
       return
@@ -267,37 +268,23 @@ export class ProcessBackend implements Backend {
       this.#undoLater(fault, undo)
       return
     }
-    const snapshot = await this.#freshSnapshot()
+    // An unresponsive cluster must not delay a fault.
+    const fresh = await within({ timeoutMs: FRESH_SNAPSHOT_MS }, this.#watch.poll())
+    const snapshot = fresh ?? this.snapshot
     const names = resolveOnProcesses(fault.target, this.nodes, snapshot, [...this.#clients.keys()])
     if (names.length === 0) this.#recordFired(fault, fault.target, true)
     for (const name of names) {
-      const row = this.#recordFired(fault, name, false)
-      const injected = await injectOn(name, fault, context)
-      if (injected === null) this.fired[row] = { ...this.#firedAt(row), isIdle: true }
-      else this.#undoLater(fault, injected.undo)
+      const fired = this.#recordFired(fault, name, false)
+      const undo = await injectOn(name, fault, context)
+      if (undo === null) this.fired[this.fired.indexOf(fired)] = { ...fired, isIdle: true }
+      else this.#undoLater(fault, undo)
     }
   }
 
-  /** Falls back to the last poll, so that an unresponsive cluster cannot delay a fault. */
-  async #freshSnapshot(): Promise<ClusterSnapshot> {
-    const late = Promise.withResolvers<ClusterSnapshot>()
-    const timer = setTimeout(() => late.resolve(this.#watch.snapshot), FRESH_SNAPSHOT_MS)
-    try {
-      return await Promise.race([this.#watch.poll(), late.promise])
-    } finally {
-      clearTimeout(timer)
-    }
-  }
-
-  /** Returns the fault's index in `fired`. */
-  #recordFired(row: Fault, node: string, isIdle: boolean): number {
-    return this.fired.push({ row, node, atMs: this.nowMs(), isIdle }) - 1
-  }
-
-  #firedAt(index: number): FiredFault {
-    const found = this.fired[index]
-    if (found === undefined) throw new RangeError(`No fired fault has index ${index}`)
-    return found
+  #recordFired(row: Fault, node: string, isIdle: boolean): FiredFault {
+    const fired = { row, node, atMs: this.nowMs(), isIdle }
+    this.fired.push(fired)
+    return fired
   }
 
   #undoLater(fault: Fault, undo: Undo): void {
@@ -305,20 +292,12 @@ export class ProcessBackend implements Backend {
     if (this.isHealed) return undo()
     this.#undos.add(undo)
     if (fault.untilMs === undefined) return
-    const timer = setTimeout(
-      () => {
-        this.#timers.delete(timer)
-        this.#undo(undo)
-        this.publish({
-          atMs: performance.now(),
-          node: 'cluster',
-          kind: 'fault.undone',
-          fields: { fault: fault.kind, target: fault.target },
-        })
-      },
-      Math.max(0, fault.untilMs - fault.atMs),
-    )
-    this.#timers.add(timer)
+    const end = (): void => {
+      this.#undo(undo)
+      const fields = { fault: fault.kind, target: fault.target }
+      this.publish({ atMs: performance.now(), node: 'cluster', kind: 'fault.undone', fields })
+    }
+    this.#timers.add(setTimeout(end, Math.max(0, fault.untilMs - fault.atMs)))
   }
 
   #undo(undo: Undo): void {
@@ -337,11 +316,6 @@ export class ProcessBackend implements Backend {
       startClient: ({ name }) => this.#startClient(name),
     }
   }
-}
-
-/** Whether the fault is an admin request. */
-function isAdministrative({ kind }: Fault): boolean {
-  return FAULTS[kind].targets === 'topic'
 }
 
 function proxiesOf(node: ProcessNode, table: LinkTable): readonly LinkProxy[] {
@@ -369,4 +343,21 @@ function unhealthyReason(snapshot: ClusterSnapshot, nodes: readonly ProcessNode[
     }
   }
   return null
+}
+
+/**
+ * Runs `clear` on `process.exit`, SIGINT or SIGTERM, because paused child processes would otherwise
+ * outlive this one. Returns a function that removes the handlers.
+ */
+function onExit(clear: () => void): () => void {
+  const interrupt = (): void => process.exit(INTERRUPTED)
+  const terminate = (): void => process.exit(TERMINATED)
+  process.on('exit', clear)
+  process.on('SIGINT', interrupt)
+  process.on('SIGTERM', terminate)
+  return () => {
+    process.off('exit', clear)
+    process.off('SIGINT', interrupt)
+    process.off('SIGTERM', terminate)
+  }
 }

@@ -3,6 +3,7 @@ import type { Fault } from '../../simulator/plan/fault.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
+import { nodeNameOf } from './node-layout.ts'
 import type { ProxiedConnection } from './proxied-connection.ts'
 import { injectOnDisks, type DiskFaultContext } from './process-disk-faults.ts'
 import type { ProcessNode } from './process-node.ts'
@@ -24,9 +25,9 @@ export interface FaultContext extends DiskFaultContext {
 }
 
 /** Null if the fault did not apply. */
-export type Injected = { readonly undo: Undo } | null
+type Injected = Undo | null
 
-const NOTHING_TO_UNDO: Injected = { undo: () => undefined }
+const NOTHING_TO_UNDO: Undo = () => undefined
 
 export async function injectOn(
   name: string,
@@ -45,11 +46,11 @@ function injectOnClient(client: ClientHost, fault: Fault, context: FaultContext)
     case 'client-crash':
       if (!client.isUp) return null
       client.crash()
-      return { undo: () => context.startClient(client) }
+      return () => context.startClient(client)
     case 'client-pause':
       if (!client.isUp || client.isPaused) return null
       client.pause()
-      return { undo: () => client.resume() }
+      return () => client.resume()
     default:
       return injectOnLinks(client.name, fault, context)
   }
@@ -62,7 +63,7 @@ async function injectOnProcess(
   context: FaultContext,
 ): Promise<Injected> {
   const { supervisor } = context
-  const restart: Injected = { undo: () => supervisor.start(node) }
+  const restart: Undo = () => supervisor.start(node)
   if (!node.isUp) return null
   switch (fault.kind) {
     case 'crash':
@@ -74,13 +75,11 @@ async function injectOnProcess(
     case 'pause':
       if (node.isPaused) return null
       node.pause()
-      return { undo: () => node.resume() }
+      return () => node.resume()
     case 'slow-node':
-      return { undo: slowDown(node, fault.params?.factor ?? 5) }
-    default: {
-      const undo = await injectOnDisks(node, fault, context)
-      return undo === null ? null : { undo }
-    }
+      return slowDown(node, fault.params?.factor ?? 5)
+    default:
+      return injectOnDisks(node, fault, context)
   }
 }
 
@@ -92,13 +91,11 @@ function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injec
     case 'cut': {
       const direction = fault.params?.direction ?? 'both'
       const matches = peers.flatMap((peer) => linksBetween(name, peer, direction))
-      return { undo: all(matches.map((match) => table.cut(match))) }
+      return all(matches.map((match) => table.cut(match)))
     }
     case 'latency': {
       const delayMs = (fault.params?.factor ?? 5) * BASE_LATENCY_MS
-      return {
-        undo: all([table.delay({ from: name }, delayMs), table.delay({ to: name }, delayMs)]),
-      }
+      return all([table.delay({ from: name }, delayMs), table.delay({ to: name }, delayMs)])
     }
     case 'reset':
       for (const connection of connectionsOf(name, peers, context)) connection.reset()
@@ -109,7 +106,7 @@ function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injec
     case 'hold': {
       const held = connectionsOf(name, peers, context)
       for (const connection of held) connection.hold()
-      return { undo: all(held.map((connection) => () => connection.release())) }
+      return all(held.map((connection) => () => connection.release()))
     }
     default:
       return null
@@ -165,10 +162,10 @@ function slowDown(node: ProcessNode, factor: number): Undo {
   }
 }
 
-/** A remote host and listener. A null name or an undefined role matches any. */
+/** A remote host and listener. An omitted field matches any. */
 interface Peer {
-  readonly name: string | null
-  readonly role: LinkMatch['role']
+  readonly name?: string
+  readonly role?: LinkMatch['role']
 }
 
 /**
@@ -179,26 +176,21 @@ function peersOf(text: string, name: string, context: FaultContext): readonly Pe
   const others = context.nodes.map((node) => node.name).filter((other) => other !== name)
   switch (text) {
     case 'all':
-      return [{ name: null, role: undefined }]
+      return [{}]
     case 'brokers':
       return others.map((other) => ({ name: other, role: 'client' }))
     case 'controllers':
       return others.map((other) => ({ name: other, role: 'controller' }))
     case 'clients':
-      return [...context.clients.keys()].map((client) => ({ name: client, role: undefined }))
+      return [...context.clients.keys()].map((client) => ({ name: client }))
     default:
-      return text.split(',').map((each) => ({
-        name: each.trim().replace(/^[bc](\d+)$/, 'n$1'),
-        role: undefined,
-      }))
+      return text.split(',').map((each) => ({ name: nodeNameOf(each.trim()) ?? each.trim() }))
   }
 }
 
 function linksBetween(name: string, peer: Peer, direction: string): readonly LinkMatch[] {
-  const other = peer.name === null ? {} : { name: peer.name }
-  const role = peer.role === undefined ? {} : { role: peer.role }
-  const out: LinkMatch = { from: name, ...('name' in other ? { to: other.name } : {}), ...role }
-  const back: LinkMatch = { to: name, ...('name' in other ? { from: other.name } : {}), ...role }
+  const out = { from: name, to: peer.name, role: peer.role }
+  const back = { from: peer.name, to: name, role: peer.role }
   return [...(direction === 'in' ? [] : [out]), ...(direction === 'out' ? [] : [back])]
 }
 
@@ -207,28 +199,13 @@ function connectionsOf(
   peers: readonly Peer[],
   context: FaultContext,
 ): readonly ProxiedConnection[] {
-  const found: ProxiedConnection[] = []
-  for (const { connections } of context.proxies) {
-    for (const connection of connections) {
-      const { node, client, role } = connection
-      if (client === null) continue
-      const ends = [
-        [node, client],
-        [client, node],
-      ] as const
-      const isSelected = ends.some(
-        ([own, other]) =>
-          isHost(name, own) &&
-          peers.some(
-            (peer) =>
-              isHost(peer.name ?? undefined, other) &&
-              (peer.role === undefined || peer.role === role),
-          ),
-      )
-      if (isSelected) found.push(connection)
-    }
-  }
-  return found
+  const open = context.proxies.flatMap(({ connections }) => [...connections])
+  return open.filter(({ node, client, role }) => {
+    const joins = (own: string, other: string): boolean =>
+      isHost(name, own) &&
+      peers.some((peer) => isHost(peer.name, other) && (peer.role ?? role) === role)
+    return client !== null && (joins(node, client) || joins(client, node))
+  })
 }
 
 function all(undos: readonly Undo[]): Undo {

@@ -1,13 +1,29 @@
 import type { NodeStatus } from '../../broker/index.ts'
+import type { NodeEvent } from '../../src/ports/events.ts'
 import type { NodeDisks } from './node-disks.ts'
 
-/** One node process of Kafkette or Apache Kafka. */
-export interface ProcessNode {
+export interface NodeLayout {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
   readonly addresses: NodeAddresses
+  /** The log directories. The first holds the metadata log. */
   readonly directories: readonly string[]
+}
+
+export interface NodeOptions {
+  readonly layout: NodeLayout
+  readonly clusterId: string
+  readonly properties: Readonly<Record<string, string>>
+  readonly onEvent: (event: NodeEvent) => void
+  /** Called when the process exits without being stopped. */
+  readonly onDied: (reason: string) => void
+  /** Called instead of `onDied` when the node shuts down because of an injected disk failure. */
+  readonly onDiskFailure: (node: ProcessNode) => void
+}
+
+/** One node process of Kafkette or Apache Kafka. */
+export interface ProcessNode extends NodeLayout {
   /** Present only if the node supports injected disk faults. */
   readonly disks?: NodeDisks
   /** True while the process is alive, even if it is paused. */

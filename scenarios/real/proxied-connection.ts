@@ -6,17 +6,15 @@ import type { LinkTable, ListenerRole } from './link-table.ts'
 /** Size, API key, API version, correlation id, length of the client id. */
 const HEADER_BYTES = 14
 
-export interface ProxiedConnectionOptions {
+export interface ProxyTarget {
   readonly table: LinkTable
   readonly role: ListenerRole
   /** The node behind the proxy. `host` and `port` are the address of its listener. */
   readonly node: string
   readonly port: number
   readonly host: string
-  readonly socket: Socket
   /** Maps a client ID to its host. */
   readonly hostOf: (clientId: string) => string
-  readonly onClosed: (connection: ProxiedConnection) => void
 }
 
 /**
@@ -27,22 +25,23 @@ export interface ProxiedConnectionOptions {
 export class ProxiedConnection {
   readonly node: string
   readonly role: ListenerRole
-  readonly #options: ProxiedConnectionOptions
+  readonly #options: ProxyTarget
+  readonly #socket: Socket
+  readonly #onClosed: () => void
   readonly #upstream = new Socket()
   #halves: readonly [HalfLink, HalfLink] | null = null
   /** Buffered until the client ID has arrived. */
   #head: Buffer = Buffer.alloc(0)
   #isOver = false
 
-  constructor(options: ProxiedConnectionOptions) {
+  constructor(options: ProxyTarget, socket: Socket, onClosed: () => void) {
     this.#options = options
+    this.#socket = socket
+    this.#onClosed = onClosed
     this.node = options.node
     this.role = options.role
-    const { socket } = options
     socket.setNoDelay(true)
-    socket.on('data', (bytes: Buffer) => {
-      this.#onRequestBytes(bytes)
-    })
+    socket.on('data', (bytes: Buffer) => this.#onRequestBytes(bytes))
     socket.on('end', () => this.#halves?.[0].push(null))
     for (const each of [socket, this.#upstream]) {
       each.on('error', () => this.reset())
@@ -77,7 +76,7 @@ export class ProxiedConnection {
   reset(): void {
     if (this.#isOver) return
     this.#end()
-    resetSocket(this.#options.socket)
+    resetSocket(this.#socket)
     resetSocket(this.#upstream)
   }
 
@@ -94,7 +93,8 @@ export class ProxiedConnection {
   }
 
   #dial(client: string): void {
-    const { table, role, node, host, port, socket } = this.#options
+    const { table, role, node, host, port } = this.#options
+    const socket = this.#socket
     const common = { table, role, onLost: () => this.reset() }
     const upstream = this.#upstream.setNoDelay(true)
     this.#halves = [
@@ -109,14 +109,14 @@ export class ProxiedConnection {
   /** After a clean close of one socket, the other stays open until its queued bytes are sent. */
   #onSocketClosed(): void {
     if (this.#isOver) return
-    if (this.#options.socket.destroyed && this.#upstream.destroyed) this.#end()
+    if (this.#socket.destroyed && this.#upstream.destroyed) this.#end()
     else if (this.#halves === null) this.reset()
   }
 
   #end(): void {
     this.#isOver = true
     for (const half of this.#halves ?? []) half.end()
-    this.#options.onClosed(this)
+    this.#onClosed()
   }
 }
 

@@ -83,7 +83,7 @@ class ProcessRun {
       history: this.#history,
       bootstrap: backend.bootstrap,
       random: SimRandom.ofSeed(plan.seed).fork('workload'),
-      ...(options.createKafkajs !== undefined && { createKafkajs: options.createKafkajs }),
+      createKafkajs: options.createKafkajs,
     }
     backend.onEvent((event) => this.#onEvent(event))
   }
@@ -156,24 +156,15 @@ class ProcessRun {
 
   /** Checks that every partition accepts a new acks=all write. */
   async #verify(): Promise<string | null> {
-    const verification = new VerificationProduce(
-      { name: 'verify', topics: this.#topicNames() },
-      this.#context,
-    )
+    const topics = this.#plan.topics.map(({ name }) => name)
+    const verification = new VerificationProduce({ name: 'verify', topics }, this.#context)
     verification.start(this.#backend.clientPorts(verification.name))
     const missing = await this.#until(this.#plan.healLimitMs, () => verification.pending())
     verification.stop()
     return missing
   }
 
-  #topicNames(): readonly string[] {
-    return this.#plan.topics.map(({ name }) => name)
-  }
-
   async #readAndCheck(): Promise<RunResult> {
-    if (this.#backend.failure !== null) {
-      return this.#result('fail', 'CRASH', this.#backend.failure, [])
-    }
     this.#options.onPhase?.('final-reads')
     const readers = finalReadersOf(this.#plan).map((plan) => new FinalReader(plan, this.#context))
     for (const reader of readers) reader.start(this.#backend.clientPorts(reader.name))
@@ -187,6 +178,9 @@ class ProcessRun {
     await this.#until(STOP_LIMIT_MS, () => this.#lag())
     this.#stop(() => true)
     await this.#until(STOP_LIMIT_MS, () => this.#pending(() => true))
+    // A node may crash at any time up to here. Every wait ends at once when it does.
+    const { failure } = this.#backend
+    if (failure !== null) return this.#result('fail', 'CRASH', failure, [])
     this.#options.onPhase?.('checks')
     return this.#verdictOf(this.#check(isFinalReadComplete))
   }

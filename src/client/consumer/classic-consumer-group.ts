@@ -2,8 +2,7 @@ import { WireError } from '../../base/errors.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Assignor, AssignorMember } from './assignors.ts'
 import type { Cluster } from '../network/cluster.ts'
-import { BaseConsumerGroup } from './base-consumer-group.ts'
-import type { ConsumerGroup, ConsumerGroupOptions } from './consumer-group.ts'
+import { ConsumerGroup, type ConsumerGroupOptions } from './consumer-group.ts'
 import {
   decodeAssignment,
   decodeSubscription,
@@ -31,10 +30,7 @@ type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer>
  * Membership with the classic protocol. An eager member revokes all partitions before it rejoins. A
  * cooperative member revokes only those that it was not assigned again, and then rejoins (KIP-429).
  */
-export class ClassicConsumerGroup
-  extends BaseConsumerGroup<ClassicConsumerGroupOptions>
-  implements ConsumerGroup
-{
+export class ClassicConsumerGroup extends ConsumerGroup<ClassicConsumerGroupOptions> {
   protected readonly member: GroupMember
   #topics: readonly string[] = []
   #needsRejoin = true

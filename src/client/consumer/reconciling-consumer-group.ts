@@ -1,5 +1,4 @@
-import { BaseConsumerGroup } from './base-consumer-group.ts'
-import type { ConsumerGroup, ConsumerGroupOptions } from './consumer-group.ts'
+import { ConsumerGroup, type ConsumerGroupOptions } from './consumer-group.ts'
 import { without } from './rebalance-steps.ts'
 import { ReconcilingMember } from './reconciling-member.ts'
 
@@ -13,10 +12,7 @@ export interface ReconcilingConsumerGroupOptions extends ConsumerGroupOptions {
  * Group membership with the consumer protocol (KIP-848). Rebalances are incremental: the consumer
  * commits and revokes partitions before it acknowledges the new assignment.
  */
-export class ReconcilingConsumerGroup
-  extends BaseConsumerGroup<ReconcilingConsumerGroupOptions>
-  implements ConsumerGroup
-{
+export class ReconcilingConsumerGroup extends ConsumerGroup<ReconcilingConsumerGroupOptions> {
   protected readonly member: ReconcilingMember
   #topics: readonly string[] = []
   #lostBy: Error | null = null

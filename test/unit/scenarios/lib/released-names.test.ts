@@ -5,7 +5,7 @@ import { STANDARD_FIGURES } from '../../../../scenarios/lib/figures.ts'
 import { listJson } from '../../../../scenarios/lib/list.ts'
 import type { PlanReport } from '../../../../scenarios/lib/plan-run.ts'
 import { currentName, releasedName } from '../../../../scenarios/lib/released-names.ts'
-import { planResult } from '../../../../scenarios/lib/seed-result.ts'
+import { planResult } from '../../../../scenarios/lib/plan-report-text.ts'
 
 /** The figures, expectations and negative controls of release 0.1.0. */
 const RELEASED = new URL('../../../compatibility/scenario-names.txt', import.meta.url)

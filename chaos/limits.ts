@@ -1,0 +1,7 @@
+export const MAX_SEED = 2 ** 31 - 1
+export const MAX_RUNS = 10_000
+
+/** Maps a larger number to a valid seed. */
+export function wrapSeed(seed: number): number {
+  return seed % (MAX_SEED + 1)
+}

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import { sometimes } from '../../../../scenarios/lib/expectation.ts'
+import { runNegativeControl } from '../../../../scenarios/lib/negative-controls.ts'
+import { producers } from '../../../../scenarios/lib/plan-builders.ts'
+import { scenario } from '../../../../scenarios/lib/scenario.ts'
+import { CHOICE } from '../../../sim/catalogue/simulated.ts'
+
+it('does not count an invariant that was never exercised as a detection', async () => {
+  const example = scenario('example', {
+    section: 'A',
+    number: 0,
+    summary: '',
+    lesson: '',
+    workload: [producers(1)],
+    chaos: '100ms',
+    expect: [sometimes('controller.topic-created')],
+    invariants: ['atomic-transactions'],
+  })
+  const control = { name: 'no defect', description: '', mustFail: ['atomic-transactions'] }
+
+  expect(await runNegativeControl(example, control, CHOICE)).toMatchObject({
+    isDetected: false,
+    detail: expect.stringContaining('never exercised'),
+  })
+})
