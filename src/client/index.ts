@@ -10,9 +10,8 @@ export type { NewTopic } from './admin/admin.ts'
 
 export { ANY_ACL } from './admin/admin-acls.ts'
 export type { EndpointDescription } from './admin/admin-cluster.ts'
-export type { DescribedConfig, ResourceAlteration } from './admin/admin-config-resources.ts'
 export { AlterOperation, ConfigResourceType } from './admin/admin-configs.ts'
-export type { ConfigResource } from './admin/admin-configs.ts'
+export type { ConfigResource, DescribedConfig, ResourceAlteration } from './admin/admin-configs.ts'
 export type {
   ConsumerGroupDescription,
   ConsumerMemberDescription,

@@ -33,6 +33,11 @@ const AUTHENTICATION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.SASL_AUTHENTICATION_FAILED,
 ])
 
+interface Result {
+  readonly errorCode: number
+  readonly errorMessage?: string | null
+}
+
 /** A protocol error. `code` is its name, such as `NOT_CONTROLLER`, and `errorCode` its number. */
 export class KafkaError extends KafketteError {
   readonly errorCode: number
@@ -87,10 +92,14 @@ export function needsCoordinator(errorCode: number): boolean {
   return NEEDS_COORDINATOR.has(errorCode)
 }
 
+/** A response check that leaves every error but NOT_CONTROLLER to the caller. */
+export function retryOnlyNotController(results: readonly Result[]): KafkaError | null {
+  const hasMoved = results.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)
+  return hasMoved ? new KafkaError(ErrorCode.NOT_CONTROLLER) : null
+}
+
 /** Returns the first non-retriable error among the results, or else the first error. */
-export function firstError(
-  results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[],
-): KafkaError | null {
+export function firstError(results: readonly Result[]): KafkaError | null {
   const errors = results
     .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     .map(({ errorCode, errorMessage }) => new KafkaError(errorCode, errorMessage))

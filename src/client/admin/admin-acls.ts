@@ -15,7 +15,7 @@ import {
 } from '../../wire/messages/29-describe-acls.ts'
 import { createAclsApi } from '../../wire/messages/30-create-acls.ts'
 import { deleteAclsApi } from '../../wire/messages/31-delete-acls.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 
 /** Matches every ACL. */
@@ -35,16 +35,10 @@ export interface AclChanges {
 }
 
 /** Manages ACLs. Without an authorizer in the cluster, calls reject with SECURITY_DISABLED. */
-export class AdminAcls {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminAcls extends AdminOperations {
   /** An ACL that already exists is not an error. If one ACL is invalid, the others are created. */
   async create(bindings: readonly AclBinding[]): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: 'create ACLs',
       to: 'controller',
       api: createAclsApi,
@@ -60,7 +54,7 @@ export class AdminAcls {
 
   /** Returns the matching ACLs, or all ACLs without a filter. */
   async describe(filter: AclFilter = ANY_ACL): Promise<AclBinding[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe ACLs',
       to: 'any',
       api: describeAclsApi,
@@ -72,7 +66,7 @@ export class AdminAcls {
 
   /** Deletes the ACLs that match any of the filters, and returns each of them once. */
   async delete(filters: readonly AclFilter[]): Promise<AclBinding[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'delete ACLs',
       to: 'controller',
       api: deleteAclsApi,
@@ -96,7 +90,7 @@ export class AdminAcls {
       const isKnown = (binding: AclBinding): boolean => known.has(aclKey(binding))
       return created.every(isKnown) && !deleted.some(isKnown)
     }
-    await this.#channel.requestAll({
+    await this.channel.requestAll({
       what: `wait for the brokers to apply ACL changes`,
       api: describeAclsApi,
       body: () => toWireFilter(ANY_ACL),

@@ -45,6 +45,19 @@ export interface AdminResponse<Res> {
   readonly coordinator: BrokerId | null
 }
 
+/** A group of related admin operations, such as `admin.acls`. */
+export abstract class AdminOperations {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  protected get channel(): AdminChannel {
+    return this.#channel
+  }
+}
+
 /** Routes admin requests to a broker and retries them. */
 export class AdminChannel {
   readonly config: Config
@@ -81,12 +94,7 @@ export class AdminChannel {
     if (typeof request.to === 'number') await this.#ensureBrokerKnown(request.to)
     const coordinator = typeof request.to === 'object' ? this.#coordinator(request.to) : null
     const { api, body, limits, what } = request
-    const call: Call<Req, Res> = {
-      api,
-      body,
-      timeoutMs: this.cluster.requestTimeoutMs,
-      ...(limits === undefined ? {} : { limits }),
-    }
+    const call: Call<Req, Res> = { api, body, limits, timeoutMs: this.cluster.requestTimeoutMs }
     return asPromise((done) =>
       withRetries<AdminResponse<Res>>({
         what,

@@ -1,7 +1,7 @@
 import type { BrokerId } from '../../base/ids.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import { unregisterBrokerApi } from '../../wire/messages/64-unregister-broker.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { firstError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 
@@ -21,13 +21,7 @@ export interface EndpointsDescription {
 }
 
 /** Describes and unregisters nodes, and supports connecting directly to controllers (KIP-919). */
-export class AdminCluster {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminCluster extends AdminOperations {
   brokers(options: { readonly includeFenced?: boolean } = {}): Promise<EndpointsDescription> {
     return this.#describe(EndpointType.BROKER, options.includeFenced ?? false)
   }
@@ -42,14 +36,14 @@ export class AdminCluster {
    */
   async useControllers(): Promise<void> {
     const { controllerId, endpoints } = await this.controllers()
-    const { metadata } = this.#channel.cluster
+    const { metadata } = this.channel.cluster
     metadata.addNodes(endpoints)
     metadata.controllerId = controllerId
   }
 
   /** Removes the registration of a decommissioned broker. */
   async unregister(broker: BrokerId): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `unregister broker ${broker}`,
       to: 'controller',
       api: unregisterBrokerApi,
@@ -61,7 +55,7 @@ export class AdminCluster {
   async #describe(endpointType: number, includeFenced: boolean): Promise<EndpointsDescription> {
     const isPlain = endpointType === EndpointType.BROKER && !includeFenced
     const min = includeFenced ? FIRST_VERSION_WITH_FENCED_BROKERS : FIRST_VERSION_WITH_ENDPOINT_TYPE
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe the cluster',
       to: 'any',
       api: describeClusterApi,

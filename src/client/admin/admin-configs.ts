@@ -1,13 +1,18 @@
 import {
   describeConfigsApi,
+  type DescribeConfigsRequest,
   type DescribeConfigsResponse,
 } from '../../wire/messages/32-describe-configs.ts'
 import {
   incrementalAlterConfigsApi,
   type IncrementalAlterConfigsRequest,
 } from '../../wire/messages/44-incremental-alter-configs.ts'
-import type { AdminChannel, AdminTarget } from './admin-channel.ts'
-import { firstError } from '../kafka-error.ts'
+import { listConfigResourcesApi } from '../../wire/messages/74-list-config-resources.ts'
+import { AdminOperations, type AdminTarget } from './admin-channel.ts'
+import { firstError, retryOnlyNotController } from '../kafka-error.ts'
+
+const FIRST_VERSION_WITH_SYNONYMS = 1
+const FIRST_VERSION_WITH_TYPES = 1
 
 export const ConfigResourceType = {
   TOPIC: 2,
@@ -42,15 +47,9 @@ export interface ConfigAlteration {
 }
 
 /** Describes and alters the configs of one topic, broker or other resource. */
-export class AdminConfigs {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminConfigs extends AdminOperations {
   async describe(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `describe the configuration of ${resource.name}`,
       to: configTargetOf(resource, 'any'),
       api: describeConfigsApi,
@@ -61,7 +60,7 @@ export class AdminConfigs {
   }
 
   async alter(resource: ConfigResource, alterations: readonly ConfigAlteration[]): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `alter the configuration of ${resource.name}`,
       to: configTargetOf(resource, 'any'),
       api: incrementalAlterConfigsApi,
@@ -71,22 +70,108 @@ export class AdminConfigs {
   }
 }
 
+/** One source of a config's value, such as a topic override or the broker default. */
+export interface ConfigSynonym {
+  readonly name: string
+  readonly value: string | null
+  readonly source: number
+}
+
+export interface DescribedConfig extends ConfigEntry {
+  /** In order of precedence. Empty unless `includeSynonyms` was set. */
+  readonly synonyms: readonly ConfigSynonym[]
+}
+
+export interface ResourceAlteration {
+  readonly resource: ConfigResource
+  readonly alterations: readonly ConfigAlteration[]
+}
+
+/**
+ * Config operations with synonyms and batching. As in Kafka's command-line tools, an error for a
+ * resource is not retried, except NOT_CONTROLLER when altering.
+ */
+export class AdminConfigResources extends AdminOperations {
+  async describe(
+    resource: ConfigResource,
+    options: { readonly includeSynonyms?: boolean } = {},
+  ): Promise<readonly DescribedConfig[]> {
+    const includeSynonyms = options.includeSynonyms ?? false
+    const { body } = await this.channel.request({
+      what: `describe the configuration of ${resource.name}`,
+      to: configTargetOf(resource, 'any'),
+      api: describeConfigsApi,
+      ...(includeSynonyms ? { limits: { min: FIRST_VERSION_WITH_SYNONYMS } } : {}),
+      body: () => ({
+        resources: [describeRequestOf(resource)],
+        ...(includeSynonyms ? { includeSynonyms: true } : {}),
+      }),
+    })
+    const error = firstError(body.results)
+    if (error !== null) throw error
+    return (body.results[0]?.configs ?? []).map((config) => ({
+      ...configEntryOf(config),
+      synonyms: config.synonyms.map(({ name, value, source }) => ({ name, value, source })),
+    }))
+  }
+
+  /** Rejects with the first error. The other resources are still altered. */
+  async alter(resources: readonly ResourceAlteration[]): Promise<void> {
+    let failure: Error | null = null
+    // A broker's own configs go to that broker. All others share one request to the controller.
+    const byTarget = Map.groupBy(resources, (each) => configTargetOf(each.resource, 'controller'))
+    for (const [target, group] of byTarget) {
+      const { body } = await this.channel.request({
+        what: `alter the configuration of ${group.map((each) => each.resource.name).join(', ')}`,
+        to: target,
+        api: incrementalAlterConfigsApi,
+        body: () => ({
+          resources: group.map(({ resource, alterations }) =>
+            alterRequestOf(resource, alterations),
+          ),
+        }),
+        check: (response) => retryOnlyNotController(response.responses),
+      })
+      failure ??= firstError(body.responses)
+    }
+    if (failure !== null) throw failure
+  }
+
+  /**
+   * Lists the resources of a `ConfigResourceType`. Brokers that only support ListConfigResources v0
+   * can list only client metrics subscriptions.
+   */
+  async list(type: number): Promise<readonly string[]> {
+    const supportsV0 = type === ConfigResourceType.CLIENT_METRICS
+    const { body } = await this.channel.request({
+      what: 'list config resources',
+      to: 'any',
+      api: listConfigResourcesApi,
+      ...(supportsV0 ? {} : { limits: { min: FIRST_VERSION_WITH_TYPES } }),
+      body: (version) => (version >= FIRST_VERSION_WITH_TYPES ? { resourceTypes: [type] } : {}),
+      check: (response) => firstError([response]),
+    })
+    return body.configResources
+      .filter(({ resourceType }) => resourceType === type)
+      .map(({ resourceName }) => resourceName)
+  }
+}
+
 /** Only a broker itself can describe or alter its own configs and loggers. */
-export function configTargetOf({ type, name }: ConfigResource, fallback: AdminTarget): AdminTarget {
+function configTargetOf({ type, name }: ConfigResource, fallback: AdminTarget): AdminTarget {
   const isBrokerResource =
     type === ConfigResourceType.BROKER || type === ConfigResourceType.BROKER_LOGGER
   return isBrokerResource && name !== '' ? Number(name) : fallback
 }
 
-export function describeRequestOf({ type, name }: ConfigResource): {
-  readonly resourceType: number
-  readonly resourceName: string
-  readonly configurationKeys: null
-} {
+function describeRequestOf({
+  type,
+  name,
+}: ConfigResource): DescribeConfigsRequest['resources'][number] {
   return { resourceType: type, resourceName: name, configurationKeys: null }
 }
 
-export function alterRequestOf(
+function alterRequestOf(
   { type, name }: ConfigResource,
   alterations: readonly ConfigAlteration[],
 ): IncrementalAlterConfigsRequest['resources'][number] {
@@ -101,7 +186,7 @@ export function alterRequestOf(
   }
 }
 
-export function configEntryOf(
+function configEntryOf(
   config: DescribeConfigsResponse['results'][number]['configs'][number],
 ): ConfigEntry {
   return {

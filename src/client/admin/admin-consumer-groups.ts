@@ -6,7 +6,7 @@ import {
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse,
 } from '../../wire/messages/69-consumer-group-describe.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { AdminGroups } from './admin-groups.ts'
 import { AdminRecords } from './admin-records.ts'
 import { AdminTopics } from './admin-topics.ts'
@@ -55,13 +55,7 @@ type WireGroup = ConsumerGroupDescribeResponse['groups'][number]
 type WireAssignment = WireGroup['members'][number]['assignment']
 
 /** Describes consumer groups that use either the classic or the consumer protocol. */
-export class AdminConsumerGroups {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminConsumerGroups extends AdminOperations {
   /**
    * Returns the lag, in offsets and keyed by `topic-partition`, of every partition that has a
    * committed offset or is listed in `more`.
@@ -70,7 +64,7 @@ export class AdminConsumerGroups {
     groupId: string,
     more: readonly TopicPartition[] = [],
   ): Promise<ReadonlyMap<string, PartitionLag>> {
-    const committed = await new AdminGroups(this.#channel).offsets(groupId)
+    const committed = await new AdminGroups(this.channel).offsets(groupId)
     const partitions = new Map<string, TopicPartition>(committed)
     for (const each of more) partitions.set(topicPartitionKey(each.topic, each.partition), each)
     // Fetch the end offsets last, so that a concurrent commit cannot make the lag negative.
@@ -90,7 +84,7 @@ export class AdminConsumerGroups {
     if (partitions.length === 0) return new Map()
     const names = [...new Set(partitions.map(({ topic }) => topic))]
     const withLeader = new Set<string>()
-    for (const topic of await new AdminTopics(this.#channel).describeByMetadata(names)) {
+    for (const topic of await new AdminTopics(this.channel).describeByMetadata(names)) {
       for (const { partition, leader } of topic.partitions) {
         if (leader >= 0) withLeader.add(topicPartitionKey(topic.name, partition))
       }
@@ -100,7 +94,7 @@ export class AdminConsumerGroups {
       .map(({ topic, partition }) => ({ topic, partition, timestampMs: OffsetSpec.LATEST }))
     const ends = new Map<string, Offset>()
     if (queries.length === 0) return ends
-    for (const [key, result] of await new AdminRecords(this.#channel).offsets(queries)) {
+    for (const [key, result] of await new AdminRecords(this.channel).offsets(queries)) {
       if (result instanceof Error) throw result
       ends.set(key, result.offset)
     }
@@ -124,7 +118,7 @@ export class AdminConsumerGroups {
   }
 
   async #describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription> {
-    const result = await this.#channel.request({
+    const result = await this.channel.request({
       what: `describe consumer group "${groupId}"`,
       to: { group: groupId },
       api: consumerGroupDescribeApi,
@@ -138,7 +132,7 @@ export class AdminConsumerGroups {
       groupId,
       state: group.groupState,
       assignor: group.assignorName,
-      coordinator: this.#channel.coordinatorOf(result),
+      coordinator: this.channel.coordinatorOf(result),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -159,7 +153,7 @@ export class AdminConsumerGroups {
     groupId: string,
     firstFailure: Error,
   ): Promise<ConsumerGroupDescription> {
-    const result = await this.#channel.request({
+    const result = await this.channel.request({
       what: `describe group "${groupId}"`,
       to: { group: groupId },
       api: describeGroupsApi,
@@ -182,7 +176,7 @@ export class AdminConsumerGroups {
       groupId,
       state: group.groupState,
       assignor: group.protocolData,
-      coordinator: this.#channel.coordinatorOf(result),
+      coordinator: this.channel.coordinatorOf(result),
       epoch: null,
       assignmentEpoch: null,
       members: group.members.map((member) => ({

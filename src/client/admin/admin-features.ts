@@ -1,7 +1,7 @@
 import type { BrokerId } from '../../base/ids.ts'
 import { apiVersionsApi, type ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts'
 import { updateFeaturesApi } from '../../wire/messages/57-update-features.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { firstError } from '../kafka-error.ts'
 
 const FIRST_VERSION_WITH_FEATURES = 3
@@ -29,13 +29,7 @@ export interface FeatureChange {
 }
 
 /** Describes and updates feature levels (KIP-584), and lists supported API versions. */
-export class AdminFeatures {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminFeatures extends AdminOperations {
   /** Returns one node's view of the features. Default: any node. */
   async describe(node: BrokerId | 'any' = 'any'): Promise<FeaturesDescription> {
     const response = await this.#versions(node)
@@ -64,13 +58,13 @@ export class AdminFeatures {
     type: keyof typeof UPGRADE_TYPES,
     options: { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `set the levels of ${changes.map(({ name }) => name).join(', ')}`,
       to: 'controller',
       api: updateFeaturesApi,
       limits: { min: FIRST_VERSION_WITH_TYPES },
       body: () => ({
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
         featureUpdates: changes.map(({ name, level }) => ({
           feature: name,
           maxVersionLevel: level,
@@ -93,7 +87,7 @@ export class AdminFeatures {
   }
 
   async #versions(node: BrokerId | 'any'): Promise<ApiVersionsResponse> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'fetch API versions and features',
       to: node,
       api: apiVersionsApi,

@@ -1,3 +1,4 @@
+import { hasErrorCode } from '../../base/errors.ts'
 import type { Offset } from '../../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
@@ -8,7 +9,7 @@ import { listGroupsApi } from '../../wire/messages/16-list-groups.ts'
 import { deleteGroupsApi } from '../../wire/messages/42-delete-groups.ts'
 import { offsetDeleteApi } from '../../wire/messages/47-offset-delete.ts'
 import { consumerGroupHeartbeatApi } from '../../wire/messages/68-consumer-group-heartbeat.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
 import { decodeAssignment } from '../consumer/consumer-protocol.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
@@ -22,6 +23,7 @@ const LAST_VERSION_WITH_NAMES = 9
 /** LeaveGroup takes a list of members from v3. */
 const FIRST_VERSION_WITH_MEMBERS = 3
 const LEAVE_EPOCH = -1
+const UNKNOWN_MEMBER = ['UNKNOWN_MEMBER_ID', 'GROUP_ID_NOT_FOUND'] as const
 
 export interface GroupListing {
   readonly groupId: string
@@ -51,16 +53,10 @@ export interface GroupDescription {
 }
 
 /** Manages groups and their committed offsets. */
-export class AdminGroups {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminGroups extends AdminOperations {
   /** Lists the groups on all brokers, sorted by group ID. */
   async list(): Promise<readonly GroupListing[]> {
-    const responses = await this.#channel.requestAll({
+    const responses = await this.channel.requestAll({
       what: 'list groups',
       api: listGroupsApi,
       body: () => ({}),
@@ -79,7 +75,7 @@ export class AdminGroups {
 
   /** An unknown group has the state `Dead`, as it did before DescribeGroups v6. */
   async describe(groupId: string): Promise<GroupDescription> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `describe group "${groupId}"`,
       to: { group: groupId },
       api: describeGroupsApi,
@@ -111,7 +107,7 @@ export class AdminGroups {
   }
 
   async delete(groupId: string): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `delete group "${groupId}"`,
       to: { group: groupId },
       api: deleteGroupsApi,
@@ -126,7 +122,7 @@ export class AdminGroups {
   /** Removes a member from its group. Succeeds if the member has already left. */
   async removeMember(groupId: string, memberId: string, reason: string): Promise<void> {
     try {
-      await this.#channel.request({
+      await this.channel.request({
         what: `remove member "${memberId}" of group "${groupId}"`,
         to: { group: groupId },
         api: leaveGroupApi,
@@ -140,7 +136,7 @@ export class AdminGroups {
         },
       })
     } catch (error) {
-      if (!isUnknownMember(error)) throw error
+      if (!hasErrorCode(error, ...UNKNOWN_MEMBER)) throw error
       await this.#leaveConsumerGroup(groupId, memberId)
     }
   }
@@ -148,7 +144,7 @@ export class AdminGroups {
   /** LeaveGroup does not apply to members that use the consumer protocol (KIP-848). */
   async #leaveConsumerGroup(groupId: string, memberId: string): Promise<void> {
     try {
-      await this.#channel.request({
+      await this.channel.request({
         what: `end membership of "${memberId}" in group "${groupId}"`,
         to: { group: groupId },
         api: consumerGroupHeartbeatApi,
@@ -156,13 +152,13 @@ export class AdminGroups {
         check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
       })
     } catch (error) {
-      if (!isUnknownMember(error)) throw error
+      if (!hasErrorCode(error, ...UNKNOWN_MEMBER)) throw error
     }
   }
 
   /** Returns all committed offsets of a group, keyed by `topic-partition`. */
   async offsets(groupId: string): Promise<ReadonlyMap<string, OffsetAndMetadata>> {
-    const { body, version } = await this.#channel.request({
+    const { body, version } = await this.channel.request({
       what: `fetch offsets of group "${groupId}"`,
       to: { group: groupId },
       api: offsetFetchApi,
@@ -198,16 +194,17 @@ export class AdminGroups {
     groupId: string,
     offsets: readonly (TopicPartition & { readonly offset: Offset })[],
   ): Promise<void> {
-    const { cluster } = this.#channel
+    const { cluster } = this.channel
     const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
     const identity = { generation: -1, memberId: '', groupInstanceId: null }
     await asPromise<true>((done) =>
       withRetries<true>({
         what: `alter offsets of group "${groupId}"`,
         ...cluster.retryDefaults,
-        timeoutMs: this.#channel.timeoutMs,
+        timeoutMs: this.channel.timeoutMs,
         // Java's admin client does not retry an unknown partition either.
-        isRetriable: (error) => !isUnknownPartition(error) && isRetriableError(error),
+        isRetriable: (error) =>
+          !hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') && isRetriableError(error),
         done,
         attempt: (_remainingMs, finishAttempt) =>
           new GroupOffsets(cluster, coordinator).commit(offsets, identity, (error) =>
@@ -231,7 +228,7 @@ export class AdminGroups {
     groupId: string,
     partitions: readonly TopicPartition[],
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `delete offsets of group "${groupId}"`,
       to: { group: groupId },
       api: offsetDeleteApi,
@@ -253,16 +250,4 @@ export class AdminGroups {
       ),
     )
   }
-}
-
-function isUnknownMember(error: unknown): boolean {
-  return (
-    error instanceof KafkaError &&
-    (error.errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
-      error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
-  )
-}
-
-function isUnknownPartition(error: Error): boolean {
-  return error instanceof KafkaError && error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 }

@@ -3,8 +3,8 @@ import { topicPartitionKey, type TopicPartition } from '../../base/topic-partiti
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { alterReplicaLogDirsApi } from '../../wire/messages/34-alter-replica-log-dirs.ts'
 import { describeLogDirsApi } from '../../wire/messages/35-describe-log-dirs.ts'
-import type { AdminChannel } from './admin-channel.ts'
-import { byTopic, partitionsByTopic } from '../by-topic.ts'
+import { AdminOperations } from './admin-channel.ts'
+import { partitionsByTopic } from '../by-topic.ts'
 import { KafkaError } from '../kafka-error.ts'
 
 export interface LogDirReplica extends TopicPartition {
@@ -29,19 +29,13 @@ export interface ReplicaPlacement extends TopicPartition {
 }
 
 /** Describes log directories and moves replicas between the directories of one broker. */
-export class AdminLogDirs {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminLogDirs extends AdminOperations {
   /** Describes one broker's log directories. By default, all its partitions are included. */
   async describe(
     broker: BrokerId,
     partitions: readonly TopicPartition[] | null = null,
   ): Promise<readonly LogDirDescription[]> {
-    const { body, version } = await this.#channel.request({
+    const { body, version } = await this.channel.request({
       what: `describe the log directories of broker ${broker}`,
       to: broker,
       api: describeLogDirsApi,
@@ -74,20 +68,17 @@ export class AdminLogDirs {
     broker: BrokerId,
     placements: readonly ReplicaPlacement[],
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
-    const paths = [...new Set(placements.map(({ path }) => path))]
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `move replicas of broker ${broker}`,
       to: broker,
       api: alterReplicaLogDirsApi,
       body: () => ({
-        dirs: paths.map((path) => ({
+        dirs: [...Map.groupBy(placements, ({ path }) => path)].map(([path, moved]) => ({
           path,
-          topics: byTopic(placements.filter((each) => each.path === path)).map(
-            ({ topic, items }) => ({
-              name: topic,
-              partitions: items.map(({ partition }) => partition),
-            }),
-          ),
+          topics: partitionsByTopic(moved).map(({ topic, partitions }) => ({
+            name: topic,
+            partitions,
+          })),
         })),
       }),
     })

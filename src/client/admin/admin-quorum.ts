@@ -7,7 +7,7 @@ import {
 } from '../../wire/messages/55-describe-quorum.ts'
 import { addRaftVoterApi } from '../../wire/messages/80-add-raft-voter.ts'
 import { removeRaftVoterApi } from '../../wire/messages/81-remove-raft-voter.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { firstError } from '../kafka-error.ts'
 
 const METADATA_TOPIC = '__cluster_metadata'
@@ -39,15 +39,9 @@ export interface QuorumDescription {
 }
 
 /** Describes the metadata quorum, and adds and removes voters (KIP-853). */
-export class AdminQuorum {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminQuorum extends AdminOperations {
   async describe(): Promise<QuorumDescription> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe the metadata quorum',
       to: 'controller',
       api: describeQuorumApi,
@@ -74,13 +68,13 @@ export class AdminQuorum {
     directoryId: Uuid,
     endpoints: readonly QuorumEndpoint[],
   ): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `add voter ${id}`,
       to: 'controller',
       api: addRaftVoterApi,
       body: () => ({
         clusterId: null,
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
         voterId: id,
         voterDirectoryId: directoryId,
         listeners: endpoints.map(({ name, host, port }) => ({ name, host, port })),
@@ -90,7 +84,7 @@ export class AdminQuorum {
   }
 
   async removeVoter(id: BrokerId, directoryId: Uuid): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `remove voter ${id}`,
       to: 'controller',
       api: removeRaftVoterApi,

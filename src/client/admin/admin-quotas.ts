@@ -3,7 +3,7 @@ import { alterClientQuotasApi } from '../../wire/messages/49-alter-client-quotas
 import { describeUserScramCredentialsApi } from '../../wire/messages/50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentialsApi } from '../../wire/messages/51-alter-user-scram-credentials.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 
 const MatchType = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const
@@ -39,16 +39,10 @@ export interface ScramUpsertion {
 }
 
 /** Manages client quotas and SCRAM credentials. */
-export class AdminQuotas {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminQuotas extends AdminOperations {
   /** Returns the quotas of matching entities that have exactly the filters' entity types. */
   async describe(filters: readonly QuotaFilter[]): Promise<readonly QuotaDescription[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe client quotas',
       to: 'any',
       api: describeClientQuotasApi,
@@ -70,7 +64,7 @@ export class AdminQuotas {
 
   /** Sets the quotas of one entity. A null value removes that quota. */
   async alter(entity: QuotaEntity, values: ReadonlyMap<string, number | null>): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: 'alter client quotas',
       to: 'controller',
       api: alterClientQuotasApi,
@@ -93,7 +87,7 @@ export class AdminQuotas {
 
   /** Describes `users`, or all users if the list is empty. Omits users without credentials. */
   async describeScram(users: readonly string[]): Promise<readonly ScramDescription[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe SCRAM credentials',
       to: 'any',
       api: describeUserScramCredentialsApi,
@@ -114,7 +108,7 @@ export class AdminQuotas {
    * a change shortly after the controller responds.
    */
   async untilBrokersKnowUsers(users: readonly string[], credentials: number): Promise<void> {
-    await this.#channel.requestAll({
+    await this.channel.requestAll({
       what: `wait for the brokers to load the credentials of ${users.join(', ')}`,
       api: describeUserScramCredentialsApi,
       body: () => ({ users: users.map((name) => ({ name })) }),
@@ -130,7 +124,7 @@ export class AdminQuotas {
     upsertions: readonly ScramUpsertion[],
     deletions: readonly number[],
   ): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `alter SCRAM credentials of ${user}`,
       to: 'controller',
       api: alterUserScramCredentialsApi,

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../wire/error-codes.ts'
 import { electLeadersApi } from '../../wire/messages/43-elect-leaders.ts'
 import { alterPartitionReassignmentsApi } from '../../wire/messages/45-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsApi } from '../../wire/messages/46-list-partition-reassignments.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { byTopic, partitionsByTopic } from '../by-topic.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 
@@ -27,23 +27,17 @@ export interface NewPartitionReassignment extends TopicPartition {
 export type ElectionType = 'PREFERRED' | 'UNCLEAN'
 
 /** Manages partition reassignments and leader elections. */
-export class AdminReassignments {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminReassignments extends AdminOperations {
   /** Lists the reassignments in progress, by default for all partitions. */
   async list(
     partitions: readonly TopicPartition[] | null = null,
   ): Promise<readonly Reassignment[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'list reassignments',
       to: 'controller',
       api: listPartitionReassignmentsApi,
       body: () => ({
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
         topics:
           partitions === null
             ? null
@@ -74,13 +68,13 @@ export class AdminReassignments {
     options: { readonly allowReplicationFactorChange?: boolean } = {},
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
     const keepsFactor = options.allowReplicationFactorChange === false
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'alter reassignments',
       to: 'controller',
       api: alterPartitionReassignmentsApi,
       ...(keepsFactor ? { limits: { min: FIRST_VERSION_WITH_FACTOR_CHECK } } : {}),
       body: () => ({
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
         ...(keepsFactor ? { allowReplicationFactorChange: false } : {}),
         topics: byTopic(reassignments).map(({ topic, items }) => ({
           name: topic,
@@ -108,7 +102,7 @@ export class AdminReassignments {
     partitions: readonly TopicPartition[] | null,
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
     const isUnclean = type === 'UNCLEAN'
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'elect leaders',
       to: 'controller',
       api: electLeadersApi,
@@ -116,7 +110,7 @@ export class AdminReassignments {
       body: () => ({
         ...(isUnclean ? { electionType: 1 } : {}),
         topicPartitions: partitions === null ? null : partitionsByTopic(partitions),
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
       }),
       check: (response) => firstError([response]),
     })

@@ -2,7 +2,7 @@ import type { Offset, TimestampMs } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import { listOffsetsApi } from '../../wire/messages/02-list-offsets.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from '../consumer/offset-lookup.ts'
@@ -33,18 +33,12 @@ export interface RecordsToDelete extends TopicPartition {
  * Requests to partition leaders. `offsets` and `delete` return a value or an error for each
  * `topic-partition`, so one failed partition does not fail the call.
  */
-export class AdminRecords {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminRecords extends AdminOperations {
   offsets(queries: readonly OffsetQuery[]): Promise<ReadonlyMap<string, OffsetFound | Error>> {
-    const timeoutMs = this.#channel.cluster.requestTimeoutMs
+    const timeoutMs = this.channel.cluster.requestTimeoutMs
     const min = Math.max(0, ...queries.map((query) => FIRST_VERSIONS.get(query.timestampMs) ?? 0))
     return requestFromLeaders({
-      channel: this.#channel,
+      channel: this.channel,
       what: `look up offsets of ${queries.length} partitions`,
       items: queries,
       call: (items) => ({
@@ -78,14 +72,14 @@ export class AdminRecords {
 
   /** Counts the records in a range that a `read_committed` consumer receives, up to `limit`. */
   count(range: OffsetRange, limit = Infinity): Promise<RecordCount> {
-    return countRecords(this.#channel, range, limit)
+    return countRecords(this.channel, range, limit)
   }
 
   /** Deletes the records before each offset and returns the new log start offsets. */
   delete(records: readonly RecordsToDelete[]): Promise<ReadonlyMap<string, Offset | Error>> {
-    const timeoutMs = this.#channel.cluster.requestTimeoutMs
+    const timeoutMs = this.channel.cluster.requestTimeoutMs
     return requestFromLeaders({
-      channel: this.#channel,
+      channel: this.channel,
       what: `delete records of ${records.length} partitions`,
       items: records,
       call: (items) => ({

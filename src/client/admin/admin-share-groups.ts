@@ -5,7 +5,7 @@ import { shareGroupDescribeApi } from '../../wire/messages/77-share-group-descri
 import { describeShareGroupOffsetsApi } from '../../wire/messages/90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsApi } from '../../wire/messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsApi } from '../../wire/messages/92-delete-share-group-offsets.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
@@ -35,16 +35,10 @@ export interface SharePartitionOffset extends TopicPartition {
 }
 
 /** Describes share groups (KIP-932) and manages their start offsets. */
-export class AdminShareGroups {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminShareGroups extends AdminOperations {
   /** Rejects with GROUP_ID_NOT_FOUND if the group is not a share group. */
   async describe(groupId: string): Promise<ShareGroupDescription> {
-    const response = await this.#channel.request({
+    const response = await this.channel.request({
       what: `describe share group "${groupId}"`,
       to: { group: groupId },
       api: shareGroupDescribeApi,
@@ -57,7 +51,7 @@ export class AdminShareGroups {
     return {
       groupId,
       state: group.groupState,
-      coordinator: this.#channel.coordinatorOf(response),
+      coordinator: this.channel.coordinatorOf(response),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -74,7 +68,7 @@ export class AdminShareGroups {
 
   /** Returns the offsets of all partitions for which the group has state. */
   async offsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `describe offsets of share group "${groupId}"`,
       to: { group: groupId },
       api: describeShareGroupOffsetsApi,
@@ -99,7 +93,7 @@ export class AdminShareGroups {
     groupId: string,
     offsets: readonly (TopicPartition & { readonly offset: Offset })[],
   ): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `alter offsets of share group "${groupId}"`,
       to: { group: groupId },
       api: alterShareGroupOffsetsApi,
@@ -124,7 +118,7 @@ export class AdminShareGroups {
     groupId: string,
     topics: readonly string[],
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `delete offsets of share group "${groupId}"`,
       to: { group: groupId },
       api: deleteShareGroupOffsetsApi,

@@ -5,7 +5,7 @@ import {
   type Assignment,
   type Subtopology,
 } from '../../wire/messages/89-streams-group-describe.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import type {
   ConsumerGroupDescription,
   ConsumerMemberDescription,
@@ -37,19 +37,13 @@ export interface StreamsGroupDescription extends ConsumerGroupDescription {
  * Describes streams groups (KIP-1071). They store offsets like consumer groups, so `admin.groups`
  * lists, alters and deletes their offsets, and deletes the groups.
  */
-export class AdminStreamsGroups {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminStreamsGroups extends AdminOperations {
   /**
    * Rejects with GROUP_ID_NOT_FOUND if the group is not a streams group, and with
    * UNSUPPORTED_VERSION if the cluster does not have streams groups enabled.
    */
   async describe(groupId: string): Promise<StreamsGroupDescription> {
-    const response = await this.#channel.request({
+    const response = await this.channel.request({
       what: `describe streams group "${groupId}"`,
       to: { group: groupId },
       api: streamsGroupDescribeApi,
@@ -69,7 +63,7 @@ export class AdminStreamsGroups {
       groupId,
       state: group.groupState,
       assignor: group.assignorName ?? '',
-      coordinator: this.#channel.coordinatorOf(response),
+      coordinator: this.channel.coordinatorOf(response),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       topologyEpoch: group.topology?.epoch ?? -1,
@@ -101,7 +95,7 @@ export class AdminStreamsGroups {
     ]
     const names = [...new Set(subtopologies.flatMap(inputsOf))]
     if (names.length === 0) return new Map()
-    const all = (await new AdminTopics(this.#channel).describeByMetadata(names)).flatMap(
+    const all = (await new AdminTopics(this.channel).describeByMetadata(names)).flatMap(
       ({ name: topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })),
     )
     return new Map(

@@ -8,8 +8,13 @@ import {
   describeTopicPartitionsApi,
   type DescribeTopicPartitionsResponse,
 } from '../../wire/messages/75-describe-topic-partitions.ts'
-import type { AdminChannel } from './admin-channel.ts'
-import { firstError, KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
+import { AdminOperations } from './admin-channel.ts'
+import {
+  firstError,
+  KafkaError,
+  retryOnlyNotController,
+  UnsupportedVersionError,
+} from '../kafka-error.ts'
 
 /** The first Metadata version that can disable automatic topic creation. */
 const FIRST_VERSION_WITHOUT_CREATION = 4
@@ -47,13 +52,7 @@ type WireTopic = DescribeTopicPartitionsResponse['topics'][number]
 type Cursor = DescribeTopicPartitionsResponse['nextCursor']
 
 /** Describes topics in detail and adds partitions to several topics in one request. */
-export class AdminTopics {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminTopics extends AdminOperations {
   /**
    * Describes topics, sorted by name, in pages of `partitionLimit` partitions (default 2,000). Like
    * Java's admin client, it falls back to Metadata if the broker does not support
@@ -77,7 +76,7 @@ export class AdminTopics {
     names: readonly string[],
     broker?: BrokerId,
   ): Promise<readonly TopicDescription[]> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe topics',
       to: broker ?? 'any',
       api: metadataApi,
@@ -99,7 +98,7 @@ export class AdminTopics {
   ): Promise<void> {
     if (topics.length === 0) return
     const expected = new Map(topics.map(({ name, id }) => [name, id]))
-    await this.#channel.requestAll({
+    await this.channel.requestAll({
       what: `wait for the brokers to update their metadata for ${[...expected.keys()].join(', ')}`,
       api: metadataApi,
       limits: { min: FIRST_VERSION_WITHOUT_CREATION },
@@ -118,7 +117,7 @@ export class AdminTopics {
 
   /** Rejects with the first error. The other topics still get their partitions. */
   async increasePartitions(increases: readonly PartitionIncrease[]): Promise<void> {
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: `create partitions of ${increases.map(({ topic }) => topic).join(', ')}`,
       to: 'controller',
       api: createPartitionsApi,
@@ -128,12 +127,9 @@ export class AdminTopics {
           count,
           assignments: assignments?.map((brokerIds) => ({ brokerIds: [...brokerIds] })) ?? null,
         })),
-        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        timeoutMs: this.channel.cluster.requestTimeoutMs,
       }),
-      check: (response) =>
-        response.results.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)
-          ? new KafkaError(ErrorCode.NOT_CONTROLLER)
-          : null,
+      check: (response) => retryOnlyNotController(response.results),
     })
     const error = firstError(body.results)
     if (error !== null) throw error
@@ -171,7 +167,7 @@ export class AdminTopics {
     cursor: Cursor,
   ): Promise<DescribeTopicPartitionsResponse> {
     const remaining = names.filter((name) => name >= (cursor?.topicName ?? ''))
-    const { body } = await this.#channel.request({
+    const { body } = await this.channel.request({
       what: 'describe topics',
       to: 'any',
       api: describeTopicPartitionsApi,

@@ -9,7 +9,7 @@ import {
 } from '../../wire/messages/61-describe-producers.ts'
 import { describeTransactionsApi } from '../../wire/messages/65-describe-transactions.ts'
 import { listTransactionsApi } from '../../wire/messages/66-list-transactions.ts'
-import type { AdminChannel } from './admin-channel.ts'
+import { AdminOperations } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 import { requestFromLeaders, type PartitionResult } from './leader-calls.ts'
@@ -64,13 +64,7 @@ export interface TransactionToAbort extends TopicPartition {
 type WirePartitions = DescribeProducersResponse['topics'][number]['partitions']
 
 /** Describes transactions and producers, and aborts hanging transactions (KIP-664). */
-export class AdminTransactions {
-  readonly #channel: AdminChannel
-
-  constructor(channel: AdminChannel) {
-    this.#channel = channel
-  }
-
+export class AdminTransactions extends AdminOperations {
   /** Lists the matching transactions on all coordinators. */
   async list(filter: TransactionFilter = {}): Promise<readonly TransactionListing[]> {
     const { producerIds = [], durationMs = -1, pattern = null } = filter
@@ -80,7 +74,7 @@ export class AdminTransactions {
         : durationMs >= 0
           ? FIRST_VERSION_WITH_DURATION
           : 0
-    const responses = await this.#channel.requestAll({
+    const responses = await this.channel.requestAll({
       what: 'list transactions',
       api: listTransactionsApi,
       limits: { min },
@@ -104,7 +98,7 @@ export class AdminTransactions {
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown. */
   async describe(transactionalId: string): Promise<TransactionDescription> {
-    const { body, coordinator } = await this.#channel.request({
+    const { body, coordinator } = await this.channel.request({
       what: `describe transactional id "${transactionalId}"`,
       to: { transactionalId },
       api: describeTransactionsApi,
@@ -145,16 +139,16 @@ export class AdminTransactions {
       })),
     })
     if (broker === null) {
-      const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
+      const { requestTimeoutMs: timeoutMs } = this.channel.cluster
       return requestFromLeaders({
-        channel: this.#channel,
+        channel: this.channel,
         what: `describe producers of ${partitions.length} partitions`,
         items: partitions,
         call: (items) => ({ api: describeProducersApi, timeoutMs, body: () => body(items) }),
         read: producersOf,
       })
     }
-    const response = await this.#channel.request({
+    const response = await this.channel.request({
       what: `describe producers at broker ${broker}`,
       to: broker,
       api: describeProducersApi,
@@ -171,9 +165,9 @@ export class AdminTransactions {
   /** Aborts a hanging transaction with a marker in one partition, bypassing the coordinator. */
   async abort(transaction: TransactionToAbort): Promise<void> {
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
-    const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
+    const { requestTimeoutMs: timeoutMs } = this.channel.cluster
     const outcomes = await requestFromLeaders({
-      channel: this.#channel,
+      channel: this.channel,
       what: `abort a transaction of ${topicPartitionKey(topic, partition)}`,
       items: [transaction],
       call: () => ({
@@ -215,7 +209,7 @@ export class AdminTransactions {
     TransactionDescription,
     'transactionalId' | 'producerId' | 'producerEpoch'
   >): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `abort the transaction of "${transactionalId}"`,
       to: { transactionalId },
       api: endTxnApi,
@@ -227,13 +221,13 @@ export class AdminTransactions {
 
   /** Sends InitProducerId, which aborts any open transaction and fences the current producer. */
   async forceTerminate(transactionalId: string): Promise<void> {
-    await this.#channel.request({
+    await this.channel.request({
       what: `end the transaction of "${transactionalId}"`,
       to: { transactionalId },
       api: initProducerIdApi,
       body: () => ({
         transactionalId,
-        transactionTimeoutMs: this.#channel.cluster.requestTimeoutMs,
+        transactionTimeoutMs: this.channel.cluster.requestTimeoutMs,
       }),
       check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
     })

@@ -1,8 +1,6 @@
 import { assert, present } from '../../base/assert.ts'
-import { ConnectionError, KafketteError } from '../../base/errors.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
-import { randomUuid, type Uuid } from '../../base/uuid.ts'
-import type { Timer } from '../../ports/clock.ts'
+import type { Uuid } from '../../base/uuid.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import {
   consumerGroupHeartbeatApi,
@@ -17,21 +15,14 @@ import type { CommitIdentity } from './group-offsets.ts'
 import { HeartbeatFields, type MemberSubscription } from './heartbeat-fields.ts'
 import { isRetriableError, KafkaError, needsCoordinator } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
-import { backoffMs } from '../retry.ts'
+import { FENCING_ERRORS, HeartbeatMember, JOIN_EPOCH, LEAVE_EPOCH } from './heartbeat-member.ts'
+import type { Heartbeat } from './heartbeat-member.ts'
 
-const JOIN_EPOCH = 0
-const LEAVE_EPOCH = -1
 /** The epoch with which a static member leaves temporarily (KIP-848). */
 const STATIC_LEAVE_EPOCH = -2
 const NO_EPOCH = -1
 /** The first version that supports RE2 subscriptions. */
 const REGEX_VERSION = 1
-
-/** Errors that fence the member. It may rejoin with the same member ID. */
-const FENCING_ERRORS: ReadonlySet<number> = new Set([
-  ErrorCode.FENCED_MEMBER_EPOCH,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-])
 
 export interface ReconcilingMemberHandler {
   subscription(): MemberSubscription
@@ -64,9 +55,10 @@ type Assignment = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>['top
  * epoch and the target assignment. The owner reconciles the target and acknowledges it, and only
  * then does the coordinator give the revoked partitions to other members.
  */
-export class ReconcilingMember {
-  /** Never changes, even when the member is fenced or leaves. */
-  readonly memberId: string
+export class ReconcilingMember extends HeartbeatMember<
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse
+> {
   readonly #options: ReconcilingMemberOptions
   readonly #fields: HeartbeatFields
   readonly #stopListening: () => void
@@ -78,16 +70,11 @@ export class ReconcilingMember {
   /** The IDs of all topics ever assigned, because stale metadata may omit an owned topic. */
   readonly #topicIds = new Map<string, Uuid>()
   #hasAcknowledged = false
-  #membership = 0
-  #failures = 0
-  #timer: Timer | null = null
-  #isInFlight = false
-  #isDue = false
 
   constructor(options: ReconcilingMemberOptions) {
-    this.#options = options
     const { cluster, updater, coordinator } = options
-    this.memberId = randomUuid((count) => cluster.ports.random.bytes(count))
+    super(consumerGroupHeartbeatApi, cluster, coordinator)
+    this.#options = options
     this.#fields = new HeartbeatFields({ ...options, groupId: coordinator.key })
     this.#stopListening = updater.onUpdate(() => this.#notifyTarget())
   }
@@ -99,11 +86,6 @@ export class ReconcilingMember {
   /** -1 if not a member. */
   get epoch(): number {
     return this.#epoch
-  }
-
-  /** Incremented whenever the membership ends, so that stale callbacks can be ignored. */
-  get membership(): number {
-    return this.#membership
   }
 
   get identity(): CommitIdentity {
@@ -121,12 +103,12 @@ export class ReconcilingMember {
   join(): void {
     assert(this.#state === 'unjoined', 'only an unjoined member may join')
     this.#state = 'joining'
-    this.#sendHeartbeat()
+    this.sendHeartbeat()
   }
 
   /** Sends a changed subscription to the coordinator immediately. */
   resubscribe(): void {
-    if (this.#state === 'member') this.#sendHeartbeat()
+    if (this.#state === 'member') this.sendHeartbeat()
   }
 
   /** Reports the partitions that the member owns after reconciling `target`. */
@@ -134,34 +116,17 @@ export class ReconcilingMember {
     if (this.#state !== 'member') return
     this.#owned = owned
     this.#hasAcknowledged = true
-    this.#sendHeartbeat()
+    this.sendHeartbeat()
   }
 
   /** Leaves the group. A static member leaves only temporarily. */
   leave(done: (error: Error | null) => void): void {
-    const { cluster, coordinator, groupInstanceId } = this.#options
+    const { coordinator, groupInstanceId: instanceId } = this.#options
     const wasUnjoined = this.#state === 'unjoined' || this.#state === 'closed'
     this.#reset()
-    if (wasUnjoined) {
-      cluster.ports.clock.after(0, 'client.group.left', () => done(null))
-      return
-    }
-    const memberEpoch = groupInstanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
-    const { memberId } = this
-    const call = {
-      api: consumerGroupHeartbeatApi,
-      timeoutMs: cluster.requestTimeoutMs,
-      body: () => ({
-        groupId: coordinator.key,
-        memberId,
-        memberEpoch,
-        instanceId: groupInstanceId,
-      }),
-    }
-    cluster.emit('client.group-left', { group: coordinator.key, member: memberId, reason: 'asked' })
-    coordinator.request(call, (error, response) => {
-      done(error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage))
-    })
+    const memberEpoch = instanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
+    const body = { groupId: coordinator.key, memberId: this.memberId, memberEpoch, instanceId }
+    this.sendLeave(wasUnjoined ? null : body, done)
   }
 
   /** Cancels all timers without notifying the coordinator. Call `leave` first to exit cleanly. */
@@ -177,16 +142,9 @@ export class ReconcilingMember {
     if (FENCING_ERRORS.has(error.errorCode)) this.#onFenced(error)
   }
 
-  /** Sends a heartbeat now, or as soon as the one in flight completes. */
-  #sendHeartbeat(): void {
-    this.#cancelTimer()
-    this.#isDue = this.#isInFlight
-    if (this.#isInFlight) return
-    this.#isInFlight = true
-    const { cluster, coordinator, handler } = this.#options
-    const membership = this.#membership
+  protected nextHeartbeat(): Heartbeat<ConsumerGroupHeartbeatRequest> {
     const isJoin = this.#state === 'joining'
-    const subscription = handler.subscription()
+    const subscription = this.#options.handler.subscription()
     const owned = isJoin ? [] : this.#ownedById()
     const fields = this.#fields.next(subscription, owned, isJoin)
     const body = (): Input<ConsumerGroupHeartbeatRequest> => ({
@@ -194,61 +152,37 @@ export class ReconcilingMember {
       memberId: this.memberId,
       memberEpoch: isJoin ? JOIN_EPOCH : this.#epoch,
     })
-    const call = {
-      api: consumerGroupHeartbeatApi,
-      limits: subscription.regex === null ? {} : { min: REGEX_VERSION },
-      timeoutMs: cluster.requestTimeoutMs,
-      body,
-    }
-    coordinator.request(call, (error, response) => {
-      if (membership !== this.#membership) return
-      this.#isInFlight = false
-      const failure =
-        error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage ?? null)
-      if (failure !== null || response === null) this.#onError(failure)
-      else this.#onResponse(response)
-    })
+    return { body, limits: subscription.regex === null ? {} : { min: REGEX_VERSION } }
   }
 
-  #onResponse(response: ConsumerGroupHeartbeatResponse): void {
-    const { cluster, coordinator } = this.#options
+  protected onResponse(response: ConsumerGroupHeartbeatResponse): void {
     const { memberEpoch, heartbeatIntervalMs, assignment } = response
     if (this.#state === 'joining') {
       this.#state = 'member'
-      const fields = { group: coordinator.key, member: this.memberId, generation: memberEpoch }
-      cluster.emit('client.group-joined', { ...fields, isLeader: false })
+      this.emitJoined(memberEpoch)
     }
-    this.#failures = 0
     this.#epoch = memberEpoch
     if (assignment !== null) this.#assignment = assignment.topicPartitions
-    if (this.#isDue) this.#sendHeartbeat()
-    else this.#schedule(heartbeatIntervalMs)
+    this.scheduleNext(heartbeatIntervalMs)
     this.#notifyTarget()
   }
 
-  #onError(error: Error | null): void {
-    const { cluster } = this.#options
-    const failure = error ?? new ConnectionError('no response was received')
+  protected onError(failure: Error, code: number): void {
     // The coordinator may not have processed the request, so resend all fields.
     this.#fields.reset()
-    const code = failure instanceof KafkaError ? failure.errorCode : ErrorCode.NONE
     if (FENCING_ERRORS.has(code)) return this.#onFenced(failure)
     const isTransient = needsCoordinator(code) || code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
     if (!isTransient && !isRetriableError(failure)) {
       this.#reset()
       return this.#options.handler.onFailed(failure)
     }
-    this.#failures += 1
-    const delayMs = backoffMs(this.#failures, cluster.retryBackoff, cluster.ports.random)
-    this.#schedule(this.#isDue ? 0 : delayMs)
+    this.scheduleRetry({ skipsBackoff: this.isDue })
   }
 
   #onFenced(error: Error): void {
-    const { cluster, coordinator, handler } = this.#options
-    const why = error instanceof KafketteError ? error.code : error.message
-    cluster.emit('client.group-rejoin', { group: coordinator.key, member: this.memberId, why })
+    this.emitFenced(error)
     this.#reset()
-    handler.onLost(error)
+    this.#options.handler.onLost(error)
   }
 
   #notifyTarget(): void {
@@ -277,30 +211,14 @@ export class ReconcilingMember {
     }))
   }
 
-  #schedule(delayMs: number): void {
-    this.#cancelTimer()
-    this.#timer = this.#options.cluster.ports.clock.after(delayMs, 'client.group.heartbeat', () => {
-      this.#timer = null
-      this.#sendHeartbeat()
-    })
-  }
-
   #reset(): void {
-    this.#membership += 1
-    this.#cancelTimer()
+    this.stopHeartbeats()
     this.#fields.reset()
     this.#epoch = NO_EPOCH
     this.#assignment = null
     this.#owned = []
     this.#hasAcknowledged = false
-    this.#isInFlight = false
-    this.#isDue = false
     if (this.#state !== 'closed') this.#state = 'unjoined'
-  }
-
-  #cancelTimer(): void {
-    if (this.#timer !== null) this.#options.cluster.ports.clock.cancel(this.#timer)
-    this.#timer = null
   }
 }
 
