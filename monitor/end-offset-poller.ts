@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../src/base/ids.ts'
 import type { TopicPartition } from '../src/base/topic-partition.ts'
-import { byTopic } from '../src/client/by-topic.ts'
+import { requestTopics } from '../src/client/by-topic.ts'
 import { isRetriableError, KafkaError, OffsetSpec, type Cluster } from '../src/client/index.ts'
 import { ErrorCode } from '../src/wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../src/wire/messages/02-list-offsets.ts'
@@ -65,16 +65,13 @@ export class EndOffsetPoller {
 
   #send(leader: BrokerId, partitions: readonly LedPartition[], onStale: () => void): void {
     const timeoutMs = this.#cluster.requestTimeoutMs
-    const topics = byTopic(partitions).map(({ topic, items }) => ({
-      name: topic,
-      partitions: items.map(({ partition, leaderEpoch }) => ({
-        partitionIndex: partition,
-        currentLeaderEpoch: leaderEpoch,
-        timestamp: OffsetSpec.LATEST,
-      })),
+    const topics = requestTopics(partitions, ({ partition, leaderEpoch }) => ({
+      partitionIndex: partition,
+      currentLeaderEpoch: leaderEpoch,
+      timestamp: OffsetSpec.LATEST,
     }))
     const body = { replicaId: CONSUMER_REPLICA_ID, topics, timeoutMs }
-    const call = { api: listOffsetsApi, timeoutMs, body: () => body }
+    const call = { api: listOffsetsApi, body: () => body }
     this.#busy.add(leader)
     this.#cluster.request(leader, 'fetch', call, (error, response) => {
       this.#busy.delete(leader)

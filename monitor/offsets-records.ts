@@ -103,11 +103,9 @@ function decodeClassicMembers(value: Buffer): readonly ClassicMember[] {
 function applyMember(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {
   const { groupId, memberId } = decodeCoordinatorKey(memberKey, key)
   const members = store.membersOf({ group: groupId, offsetsPartition: record.partition })
-  if (record.value === null) members?.metadata.delete(memberId)
-  else {
-    const { clientHost, clientId } = decodeCoordinatorValue(memberValue, record.value)
-    members?.metadata.set(memberId, { clientHost, clientId })
-  }
+  const member = record.value && decodeCoordinatorValue(memberValue, record.value)
+  if (member === null) members?.metadata.delete(memberId)
+  else members?.metadata.set(memberId, { clientHost: member.clientHost, clientId: member.clientId })
 }
 
 function applyAssignment(store: OffsetStore, key: Buffer, record: OffsetsRecord): void {

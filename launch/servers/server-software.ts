@@ -1,12 +1,13 @@
 // Finds or downloads the programs that the connectors are tested and benchmarked against.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cachedDirectory, downloadJars } from '../apache-kafka/jars.ts'
 import { MissingRequirementError } from '../apache-kafka/requirements.ts'
 import { installNpmPackages, NODE_MODULES } from '../npm-packages.ts'
 import { LaunchedProcess, type Command } from '../process/launched-process.ts'
+import type { Properties } from '../process/properties.ts'
 
 const CONDA_PACKAGES = ['minio-server=2025.01.20', 'mysql-server=9.6.0']
 const JAR_TITLES = { opensearch: 'OpenSearch', hdfs: 'HDFS', debezium: 'Debezium' } as const
@@ -18,6 +19,14 @@ export function serverFile(name: string): string {
 /** Returns the directory that contains the jars. */
 export async function serverJars(name: keyof typeof JAR_TITLES): Promise<string> {
   return await downloadJars(serverFile(`${name}-pom.xml`), JAR_TITLES[name], process.env, notify)
+}
+
+/** Returns the settings that give a Java Connect worker the Debezium connectors and transforms. */
+export async function debeziumPluginSettings(directory: string): Promise<Properties> {
+  const plugins = join(directory, 'plugins')
+  mkdirSync(plugins, { recursive: true })
+  symlinkSync(await serverJars('debezium'), join(plugins, 'debezium'))
+  return { 'plugin.path': plugins, 'plugin.discovery': 'service_load' }
 }
 
 /** Returns the path of a program from conda-forge. */

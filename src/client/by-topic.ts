@@ -17,3 +17,23 @@ export function partitionsByTopic(
     partitions: items.map(({ partition }) => partition),
   }))
 }
+
+/** Builds the `topics` field of a request, in which each topic has a `name` and `partitions`. */
+export function requestTopics<T extends TopicPartition, Entry>(
+  partitions: readonly T[],
+  toEntry: (partition: T) => Entry,
+): { name: string; partitions: Entry[] }[] {
+  return byTopic(partitions).map(({ topic, items }) => ({
+    name: topic,
+    partitions: items.map(toEntry),
+  }))
+}
+
+export function partitionIndexesByTopic(
+  partitions: readonly TopicPartition[],
+): { name: string; partitionIndexes: number[] }[] {
+  return partitionsByTopic(partitions).map((each) => ({
+    name: each.topic,
+    partitionIndexes: each.partitions,
+  }))
+}

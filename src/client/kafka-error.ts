@@ -5,6 +5,7 @@ import {
   TimeoutError,
   TlsError,
 } from '../base/errors.ts'
+import { topicPartitionKey } from '../base/topic-partition.ts'
 import { ErrorCode, errorMessage, errorName, isRetriable } from '../wire/error-codes.ts'
 
 /** Errors that require a metadata refresh (Java's InvalidMetadataException). */
@@ -33,7 +34,7 @@ const AUTHENTICATION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.SASL_AUTHENTICATION_FAILED,
 ])
 
-interface Result {
+export interface ErrorResult {
   readonly errorCode: number
   readonly errorMessage?: string | null
 }
@@ -93,15 +94,29 @@ export function needsCoordinator(errorCode: number): boolean {
 }
 
 /** A response check that leaves every error but NOT_CONTROLLER to the caller. */
-export function retryOnlyNotController(results: readonly Result[]): KafkaError | null {
+export function retryOnlyNotController(results: readonly ErrorResult[]): KafkaError | null {
   const hasMoved = results.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)
   return hasMoved ? new KafkaError(ErrorCode.NOT_CONTROLLER) : null
 }
 
 /** Returns the first non-retriable error among the results, or else the first error. */
-export function firstError(results: readonly Result[]): KafkaError | null {
+export function firstError(results: readonly ErrorResult[]): KafkaError | null {
   const errors = results
     .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     .map(({ errorCode, errorMessage }) => new KafkaError(errorCode, errorMessage))
   return errors.find((error) => !error.isRetriable) ?? errors[0] ?? null
+}
+
+/** Returns an error or null for each `topic-partition` of a response. */
+export function errorsByPartition(
+  topics: readonly {
+    name: string
+    partitions: readonly (ErrorResult & { partitionIndex: number })[]
+  }[],
+): ReadonlyMap<string, KafkaError | null> {
+  return new Map(
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map((each) => [topicPartitionKey(name, each.partitionIndex), firstError([each])]),
+    ),
+  )
 }

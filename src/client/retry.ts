@@ -40,10 +40,7 @@ export interface RetryOptions<T> {
   readonly timeoutMs: number
   /** Default: `isRetriableError`. */
   readonly isRetriable?: (error: Error) => boolean
-  readonly attempt: (
-    remainingMs: number,
-    done: (error: Error | null, value: T | null) => void,
-  ) => void
+  readonly attempt: (done: (error: Error | null, value: T | null) => void) => void
   readonly done: (error: Error | null, value: T | null) => void
 }
 
@@ -57,7 +54,6 @@ export interface Cancellable {
 /** Retries until success, a non-retriable error, the timeout or close. Calls `done` once. */
 export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   const { clock, cluster } = options
-  const deadlineMs = clock.monoMs() + options.timeoutMs
   let failures = 0
   let isDone = false
   let timer: Timer | null = null
@@ -77,7 +73,7 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   const attempt = (): void => {
     timer = null
     let isAttemptDone = false
-    options.attempt(Math.max(1, deadlineMs - clock.monoMs()), (error, value) => {
+    options.attempt((error, value) => {
       if (isDone || isAttemptDone) return
       isAttemptDone = true
       if (error === null) end(null, value)
@@ -107,6 +103,19 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   if (cluster.isClosed) timer = clock.after(0, 'client.refused', cancel)
   else attempt()
   return { cancel, abandon: stop }
+}
+
+/** Calls `finish` once: when the returned function is called, or else after `timeoutMs`. */
+export function closeDeadline(clock: Clock, timeoutMs: number, finish: () => void): () => void {
+  let isDone = false
+  const end = (): void => {
+    if (isDone) return
+    isDone = true
+    clock.cancel(timer)
+    finish()
+  }
+  const timer = clock.after(timeoutMs, 'client.close.timeout', end)
+  return end
 }
 
 export function timedOut(what: string, timeoutMs: number, last: Error | null): TimeoutError {

@@ -197,7 +197,7 @@ export class StreamsGroup {
         timeoutMs: LEAVE_TIMEOUT_MS,
         // If the brokers are gone, the coordinator removes the member when its session expires.
         isRetriable: (error) => attempts < MAX_LEAVE_ATTEMPTS && isRetriableError(error),
-        attempt: (_remainingMs, finishAttempt) => {
+        attempt: (finishAttempt) => {
           attempts += 1
           coordinator.request(call, (error, response) =>
             finishAttempt(error ?? coordinator.check(response?.errorCode ?? 0), true),
@@ -273,7 +273,7 @@ export class StreamsGroup {
         what,
         ...cluster.retryDefaults,
         timeoutMs: cluster.config.int('default.api.timeout.ms'),
-        attempt: (_remainingMs, finishAttempt) => attempt(finishAttempt),
+        attempt,
         done,
       }),
     )

@@ -1,12 +1,14 @@
 import { hasErrorCode, KafketteError } from '../../base/errors.ts'
 import type { Config, UnknownName } from '../../base/config-def.ts'
 import type { BrokerId } from '../../base/ids.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
 import { metadataApi } from '../../wire/messages/03-metadata.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
 import type { Call } from '../network/broker-channel.ts'
 import { parseClientConfig, type Properties } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
+import { KafkaError, type ErrorResult } from '../kafka-error.ts'
 import { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
@@ -80,12 +82,6 @@ export class AdminChannel {
     this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
   }
 
-  /** The coordinator that sent a response. Its ID is -1 if the metadata no longer lists it. */
-  coordinatorOf({ coordinator }: AdminResponse<unknown>): ClusterNode {
-    const node = this.cluster.metadata.nodes.get(coordinator ?? -1)
-    return node ?? { id: -1, host: '', port: -1, rack: null }
-  }
-
   get timeoutMs(): number {
     return this.config.int('default.api.timeout.ms')
   }
@@ -94,14 +90,14 @@ export class AdminChannel {
     if (typeof request.to === 'number') await this.#ensureBrokerKnown(request.to)
     const coordinator = typeof request.to === 'object' ? this.#coordinator(request.to) : null
     const { api, body, limits, what } = request
-    const call: Call<Req, Res> = { api, body, limits, timeoutMs: this.cluster.requestTimeoutMs }
+    const call: Call<Req, Res> = { api, body, limits }
     return asPromise((done) =>
       withRetries<AdminResponse<Res>>({
         what,
         ...this.cluster.retryDefaults,
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
         done,
-        attempt: (_remainingMs, finishAttempt) => {
+        attempt: (finishAttempt) => {
           if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
             const why = `broker ${request.to} is not in the cluster's metadata`
             if (request.needsLiveBroker === true)
@@ -122,6 +118,23 @@ export class AdminChannel {
         },
       }),
     )
+  }
+
+  /** The coordinator's ID in the result is -1 if the metadata no longer lists it. */
+  async describeGroup<Req, Group extends ErrorResult>(
+    groupId: string,
+    request: Omit<AdminRequest<Req, { readonly groups: readonly Group[] }>, 'to'>,
+  ): Promise<{ readonly group: Group; readonly coordinator: ClusterNode }> {
+    const response = await this.request({
+      to: { group: groupId },
+      check: ({ groups: [first] }, coordinator) =>
+        coordinator?.check(first?.errorCode ?? ErrorCode.NONE, first?.errorMessage) ?? null,
+      ...request,
+    })
+    const [group] = response.body.groups
+    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
+    const node = this.cluster.metadata.nodes.get(response.coordinator ?? -1)
+    return { group, coordinator: node ?? { id: -1, host: '', port: -1, rack: null } }
   }
 
   /** Sends a request to every live broker, and starts again if one of them leaves the cluster. */
@@ -176,4 +189,9 @@ export class AdminChannel {
   async #ensureBrokerKnown(id: BrokerId): Promise<void> {
     if (!this.cluster.metadata.nodes.has(id)) await this.findBrokers()
   }
+}
+
+/** Responses use a negative number for a value that is not set. */
+export function nullIfNegative(value = -1): number | null {
+  return value < 0 ? null : value
 }

@@ -118,21 +118,16 @@ export class AdminConsumerGroups extends AdminOperations {
   }
 
   async #describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription> {
-    const result = await this.channel.request({
+    const { group, coordinator } = await this.channel.describeGroup(groupId, {
       what: `describe consumer group "${groupId}"`,
-      to: { group: groupId },
       api: consumerGroupDescribeApi,
       body: () => ({ groupIds: [groupId], includeAuthorizedOperations: false }),
-      check: ({ groups: [group] }, coordinator) =>
-        coordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
     })
-    const [group] = result.body.groups
-    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     return {
       groupId,
       state: group.groupState,
       assignor: group.assignorName,
-      coordinator: this.channel.coordinatorOf(result),
+      coordinator,
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -153,21 +148,18 @@ export class AdminConsumerGroups extends AdminOperations {
     groupId: string,
     firstFailure: Error,
   ): Promise<ConsumerGroupDescription> {
-    const result = await this.channel.request({
+    const { group, coordinator } = await this.channel.describeGroup(groupId, {
       what: `describe group "${groupId}"`,
-      to: { group: groupId },
       api: describeGroupsApi,
       body: () => ({ groups: [groupId] }),
-      check: ({ groups: [group] }, coordinator) => {
-        const error = coordinator?.check(group?.errorCode ?? 0, group?.errorMessage) ?? null
+      check: ({ groups: [first] }, source) => {
+        const error = source?.check(first?.errorCode ?? 0, first?.errorMessage) ?? null
         const isMissing = error?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
         return isMissing && !(firstFailure instanceof UnsupportedVersionError)
           ? firstFailure
           : error
       },
     })
-    const [group] = result.body.groups
-    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     if (group.protocolType !== '' && group.protocolType !== 'consumer') {
       const message = `GroupId ${groupId} is not a consumer group (${group.protocolType}).`
       throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message)
@@ -176,7 +168,7 @@ export class AdminConsumerGroups extends AdminOperations {
       groupId,
       state: group.groupState,
       assignor: group.protocolData,
-      coordinator: this.channel.coordinatorOf(result),
+      coordinator,
       epoch: null,
       assignmentEpoch: null,
       members: group.members.map((member) => ({
@@ -198,7 +190,7 @@ function isUpgraded(memberType: number): boolean | null {
   return memberType === MemberType.CLASSIC ? false : null
 }
 
-function partitionsOf({ topicPartitions }: WireAssignment): readonly TopicPartition[] {
+export function partitionsOf({ topicPartitions }: WireAssignment): readonly TopicPartition[] {
   return topicPartitions.flatMap(({ topicName, partitions }) =>
     partitions.map((partition) => ({ topic: topicName, partition })),
   )

@@ -10,11 +10,11 @@ import { deleteGroupsApi } from '../../wire/messages/42-delete-groups.ts'
 import { offsetDeleteApi } from '../../wire/messages/47-offset-delete.ts'
 import { consumerGroupHeartbeatApi } from '../../wire/messages/68-consumer-group-heartbeat.ts'
 import { AdminOperations } from './admin-channel.ts'
-import { byTopic } from '../by-topic.ts'
+import { requestTopics } from '../by-topic.ts'
 import { decodeAssignment } from '../consumer/consumer-protocol.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { GroupOffsets, type OffsetAndMetadata } from '../consumer/group-offsets.ts'
-import { firstError, isRetriableError, KafkaError } from '../kafka-error.ts'
+import { errorsByPartition, firstError, isRetriableError, type KafkaError } from '../kafka-error.ts'
 import { asPromise, withRetries } from '../retry.ts'
 
 /** OffsetFetch takes a list of groups from v8, and topic IDs from v10. */
@@ -75,9 +75,8 @@ export class AdminGroups extends AdminOperations {
 
   /** An unknown group has the state `Dead`, as it did before DescribeGroups v6. */
   async describe(groupId: string): Promise<GroupDescription> {
-    const { body } = await this.channel.request({
+    const { group } = await this.channel.describeGroup(groupId, {
       what: `describe group "${groupId}"`,
-      to: { group: groupId },
       api: describeGroupsApi,
       body: () => ({ groups: [groupId] }),
       check: (response, coordinator) => {
@@ -86,8 +85,6 @@ export class AdminGroups extends AdminOperations {
         return coordinator?.check(code, response.groups[0]?.errorMessage) ?? null
       },
     })
-    const group = body.groups[0]
-    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     return {
       groupId,
       state: group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND ? 'Dead' : group.groupState,
@@ -206,7 +203,7 @@ export class AdminGroups extends AdminOperations {
         isRetriable: (error) =>
           !hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') && isRetriableError(error),
         done,
-        attempt: (_remainingMs, finishAttempt) =>
+        attempt: (finishAttempt) =>
           new GroupOffsets(cluster, coordinator).commit(offsets, identity, (error) =>
             finishAttempt(error, error === null ? true : null),
           ),
@@ -234,20 +231,10 @@ export class AdminGroups extends AdminOperations {
       api: offsetDeleteApi,
       body: () => ({
         groupId,
-        topics: byTopic(partitions).map(({ topic, items }) => ({
-          name: topic,
-          partitions: items.map(({ partition }) => ({ partitionIndex: partition })),
-        })),
+        topics: requestTopics(partitions, ({ partition }) => ({ partitionIndex: partition })),
       }),
       check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
     })
-    return new Map(
-      body.topics.flatMap(({ name, partitions: results }) =>
-        results.map(({ partitionIndex, errorCode }) => [
-          topicPartitionKey(name, partitionIndex),
-          errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode),
-        ]),
-      ),
-    )
+    return errorsByPartition(body.topics)
   }
 }

@@ -1,11 +1,11 @@
 import type { BrokerId } from '../../base/ids.ts'
-import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import type { TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { alterReplicaLogDirsApi } from '../../wire/messages/34-alter-replica-log-dirs.ts'
 import { describeLogDirsApi } from '../../wire/messages/35-describe-log-dirs.ts'
 import { AdminOperations } from './admin-channel.ts'
-import { partitionsByTopic } from '../by-topic.ts'
-import { KafkaError } from '../kafka-error.ts'
+import { partitionsByTopic, requestTopics } from '../by-topic.ts'
+import { errorsByPartition, KafkaError } from '../kafka-error.ts'
 
 export interface LogDirReplica extends TopicPartition {
   readonly sizeBytes: number
@@ -75,20 +75,10 @@ export class AdminLogDirs extends AdminOperations {
       body: () => ({
         dirs: [...Map.groupBy(placements, ({ path }) => path)].map(([path, moved]) => ({
           path,
-          topics: partitionsByTopic(moved).map(({ topic, partitions }) => ({
-            name: topic,
-            partitions,
-          })),
+          topics: requestTopics(moved, ({ partition }) => partition),
         })),
       }),
     })
-    return new Map(
-      body.results.flatMap(({ topicName, partitions }) =>
-        partitions.map(({ partitionIndex, errorCode }) => [
-          topicPartitionKey(topicName, partitionIndex),
-          errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode),
-        ]),
-      ),
-    )
+    return errorsByPartition(body.results.map((each) => ({ ...each, name: each.topicName })))
   }
 }

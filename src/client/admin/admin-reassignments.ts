@@ -1,12 +1,11 @@
 import type { BrokerId } from '../../base/ids.ts'
-import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { ErrorCode } from '../../wire/error-codes.ts'
+import type { TopicPartition } from '../../base/topic-partition.ts'
 import { electLeadersApi } from '../../wire/messages/43-elect-leaders.ts'
 import { alterPartitionReassignmentsApi } from '../../wire/messages/45-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsApi } from '../../wire/messages/46-list-partition-reassignments.ts'
 import { AdminOperations } from './admin-channel.ts'
-import { byTopic, partitionsByTopic } from '../by-topic.ts'
-import { firstError, KafkaError } from '../kafka-error.ts'
+import { partitionIndexesByTopic, partitionsByTopic, requestTopics } from '../by-topic.ts'
+import { errorsByPartition, firstError, type KafkaError } from '../kafka-error.ts'
 
 const FIRST_VERSION_WITH_FACTOR_CHECK = 1
 const FIRST_VERSION_WITH_UNCLEAN = 1
@@ -38,13 +37,7 @@ export class AdminReassignments extends AdminOperations {
       api: listPartitionReassignmentsApi,
       body: () => ({
         timeoutMs: this.channel.cluster.requestTimeoutMs,
-        topics:
-          partitions === null
-            ? null
-            : byTopic(partitions).map(({ topic, items }) => ({
-                name: topic,
-                partitionIndexes: items.map(({ partition }) => partition),
-              })),
+        topics: partitions && partitionIndexesByTopic(partitions),
       }),
       check: (response) => firstError([response]),
     })
@@ -76,21 +69,14 @@ export class AdminReassignments extends AdminOperations {
       body: () => ({
         timeoutMs: this.channel.cluster.requestTimeoutMs,
         ...(keepsFactor ? { allowReplicationFactorChange: false } : {}),
-        topics: byTopic(reassignments).map(({ topic, items }) => ({
-          name: topic,
-          partitions: items.map(({ partition, replicas }) => ({
-            partitionIndex: partition,
-            replicas: replicas === null ? null : [...replicas],
-          })),
+        topics: requestTopics(reassignments, ({ partition, replicas }) => ({
+          partitionIndex: partition,
+          replicas: replicas === null ? null : [...replicas],
         })),
       }),
       check: (response) => firstError([response]),
     })
-    return outcomes(
-      body.responses.flatMap(({ name, partitions }) =>
-        partitions.map((each) => ({ ...each, topic: name, partition: each.partitionIndex })),
-      ),
-    )
+    return errorsByPartition(body.responses)
   }
 
   /**
@@ -114,24 +100,11 @@ export class AdminReassignments extends AdminOperations {
       }),
       check: (response) => firstError([response]),
     })
-    return outcomes(
-      body.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-        partitionResult.map((each) => ({ ...each, topic, partition: each.partitionId })),
-      ),
+    return errorsByPartition(
+      body.replicaElectionResults.map(({ topic, partitionResult }) => ({
+        name: topic,
+        partitions: partitionResult.map((each) => ({ ...each, partitionIndex: each.partitionId })),
+      })),
     )
   }
-}
-
-function outcomes(
-  results: readonly (TopicPartition & {
-    readonly errorCode: number
-    readonly errorMessage: string | null
-  })[],
-): ReadonlyMap<string, KafkaError | null> {
-  return new Map(
-    results.map(({ topic, partition, errorCode, errorMessage }) => [
-      topicPartitionKey(topic, partition),
-      errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode, errorMessage),
-    ]),
-  )
 }

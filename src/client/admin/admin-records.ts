@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../base/topic-partition.ts'
 import { listOffsetsApi } from '../../wire/messages/02-list-offsets.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { AdminOperations } from './admin-channel.ts'
-import { byTopic } from '../by-topic.ts'
+import { requestTopics } from '../by-topic.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from '../consumer/offset-lookup.ts'
 import { countRecords, type OffsetRange, type RecordCount } from './record-count.ts'
@@ -43,18 +43,14 @@ export class AdminRecords extends AdminOperations {
       items: queries,
       call: (items) => ({
         api: listOffsetsApi,
-        timeoutMs,
         limits: { min },
         body: () => ({
           replicaId: CONSUMER_REPLICA_ID,
           timeoutMs,
-          topics: byTopic(items).map(({ topic, items: entries }) => ({
-            name: topic,
-            partitions: entries.map(({ partition, leaderEpoch, timestampMs }) => ({
-              partitionIndex: partition,
-              currentLeaderEpoch: leaderEpoch,
-              timestamp: timestampMs,
-            })),
+          topics: requestTopics(items, ({ partition, leaderEpoch, timestampMs }) => ({
+            partitionIndex: partition,
+            currentLeaderEpoch: leaderEpoch,
+            timestamp: timestampMs,
           })),
         }),
       }),
@@ -84,15 +80,11 @@ export class AdminRecords extends AdminOperations {
       items: records,
       call: (items) => ({
         api: deleteRecordsApi,
-        timeoutMs,
         body: () => ({
           timeoutMs,
-          topics: byTopic(items).map(({ topic, items: entries }) => ({
-            name: topic,
-            partitions: entries.map(({ partition, offset }) => ({
-              partitionIndex: partition,
-              offset,
-            })),
+          topics: requestTopics(items, ({ partition, offset }) => ({
+            partitionIndex: partition,
+            offset,
           })),
         }),
       }),

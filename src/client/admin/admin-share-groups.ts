@@ -5,9 +5,10 @@ import { shareGroupDescribeApi } from '../../wire/messages/77-share-group-descri
 import { describeShareGroupOffsetsApi } from '../../wire/messages/90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsApi } from '../../wire/messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsApi } from '../../wire/messages/92-delete-share-group-offsets.ts'
-import { AdminOperations } from './admin-channel.ts'
+import { AdminOperations, nullIfNegative } from './admin-channel.ts'
+import { partitionsOf } from './admin-consumer-groups.ts'
 import { byTopic } from '../by-topic.ts'
-import { firstError, KafkaError } from '../kafka-error.ts'
+import { firstError, type KafkaError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 
 export interface ShareMemberDescription {
@@ -38,20 +39,15 @@ export interface SharePartitionOffset extends TopicPartition {
 export class AdminShareGroups extends AdminOperations {
   /** Rejects with GROUP_ID_NOT_FOUND if the group is not a share group. */
   async describe(groupId: string): Promise<ShareGroupDescription> {
-    const response = await this.channel.request({
+    const { group, coordinator } = await this.channel.describeGroup(groupId, {
       what: `describe share group "${groupId}"`,
-      to: { group: groupId },
       api: shareGroupDescribeApi,
       body: () => ({ groupIds: [groupId], includeAuthorizedOperations: false }),
-      check: ({ groups: [group] }, groupCoordinator) =>
-        groupCoordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
     })
-    const [group] = response.body.groups
-    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     return {
       groupId,
       state: group.groupState,
-      coordinator: this.channel.coordinatorOf(response),
+      coordinator,
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -59,9 +55,7 @@ export class AdminShareGroups extends AdminOperations {
         clientId: member.clientId,
         clientHost: member.clientHost,
         epoch: member.memberEpoch,
-        partitions: member.assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
-          partitions.map((partition) => ({ topic: topicName, partition })),
-        ),
+        partitions: partitionsOf(member.assignment),
       })),
     }
   }
@@ -128,8 +122,4 @@ export class AdminShareGroups extends AdminOperations {
     })
     return new Map(body.responses.map((response) => [response.topicName, firstError([response])]))
   }
-}
-
-function nullIfNegative(value: number): number | null {
-  return value < 0 ? null : value
 }

@@ -1,5 +1,4 @@
 import type { TopicPartition } from '../../base/topic-partition.ts'
-import { ErrorCode } from '../../wire/error-codes.ts'
 import {
   streamsGroupDescribeApi,
   type Assignment,
@@ -11,7 +10,6 @@ import type {
   ConsumerMemberDescription,
 } from './admin-consumer-groups.ts'
 import { AdminTopics } from './admin-topics.ts'
-import { KafkaError } from '../kafka-error.ts'
 
 /** A member's active, standby and warm-up tasks, as partitions by subtopology. */
 export type StreamsAssignment = Assignment
@@ -43,16 +41,11 @@ export class AdminStreamsGroups extends AdminOperations {
    * UNSUPPORTED_VERSION if the cluster does not have streams groups enabled.
    */
   async describe(groupId: string): Promise<StreamsGroupDescription> {
-    const response = await this.channel.request({
+    const { group, coordinator } = await this.channel.describeGroup(groupId, {
       what: `describe streams group "${groupId}"`,
-      to: { group: groupId },
       api: streamsGroupDescribeApi,
       body: () => ({ groupIds: [groupId] }),
-      check: ({ groups: [first] }, coordinator) =>
-        coordinator?.check(first?.errorCode ?? ErrorCode.NONE, first?.errorMessage) ?? null,
     })
-    const [group] = response.body.groups
-    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     const subtopologies = group.topology?.subtopologies ?? []
     const inputs = await this.#inputPartitions(group.members.length > 0 ? subtopologies : [])
     const partitionsOf = ({ activeTasks }: Assignment): readonly TopicPartition[] =>
@@ -63,7 +56,7 @@ export class AdminStreamsGroups extends AdminOperations {
       groupId,
       state: group.groupState,
       assignor: group.assignorName ?? '',
-      coordinator: this.channel.coordinatorOf(response),
+      coordinator,
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       topologyEpoch: group.topology?.epoch ?? -1,

@@ -79,9 +79,7 @@ export class AdminTopics extends AdminOperations {
     const { body } = await this.channel.request({
       what: 'describe topics',
       to: broker ?? 'any',
-      api: metadataApi,
-      limits: { min: FIRST_VERSION_WITHOUT_CREATION },
-      body: () => ({ topics: names.map((name) => ({ name })), allowAutoTopicCreation: false }),
+      ...metadataCall(names),
     })
     return body.topics.map((topic) =>
       toTopicDescription({ ...topic, partitions: topic.partitions.map(withoutElr) }),
@@ -100,12 +98,7 @@ export class AdminTopics extends AdminOperations {
     const expected = new Map(topics.map(({ name, id }) => [name, id]))
     await this.channel.requestAll({
       what: `wait for the brokers to update their metadata for ${[...expected.keys()].join(', ')}`,
-      api: metadataApi,
-      limits: { min: FIRST_VERSION_WITHOUT_CREATION },
-      body: () => ({
-        topics: topics.map(({ name }) => ({ name })),
-        allowAutoTopicCreation: false,
-      }),
+      ...metadataCall(topics.map(({ name }) => name)),
       check: (response) =>
         firstError(
           response.topics.flatMap((topic) =>
@@ -221,4 +214,11 @@ function staleMetadataErrors(
   // Old brokers do not report topic IDs.
   const isOtherTopic = topicId !== expected && topicId !== ZERO_UUID && expected !== ZERO_UUID
   return isOtherTopic ? [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] : partitions
+}
+
+/** A Metadata request that creates no topics. With null, it asks for all topics. */
+export function metadataCall(names: readonly string[] | null) {
+  const topics = names?.map((name) => ({ name })) ?? null
+  const limits = { min: FIRST_VERSION_WITHOUT_CREATION }
+  return { api: metadataApi, limits, body: () => ({ topics, allowAutoTopicCreation: false }) }
 }

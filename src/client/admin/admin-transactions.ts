@@ -9,8 +9,8 @@ import {
 } from '../../wire/messages/61-describe-producers.ts'
 import { describeTransactionsApi } from '../../wire/messages/65-describe-transactions.ts'
 import { listTransactionsApi } from '../../wire/messages/66-list-transactions.ts'
-import { AdminOperations } from './admin-channel.ts'
-import { byTopic } from '../by-topic.ts'
+import { AdminOperations, nullIfNegative } from './admin-channel.ts'
+import { partitionIndexesByTopic } from '../by-topic.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 import { requestFromLeaders, type PartitionResult } from './leader-calls.ts'
 
@@ -130,21 +130,13 @@ export class AdminTransactions extends AdminOperations {
     options: { readonly broker?: BrokerId | null } = {},
   ): Promise<ReadonlyMap<string, readonly ProducerDescription[] | Error>> {
     const broker = options.broker ?? null
-    const body = (
-      items: readonly TopicPartition[],
-    ): { topics: { name: string; partitionIndexes: number[] }[] } => ({
-      topics: byTopic(items).map(({ topic, items: entries }) => ({
-        name: topic,
-        partitionIndexes: entries.map(({ partition }) => partition),
-      })),
-    })
+    const body = (items: readonly TopicPartition[]) => ({ topics: partitionIndexesByTopic(items) })
     if (broker === null) {
-      const { requestTimeoutMs: timeoutMs } = this.channel.cluster
       return requestFromLeaders({
         channel: this.channel,
         what: `describe producers of ${partitions.length} partitions`,
         items: partitions,
-        call: (items) => ({ api: describeProducersApi, timeoutMs, body: () => body(items) }),
+        call: (items) => ({ api: describeProducersApi, body: () => body(items) }),
         read: producersOf,
       })
     }
@@ -165,14 +157,12 @@ export class AdminTransactions extends AdminOperations {
   /** Aborts a hanging transaction with a marker in one partition, bypassing the coordinator. */
   async abort(transaction: TransactionToAbort): Promise<void> {
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
-    const { requestTimeoutMs: timeoutMs } = this.channel.cluster
     const outcomes = await requestFromLeaders({
       channel: this.channel,
       what: `abort a transaction of ${topicPartitionKey(topic, partition)}`,
       items: [transaction],
       call: () => ({
         api: writeTxnMarkersApi,
-        timeoutMs,
         body: () => ({
           markers: [
             {
@@ -258,8 +248,4 @@ function toProducerDescription(
     lastTimestampMs: producer.lastTimestamp,
     openSince: nullIfNegative(producer.currentTxnStartOffset),
   }
-}
-
-function nullIfNegative(value = -1): number | null {
-  return value < 0 ? null : value
 }

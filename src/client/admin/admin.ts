@@ -3,7 +3,6 @@ import type { BrokerId, Offset } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import type { Uuid } from '../../base/uuid.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import { metadataApi } from '../../wire/messages/03-metadata.ts'
 import { createTopicsApi, type CreateTopicsRequest } from '../../wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../wire/messages/20-delete-topics.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
@@ -24,7 +23,7 @@ import { AdminReassignments } from './admin-reassignments.ts'
 import { AdminRecords } from './admin-records.ts'
 import { AdminShareGroups } from './admin-share-groups.ts'
 import { AdminStreamsGroups } from './admin-streams-groups.ts'
-import { AdminTopics } from './admin-topics.ts'
+import { AdminTopics, metadataCall } from './admin-topics.ts'
 import { AdminTransactions } from './admin-transactions.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
 import type { Properties } from '../client-config.ts'
@@ -39,8 +38,6 @@ import {
 } from '../consumer/offset-lookup.ts'
 import { asPromise } from '../retry.ts'
 
-/** The first Metadata version that can disable automatic topic creation. */
-const FIRST_VERSION_WITHOUT_CREATION = 4
 const FIRST_VERSION_WITH_TOPIC_STATES = 6
 
 export interface NewTopic {
@@ -305,12 +302,7 @@ export class Admin {
     const { body } = await this.#channel.request({
       what: 'describe topics',
       to: 'any',
-      api: metadataApi,
-      limits: { min: FIRST_VERSION_WITHOUT_CREATION },
-      body: () => ({
-        topics: names?.map((name) => ({ name })) ?? null,
-        allowAutoTopicCreation: false,
-      }),
+      ...metadataCall(names),
       check: (response) => firstError([response]),
     })
     const metadata = new Metadata()

@@ -43,7 +43,7 @@ export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>
       timeoutMs,
       // An attempt fails only while some partition has no final outcome.
       isRetriable: () => true,
-      attempt: (_remainingMs, finishAttempt) => {
+      attempt: (finishAttempt) => {
         updater.refresh((error) => {
           const remaining = items.filter((item) => !outcomes.has(keyOf(item)))
           if (error !== null) {

@@ -67,7 +67,6 @@ async function fetchFrom(
     items: [{ topic, partition }],
     call: () => ({
       api: fetchApi,
-      timeoutMs: channel.cluster.requestTimeoutMs,
       limits: { max: LAST_VERSION_WITH_NAMES },
       body: () => ({
         isolationLevel: READ_COMMITTED,

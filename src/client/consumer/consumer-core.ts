@@ -22,7 +22,7 @@ import {
   type OffsetQuery,
 } from './offset-lookup.ts'
 import { ReconcilingConsumerGroup } from './reconciling-consumer-group.ts'
-import { withRetries } from '../retry.ts'
+import { closeDeadline, withRetries } from '../retry.ts'
 import {
   SubscriptionState,
   type AssignedPartition,
@@ -178,7 +178,7 @@ export class ConsumerCore {
       backoff: { baseMs: 5, maxMs: this.cluster.retryBackoff.baseMs },
       timeoutMs,
       done,
-      attempt: (_remainingMs, finishAttempt) => {
+      attempt: (finishAttempt) => {
         this.#positions.ensure()
         const error = this.#error
         this.#error = null
@@ -212,15 +212,10 @@ export class ConsumerCore {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
     this.#cancelPollInterval()
-    let isDone = false
-    const end = (): void => {
-      if (isDone) return
-      isDone = true
-      this.#ports.clock.cancel(timer)
+    const end = closeDeadline(this.#ports.clock, timeoutMs, () => {
       this.#releaseResources()
       done()
-    }
-    const timer = this.#ports.clock.after(timeoutMs, 'client.close.timeout', end)
+    })
     const poll = this.#takePoll()
     poll?.done(new ConnectionError('the consumer was closed'), null)
     const { group } = this
@@ -232,7 +227,7 @@ export class ConsumerCore {
 
   #releaseResources(): void {
     this.group?.close()
-    this.#positions.close()
+    this.#positions.cancel()
     this.#fetcher.close()
     this.updater.close()
     this.cluster.close()
@@ -331,7 +326,7 @@ export class ConsumerCore {
 
   #afterSeek(state: AssignedPartition): void {
     this.#fetcher.discard(state.topic, state.partition)
-    this.#positions.restart()
+    this.#positions.cancel()
     this.#step()
   }
 

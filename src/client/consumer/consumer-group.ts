@@ -103,7 +103,7 @@ export abstract class ConsumerGroup<Options extends ConsumerGroupOptions = Consu
       ...cluster.retryDefaults,
       timeoutMs,
       isRetriable: isRetriableForMember,
-      attempt: (_remainingMs, finishAttempt) =>
+      attempt: (finishAttempt) =>
         this.commitOnce(offsets, (error) => finishAttempt(error, error === null ? true : null)),
       done: (error) => done(error),
     })

@@ -37,7 +37,7 @@ export class ConsumerPositions {
     const { subscription, offsets } = this.#options
     if (this.#pending !== null) {
       if (this.#pendingVersion === subscription.version) return
-      this.#cancel()
+      this.cancel()
     }
     const missing = subscription.assigned.filter((state) => state.position === null)
     if (missing.length === 0) return
@@ -61,13 +61,11 @@ export class ConsumerPositions {
     state.resetTo = resetPolicy
   }
 
-  /** Cancels the pending lookup, which a seek may have made obsolete. */
-  restart(): void {
-    this.#cancel()
-  }
-
-  close(): void {
-    this.#cancel()
+  /** Cancels the pending lookup, after a seek or on close. */
+  cancel(): void {
+    this.#lookupId += 1
+    this.#pending?.abandon()
+    this.#pending = null
   }
 
   #fetchCommitted(offsets: GroupOffsets, states: readonly AssignedPartition[]): void {
@@ -78,7 +76,7 @@ export class ConsumerPositions {
       ...cluster.retryDefaults,
       timeoutMs: Infinity,
       isRetriable: isRetriableForMember,
-      attempt: (_remainingMs, done) => offsets.fetch(states, done),
+      attempt: (done) => offsets.fetch(states, done),
       done: (error, committed) => {
         this.#pending = null
         if (error !== null) return this.#options.onError(error)
@@ -156,11 +154,5 @@ export class ConsumerPositions {
         else this.#options.onError(error)
       },
     })
-  }
-
-  #cancel(): void {
-    this.#lookupId += 1
-    this.#pending?.abandon()
-    this.#pending = null
   }
 }

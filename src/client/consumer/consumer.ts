@@ -173,7 +173,7 @@ export class Consumer {
         ...cluster.retryDefaults,
         timeoutMs: this.#timeoutMs(),
         isRetriable: isRetriableForMember,
-        attempt: (_remainingMs, finishAttempt) => group.offsets.fetch(partitions, finishAttempt),
+        attempt: (finishAttempt) => group.offsets.fetch(partitions, finishAttempt),
         done,
       })
     })

@@ -165,7 +165,6 @@ export class GroupMember {
     const groupId = coordinator.key
     const call = {
       api: leaveGroupApi,
-      timeoutMs: cluster.requestTimeoutMs,
       body: (version: number) =>
         version >= 3
           ? { groupId, members: [{ memberId, groupInstanceId, reason }] }

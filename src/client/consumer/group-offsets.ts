@@ -69,15 +69,9 @@ export class GroupOffsets {
   ): void {
     if (offsets.length === 0) return this.#later(() => done(null))
     const { generation, memberId, groupInstanceId } = identity
-    const topics = this.#byTopic(offsets, (each) => ({
-      partitionIndex: each.partition,
-      committedOffset: each.offset,
-      committedLeaderEpoch: each.leaderEpoch ?? -1,
-      committedMetadata: each.metadata ?? '',
-    }))
+    const topics = this.#byTopic(offsets, toCommittedPartition)
     const call = {
       api: offsetCommitApi,
-      timeoutMs: this.#cluster.requestTimeoutMs,
       limits: this.#limits(topics),
       body: (version: number) => ({
         groupId: this.#coordinator.key,
@@ -107,7 +101,6 @@ export class GroupOffsets {
     const groupId = this.#coordinator.key
     const call = {
       api: offsetFetchApi,
-      timeoutMs: this.#cluster.requestTimeoutMs,
       limits: this.#limits(topics),
       body: (version: number) => ({
         ...(version >= FIRST_VERSION_WITH_GROUPS
@@ -136,8 +129,7 @@ export class GroupOffsets {
       for (const partition of topic.partitions) {
         const name = this.#nameOf(topic)
         const where = `committing offset of ${topicPartitionKey(name, partition.partitionIndex)}`
-        const code = partition.errorCode
-        const error = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
+        const error = this.#coordinator.check(partition.errorCode, where)
         if (error !== null) return error
       }
     }
@@ -196,5 +188,15 @@ export class GroupOffsets {
 
   #later(fn: () => void): void {
     this.#cluster.ports.clock.after(0, 'client.refused', fn)
+  }
+}
+
+/** A partition of an OffsetCommit or TxnOffsetCommit request. */
+export function toCommittedPartition(each: OffsetAndMetadata) {
+  return {
+    partitionIndex: each.partition,
+    committedOffset: each.offset,
+    committedLeaderEpoch: each.leaderEpoch ?? -1,
+    committedMetadata: each.metadata ?? '',
   }
 }

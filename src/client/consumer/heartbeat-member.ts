@@ -59,7 +59,7 @@ export abstract class HeartbeatMember<
     if (heartbeat === null) return
     this.isInFlight = true
     const { membership } = this
-    const call = { ...heartbeat, api: this.#api, timeoutMs: this.#cluster.requestTimeoutMs }
+    const call = { ...heartbeat, api: this.#api }
     this.#coordinator.request(call, (error, response) => {
       if (membership !== this.membership) return
       this.isInFlight = false
@@ -76,7 +76,7 @@ export abstract class HeartbeatMember<
     if (body === null)
       return void cluster.ports.clock.after(0, 'client.group.left', () => done(null))
     cluster.emit('client.group-left', { ...this.#eventFields, reason: 'asked' })
-    const call = { api: this.#api, timeoutMs: cluster.requestTimeoutMs, body: () => body }
+    const call = { api: this.#api, body: () => body }
     this.#coordinator.request(call, (error, response) => done(error ?? this.#check(response)))
   }
 

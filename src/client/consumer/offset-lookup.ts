@@ -2,7 +2,7 @@ import type { BrokerId, LeaderEpoch, Offset, TimestampMs } from '../../base/ids.
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
-import { byTopic } from '../by-topic.ts'
+import { requestTopics } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
@@ -55,7 +55,7 @@ export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
     ...cluster.retryDefaults,
     timeoutMs: lookup.timeoutMs,
     done: lookup.done,
-    attempt: (_remainingMs, done) => {
+    attempt: (done) => {
       const remaining = queries.filter((query) => !results.has(keyOf(query)))
       const send = (): void =>
         sendToLeaders(lookup, remaining, results, (error) => {
@@ -146,7 +146,6 @@ function sendToLeader(
   const isCommitted = lookup.isolation === 'read_committed'
   const call = {
     api: listOffsetsApi,
-    timeoutMs: cluster.requestTimeoutMs,
     limits: {
       ...(isCommitted ? { min: FIRST_VERSION_WITH_ISOLATION } : {}),
       ...(isMaxTimestamp ? { min: FIRST_VERSION_WITH_MAX_TIMESTAMP } : {}),
@@ -168,13 +167,10 @@ function topicsOf(
   queries: readonly OffsetQuery[],
 ): readonly { readonly name: string; readonly partitions: readonly object[] }[] {
   const { metadata } = lookup.cluster
-  return byTopic(queries).map(({ topic, items }) => ({
-    name: topic,
-    partitions: items.map(({ partition, timestampMs }) => ({
-      partitionIndex: partition,
-      currentLeaderEpoch: metadata.partition(topic, partition)?.leaderEpoch ?? -1,
-      timestamp: timestampMs,
-    })),
+  return requestTopics(queries, ({ topic, partition, timestampMs }) => ({
+    partitionIndex: partition,
+    currentLeaderEpoch: metadata.partition(topic, partition)?.leaderEpoch ?? -1,
+    timestamp: timestampMs,
   }))
 }
 

@@ -17,7 +17,8 @@ export interface Call<Req, Res> {
   /** Builds the body for the negotiated version. */
   readonly body: (version: number) => Input<Req>
   readonly limits?: VersionLimits
-  readonly timeoutMs: number
+  /** Default: `request.timeout.ms`. */
+  readonly timeoutMs?: number
 }
 
 /** Called once, asynchronously. `version` is -1 if no version was negotiated. */
@@ -29,7 +30,7 @@ export interface BrokerChannelOptions {
   readonly address: Address
   readonly clientId: string | null
   readonly setupTimeoutMs: number
-  /** Applies to the ApiVersions request. */
+  /** Applies to the ApiVersions request, and to calls without a timeout. */
   readonly requestTimeoutMs: number
   /** Called when the ApiVersions exchange completes. */
   readonly onReady?: () => void
@@ -92,7 +93,7 @@ export class BrokerChannel {
   }
 
   request<Req, Res>(call: Call<Req, Res>, done: CallDone<Res>): void {
-    this.#whenReady(call.api.name, call.timeoutMs, (error, versions, remainingMs) => {
+    this.#whenReady(call, (error, versions, remainingMs) => {
       if (error !== null || versions === null) return done(error, null, -1)
       const version = versions.choose(call.api, call.limits)
       if (version instanceof KafkaError) {
@@ -111,7 +112,7 @@ export class BrokerChannel {
 
   /** Sends a request that has no response (Produce with acks=0). Succeeds once it is written. */
   requestOneWay<Req, Res>(call: Call<Req, Res>, done: (error: Error | null) => void): void {
-    this.#whenReady(call.api.name, call.timeoutMs, (error, versions, remainingMs) => {
+    this.#whenReady(call, (error, versions, remainingMs) => {
       if (error !== null || versions === null) return done(error)
       const finish = (failure: Error | null): void => {
         this.#options.clock.after(0, 'client.one-way', () => done(failure))
@@ -128,12 +129,13 @@ export class BrokerChannel {
     this.#connection.close()
   }
 
-  #whenReady(
-    name: string,
-    timeoutMs: number,
+  #whenReady<Req, Res>(
+    call: Call<Req, Res>,
     proceed: (error: Error | null, versions: ApiVersions | null, remainingMs: number) => void,
   ): void {
+    const timeoutMs = call.timeoutMs ?? this.#options.requestTimeoutMs
     if (this.#versions !== null) return proceed(null, this.#versions, timeoutMs)
+    const { name } = call.api
     const { clock, address } = this.#options
     const deadlineMs = clock.monoMs() + timeoutMs
     const waiting: WaitingCall = {

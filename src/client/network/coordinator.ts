@@ -65,7 +65,6 @@ export class Coordinator {
     if (this.#waiting.length > 1) return
     const call = {
       api: findCoordinatorApi,
-      timeoutMs: this.#cluster.requestTimeoutMs,
       limits: this.#type === CoordinatorType.GROUP ? {} : { min: 1 },
       body: (version: number) =>
         version >= 4

@@ -184,7 +184,6 @@ export class MetadataUpdater {
       {
         api: metadataApi,
         limits: { min: 1 },
-        timeoutMs: this.#cluster.requestTimeoutMs,
         body: (version) => ({
           topics: isFull ? null : topics,
           ...(version >= 4 ? { allowAutoTopicCreation: allowAutoTopicCreation && !isFull } : {}),

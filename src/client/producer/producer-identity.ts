@@ -6,7 +6,7 @@ import {
   type InitProducerIdResponse,
 } from '../../wire/messages/22-init-producer-id.ts'
 import type { Cluster } from '../network/cluster.ts'
-import { isRetriableError, KafkaError } from '../kafka-error.ts'
+import { KafkaError } from '../kafka-error.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
 
 const MAX_EPOCH = 32_767
@@ -82,11 +82,9 @@ export class ProducerIdentity implements ProducerIds {
       what: 'get a producer id',
       ...this.#cluster.retryDefaults,
       timeoutMs: Infinity,
-      isRetriable: isRetriableError,
-      attempt: (_remainingMs, done) => {
+      attempt: (done) => {
         const call = {
           api: initProducerIdApi,
-          timeoutMs: this.#cluster.requestTimeoutMs,
           body: () => ({
             transactionalId: null,
             transactionTimeoutMs: NO_TRANSACTION_TIMEOUT_MS,

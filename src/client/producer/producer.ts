@@ -27,7 +27,7 @@ import {
   type RecordMetadata,
   type SendDone,
 } from './producer-record.ts'
-import { asPromise, asVoidPromise, timedOut } from '../retry.ts'
+import { asPromise, asVoidPromise, closeDeadline, timedOut } from '../retry.ts'
 import { Sender, type SenderHooks } from './sender.ts'
 import { TransactionManager, type TransactionProtocol } from './transaction-manager.ts'
 
@@ -219,12 +219,7 @@ export class Producer {
   /** Like `close`, but with a callback. Call it only once. */
   shutDown(timeoutMs: number, done: () => void): void {
     this.#isClosed = true
-    const { clock } = this.#ports
-    let isDone = false
-    const end = (): void => {
-      if (isDone) return
-      isDone = true
-      clock.cancel(timer)
+    const end = closeDeadline(this.#ports.clock, timeoutMs, () => {
       const error = timedOut('closing the producer', timeoutMs, null)
       this.#intake.close(error)
       this.#sender.close(error)
@@ -233,8 +228,7 @@ export class Producer {
       this.updater.close()
       this.cluster.close()
       done()
-    }
-    const timer = clock.after(timeoutMs, 'client.close.timeout', end)
+    })
     this.#whenFlushed(() => {
       if (this.#transactions === null) end()
       else this.#transactions.endOpen(end)

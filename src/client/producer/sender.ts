@@ -277,7 +277,6 @@ export class Sender {
     const hasIds = batches.every(({ topic }) => this.#topicId(topic) !== ZERO_UUID)
     const call: Call<ProduceRequest, ProduceResponse> = {
       api: produceApi,
-      timeoutMs: cluster.requestTimeoutMs,
       limits: { max: this.#maxVersion(hasIds) },
       body: () => this.#body(batches),
     }

@@ -119,11 +119,7 @@ export class TransactionManager implements ProducerIds {
   }
 
   init(done: Done): void {
-    if (this.#joinPending('initTransactions', done)) return
-    const rejection = this.#checkState(['UNINITIALIZED'], 'initTransactions')
-    if (rejection !== null) return this.#later(done, rejection)
-    this.#begin('initTransactions', done)
-    this.#initialize(null)
+    if (this.#begin('initTransactions', ['UNINITIALIZED'], done)) this.#initialize(null)
   }
 
   /** Begins a transaction, or returns the error that prevents it. */
@@ -174,10 +170,8 @@ export class TransactionManager implements ProducerIds {
     group: ConsumerGroupMetadata,
     done: Done,
   ): void {
-    if (this.#joinPending('sendOffsetsToTransaction', done)) return
-    const rejection = this.#checkState(['IN_TRANSACTION'], 'sendOffsetsToTransaction')
-    if (rejection !== null || offsets.length === 0) return this.#later(done, rejection)
-    this.#begin('sendOffsetsToTransaction', done)
+    const isEmpty = offsets.length === 0
+    if (!this.#begin('sendOffsetsToTransaction', ['IN_TRANSACTION'], done, isEmpty)) return
     const id = present(this.#id, 'the id of an open transaction')
     const commit = (): void => {
       this.#isTransactionStarted = true
@@ -197,10 +191,7 @@ export class TransactionManager implements ProducerIds {
 
   /** Flushes and commits. After an abortable error, the caller must abort. */
   commit(done: Done): void {
-    if (this.#joinPending('commitTransaction', done)) return
-    const rejection = this.#checkState(['IN_TRANSACTION'], 'commitTransaction')
-    if (rejection !== null) return this.#later(done, rejection)
-    this.#begin('commitTransaction', done)
+    if (!this.#begin('commitTransaction', ['IN_TRANSACTION'], done)) return
     this.#transitionTo('COMMITTING_TRANSACTION')
     this.#options.flush(() => {
       if (this.#state === 'COMMITTING_TRANSACTION') this.#end(true)
@@ -208,10 +199,7 @@ export class TransactionManager implements ProducerIds {
   }
 
   abort(done: Done): void {
-    if (this.#joinPending('abortTransaction', done)) return
-    const rejection = this.#checkState(['IN_TRANSACTION', 'ABORTABLE_ERROR'], 'abortTransaction')
-    if (rejection !== null) return this.#later(done, rejection)
-    this.#begin('abortTransaction', done)
+    if (!this.#begin('abortTransaction', ['IN_TRANSACTION', 'ABORTABLE_ERROR'], done)) return
     this.#transitionTo('ABORTING_TRANSACTION')
     this.#unadded.clear()
     const message = 'the transaction was aborted before the record was sent'
@@ -370,16 +358,24 @@ export class TransactionManager implements ProducerIds {
     return new KafketteError('ILLEGAL_STATE', message)
   }
 
-  #joinPending(name: string, done: Done): boolean {
-    if (this.#pending?.name !== name) return false
-    this.#wait(this.#pending, done)
-    return true
-  }
-
-  #begin(name: string, done: Done): void {
+  /**
+   * Returns true if the caller must run the operation. Otherwise `done` waits for the same pending
+   * operation, or is called because the state is invalid or there is nothing to do.
+   */
+  #begin(name: string, states: readonly TransactionState[], done: Done, isEmpty = false): boolean {
+    if (this.#pending?.name === name) {
+      this.#wait(this.#pending, done)
+      return false
+    }
+    const rejection = this.#checkState(states, name)
+    if (rejection !== null || isEmpty) {
+      this.#options.cluster.ports.clock.after(0, 'client.refused', () => done(rejection))
+      return false
+    }
     assert(this.#pending === null, 'transaction operations must not overlap')
     this.#pending = { name, waiters: [] }
     this.#wait(this.#pending, done)
+    return true
   }
 
   /** Waits up to `max.block.ms`. The operation continues after a timeout. */
@@ -401,9 +397,5 @@ export class TransactionManager implements ProducerIds {
     const pending = this.#pending
     this.#pending = null
     for (const waiter of pending?.waiters ?? []) waiter(error)
-  }
-
-  #later(done: Done, error: Error | null): void {
-    this.#options.cluster.ports.clock.after(0, 'client.refused', () => done(error))
   }
 }

@@ -11,11 +11,15 @@ import {
   txnOffsetCommitApi,
   type TxnOffsetCommitResponse,
 } from '../../wire/messages/28-txn-offset-commit.ts'
-import { byTopic, partitionsByTopic } from '../by-topic.ts'
+import { requestTopics } from '../by-topic.ts'
 import type { Call } from '../network/broker-channel.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group-offsets.ts'
+import {
+  toCommittedPartition,
+  type ConsumerGroupMetadata,
+  type OffsetAndMetadata,
+} from '../consumer/group-offsets.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import type { ProducerIdAndEpoch } from './producer-identity.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
@@ -70,7 +74,6 @@ export class TransactionRequests {
       this.#coordinator,
       {
         api: initProducerIdApi,
-        timeoutMs: this.#options.cluster.requestTimeoutMs,
         limits: current === null ? {} : { min: BUMP_VERSION },
         body: () => ({
           transactionalId,
@@ -91,19 +94,18 @@ export class TransactionRequests {
     partitions: readonly TopicPartition[],
     done: TransactionDone<unknown>,
   ): void {
-    const topics = partitionsByTopic(partitions)
+    const topics = requestTopics(partitions, ({ partition }) => partition)
     this.#send(
       'add-partitions',
       this.#coordinator,
       {
         api: addPartitionsToTxnApi,
-        timeoutMs: this.#options.cluster.requestTimeoutMs,
         limits: { max: LAST_ADD_VERSION },
         body: () => ({
           v3AndBelowTransactionalId: this.#options.transactionalId,
           v3AndBelowProducerId: id.producerId,
           v3AndBelowProducerEpoch: id.epoch,
-          v3AndBelowTopics: topics.map(({ topic, partitions }) => ({ name: topic, partitions })),
+          v3AndBelowTopics: topics,
         }),
       },
       (response) => this.#addPartitionsError(response),
@@ -117,7 +119,6 @@ export class TransactionRequests {
       this.#coordinator,
       {
         api: addOffsetsToTxnApi,
-        timeoutMs: this.#options.cluster.requestTimeoutMs,
         body: () => ({ ...this.#identity(id), groupId }),
       },
       ({ errorCode }) => this.#coordinator.check(errorCode),
@@ -139,7 +140,6 @@ export class TransactionRequests {
       coordinator,
       {
         api: txnOffsetCommitApi,
-        timeoutMs: this.#options.cluster.requestTimeoutMs,
         limits: { max: isProtocol2 ? LAST_VERSION_WITH_NAMES : LAST_OFFSETS_VERSION_1 },
         body: (version) => ({
           ...this.#identity(id),
@@ -149,7 +149,7 @@ export class TransactionRequests {
             memberId,
             groupInstanceId,
           }),
-          topics: topicsOf(offsets),
+          topics: requestTopics(offsets, toCommittedPartition),
         }),
       },
       (response) => offsetCommitError(response, coordinator),
@@ -169,7 +169,6 @@ export class TransactionRequests {
       this.#coordinator,
       {
         api: endTxnApi,
-        timeoutMs: this.#options.cluster.requestTimeoutMs,
         limits: isProtocol2 ? {} : { max: LAST_END_VERSION_1 },
         body: () => ({ ...this.#identity(id), committed }),
       },
@@ -220,7 +219,7 @@ export class TransactionRequests {
       ...cluster.retryDefaults,
       timeoutMs: Infinity,
       isRetriable: (error) => severityOf(operation, error) === 'retry',
-      attempt: (_remainingMs, finishAttempt) => {
+      attempt: (finishAttempt) => {
         coordinator.request(call, (error, response) => {
           const failure = error ?? (response === null ? null : errorOf(response))
           finishAttempt(failure, response)
@@ -242,8 +241,7 @@ export class TransactionRequests {
       for (const { partitionIndex, partitionErrorCode } of resultsByPartition) {
         if (partitionErrorCode === ErrorCode.OPERATION_NOT_ATTEMPTED) continue
         const where = `adding ${topicPartitionKey(name, partitionIndex)} to the transaction`
-        const code = partitionErrorCode
-        const failure = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
+        const failure = this.#coordinator.check(partitionErrorCode, where)
         if (failure !== null) errors.push(failure)
       }
     }
@@ -303,21 +301,9 @@ function offsetCommitError(
   for (const { name, partitions } of response.topics) {
     for (const { partitionIndex, errorCode } of partitions) {
       const where = `committing offset of ${topicPartitionKey(name, partitionIndex)}`
-      const failure = coordinator.check(errorCode, errorCode === ErrorCode.NONE ? null : where)
+      const failure = coordinator.check(errorCode, where)
       if (failure !== null) errors.push(failure)
     }
   }
   return mostSevere('commit-offsets', errors)
-}
-
-function topicsOf(offsets: readonly OffsetAndMetadata[]) {
-  return byTopic(offsets).map(({ topic, items }) => ({
-    name: topic,
-    partitions: items.map((each) => ({
-      partitionIndex: each.partition,
-      committedOffset: each.offset,
-      committedLeaderEpoch: each.leaderEpoch ?? -1,
-      committedMetadata: each.metadata ?? '',
-    })),
-  }))
 }

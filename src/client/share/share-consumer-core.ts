@@ -10,7 +10,7 @@ import { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
-import { backoffMs, timedOut } from '../retry.ts'
+import { backoffMs, closeDeadline, timedOut } from '../retry.ts'
 import type { AcknowledgeType, SharedPartition } from './share-acknowledgements.ts'
 import { ShareMember } from './share-member.ts'
 import type { ShareRecord } from './share-records.ts'
@@ -140,15 +140,10 @@ export class ShareConsumerCore {
   close(timeoutMs: number, done: () => void): void {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
-    const timer = this.#ports.clock.after(timeoutMs, 'client.close.timeout', () => end())
-    let isDone = false
-    const end = (): void => {
-      if (isDone) return
-      isDone = true
-      this.#ports.clock.cancel(timer)
+    const end = closeDeadline(this.#ports.clock, timeoutMs, () => {
       this.#releaseResources()
       done()
-    }
+    })
     this.#takePoll()?.done(new ConnectionError('the consumer was closed'), null)
     this.#onSessionsClosed = () => this.#member.leave(end)
     this.#step()

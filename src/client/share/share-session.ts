@@ -162,7 +162,6 @@ export class ShareSession {
     }))
     const call = {
       api: shareAcknowledgeApi,
-      timeoutMs: cluster.requestTimeoutMs,
       limits: isRenewAck ? { min: 2 } : {},
       body: (version: number) => ({
         ...{ groupId, memberId, shareSessionEpoch, topics },

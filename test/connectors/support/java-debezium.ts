@@ -5,7 +5,7 @@ import { expect } from 'vitest'
 import { ApacheKafka } from '../../../launch/apache-kafka/apache-kafka.ts'
 import { ConnectWorker } from '../../../launch/process/connect-worker.ts'
 import { createServerDirectory } from '../../../launch/servers/external-server.ts'
-import { debeziumPluginSettings } from '../../../launch/servers/java-debezium.ts'
+import { debeziumPluginSettings } from '../../../launch/servers/server-software.ts'
 import {
   startCluster,
   type Cluster,

@@ -19,7 +19,7 @@ function setUp(timeoutMs: number, attempt: Attempt) {
     random,
     backoff: { baseMs: 100, maxMs: 1000 },
     timeoutMs,
-    attempt: (_remainingMs, done) => {
+    attempt: (done) => {
       attempts.push(clock.monoMs())
       attempt(done)
     },
