@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../observer/model/recording.ts'
-import type { RunOutcome } from './app-run.ts'
-import type { CheckReport, Violation } from './report.ts'
+import type { CheckReport, RunReport, Violation } from './report.ts'
+
+export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
 /** The verdict and the explanation of a run, for its replay. `endMs` is when the test ended. */
 export function outcomeOf(run: RunOutcome, endMs: number): Outcome {

@@ -3,14 +3,14 @@ import type { RunViewer } from '../fixture/internal.ts'
 import { parseDurationMs } from '../src/base/duration.ts'
 import type { RecordedEvent } from '../fixture/index.ts'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
-import { outcomeOf } from './app-outcome.ts'
+import { outcomeOf, type RunOutcome } from './app-outcome.ts'
 import type { RunEvidence } from './explain.ts'
 import { checkFigures } from './figures.ts'
 import { InputFeed } from './input-feed.ts'
 import { Judge } from './judge.ts'
 import { OutputWatch } from './output-watch.ts'
 import { quote } from './record-id.ts'
-import type { Figures, RunReport, ScenarioEvent, ScenarioStep } from './report.ts'
+import type { Figures, ScenarioEvent, ScenarioStep } from './report.ts'
 import { EVIDENCE_APIS } from './request-evidence.ts'
 import { formatMs, RunClock } from './run-clock.ts'
 import type { Hook, Input, RunContext, Scenario } from './scenario.ts'
@@ -46,8 +46,6 @@ export interface AppRunOptions {
   /** Records the run. The caller begins it, and decides whether to keep it. */
   readonly viewer?: RunViewer
 }
-
-export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
 /** Runs one schedule on a new cluster. Rejects only if `signal` is aborted. */
 export function runApp(options: AppRunOptions): Promise<RunOutcome> {

@@ -1,6 +1,6 @@
 import { smallerLists } from '../simulator/shrink/subsets.ts'
 import { monotonicMs } from '../src/real/system-timers.ts'
-import type { RunOutcome } from './app-run.ts'
+import type { RunOutcome } from './app-outcome.ts'
 import type { Cause, ShrunkSchedule, Violation } from './report.ts'
 
 export interface ShrinkOptions {

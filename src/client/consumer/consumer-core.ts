@@ -9,7 +9,7 @@ import { FetchMetrics } from '../client-metrics.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { Cluster } from '../network/cluster.ts'
 import { ClassicConsumerGroup } from './classic-consumer-group.ts'
-import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
+import type { ConsumerGroup, ConsumerGroupOptions } from './consumer-group.ts'
 import { ConsumerPositions } from './consumer-positions.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { Fetcher, fetcherSettingsOf } from './fetcher.ts'
@@ -21,6 +21,7 @@ import {
   type ListOffsetsResult,
   type OffsetQuery,
 } from './offset-lookup.ts'
+import type { RebalanceHooks } from './rebalance-steps.ts'
 import { ReconcilingConsumerGroup } from './reconciling-consumer-group.ts'
 import { closeDeadline, withRetries } from '../retry.ts'
 import {

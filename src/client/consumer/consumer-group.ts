@@ -1,36 +1,18 @@
-import type { TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { isRetriableForMember, KafkaError } from '../kafka-error.ts'
-import type { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import { withRetries } from '../retry.ts'
 import { GroupOffsets } from './group-offsets.ts'
 import type { CommitIdentity, CommitObserver, OffsetAndMetadata } from './group-offsets.ts'
-import { RebalanceSteps } from './rebalance-steps.ts'
-import type { SubscriptionState } from './subscription-state.ts'
+import { RebalanceSteps, type RebalanceHooks, type RebalanceOptions } from './rebalance-steps.ts'
 
-/** Rebalance callbacks. The poll or leave operation that invokes one waits for `done`. */
-export interface RebalanceHooks {
-  onAssigned(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
-  onRevoked(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
-  onLost(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
-}
-
-export interface ConsumerGroupOptions {
-  readonly cluster: Cluster
-  readonly updater: MetadataUpdater
-  readonly subscription: SubscriptionState
+export interface ConsumerGroupOptions extends RebalanceOptions {
   readonly groupId: string
   readonly groupInstanceId: string | null
   /** `max.poll.interval.ms`, which is also the rebalance timeout. */
   readonly maxPollIntervalMs: number
   readonly excludesInternalTopics: boolean
-  /** Commits the positions before a revocation. Null if auto-commit is disabled. */
-  readonly autoCommit: ((done: (error: Error | null) => void) => void) | null
   readonly commitObserver?: CommitObserver
-  readonly onProgress: () => void
-  readonly onError: (error: Error) => void
 }
 
 interface Member {

@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config-def.ts'
 import { ConnectionError } from '../../base/errors.ts'
+import { getOrInsert } from '../../base/get-or-insert.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
@@ -214,7 +215,7 @@ export class Fetcher {
     const { cluster, settings } = this.#options
     const sentAtMs = this.#nowMs()
     this.#busy.add(leader)
-    const session = this.#sessionOf(leader)
+    const session = getOrInsert(this.#sessions, leader, () => new FetchSessionClient())
     const hasIds = positions.every(({ state }) => this.#topicId(state.topic) !== ZERO_UUID)
     const call = {
       api: fetchApi,
@@ -235,14 +236,6 @@ export class Fetcher {
       }
       this.#options.onProgress()
     })
-  }
-
-  #sessionOf(broker: BrokerId): FetchSessionClient {
-    const known = this.#sessions.get(broker)
-    if (known !== undefined) return known
-    const session = new FetchSessionClient()
-    this.#sessions.set(broker, session)
-    return session
   }
 
   #body(

@@ -1,8 +1,27 @@
 import { messageOf } from '../../base/errors.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
-import type { ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
+import type { Cluster } from '../network/cluster.ts'
+import type { MetadataUpdater } from '../network/metadata-updater.ts'
+import type { SubscriptionState } from './subscription-state.ts'
 
 type Done = (error: Error | null) => void
+
+/** Rebalance callbacks. The poll or leave operation that invokes one waits for `done`. */
+export interface RebalanceHooks {
+  onAssigned(partitions: readonly TopicPartition[], done: Done): void
+  onRevoked(partitions: readonly TopicPartition[], done: Done): void
+  onLost(partitions: readonly TopicPartition[], done: Done): void
+}
+
+export interface RebalanceOptions {
+  readonly cluster: Cluster
+  readonly updater: MetadataUpdater
+  readonly subscription: SubscriptionState
+  /** Commits the positions before a revocation. Null if auto-commit is disabled. */
+  readonly autoCommit: ((done: Done) => void) | null
+  readonly onProgress: () => void
+  readonly onError: (error: Error) => void
+}
 
 const NO_HOOKS: RebalanceHooks = {
   onAssigned: (_partitions, done) => done(null),
@@ -13,10 +32,10 @@ const NO_HOOKS: RebalanceHooks = {
 /** Applies assignment changes one at a time and invokes the rebalance hooks. */
 export class RebalanceSteps {
   hooks: RebalanceHooks = NO_HOOKS
-  readonly #options: ConsumerGroupOptions
+  readonly #options: RebalanceOptions
   #isRunning = false
 
-  constructor(options: ConsumerGroupOptions) {
+  constructor(options: RebalanceOptions) {
     this.#options = options
   }
 

@@ -1,4 +1,5 @@
 import { TimeoutError } from '../../base/errors.ts'
+import { getOrInsert } from '../../base/get-or-insert.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
@@ -437,11 +438,7 @@ export class Sender {
   }
 
   #load(broker: BrokerId): BrokerLoad {
-    const known = this.#loads.get(broker)
-    if (known !== undefined) return known
-    const load = { inFlight: 0, throttledUntilMs: 0 }
-    this.#loads.set(broker, load)
-    return load
+    return getOrInsert(this.#loads, broker, () => ({ inFlight: 0, throttledUntilMs: 0 }))
   }
 
   #topicId(topic: string): string {

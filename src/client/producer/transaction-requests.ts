@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../base/get-or-insert.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { initProducerIdApi } from '../../wire/messages/22-init-producer-id.ts'
@@ -197,12 +198,9 @@ export class TransactionRequests {
     }
   }
 
-  #group(groupId: string): Coordinator {
-    const known = this.#groups.get(groupId)
-    if (known !== undefined) return known
-    const created = new Coordinator(this.#options.cluster, CoordinatorType.GROUP, groupId)
-    this.#groups.set(groupId, created)
-    return created
+  #group(id: string): Coordinator {
+    const { cluster } = this.#options
+    return getOrInsert(this.#groups, id, () => new Coordinator(cluster, CoordinatorType.GROUP, id))
   }
 
   #send<Req, Res>(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RunOutcome } from '../../../chaos/app-run.ts'
+import type { RunOutcome } from '../../../chaos/app-outcome.ts'
 import { shrinkSchedule } from '../../../chaos/shrink-schedule.ts'
 import { formatJUnit, formatReport } from '../../../chaos/index.ts'
 import type { RunReport, ScenarioReport, Violation } from '../../../chaos/index.ts'
