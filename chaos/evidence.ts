@@ -11,6 +11,8 @@ interface PartitionEntry {
 export interface Outcome {
   /** Null until the broker has responded; `NONE` for success. */
   error: string | null
+  /** When the broker responded. */
+  respondedMs?: number
   /** Whether the application was sent that response. */
   isDelivered: boolean
 }

@@ -6,7 +6,7 @@ import { idOf, quote } from './record-id.ts'
 import type { FaultReport, RecordPosition, TimelineEntry } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
 
-/** A fault can cause a loss shortly after the record's last request, as an unreplicated kill does. */
+/** A fault can cause a loss shortly after the record's last response, as an unreplicated kill does. */
 const AFTERMATH_MS = 100
 const MAX_LINES = 24
 
@@ -93,7 +93,9 @@ export class EvidenceIndex {
         if (!texts.has(entry)) texts.set(entry, this.#describe(entry, `record ${quote(id)}`, id))
       }
     }
-    const times = [...texts.keys()].map(({ atMs }) => atMs)
+    const times = [...texts.keys()].flatMap((entry) =>
+      'respondedMs' in entry ? [entry.atMs, entry.respondedMs ?? entry.atMs] : entry.atMs,
+    )
     const [fromMs, toMs] = [Math.min(...times), Math.max(...times) + AFTERMATH_MS]
     const suspects = faults.filter(({ number, firedMs, endedMs }) =>
       culprit !== undefined

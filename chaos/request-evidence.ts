@@ -55,9 +55,11 @@ export function noteResults(
   entries: readonly RequestEntry[],
   info: ArrivedRequest,
   response: unknown,
+  atMs: number,
 ): void {
   for (const entry of entries) {
     if (entry.kind === 'fetch') continue
+    entry.respondedMs = atMs
     if (entry.kind === 'end-txn') {
       entry.error = errorName((response as EndTxnResponse).errorCode)
       continue

@@ -134,7 +134,7 @@ export class Traffic {
 
   #onResponse(response: ObservedResponse): ObserverResult {
     const entries = this.#entries.get(response.request) ?? []
-    noteResults(entries, response.request, response.body)
+    noteResults(entries, response.request, response.body, this.#clock.nowMs())
     const deliver = (): undefined => {
       for (const entry of entries) if (entry.kind !== 'fetch') entry.isDelivered = true
       if (response.api !== 'Fetch') return

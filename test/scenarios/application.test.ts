@@ -175,6 +175,15 @@ describe.concurrent('a scenario', { timeout: 180_000 }, () => {
     expect(violation).toMatchObject({ kind: 'lost', cause, suspects: [1] })
   })
 
+  it('suspects a fault that follows a slow response', async ({ expect }) => {
+    const { violation } = await run({
+      app: example('commit-before-processing/buggy.mjs'),
+      setup: (k) => void k.fault({ api: 'OffsetCommit', delayMs: 300, times: Infinity }),
+      faults: [{ fault: 'kill', target: 'app', after: 'OffsetCommit' }],
+    })
+    expect(violation).toMatchObject({ cause: 'commit-before-processing', suspects: [1] })
+  })
+
   it('repeats the block of an unreplicated kill if nothing was written', async ({ expect }) => {
     const repeated = Promise.withResolvers<void>()
     const app: AppFunction = async ({ cluster, signal }) => {

@@ -27,7 +27,7 @@ export class UserProject {
   }
 
   /**
-   * Copies a project that has installed the which is faster than installing it again, and
+   * Copies a project that has installed the tarball, which is faster than installing it again, and
    * installs `packages`. npm fails if their peer dependencies conflict.
    */
   static async install(packages: string[] = [], node: NodeMajor = 22) {
