@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { digest, Recording, type RecordingOptions } from '../../../tools/recording.ts'
+import { exchanges, loginResults } from '../../comparison/sasl/recordings.ts'
 
 const CASES = "import { a } from './a.ts'\n\n// The cases.\nexport const CASES = [\n  'one',\n]\n"
 const FILE = 'test/vectors/recordings/example.json'
@@ -107,4 +108,10 @@ describe('a recording', () => {
 it('a digest ignores the order of keys, but not of elements', () => {
   expect(digest({ a: [1, 2], b: null })).toBe(digest({ b: null, a: [1, 2] }))
   expect(digest({ a: [1, 2] })).not.toBe(digest({ a: [2, 1] }))
+})
+
+// The tests that replay these run last in CI.
+it('has current recordings for the tests that cannot run Java', () => {
+  expect(exchanges.require()).not.toEqual({})
+  expect(loginResults.require()).toHaveProperty('kafkajs')
 })
