@@ -130,9 +130,9 @@ class Kills {
     return this.first === null || broken.some((id) => !this.#foundBy.has(id))
   }
 
-  /** `plain` is the same seed without the mutant. Failures that it shares are ignored. */
+  /** `plain` is the same seed without the mutant. If it fails or has no result, the seed shows nothing. */
   add(outcome: SeedOutcome, plain: SeedOutcome, seeds: number): void {
-    if (isFailure(plain)) return
+    if (isFailure(plain) || plain.verdict === 'harness-error') return
     this.first ??= { outcome, seeds }
     for (const id of outcome.broken) {
       if (!this.#foundBy.has(id)) this.#foundBy.set(id, outcome.seed)

@@ -81,6 +81,11 @@ describe('runMutants', () => {
     expect(survived).toMatchObject({ ending: 'survived', seeds: 10 })
   })
 
+  it('ignores a seed that has no result without the mutant', async () => {
+    const crashed = (seed: number) => outcome(seed, { verdict: 'harness-error' })
+    expect(await mutate(failing('safe-truncation'), crashed)).toMatchObject({ ending: 'survived' })
+  })
+
   it('continues with keepGoing until every listed invariant has detected the mutant', async () => {
     const breaks: Readonly<Record<number, readonly string[]>> = {
       3: ['acknowledged-writes-survive'],
