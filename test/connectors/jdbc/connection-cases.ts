@@ -37,7 +37,7 @@ async function startProxy(db: TestDatabase) {
     const upstream = connect(db.server.port, '127.0.0.1').on('error', () => client.destroy())
     sockets.add(client)
     client.on('data', (data) => (state.isFrozen ? state.unanswered++ : upstream.write(data)))
-    upstream.on('data', (data) => state.isFrozen || client.write(data))
+    upstream.on('data', (data) => (state.isFrozen ? state.unanswered++ : client.write(data)))
     client.on('error', () => undefined)
     client.on('close', () => {
       sockets.delete(client)
