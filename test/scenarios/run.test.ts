@@ -1,5 +1,5 @@
 // Tests the scenario runner's command line: listing, typos, simulated runs, exit codes and negative
-// controls.
+// controls. It uses short scenarios; `npm run test:catalogue` runs all of them.
 import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -114,10 +114,10 @@ describe('npm run scenario', () => {
 
 describe('a scenario in simulation', () => {
   it('ends with exit code 0 and its data on one line', { timeout: LIMIT_MS }, async () => {
-    const { code, stdout } = await scenario(['failover', '--mode', 'sim', '--json'])
+    const { code, stdout } = await scenario(['power-cut-all', '--mode', 'sim', '--json'])
     expect(stdout.trim().split('\n')).toHaveLength(1)
     expect(JSON.parse(stdout)).toMatchObject({
-      scenario: 'failover',
+      scenario: 'power-cut-all',
       verdict: 'pass',
       broken: null,
     })
@@ -158,7 +158,7 @@ describe('a scenario in simulation', () => {
 
   it('runs many seeds with moved fault times', { timeout: LIMIT_MS }, async () => {
     const { code, stdout } = await scenario([
-      'min-isr-block',
+      'follower-fetch',
       '--mode',
       'sim',
       '--seeds',
@@ -170,7 +170,7 @@ describe('a scenario in simulation', () => {
   })
 
   it('runs a negative control, which fails as expected', { timeout: LIMIT_MS }, async () => {
-    const { code, stdout } = await scenario(['failover', '--mode', 'sim', '--twins'])
+    const { code, stdout } = await scenario(['zombie-leader', '--mode', 'sim', '--twins'])
     expect(stdout).toMatch(/^ok {3}Negative control "acks=1", seed \d+\n/)
     expect(stdout).toMatch(/Observed as expected: acknowledged records are lost \(\d+: /)
     expect(code).toBe(0)
@@ -178,8 +178,8 @@ describe('a scenario in simulation', () => {
 })
 
 it.for([
-  [['min-isr-block', '--mode', 'sim'], ['seed 1']],
-  [['failover', '--mode', 'sim', '--negative-controls'], ['negative control acks=1']],
+  [['follower-fetch', '--mode', 'sim'], ['seed 1']],
+  [['follower-fetch', '--mode', 'sim', '--negative-controls'], ['negative control no selector']],
   [['revoked-acl', '--seed', '4294967299'], ['seed 4294967299']],
   [
     ['expired-token', '--seeds', '7..8'],
