@@ -1,10 +1,8 @@
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
-import { env } from 'node:process'
 import { defineConfig } from 'vitest/config'
+import { speedUpProcesses } from './tools/build/current-main.ts'
 
-// Workers and the processes that tests start would otherwise each compile the sources again.
-env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/node-compile')
+speedUpProcesses()
 
 /** These files count the handles of their process, or replace its timers or built-in modules. */
 const OWN_PROCESS = ['fake-timers', 'leaks', 'platforms', 'start-failure'].map(
@@ -46,11 +44,17 @@ const DEFAULT_PROJECTS = [
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
-const CATALOGUE = project('catalogue', ['test/sim/catalogue/*.test.ts'], {
-  ...SIMULATION,
-  isolate: true,
-  maxConcurrency: 2,
-})
+const PROGRAMS = ['test/sim/catalogue/programs.test.ts']
+const CATALOGUE = [
+  project('simulated', ['test/sim/catalogue/*.test.ts'], {
+    ...COMPUTING,
+    exclude: PROGRAMS,
+    maxConcurrency: 2,
+    // CI runs these at a low priority.
+    testTimeout: 900_000,
+  }),
+  project('programs', PROGRAMS, { ...SIMULATION, maxConcurrency: 2 }),
+]
 
 export default defineConfig(({ mode }) => ({
   test: {
@@ -63,6 +67,6 @@ export default defineConfig(({ mode }) => ({
       exclude: ['src/wire/{messages,records}/**'],
       reporter: ['text-summary', 'html'],
     },
-    projects: mode === 'catalogue' ? [CATALOGUE] : DEFAULT_PROJECTS,
+    projects: mode === 'catalogue' ? CATALOGUE : DEFAULT_PROJECTS,
   },
 }))

@@ -1,9 +1,8 @@
 // These suites run Apache Kafka, which needs Java and Maven, so `npm test` does not include them.
-import { join } from 'node:path'
-import { env } from 'node:process'
 import { defineConfig } from 'vitest/config'
+import { speedUpProcesses } from '../../tools/build/current-main.ts'
 
-env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '../../node_modules/.cache/node-compile')
+speedUpProcesses()
 
 export default defineConfig({
   test: {

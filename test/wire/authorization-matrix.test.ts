@@ -2,6 +2,7 @@
 // against Apache Kafka, and compares whole responses.
 import { expect, it } from 'vitest'
 import { kafketteDistribution } from '../../launch/process/distribution.ts'
+import { currentMain } from '../../tools/build/current-main.ts'
 import { planMatrix } from '../../tools/conformance/authorization/plan.ts'
 import { ROWS } from '../../tools/conformance/authorization/rows/index.ts'
 import {
@@ -14,7 +15,7 @@ import { SecuredCluster } from '../../tools/conformance/authorization/secured-cl
 
 it('every API allows exactly the users who have the ACLs that it needs', async () => {
   const plan = planMatrix(ROWS)
-  await using cluster = await SecuredCluster.start(kafketteDistribution(), plan.users)
+  await using cluster = await SecuredCluster.start(kafketteDistribution(currentMain()), plan.users)
   const served = await servedApis(cluster)
   expect(uncoveredApis(plan, served)).toEqual([])
   const results = await runMatrix(cluster, plan, served)

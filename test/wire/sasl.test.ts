@@ -2,6 +2,7 @@
 // test/comparison/sasl recorded from Apache Kafka, and expects identical results.
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kafketteDistribution } from '../../launch/process/distribution.ts'
+import { currentMain } from '../../tools/build/current-main.ts'
 import { holdAll } from '../comparison/sasl/conversations.ts'
 import { loginsFor } from '../comparison/sasl/logins.ts'
 import { logInWithNode } from '../comparison/sasl/node-logins.ts'
@@ -11,7 +12,7 @@ import { startSecuredBroker, type SecuredBroker } from '../comparison/sasl/secur
 let broker: SecuredBroker
 
 beforeAll(async () => {
-  broker = await startSecuredBroker(() => kafketteDistribution())
+  broker = await startSecuredBroker(() => kafketteDistribution(currentMain()))
 }, 60_000)
 
 afterAll(() => broker[Symbol.asyncDispose]())

@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { argv, env } from 'node:process'
 import { DIST, ROOT } from './manifest.ts'
 
 const SOURCES = [
@@ -36,6 +37,14 @@ export const SOURCE_MAIN: string = join(ROOT, 'cli/main.ts')
  */
 export function currentMain(): string {
   return isBuildCurrent() ? join(DIST, 'cli/main.js') : SOURCE_MAIN
+}
+
+/** Makes the processes that a test run starts load faster. Call it in the vitest config. */
+export function speedUpProcesses(): void {
+  env['NODE_COMPILE_CACHE'] ??= join(ROOT, 'node_modules/.cache/node-compile')
+  // In watch mode, the build would become stale during the run.
+  if (argv.includes('run') && isBuildCurrent())
+    env['KAFKETTE_BUILT_BROKER'] = join(DIST, 'fixture/brokers/broker-process.js')
 }
 
 /** Whether `dist` is complete and newer than every source. Deleting a file changes its folder. */
