@@ -4,14 +4,10 @@ import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
 import { faultTopic, type Fault } from '../../simulator/plan/fault.ts'
 import type { TopicPlan } from '../../simulator/plan/plan.ts'
 import { reassignmentOf } from '../../simulator/plan/reassignment.ts'
 import { realPorts } from '../../launch/real-ports.ts'
-
-const TIMEOUT_MS = 5000
-const PREFERRED = 0
 
 /** Creates a plan's topics and sends its administrative faults. */
 export class BackendAdmin {
@@ -51,22 +47,18 @@ export class BackendAdmin {
     const name = faultTopic(fault)
     switch (fault.kind) {
       case 'elect-preferred':
-        await this.#admin.request(
-          electLeadersApi,
-          { electionType: PREFERRED, topicPartitions: null, timeoutMs: TIMEOUT_MS },
-          'controller',
-        )
-        return
+        return throwIfAllFailed(await this.#admin.reassignments.elect('PREFERRED', null))
       case 'create-partitions':
         await this.#admin.createPartitions(name, fault.params.count)
         return
       case 'recreate-topic':
         await this.#admin.deleteTopics([name])
-        await this.#admin.createTopics(topics.filter((topic) => topic.name === name))
+        await this.createTopics(topics.filter((topic) => topic.name === name))
         return
       case 'reassign-topic':
-        await this.#admin.reassignments.alter(reassignmentOf(fault, topics))
-        return
+        return throwIfAllFailed(
+          await this.#admin.reassignments.alter(reassignmentOf(fault, topics)),
+        )
       case 'alter-topic':
         await this.#admin.configs.alter({ type: ConfigResourceType.TOPIC, name }, [
           {
@@ -84,4 +76,10 @@ export class BackendAdmin {
   async close(): Promise<void> {
     await this.#client.close()
   }
+}
+
+/** A request with one result per partition has applied unless every partition was rejected. */
+function throwIfAllFailed(results: ReadonlyMap<string, KafkaError | null>): void {
+  const errors = [...results.values()].filter((error) => error !== null)
+  if (errors[0] !== undefined && errors.length === results.size) throw errors[0]
 }

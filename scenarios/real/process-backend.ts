@@ -252,31 +252,31 @@ export class ProcessBackend implements Backend {
   }
 
   async #apply(fault: Fault): Promise<void> {
-    const context = this.#context()
     if (!canInject(fault.kind, this.#faultSupport)) {
       this.#recordFired(fault, fault.target, true)
       return
     }
     if (FAULTS[fault.kind].targets === 'topic') {
-      this.#recordFired(fault, 'administrator', false)
-      await this.admin.send(fault, this.#plan.topics).catch(() => undefined)
-      return
-    }
-    if (fault.kind === 'clog') {
-      const { nodes, undo } = clog(fault, context)
-      this.#recordFired(fault, nodes.join(' '), false)
-      this.#undoLater(fault, undo)
+      const fired = this.#recordFired(fault, 'administrator', false)
+      await this.admin.send(fault, this.#plan.topics).catch(() => this.#markIdle(fired))
       return
     }
     // An unresponsive cluster must not delay a fault.
     const fresh = await within({ timeoutMs: FRESH_SNAPSHOT_MS }, this.#watch.poll())
-    const snapshot = fresh ?? this.snapshot
-    const names = resolveOnProcesses(fault.target, this.nodes, snapshot, [...this.#clients.keys()])
+    const context = this.#context(fresh ?? this.snapshot)
+    const isEveryClient = fault.target === 'all' && FAULTS[fault.kind].targets === 'client'
+    const names = isEveryClient ? [...this.#clients.keys()] : context.resolve(fault.target)
     if (names.length === 0) this.#recordFired(fault, fault.target, true)
+    else if (fault.kind === 'clog') {
+      const { nodes, undo } = clog(fault, names, context)
+      this.#recordFired(fault, nodes.join(' '), false)
+      this.#undoLater(fault, undo)
+      return
+    }
     for (const name of names) {
       const fired = this.#recordFired(fault, name, false)
       const undo = await injectOn(name, fault, context)
-      if (undo === null) this.fired[this.fired.indexOf(fired)] = { ...fired, isIdle: true }
+      if (undo === null) this.#markIdle(fired)
       else this.#undoLater(fault, undo)
     }
   }
@@ -285,6 +285,11 @@ export class ProcessBackend implements Backend {
     const fired = { row, node, atMs: this.nowMs(), isIdle }
     this.fired.push(fired)
     return fired
+  }
+
+  /** A fault is recorded when its injection starts, which is before its outcome is known. */
+  #markIdle(fired: FiredFault): void {
+    this.fired[this.fired.indexOf(fired)] = { ...fired, isIdle: true }
   }
 
   #undoLater(fault: Fault, undo: Undo): void {
@@ -304,8 +309,10 @@ export class ProcessBackend implements Backend {
     if (this.#undos.delete(undo)) undo()
   }
 
-  #context(): FaultContext {
+  #context(snapshot: ClusterSnapshot): FaultContext {
+    const clients = [...this.#clients.keys()]
     return {
+      resolve: (target) => resolveOnProcesses(target, this.nodes, snapshot, clients),
       nodes: this.nodes,
       clients: this.#clients,
       table: this.#table,

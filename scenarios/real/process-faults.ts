@@ -1,9 +1,9 @@
 import type { Random } from '../../src/ports/random.ts'
 import type { Fault } from '../../simulator/plan/fault.ts'
+import { splitTargets } from '../../simulator/plan/target.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
-import { nodeNameOf } from './node-layout.ts'
 import type { ProxiedConnection } from './proxied-connection.ts'
 import { injectOnDisks, type DiskFaultContext } from './process-disk-faults.ts'
 import type { ProcessNode } from './process-node.ts'
@@ -12,14 +12,16 @@ import type { ProcessNode } from './process-node.ts'
 const BASE_LATENCY_MS = 0.5
 /** A slow node runs for this long, and is then paused for `factor - 1` times as long. */
 const SLOW_SLICE_MS = 5
-/** The delay between the nodes of a `clog` fault. */
-const CLOG_STEP_MS = 150
+/** The default delay between the machines of a `clog` fault. */
+const CLOG_STEP_MS = 200
 
 export interface FaultContext extends DiskFaultContext {
   readonly nodes: readonly ProcessNode[]
   readonly clients: ReadonlyMap<string, ClientHost>
   readonly table: LinkTable
   readonly proxies: readonly LinkProxy[]
+  /** Returns the nodes or clients that a name or selector matches. */
+  readonly resolve: (target: string) => readonly string[]
   /** Restarts the client and its actor. */
   readonly startClient: (client: ClientHost) => void
 }
@@ -87,6 +89,8 @@ function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injec
   const { table } = context
   const { params = {} } = fault
   const peers = peersOf(('peers' in params ? params.peers : undefined) ?? 'all', name, context)
+  if (peers.length === 0) return null
+  const connections = connectionsOf(name, peers, context)
   switch (fault.kind) {
     case 'cut': {
       const direction = fault.params?.direction ?? 'both'
@@ -98,43 +102,40 @@ function injectOnLinks(name: string, fault: Fault, context: FaultContext): Injec
       return all([table.delay({ from: name }, delayMs), table.delay({ to: name }, delayMs)])
     }
     case 'reset':
-      for (const connection of connectionsOf(name, peers, context)) connection.reset()
-      return NOTHING_TO_UNDO
+      for (const connection of connections) connection.reset()
+      return connections.length === 0 ? null : NOTHING_TO_UNDO
     case 'lose-responses':
-      for (const connection of connectionsOf(name, peers, context)) connection.loseFrom(name)
-      return NOTHING_TO_UNDO
-    case 'hold': {
-      const held = connectionsOf(name, peers, context)
-      for (const connection of held) connection.hold()
-      return all(held.map((connection) => () => connection.release()))
-    }
+      for (const connection of connections) connection.loseFrom(name)
+      return connections.length === 0 ? null : NOTHING_TO_UNDO
+    case 'hold':
+      for (const connection of connections) connection.hold()
+      return connections.length === 0 ? null : all(connections.map((each) => () => each.release()))
     default:
       return null
   }
 }
 
 /**
- * Isolates nodes one by one, then reconnects them in random order (FoundationDB's swizzle-clog).
+ * Isolates targets one by one, then reconnects them in random order (FoundationDB's swizzle-clog).
  */
 export function clog(
   fault: Fault<'clog'>,
+  targets: readonly string[],
   context: FaultContext,
 ): { readonly nodes: string[]; readonly undo: Undo } {
   const { random, table } = context
-  const names = shuffled(
-    context.nodes.map(({ name }) => name),
-    random,
-  ).slice(0, fault.params?.count ?? 1)
+  const { count = targets.length, everyMs = CLOG_STEP_MS } = fault.params ?? {}
+  const names = shuffled(targets, random).slice(0, Math.max(1, count))
   const undos = new Map<string, Undo>()
   const timers = names.map((name, index) =>
     setTimeout(() => {
       undos.set(name, all([table.cut({ from: name }), table.cut({ to: name })]))
-    }, index * CLOG_STEP_MS),
+    }, index * everyMs),
   )
   const undo = (): void => {
     for (const timer of timers) clearTimeout(timer)
     shuffled([...undos.keys()], random).forEach((name, index) => {
-      setTimeout(() => undos.get(name)?.(), index * CLOG_STEP_MS)
+      setTimeout(() => undos.get(name)?.(), index * everyMs)
     })
   }
   return { nodes: names, undo }
@@ -177,14 +178,19 @@ function peersOf(text: string, name: string, context: FaultContext): readonly Pe
   switch (text) {
     case 'all':
       return [{}]
+    case 'nodes':
+      return others.map((other) => ({ name: other }))
     case 'brokers':
       return others.map((other) => ({ name: other, role: 'client' }))
     case 'controllers':
       return others.map((other) => ({ name: other, role: 'controller' }))
     case 'clients':
       return [...context.clients.keys()].map((client) => ({ name: client }))
-    default:
-      return text.split(',').map((each) => ({ name: nodeNameOf(each.trim()) ?? each.trim() }))
+    default: {
+      const names = [...new Set(splitTargets(text).flatMap(context.resolve))]
+      // A node's link to itself is affected only together with a link to another host.
+      return names.every((each) => each === name) ? [] : names.map((each) => ({ name: each }))
+    }
   }
 }
 

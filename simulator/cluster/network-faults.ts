@@ -1,6 +1,7 @@
 import type { Fault } from '../plan/fault.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 import { resolveTarget } from '../plan/resolve-target.ts'
+import { splitTargets } from '../plan/target.ts'
 import { metadataOf } from './cluster-metadata.ts'
 
 const LATENCY_FACTOR = 50
@@ -99,8 +100,7 @@ function peersOf(
       return others(cluster.nodes.filter((node) => node.isController).map((node) => node.name))
     default: {
       const clients = [...actors.keys()]
-      // A comma inside parentheses belongs to a selector.
-      const parts = wanted.split(/\s*,\s*(?![^(]*\))/)
+      const parts = splitTargets(wanted)
       return others([
         ...new Set(parts.flatMap((part) => resolveTarget(part, metadataOf(cluster), clients))),
       ])

@@ -59,6 +59,11 @@ export function parseTarget(text: string): Target | null {
   }
 }
 
+/** Splits a list of targets. A comma inside parentheses belongs to a selector. */
+export function splitTargets(text: string): readonly string[] {
+  return text.split(/\s*,\s*(?![^(]*\))/)
+}
+
 function replicaOf(kind: 'follower' | 'replica', args: string): Target | null {
   const comma = args.lastIndexOf(',')
   const index = args.slice(comma + 1).trim()
