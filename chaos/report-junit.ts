@@ -13,6 +13,8 @@ export interface TestCase {
   readonly text: string
   /** Null for a pass. A problem without a type is an error instead of a failure. */
   readonly problem: { readonly message: string; readonly type?: string } | null
+  /** Why a case without a problem is reported as skipped instead of passed. */
+  readonly skipped?: string
 }
 
 /** Formats a report as JUnit XML, with one test case per seed or negative control. */
@@ -42,11 +44,13 @@ export function toControlCase(
 export function formatTestCases(scenario: string, all: readonly TestCase[]): string {
   const problems = all.flatMap(({ problem }) => problem ?? [])
   const errors = problems.filter(({ type }) => type === undefined).length
+  const skipped = all.filter((each) => each.problem === null && each.skipped !== undefined).length
   const totals = {
     name: scenario,
     tests: all.length,
     failures: problems.length - errors,
     errors,
+    ...(skipped > 0 && { skipped }),
     time: all.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1000,
   }
   const cases = all.map((each) => `\n${formatCase(scenario, each)}`)
@@ -60,12 +64,13 @@ export function formatTestCases(scenario: string, all: readonly TestCase[]): str
   return `<?xml version="1.0" encoding="UTF-8"?>\n${suites.replaceAll(NOT_XML, '\uFFFD')}\n`
 }
 
-function formatCase(classname: string, { name, tookMs, text, problem }: TestCase): string {
+function formatCase(classname: string, { name, tookMs, text, problem, skipped }: TestCase): string {
   const body = escapeMarkup(stripVTControlCharacters(text))
   const [message = ''] = problem?.message.split('\n') ?? []
   let result = element('system-out', {}, body)
   if (problem?.type !== undefined)
     result = element('failure', { message, type: problem.type }, body)
   else if (problem !== null) result = element('error', { message }, body)
+  else if (skipped !== undefined) result = element('skipped', { message: skipped }) + result
   return element('testcase', { classname, name, time: tookMs / 1000 }, result)
 }

@@ -127,12 +127,14 @@ async function runMany(
   const { first, last } = options.seeds
   const cases: TestCase[] = []
   const failures: Pick<SeedResult, 'seed' | 'broken' | 'reason'>[] = []
+  const warnings = new Set<string>()
   for (let seed = first; seed <= last; seed += 1) {
     // The replay shows the first failure, so later seeds are recorded only to show a plan live.
     const isLive = options.mode !== 'sim' && 'plan' in scenario && options.records === null
     const viewer = failures.length === 0 || isLive ? options.viewer : undefined
     const result = await runSeed(scenario, { ...choiceOf(options), seed, viewer }, options)
     cases.push(result.testCase)
+    if (result.warning !== undefined) warnings.add(result.warning)
     if (failures.length === 0) {
       viewer?.keep(
         result.verdict === 'pass'
@@ -151,11 +153,13 @@ async function runMany(
     verdict: failed === 0 ? 'pass' : 'fail',
     broken: failures[0]?.broken ?? null,
   } as const
+  const warning = warnings.size === 0 ? undefined : [...warnings].join('\n')
+  const lines = [`${runs - failed} of ${runs} seeds passed`, ...warnings, verdictLine(end)]
   const json = { scenario: scenario.name, mode: options.mode, runs, failed, ...end, failures }
   process.stdout.write(
     options.json
-      ? `${JSON.stringify(json, withInvariantCodes)}\n`
-      : `${runs - failed} of ${runs} seeds passed\n${verdictLine(end)}\n`,
+      ? `${JSON.stringify({ ...json, warning }, withInvariantCodes)}\n`
+      : `${lines.join('\n')}\n`,
   )
   return cases
 }
@@ -164,6 +168,7 @@ async function runControls(
   scenario: CatalogueEntry,
   options: RunOptions,
 ): Promise<readonly TestCase[]> {
+  warnOfIgnoredFlags(options)
   const running =
     'plan' in scenario
       ? runPlanControls(scenario, options)
@@ -196,6 +201,13 @@ async function runControls(
       : `${verdictLine({ verdict, broken })}\n`,
   )
   return cases
+}
+
+function warnOfIgnoredFlags({ out, records, verbose, isJittered, seeds }: RunOptions): void {
+  for (const [flag, value] of Object.entries({ out, records, verbose })) {
+    if ((value ?? null) !== null) printWarning(`--${flag} has no effect with --negative-controls`)
+  }
+  if (isJittered) printWarning(`with --negative-controls, --seeds acts as --seed ${seeds.first}`)
 }
 
 async function* runPlanControls(

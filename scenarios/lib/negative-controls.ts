@@ -65,9 +65,10 @@ async function attempt(
   const change = typeof control.change === 'function' ? control.change(plan) : control.change
   const run = await runPlanScenario(scenario, { ...plan, ...change }, choice)
   const failures = failuresOf(control, { ...run.report, checks: run.report.outcomes })
-  return control.mustFail !== undefined && !failures.isDetected
-    ? failures
-    : checkMustShow(control, run, failures)
+  const isMissed = control.mustFail !== undefined && !failures.isDetected
+  const outcome = isMissed ? failures : checkMustShow(control, run, failures)
+  const { skipped, warning } = run.report
+  return skipped.length === 0 ? outcome : { ...outcome, detail: `${outcome.detail} ${warning}.` }
 }
 
 function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {

@@ -16,6 +16,8 @@ const TEXT_WIDTH = 88
 
 /** One run of a plan or a program, in every output format. `broken` is the released name. */
 export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broken' | 'reason'> {
+  /** Names the skipped faults and the expectations that were not checked. */
+  readonly warning?: string
   /** What failed and why. */
   readonly summary: string
   readonly json: string
@@ -26,18 +28,20 @@ export interface SeedResult extends Pick<PlanReport, 'seed' | 'verdict' | 'broke
 }
 
 export function planResult(report: PlanReport, isVerbose: boolean): SeedResult {
-  const { seed, verdict, broken, reason, tookMs } = withReleasedNames(report)
+  const { seed, verdict, broken, reason, tookMs, warning } = withReleasedNames(report)
   const [summary, text] = [failureReason(report), planReportText(report, isVerbose)]
   const problem = broken === null ? null : { message: summary, type: broken }
+  const skipped = report.expectations.every(({ isMet }) => isMet === null) ? warning : undefined
   return {
     seed,
     verdict,
     broken,
     reason,
+    warning,
     summary,
     json: planReportJson(report),
     text,
-    testCase: { name: `seed ${seed}`, tookMs, text, problem },
+    testCase: { name: `seed ${seed}`, tookMs, text, problem, skipped },
     files: () => ({
       'history.jsonl': `${report.history.map((entry) => JSON.stringify(entry)).join('\n')}\n`,
       'story.md': timelineMarkdown(report),
@@ -60,6 +64,7 @@ function planReportText(report: PlanReport, isVerbose: boolean): string {
   if (report.reason !== null) parts.push(colors.red(`Reason: ${failureReason(report)}`))
   parts.push(`Lesson: ${report.lesson}`)
   if (report.traceHash !== null) parts.push(`trace: ${report.traceHash}`)
+  if (report.warning !== undefined) parts.push(colors.yellow(report.warning))
   parts.push(verdictLine(withReleasedNames(report)))
   return `${parts.join('\n')}\n`
 }
@@ -112,6 +117,7 @@ function timelineMarkdown(report: PlanReport): string {
     ...Object.entries(report.figures).map(([name, value]) => `- ${name}: ${value}`),
     '',
     ...(report.traceHash === null ? [] : [`trace: ${report.traceHash}`]),
+    ...(report.warning === undefined ? [] : [report.warning]),
     `verdict: ${report.verdict}${report.broken === null ? '' : ` (${invariantCode(releasedName(report.broken))})`}`,
     '',
   ].join('\n')

@@ -5,7 +5,7 @@ import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
 import type { Invariant } from '../../simulator/invariants.ts'
-import type { FaultKind } from '../../simulator/plan/fault.ts'
+import { faultName, type FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
 import {
@@ -57,6 +57,8 @@ export interface PlanReport {
   readonly lesson: string
   /** Faults that this mode cannot inject. If there are any, expectations are not checked. */
   readonly skipped: readonly FaultKind[]
+  /** Names the expectations that were not checked, if any, and gives the reason. */
+  readonly warning?: string
   readonly expectations: readonly JudgedExpectation[]
   /** How often each of the scenario's invariants was checked, or null if it was not. */
   readonly invariants: Readonly<Record<string, number | null>>
@@ -115,6 +117,7 @@ export async function runPlanScenario(
     virtualMs: Math.round(result.virtualMs),
     lesson: scenario.lesson,
     skipped,
+    warning: uncheckedWarning(expectations, skipped),
     expectations,
     invariants: Object.fromEntries(
       scenario.invariants.map((id) => [id, result.evaluated[id] ?? null]),
@@ -128,14 +131,26 @@ export async function runPlanScenario(
   return { evidence, report }
 }
 
+function uncheckedWarning(
+  all: readonly JudgedExpectation[],
+  skipped: readonly FaultKind[],
+): string | undefined {
+  const names = all.filter(({ isMet }) => isMet === null).map(({ name }) => displayName(name))
+  if (names.length === 0) return undefined
+  const faults = skipped.map(faultName).join(', ')
+  const cause = faults === '' ? 'in this mode' : `because faults were skipped (${faults})`
+  return `The verdict excludes ${names.length} of ${all.length} expectations, which were not checked ${cause}: ${names.join('; ')}`
+}
+
 /** The verdict and the explanation for the replay. An unmet expectation is shown at the end. */
 function outcomeOf({ simulate }: PlanScenario, report: PlanReport, { atMs }: RunResult): Outcome {
-  const { mode, verdict, broken, reason, lesson, expectations } = report
+  const { mode, verdict, broken, reason, lesson, expectations, skipped, warning } = report
   const isSweep = mode === 'sim' && simulate !== null
   const sweep = isSweep ? ' The scenario runs its plan many times, and this is the last run.' : ''
+  const conclusion = skipped.length > 0 ? (warning ?? lesson) : lesson
   return {
     verdict,
-    summary: (broken === null ? lesson : `${failureLabel(broken)}: ${reason}`) + sweep,
+    summary: (broken === null ? conclusion : `${failureLabel(broken)}: ${reason}`) + sweep,
     details: expectations.map((each) =>
       describeCheck({ ...each, name: displayName(each.name), passed: each.isMet }),
     ),
