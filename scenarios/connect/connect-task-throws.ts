@@ -5,8 +5,19 @@ import { connectWorkers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const TASK_FAILS = shows('a task has failed and is started again', (evidence) => {
-  const { length } = entriesOf(evidence, 'task-failed')
-  return { isMet: length > 0, detail: `${length}` }
+  const [thrown] = entriesOf(evidence, 'task-misfortune')
+  if (thrown === undefined) return { isMet: false, detail: 'no task threw' }
+  const { task } = thrown.operation
+  // The operator records the FAILED status after its restart request, so the start may come first.
+  const count = (op: 'task-failed' | 'task-started'): number =>
+    entriesOf(evidence, op).filter(
+      ({ index, operation }) => index > thrown.index && operation.task === task,
+    ).length
+  const [failures, starts] = [count('task-failed'), count('task-started')]
+  return {
+    isMet: failures > 0 && starts > 0,
+    detail: `${task} had ${failures} failures and ${starts} restarts`,
+  }
 })
 
 /** A source task throws. It must be reported as FAILED without affecting the other tasks. */

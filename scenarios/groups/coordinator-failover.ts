@@ -1,6 +1,6 @@
-import { appliedFaults, entriesOf } from '../lib/evidence.ts'
+import { appliedFaults, entriesOf, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { consumesAcked, generationsOf, processesAll } from '../lib/group-evidence.ts'
+import { consumesAcked, ownershipsOf, processesAll } from '../lib/group-evidence.ts'
 import { at, coordinatorOf, group, kafkajs, producers } from '../lib/plan-builders.ts'
 import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
@@ -31,11 +31,7 @@ export const coordinatorFailover = scenario('coordinator-failover', {
   profile: 'groups',
   expect: [
     sometimes('coordinator.loaded-much'),
-    shows('the generation keeps increasing', (evidence) => {
-      const generations = generationsOf(evidence, 'g')
-      const isGrowing = generations.every((each, index) => each > (generations[index - 1] ?? -1))
-      return { isMet: generations.length > 1 && isGrowing, detail: generations.join(', ') }
-    }),
+    shows('the generation keeps increasing', generationIncreases),
     shows('commits resume after every crash', (evidence) => {
       const crashes = appliedFaults(evidence, 'crash')
       const commits = entriesOf(evidence, 'commit', 'ok')
@@ -75,3 +71,13 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     },
   ],
 })
+
+/** Members share generations, so the list omits only consecutive repeats. */
+function generationIncreases(evidence: Evidence): { isMet: boolean; detail: string } {
+  const generations = ownershipsOf(evidence, 'g')
+    .filter(({ operation }) => operation.op === 'assigned')
+    .map(({ operation }) => operation.generation)
+    .filter((each, index, all) => each !== all[index - 1])
+  const isGrowing = generations.every((each, index) => each > (generations[index - 1] ?? -1))
+  return { isMet: generations.length > 1 && isGrowing, detail: generations.join(', ') }
+}

@@ -1,4 +1,5 @@
-import { during, type Evidence, type Span } from './evidence.ts'
+import { chaosSpan, during, type Evidence, type Span } from './evidence.ts'
+import { shows, type Expectation } from './expectation.ts'
 
 /** The state of a partition as reported by one event. */
 export interface PartitionMoment {
@@ -33,16 +34,28 @@ export function momentsOf({ events }: Evidence, topic: string): readonly Partiti
   return moments
 }
 
-/** The smallest ISR of any partition within the span, or Infinity if none was reported. */
-export function smallestIsr(evidence: Evidence, topic: string, span: Span): number {
-  const sizes = momentsOf(during(evidence, span), topic)
-    .filter(({ isr }) => isr.length > 0)
-    .map(({ isr }) => isr.length)
-  return Math.min(Infinity, ...sizes)
+/** Expects ISR reports in the chaos phase, none of which has fewer than `minimum` replicas. */
+export function keepsIsr(name: string, topic: string, minimum: number): Expectation {
+  return shows(name, (evidence) => {
+    const moments = momentsOf(during(evidence, chaosSpan(evidence)), topic)
+    if (moments.length === 0) return { isMet: false, detail: 'no ISR was reported' }
+    const size = Math.min(...moments.map(({ isr }) => isr.length))
+    return { isMet: size >= minimum, detail: `the smallest ISR size was ${size}` }
+  })
 }
 
-/** How many leader epochs began within the span, over all partitions of the topic. */
-export function epochsBegun(evidence: Evidence, topic: string, span: Span | null): number {
-  const led = momentsOf(during(evidence, span), topic).filter(({ leader }) => leader >= 0)
-  return new Set(led.map(({ name, epoch }) => `${name} ${epoch}`)).size
+/** The moves of a partition's leadership to another broker. A new epoch alone is not a move. */
+export function leaderMoves(
+  evidence: Evidence,
+  topic: string,
+  span: Span | null,
+): readonly PartitionMoment[] {
+  const latest = new Map<string, PartitionMoment>()
+  const moves = momentsOf(evidence, topic).filter((moment) => {
+    const before = latest.get(moment.name)
+    if (moment.leader < 0 || moment.epoch <= (before?.epoch ?? -1)) return false
+    latest.set(moment.name, moment)
+    return before !== undefined && before.leader !== moment.leader
+  })
+  return moves.filter(({ atMs }) => span !== null && atMs >= span.fromMs && atMs < span.untilMs)
 }

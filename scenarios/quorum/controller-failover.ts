@@ -95,7 +95,7 @@ function outages(evidence: Evidence): readonly Span[] {
     }))
 }
 
-/** Acknowledged topics have all their partitions, and rejected topics have none. */
+/** Acknowledged topics have all their partitions, rejected ones have none, and others either. */
 function topicsAreAtomic(evidence: Evidence): { isMet: boolean; detail: string } {
   const seen = new Map<string, Set<string>>()
   for (const { event } of eventsOf(evidence, 'partition.leader-changed')) {
@@ -106,12 +106,12 @@ function topicsAreAtomic(evidence: Evidence): { isMet: boolean; detail: string }
   const wrong: string[] = []
   let created = 0
   for (const { kind, operation } of entriesOf(evidence, 'create-topic')) {
-    if (kind === 'info') continue
-    const partitions = seen.get(operation.topic) ?? new Set()
-    const isComplete = [...partitions].every((each) => Number(each) < partitions.size)
+    const count = seen.get(operation.topic)?.size ?? 0
+    // A broker that forwards the request again may find the topic from its first attempt.
+    const mayExist = kind !== 'fail' || operation.error === 'TOPIC_ALREADY_EXISTS'
+    const isConsistent = count === 0 ? kind !== 'ok' : mayExist && count === operation.numPartitions
     if (kind === 'ok') created += 1
-    const isConsistent = kind === 'ok' ? partitions.size > 0 && isComplete : partitions.size === 0
-    if (!isConsistent && operation.error !== 'TOPIC_ALREADY_EXISTS') wrong.push(operation.topic)
+    if (!isConsistent) wrong.push(operation.topic)
   }
   return {
     isMet: created > 0 && wrong.length === 0,

@@ -1,6 +1,6 @@
 import { acksIn, after, faultOverlap, type Evidence } from '../lib/evidence.ts'
 import { leaderChange, LOSES_NOTHING, shows, sometimes, within } from '../lib/expectation.ts'
-import { epochsBegun } from '../lib/partition-events.ts'
+import { leaderMoves } from '../lib/partition-events.ts'
 import { at, leaderOf, offsetsWatcher, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -27,8 +27,9 @@ export const metadataLag = scenario('metadata-lag', {
   expect: [
     within('4s', leaderChange('t', 0)),
     shows('the partition moves twice meanwhile', (evidence) => {
-      const moves = epochsBegun(evidence, 't', faultOverlap(evidence, 'cut'))
-      return { isMet: moves >= 2, detail: `${moves} new leader epochs in the topic` }
+      const moves = leaderMoves(evidence, 't', faultOverlap(evidence, 'cut'))
+      const { length } = moves.filter(({ name }) => name === 't-0')
+      return { isMet: length >= 2, detail: `${length} moves of t-0` }
     }),
     shows('fetches with a mismatched epoch are rejected', staleFetches),
     shows('producers switch to the new leader', (evidence) => {

@@ -1,6 +1,6 @@
 import { chaosSpan } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { epochsBegun } from '../lib/partition-events.ts'
+import { leaderMoves } from '../lib/partition-events.ts'
 import { at, c3, leaderOf, producers, readers, replicaOf, topic } from '../lib/plan-builders.ts'
 import { LIVENESS_INVARIANTS, scenario } from '../lib/scenario.ts'
 
@@ -47,8 +47,8 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
   chaos: '13s',
   expect: [
     shows('leadership moves repeatedly', (evidence) => {
-      const count = epochsBegun(evidence, 't', chaosSpan(evidence))
-      return { isMet: count >= 4, detail: `${count} leader epochs` }
+      const count = leaderMoves(evidence, 't', chaosSpan(evidence)).length
+      return { isMet: count >= 4, detail: `${count} moves` }
     }),
     sometimes('replica.truncated-as-diverging'),
     sometimes('replica.truncated-into-earlier-epoch'),

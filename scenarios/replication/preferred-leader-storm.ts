@@ -1,7 +1,7 @@
 import type { Fault } from '../../simulator/plan/fault.ts'
 import { acksIn, chaosBeginMs, chaosSpan, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
-import { epochsBegun } from '../lib/partition-events.ts'
+import { leaderMoves } from '../lib/partition-events.ts'
 import { at, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -28,8 +28,8 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   chaos: `${CHAOS_MS}ms`,
   expect: [
     shows('leadership moves all the time', (evidence) => {
-      const count = epochsBegun(evidence, 't', chaosSpan(evidence))
-      return { isMet: count >= 8, detail: `${count} leader epochs` }
+      const count = leaderMoves(evidence, 't', chaosSpan(evidence)).length
+      return { isMet: count >= 8, detail: `${count} moves` }
     }),
     sometimes('broker.left'),
     shows('writes are acknowledged in every second', (evidence) => {

@@ -1,6 +1,5 @@
-import { chaosSpan } from '../lib/evidence.ts'
 import { shows, within, type Condition } from '../lib/expectation.ts'
-import { momentsOf, smallestIsr } from '../lib/partition-events.ts'
+import { keepsIsr, momentsOf } from '../lib/partition-events.ts'
 import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -32,10 +31,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
       const waitedMs = Math.round(movedMs - fromMs)
       return { isMet: waitedMs > 2500, detail: `the move took ${waitedMs} ms` }
     }),
-    shows('the ISR keeps min.insync.replicas', (evidence) => {
-      const size = smallestIsr(evidence, 't', chaosSpan(evidence))
-      return { isMet: size >= 2, detail: `the smallest ISR size was ${size}` }
-    }),
+    keepsIsr('the ISR keeps min.insync.replicas', 't', 2),
   ],
   invariants: [
     'isr-completeness',

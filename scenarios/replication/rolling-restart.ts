@@ -1,6 +1,5 @@
-import { chaosSpan } from '../lib/evidence.ts'
-import { NO_SEND_FAILS, shows, sometimes } from '../lib/expectation.ts'
-import { smallestIsr } from '../lib/partition-events.ts'
+import { NO_SEND_FAILS, sometimes } from '../lib/expectation.ts'
+import { keepsIsr } from '../lib/partition-events.ts'
 import { at, cluster, producers, readers } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -21,10 +20,7 @@ export const rollingRestart = scenario('rolling-restart', {
   chaos: '19s',
   expect: [
     NO_SEND_FAILS,
-    shows('no ISR below two', (evidence) => {
-      const smallest = smallestIsr(evidence, 't', chaosSpan(evidence))
-      return { isMet: smallest >= 2, detail: `the smallest ISR size was ${smallest}` }
-    }),
+    keepsIsr('no ISR below two', 't', 2),
     sometimes('broker.left'),
     sometimes('controller.resigned'),
     sometimes('isr.whole-again'),

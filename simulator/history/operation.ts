@@ -202,6 +202,8 @@ export interface AdminOperation {
     | 'alter-topic'
     | 'elect'
   readonly topic: string
+  /** The partition count that an admin client's `create-topic` requested. */
+  readonly numPartitions?: number
   readonly error?: string
 }
 

@@ -95,7 +95,7 @@ class AdminIncarnation implements Incarnation {
         timeoutMs: REQUEST_TIMEOUT_MS,
       }),
     }
-    this.#invoke({ op: 'create-topic', topic: name })
+    this.#invoke({ op: 'create-topic', topic: name, numPartitions })
     this.#link.request('any', 'main', call, (error, response) => {
       this.#end(error ?? errorOfCode(response?.topics[0]?.errorCode ?? 0))
     })
