@@ -6,13 +6,7 @@ import type * as MutantProcess from '../../campaigns/mutants/mutant-process.ts'
 import { MAIN } from '../../launch/process/distribution.ts'
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import {
-  NEVER_EXERCISED,
-  runPlanScenario,
-  type PlanRun,
-  type PlanReport,
-  type RunChoice,
-} from './plan-run.ts'
+import { runPlanScenario, type PlanRun, type PlanReport, type RunChoice } from './plan-run.ts'
 import { currentName } from './released-names.ts'
 import type { NegativeControl, PlanScenario } from './scenario.ts'
 
@@ -25,7 +19,7 @@ export interface ControlResult extends NegativeControlReport {
   readonly tookMs: number
 }
 
-interface ChildReport extends Pick<PlanReport, 'broken' | 'reason'> {
+interface ChildReport extends Pick<PlanReport, 'broken' | 'reason' | 'isInconclusive'> {
   readonly expectations: readonly { readonly name: string; readonly isMet: boolean | null }[]
   readonly checks: readonly { readonly invariant: string; readonly verdict: string }[]
 }
@@ -78,8 +72,7 @@ function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): At
     ...expectations.filter(({ isMet }) => isMet === false).map(({ name }) => name),
   ]
   // An invariant that could not be checked fails a run, but has not detected the defect.
-  const isUnknown = checks.some((each) => each.invariant === broken && each.verdict === 'unknown')
-  if (broken !== null && (isUnknown || reason === NEVER_EXERCISED)) {
+  if (broken !== null && report.isInconclusive === true) {
     return judgeFailures(mustFail, failed, failureLabel, `${failureLabel(broken)}: ${reason}`)
   }
   const all = new Set(broken === null ? failed : [broken, ...failed])

@@ -51,6 +51,8 @@ export interface PlanReport {
   /** The name of the failed invariant or expectation. */
   readonly broken: string | null
   readonly reason: string | null
+  /** The run failed because something could not be checked, not because it found a defect. */
+  readonly isInconclusive?: true
   readonly traceHash: string | null
   readonly tookMs: number
   readonly virtualMs: number
@@ -73,7 +75,6 @@ export interface PlanRun {
   readonly evidence: Evidence
 }
 
-export const NEVER_EXERCISED = 'the run never exercised this invariant'
 /** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
 const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
 
@@ -229,7 +230,7 @@ function startBackend(
   return startKafkaBackend(plan, onNotice)
 }
 
-type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason'>
+type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason' | 'isInconclusive'>
 
 function verdictOf(
   scenario: PlanScenario,
@@ -239,7 +240,8 @@ function verdictOf(
 ): End {
   if (result.verdict !== 'pass') {
     const broken = result.invariant ?? result.verdict
-    return { verdict: 'fail', broken, reason: result.reason ?? result.verdict }
+    const isInconclusive = result.verdict === 'harness-error' || undefined
+    return { verdict: 'fail', broken, reason: result.reason ?? result.verdict, isInconclusive }
   }
   const missed = expectations.find(({ isMet }) => isMet === false)
   if (missed !== undefined) {
@@ -249,7 +251,8 @@ function verdictOf(
     (id) => (result.evaluated[id] ?? 0) === 0 && !RARELY_EXERCISED.has(id),
   )
   if (mode === 'sim' && idle !== undefined) {
-    return { verdict: 'fail', broken: idle, reason: NEVER_EXERCISED }
+    const reason = 'the run never exercised this invariant'
+    return { verdict: 'fail', broken: idle, reason, isInconclusive: true }
   }
   return { verdict: 'pass', broken: null, reason: null }
 }

@@ -3,6 +3,7 @@ import { sometimes } from '../../../../scenarios/lib/expectation.ts'
 import { runNegativeControl } from '../../../../scenarios/lib/negative-controls.ts'
 import { producers } from '../../../../scenarios/lib/plan-builders.ts'
 import { scenario } from '../../../../scenarios/lib/scenario.ts'
+import type { RunResult } from '../../../../simulator/run/run-result.ts'
 import { CHOICE } from '../../../sim/catalogue/simulated.ts'
 
 it('does not count an invariant that was never exercised as a detection', async () => {
@@ -23,3 +24,28 @@ it('does not count an invariant that was never exercised as a detection', async 
     detail: expect.stringContaining('never exercised'),
   })
 })
+
+it.each([
+  ['stuck', true],
+  ['harness-error', false],
+] as const)(
+  'counts a %s run whose history is inconclusive as a detection: %s',
+  async (verdict, isDetected) => {
+    const invariant = 'requests-complete'
+    const outcomes = [{ invariant, verdict: 'unknown', evaluated: 0, violations: [] }]
+    const result = { verdict, invariant, outcomes, history: [], fired: [], evaluated: {} }
+    const example = scenario('example', {
+      section: 'A',
+      number: 0,
+      summary: '',
+      lesson: '',
+      workload: [producers(1)],
+      expect: [sometimes('controller.topic-created')],
+      invariants: [],
+      simulate: () => result as unknown as RunResult,
+    })
+    const control = { name: 'defect', description: '', mustFail: [invariant] }
+
+    expect(await runNegativeControl(example, control, CHOICE)).toMatchObject({ isDetected })
+  },
+)
