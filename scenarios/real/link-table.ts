@@ -74,8 +74,11 @@ function matches(match: LinkMatch, from: string, to: string, role: ListenerRole)
   return isHost(match.from, from) && isHost(match.to, to)
 }
 
-/** The client IDs `name/2` (a later incarnation) and `name-suffix` belong to the host `name`. */
+/**
+ * The client IDs `name/2` (a later incarnation), `name#1` (a transactional session) and
+ * `name-suffix` belong to the host `name`.
+ */
 export function isHost(wanted: string | undefined, name: string): boolean {
   if (wanted === undefined || name === wanted) return true
-  return name.startsWith(`${wanted}/`) || name.startsWith(`${wanted}-`)
+  return name.startsWith(wanted) && '/#-'.includes(name.charAt(wanted.length))
 }

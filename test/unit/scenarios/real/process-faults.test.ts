@@ -47,6 +47,17 @@ it.each(['reset', 'lost-response', 'hold'] as const)(
   },
 )
 
+it.each([
+  ['one', true],
+  ['one/2', true],
+  ['one#1', true],
+  ['ones', false],
+])('a cut of the client "one" blocks the client ID %s: %s', (clientId, isCut) => {
+  const table = new LinkTable()
+  table.cut({ from: 'one' })
+  expect(table.isCut(clientId, 'n1', 'client')).toBe(isCut)
+})
+
 it('clogs every target and nothing else', () => {
   const { nodes, undo } = clog({ atMs: 0, kind: 'clog', target: 'all' }, ['n2', 'n3'], threeNodes())
   undo()
