@@ -49,7 +49,14 @@ it.each([
   for (const extension of extensions)
     project.write(`${moduleResolution}/main.${extension}`, PROGRAM)
   project.write(`${moduleResolution}/tsconfig.json`, {
-    compilerOptions: { module, moduleResolution, target: 'es2020', strict: true, types: ['node'] },
+    compilerOptions: {
+      module,
+      moduleResolution,
+      target: 'es2020',
+      strict: true,
+      types: ['node'],
+      skipDefaultLibCheck: true,
+    },
   })
   expect(await project.run(`tsc -p ${moduleResolution}`)).toBe('')
   for (const extension of extensions) {

@@ -114,6 +114,7 @@ export class UserProject {
       NO_COLOR: '1',
       npm_config_prefer_offline: 'true',
       npm_config_audit: 'false',
+      pnpm_config_store_dir: workspace('pnpm-store'),
       // npx must never download a missing command.
       npm_config_yes: 'false',
     }
