@@ -2,7 +2,7 @@ import type { FaultState } from '../observer/model/frame.ts'
 import type { RunViewer } from '../fixture/internal.ts'
 import { parseDurationMs } from '../src/base/duration.ts'
 import type { RecordedEvent } from '../fixture/index.ts'
-import { KafketteError, messageOf } from '../src/base/errors.ts'
+import { ConfigError, KafketteError, messageOf } from '../src/base/errors.ts'
 import { outcomeOf, type RunOutcome } from './app-outcome.ts'
 import type { RunEvidence } from './explain.ts'
 import { checkFigures } from './figures.ts'
@@ -63,7 +63,7 @@ class AppRun {
   /** The faults whose first action has been logged. */
   readonly #logged = new Set<number>()
   readonly #environment: RunEnvironment
-  readonly #listeners: ((event: RecordedEvent) => void)[] = []
+  readonly #listeners: ((event: RecordedEvent) => unknown)[] = []
   /** Gets its state from `setup`. */
   #run: RunContext
   #isSetUp = false
@@ -177,7 +177,9 @@ class AppRun {
     else await this.#drain(this.#feed, watch, supervisor)
     await this.#call('settle')
     for (const each of expectationsOf(scenario)) {
-      if ('check' in each) await this.#judge.checkCustom(each, environment.cluster, this.#run)
+      if (!('check' in each)) continue
+      const checked = this.#judge.checkCustom(each, environment.cluster, this.#run)
+      await this.#clock.noteIfLate(this.#timeoutMs, `check "${each.name}"`, checked, this.#run.log)
     }
     if (scenario.figures !== undefined)
       this.#figures = checkFigures(await this.#call('figures'), this.#redactor)
@@ -189,11 +191,17 @@ class AppRun {
     clock = this.#clock,
   ): Promise<unknown> {
     const hook: Hook | undefined = this.#options.scenario[name]
-    const called = Promise.resolve(hook?.(this.#environment.cluster, this.#run))
-    const result = await clock.within(
-      this.#timeoutMs,
-      called.then((value) => ({ value })),
-    )
+    const call = async (): Promise<{ readonly value: unknown }> => {
+      try {
+        return { value: await hook?.(this.#environment.cluster, this.#run) }
+      } catch (cause) {
+        throw new KafketteError('APPLICATION', `"${name}" threw: ${messageOf(cause)}`, { cause })
+      }
+    }
+    const result = await clock.within(this.#timeoutMs, call())
+    if (result?.value === false && (name === 'ready' || name === 'settle')) {
+      throw new ConfigError(`"${name}" returned false; it is called once, and must wait by itself`)
+    }
     if (result !== undefined) return result.value
     const text = `"${name}" did not resolve within ${formatMs(this.#timeoutMs)}`
     throw new KafketteError('APPLICATION', this.#supervisor?.withOutput(text) ?? text)
@@ -201,10 +209,10 @@ class AppRun {
 
   #onEvent(event: RecordedEvent): void {
     this.#traffic.onEvent(event)
-    try {
-      for (const listener of this.#listeners) listener(event)
-    } catch (error) {
-      this.#clock.abort(error)
+    for (const listener of this.#listeners) {
+      new Promise((resolve) => resolve(listener(event))).catch((error: unknown) =>
+        this.#clock.abort(error),
+      )
     }
   }
 

@@ -96,6 +96,8 @@ export class RunEnvironment {
     await this.#linking.catch(() => undefined)
     await Promise.all(this.#links.map((link) => link.stop().catch(onError)))
     await Promise.all([...this.clusters.values()].map((cluster) => cluster.stop().catch(onError)))
+    // Other leaks are harmless, but a fault that never fired or an observer that threw is not.
+    for (const { leaks } of this.clusters.values()) leaks?.unfired.forEach((text) => onError(text))
   }
 
   /** A remote topic counts as empty until its link has created it. */

@@ -313,12 +313,15 @@ export class FaultInjector {
   }
 
   async #custom(fault: CustomFault, { held, log }: Firing): Promise<null> {
+    const { run, timeoutMs } = this.#options
+    const wait = <T>(result: T): Promise<Awaited<T>> =>
+      this.#clock.noteIfLate(timeoutMs, `fault "${fault.name}"`, result, run.log)
     try {
       log('injected', fault.name)
-      const undo = await fault.fault(this.#cluster, this.#options.run)
+      const undo = await wait(fault.fault(this.#cluster, run))
       held?.release()
       await this.#clock.sleep(durationMs(fault, typeof undo === 'function' ? DEFAULT_MS : 0))
-      if (typeof undo === 'function') await undo()
+      if (typeof undo === 'function') await wait(undo())
       return null
     } catch (error) {
       const text = `the fault "${fault.name}" threw: ${messageOf(error)}`

@@ -1,5 +1,5 @@
 import type { Cluster } from '../fixture/index.ts'
-import { messageOf } from '../src/base/errors.ts'
+import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { definiteViolation, type Delivery } from './delivery.ts'
 import { explainDelivery, plainViolation, type RunEvidence } from './explain.ts'
 import type { OutputWatch } from './output-watch.ts'
@@ -56,8 +56,9 @@ export class Judge {
     run: RunContext,
   ): Promise<void> {
     let report: CheckReport
+    let result: unknown
     try {
-      const result = await check(cluster, run)
+      result = await check(cluster, run)
       report =
         result === false
           ? { name, passed: false, detail: 'it returned false' }
@@ -65,9 +66,23 @@ export class Judge {
     } catch (error) {
       report = { name, passed: false, detail: messageOf(error) }
     }
+    const mistake = describeMistake(result)
+    if (mistake !== null) {
+      throw new ConfigError(
+        `check ${quote(name)} returned ${mistake}; to fail, throw or return false`,
+      )
+    }
     this.checks.push(report)
     if (!report.passed) this.fail('check', `Check ${quote(name)} failed: ${report.detail}`)
   }
+}
+
+/** Recognizes the results of checks that would pass whatever has happened. */
+function describeMistake(result: unknown): string | null {
+  if (typeof result === 'function') return 'a function without calling it'
+  if (result instanceof Error) return `an error (${result.message})`
+  const isComparison = ['missing', 'duplicated', 'reordered'].every((key) => key in Object(result))
+  return isComparison ? 'the result of compareRecords' : null
 }
 
 /** Judges a negative control by the names of what failed in its run. */

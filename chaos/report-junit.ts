@@ -25,7 +25,7 @@ export function formatJUnit({ scenario, runs }: ScenarioReport): string {
 export function toTestCase(run: RunReport): TestCase {
   const { seed, tookMs, error, negativeControl: control } = run
   const violation = run.shrunk?.violation ?? run.violation
-  if (control !== undefined) return toControlCase(control, run)
+  if (control !== undefined) return { ...toControlCase(control, run), text: formatRun(run) }
   const base = { name: `seed ${seed}`, tookMs, text: formatRun(run) }
   if (violation === null) return { ...base, problem: error === null ? null : { message: error } }
   return { ...base, problem: { message: violation.summary, type: violation.kind } }

@@ -17,7 +17,11 @@ export function formatReport({ runs, verdict }: ScenarioReport): string {
 
 export function formatRun(run: RunReport): string {
   const { seed, verdict, tookMs, faults, checks, crashes, error, violation, shrunk } = run
-  if (run.negativeControl !== undefined) return formatControl(run.negativeControl, seed)
+  if (run.negativeControl !== undefined) {
+    // A check may have failed for another reason than the control's defect, such as a TypeError.
+    const reason = stripVTControlCharacters(violation?.summary.split('\n')[0] ?? '')
+    return `${formatControl(run.negativeControl, seed)}\n     ${reason}`.trimEnd()
+  }
   const fired = faults.filter(({ firedMs }) => firedMs !== null).length
   const summary = [
     `Seed ${seed}: ${verdict} in ${formatMs(tookMs)}; ${fired} of ${faults.length} faults fired`,

@@ -38,6 +38,20 @@ export class RunClock {
     return this.within(Infinity, promise) as Promise<T>
   }
 
+  /** Waits without a limit, but says what it is waiting for after `limitMs`. */
+  async noteIfLate<T>(
+    limitMs: number,
+    what: string,
+    result: T,
+    log: (text: string) => void,
+  ): Promise<Awaited<T>> {
+    const settled = Promise.resolve(result).then(() => true)
+    if ((await this.within(limitMs, settled)) === undefined) {
+      log(`Still waiting for the ${what} after ${formatMs(limitMs)}`)
+    }
+    return await result
+  }
+
   async sleep(delayMs: number): Promise<void> {
     await this.within(delayMs, new Promise(() => undefined))
   }

@@ -152,7 +152,15 @@ function checkControl(scenario: Scenario, control: NegativeControl): void {
   const checks = expectationsOf(changed).flatMap((each) => ('check' in each ? each.name : []))
   const known = [...checks, ...VIOLATION_KINDS]
   const unknown = control.mustFail.find((name) => !known.includes(name))
-  if (unknown === undefined) return
-  const hint = didYouMean(unknown, known) || `; expected one of ${known.join(', ')}`
-  throw new ConfigError(`"mustFail" has the unknown check "${unknown}"${hint}`)
+  if (unknown !== undefined) {
+    const hint = didYouMean(unknown, known) || `; expected one of ${known.join(', ')}`
+    throw new ConfigError(`"mustFail" has the unknown check "${unknown}"${hint}`)
+  }
+  const shared = control.mustFail.find((name) => known.indexOf(name) !== known.lastIndexOf(name))
+  if (shared !== undefined) {
+    throw new ConfigError(`"${shared}" in "mustFail" is ambiguous; give the check a unique name`)
+  }
+  if (Object.keys(control.change).length === 0) {
+    throw new ConfigError('"change" is empty, so the control has no defect')
+  }
 }

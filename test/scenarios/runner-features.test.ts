@@ -1,6 +1,7 @@
 // The parts of `defineScenario` beyond one application on one cluster.
 import { describe, it } from 'vitest'
 import {
+  compareRecords,
   defineScenario,
   formatJUnit,
   formatReport,
@@ -67,11 +68,26 @@ describe.concurrent('the functions of a scenario', () => {
   const fail = (): never => {
     throw new Error('broken')
   }
+  const rejects = (): unknown => Promise.reject(new Error('broken'))
+  const returning = (result: unknown) => ({ expect: { name: 'a', check: () => result } })
 
   it.for<[string, Partial<Scenario>, string]>([
-    ['setup', { setup: fail }, 'broken'],
-    ['settle', { settle: fail }, 'broken'],
-    ['teardown', { teardown: fail }, 'broken'],
+    ['setup', { setup: fail }, '"setup" threw: broken'],
+    ['settle', { settle: fail }, '"settle" threw: broken'],
+    ['teardown', { teardown: fail }, '"teardown" threw: broken'],
+    ['an unhealthy application', { ready: () => false }, '"ready" returned false'],
+    ['an unsettled run', { settle: () => Promise.resolve(false) }, '"settle" returned false'],
+    ['an uncalled check', returning(fail), 'check "a" returned a function'],
+    ['a returned error', returning(new Error('broken')), 'check "a" returned an error'],
+    ['a comparison', returning(compareRecords(['a'], [])), 'the result of compareRecords'],
+    ['an observer', { setup: (k) => k.observe({ onRequest: fail }) }, 'an observer threw'],
+    ['an unfired fault', { setup: (k) => k.fault({ api: 'EndTxn', silence: true }) }, 'EndTxn'],
+    ['a bigint', { figures: () => ({ end: 1n as never }) }, 'figures().end: expected a finite'],
+    [
+      'an asynchronous event listener',
+      { setup: (k, { onEvent }) => (onEvent(rejects), k.topic()) },
+      'broken',
+    ],
     ['an event listener', { setup: (k, { onEvent }) => (onEvent(fail), k.topic()) }, 'broken'],
     ['a figure', { figures: () => ({ rate: NaN }) }, 'scenario.figures().rate: expected a finite'],
     ['an alias', { ready: (_, { cluster }) => cluster('west') }, 'the aliases are primary'],
@@ -83,6 +99,24 @@ describe.concurrent('the functions of a scenario', () => {
       error: expect.stringContaining(message),
     })
   })
+})
+
+it.concurrent('names a check or fault that outlasts the timeout', async ({ expect }) => {
+  const texts: string[] = []
+  let release = (): void => undefined
+  const wait = () => new Promise<void>((resolve) => (release = resolve))
+  const onProgress = ({ text }: ScenarioEvent): void => {
+    if (!text.startsWith('Still')) return
+    texts.push(text)
+    release()
+  }
+  const slow = { faults: [{ name: 'a', fault: wait }], expect: { name: 'b', check: wait } }
+  const { verdict } = await runScenario({ ...BASE, ...slow, timeout: '10s' }, { onProgress })
+  expect([verdict, ...texts]).toEqual([
+    'pass',
+    'Still waiting for the fault "a" after 10 s',
+    'Still waiting for the check "b" after 10 s',
+  ])
 })
 
 it.concurrent('reports progress as typed events', async ({ expect }) => {
@@ -142,12 +176,31 @@ describe.concurrent('negative controls', () => {
     expect(report).toMatchObject({ verdict: 'pass', runs: [{ seed: 2, verdict: 'fail' }] })
     expect(formatReport(report)).toMatch(/^ok {3}Negative control "defect", seed 2\n/)
     expect(formatJUnit(report)).toContain('tests="1" failures="0" errors="0"')
+    for (const format of [formatReport, formatJUnit]) {
+      expect(format(report)).toContain('failed: it returned false')
+    }
+  })
+
+  const twin = { name: 'good', check: () => true }
+  it.for<[Partial<Scenario>, string, string]>([
+    [{}, 'good', '"change" is empty'],
+    [{ expect: [twin, twin] }, 'good', '"good" in "mustFail" is ambiguous'],
+    [{ expect: { ...twin, name: 'lost' } }, 'lost', '"lost" in "mustFail" is ambiguous'],
+  ])('are rejected if they could prove nothing: %#', ([change, name, message], { expect }) => {
+    const negativeControls = [{ name: 'defect', change, mustFail: [name] }]
+    expect(() => defineScenario({ ...scenario, negativeControls })).toThrow(message)
   })
 
   it.for<[string, Scenario['setup'], string, string, string]>([
     ['pass', () => 'good', 'fail', 'but it passed', 'failures="1"'],
     ['fail another check', () => 'bad', 'fail', 'but it failed "good"', 'failures="1"'],
-    ['cannot run', () => Promise.reject(new Error('no')), 'error', 'an error: no', 'errors="1"'],
+    [
+      'cannot run',
+      () => Promise.reject(new Error('no')),
+      'error',
+      '"setup" threw: no',
+      'errors="1"',
+    ],
   ])('do not pass if they %s', async ([, setup, verdict, text, xml], { expect }) => {
     const report = await check(setup, 'other')
     expect(report.verdict).toBe(verdict)
