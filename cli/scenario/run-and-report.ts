@@ -42,20 +42,24 @@ async function run(
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   let report: ScenarioReport
   try {
-    report = await runScenario(scenario, {
-      seed,
-      runs,
-      only,
-      shrink,
-      repeats,
-      negativeControls,
-      viewer,
-      signal: stop.signal,
-      onProgress: ({ text, atMs }) =>
-        process.stderr.write(`${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`),
-      onOutput: flags.verbose === true ? (text) => process.stderr.write(text) : undefined,
-      rerun: (...selection) => rerunCommand(redactCommand(words), ...selection),
-    })
+    report = await guardExit(() =>
+      runScenario(scenario, {
+        seed,
+        runs,
+        only,
+        shrink,
+        repeats,
+        negativeControls,
+        viewer,
+        signal: stop.signal,
+        onProgress: ({ text, atMs }) =>
+          process.stderr.write(
+            `${colors.dim(atMs === null ? text : formatEntry({ text, atMs }))}\n`,
+          ),
+        onOutput: flags.verbose === true ? (text) => process.stderr.write(text) : undefined,
+        rerun: (...selection) => rerunCommand(redactCommand(words), ...selection),
+      }),
+    )
   } catch (error) {
     if (!stop.signal.aborted) throw error
     process.stderr.write('kafkette: interrupted; the application and the cluster have stopped\n')
@@ -70,6 +74,19 @@ async function run(
   if (junit !== undefined) writeJUnit(junit, formatJUnit(report))
   process.exitCode = EXIT_CODES[report.verdict]
   return true
+}
+
+/** If the user's code calls `process.exit` or crashes, the exit code must not look like a verdict. */
+export async function guardExit<T>(work: () => Promise<T>): Promise<T> {
+  const onExit = (code: number): void => {
+    if (code !== EXIT_CODES.pass && code !== EXIT_CODES.fail) return
+    process.stderr.write(
+      'kafkette: process.exit() or an uncaught error ended the scenario before its verdict\n',
+    )
+    process.exitCode = EXIT_CODES.error
+  }
+  process.once('exit', onExit)
+  return work().finally(() => process.off('exit', onExit))
 }
 
 export function writeJUnit(path: string, text: string): void {

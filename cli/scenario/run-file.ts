@@ -4,14 +4,16 @@ import { basename } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { defineScenario, type Scenario } from '../../chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { runAndReport } from './run-and-report.ts'
+import { guardExit, runAndReport, writeJUnit } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
 
 const EXIT_DELAY_MS = 1000
 
 /** Runs the scenario that a module exports by default. */
 export async function runFile(path: string, flags: RunFlags): Promise<void> {
-  const scenario = await loadScenario(path)
+  // An earlier report must not survive a file that does not load.
+  if (flags.junit !== undefined) writeJUnit(flags.junit, '')
+  const scenario = await guardExit(() => loadScenario(path))
   const name = scenario.name ?? basename(path).replace(/(\.scenario)?\.\w+$/, '')
   const controls = flags.negativeControls === true ? ['--negative-controls'] : []
   await runAndReport({ ...scenario, name }, flags, ['scenario', path, ...controls])

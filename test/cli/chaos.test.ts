@@ -111,6 +111,21 @@ describe.concurrent('kafkette scenario', { timeout: 120_000 }, () => {
     expect(code).toBe(2)
   })
 
+  const exiting = `export default { cluster: { brokers: 1 }, setup: () => process.exit(0), app() {},
+    faults: [{ fault: 'rebalance' }], expect: { name: 'a', check: () => false } }`
+
+  it.for([
+    ['exits-in-run', exiting, 'before its verdict'],
+    ['exits-on-load', 'process.exit(0)', 'before its verdict'],
+    ['invalid', 'export default {}', 'missing field'],
+  ] as const)('leaves no sign of a pass for %s', async ([name, text, message], { expect }) => {
+    const junit = write(`${name}.xml`, 'an earlier report')
+    const args = ['scenario', write(`${name}.mjs`, text), '--junit', junit]
+    const { code, stderr } = await kafketteWith({ TMPDIR: directory }, ...args).end()
+    expect([code, readFileSync(junit, 'utf8')]).toEqual([2, ''])
+    expect(stderr).toContain(message)
+  })
+
   it('leaves no broker or directory after Ctrl-C in a built-in scenario', async ({ expect }) => {
     const temporary = mkdtempSync(join(directory, 'tmp-'))
     const ours = () => readdirSync(temporary).filter((name) => name.startsWith('kafkette'))
