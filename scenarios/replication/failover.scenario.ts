@@ -2,6 +2,7 @@
 // copy this file, import from 'kafkette/scenario', and run `npx kafkette scenario ./FILE`.
 import assert from 'node:assert/strict'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { compareRecords, CONTROLLER, defineScenario, otherController } from '../../chaos/index.ts'
@@ -50,7 +51,13 @@ function setup(_: Cluster, { faults, onEvent, log, nowMs }: RunContext): Observe
 /** Idempotent kafkajs producers, a consumer group, and a Connect pipeline that copies a file. */
 async function app({ cluster, signal }: AppContext, { state, nowMs }: Run): Promise<Cleanup> {
   const retry = { initialRetryTime: 50, maxRetryTime: 250, retries: 100 }
-  const kafka = new Kafka({ ...cluster.clientConfig('kafkajs'), logLevel: logLevel.NOTHING, retry })
+  const kafka = new Kafka({
+    ...cluster.clientConfig('kafkajs'),
+    logLevel: logLevel.NOTHING,
+    retry,
+    // kafkajs adds a listener to a closed socket on each retry, which Node would warn about.
+    socketFactory: ({ host, port, onConnect }) => connect(port, host, onConnect).setMaxListeners(0),
+  })
   const [source, sink] = [`${cluster.dataDir}/source.txt`, `${cluster.dataDir}/sink.txt`]
   writeFileSync(source, '')
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, retry })
