@@ -7,11 +7,7 @@ import type { FigureRow, Figures } from './report.ts'
 /** Without this, the table library colours its borders even when writing to a file. */
 const PLAIN = { head: [], border: [], compact: true }
 
-const cell = v.lazy((value) =>
-  typeof value === 'bigint'
-    ? v.never('expected a finite number or a string, found a bigint')
-    : v.union([number, v.string()], expected('a finite number or a string')),
-)
+const cell = v.union([number, v.string()], expected('a finite number or a string'))
 const rows = array(v.pipe(plainObject, v.record(v.string(), v.optional(cell))))
 const figuresSchema = v.pipe(
   plainObject,
