@@ -8,11 +8,13 @@ import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 const PROCESS = 'nemesis'
 const RECREATE_RETRY_MS = 200
 const RECREATE_TRIES = 50
+const RESEND_MS = 50
+const SEND_TRIES = 5
 
 /** Admin operations, all of which are recorded in the history. */
 export const ADMIN_FAULTS: Injectors = {
   'elect-preferred': (context) =>
-    recorded(context, { op: 'elect', topic: '' }, (done) => context.admin.electPreferred(done)),
+    resent(context, { op: 'elect', topic: '' }, (done) => context.admin.electPreferred(done)),
   'create-partitions': (context, fault) => {
     const topic = faultTopic(fault)
     return recorded(context, { op: 'create-partitions', topic }, (done) =>
@@ -22,13 +24,13 @@ export const ADMIN_FAULTS: Injectors = {
   'alter-topic': (context, fault) => {
     const topic = faultTopic(fault)
     const { name, value } = fault.params
-    return recorded(context, { op: 'alter-topic', topic }, (done) =>
+    return resent(context, { op: 'alter-topic', topic }, (done) =>
       context.admin.alterTopic(topic, name, value, done),
     )
   },
   'reassign-topic': (context, fault) => {
     const wanted = reassignmentOf(fault, context.plan.topics)
-    return recorded(context, { op: 'reassign', topic: faultTopic(fault) }, (done) =>
+    return resent(context, { op: 'reassign', topic: faultTopic(fault) }, (done) =>
       context.admin.reassign(wanted, done),
     )
   },
@@ -56,6 +58,19 @@ function createAgain(context: FaultContext, name: string, tries: number): void {
       context.admin.after(RECREATE_RETRY_MS, () => createAgain(context, name, tries - 1))
     },
   )
+}
+
+/** Sends an idempotent request again if its connection failed, as Kafka's admin client does. */
+function resent(
+  context: FaultContext,
+  operation: AdminOperation,
+  run: (done: AdminDone) => void,
+  tries = SEND_TRIES,
+): Injected {
+  return recorded(context, operation, run, (error) => {
+    if (error === null || errorNameOf(error) !== 'DISCONNECTED' || tries === 1) return
+    context.admin.after(RESEND_MS, () => resent(context, operation, run, tries - 1))
+  })
 }
 
 function recorded(

@@ -27,6 +27,7 @@ it.each([
   ['internal-topic-trouble', 17_973, 'source-offsets-monotonic'],
   ['zombie-consumer', 331_926, 'delivery-semantics'],
   ['at-most-vs-at-least', 708_044, 'delivery-semantics'],
+  ['reassign-under-fire', 191_341, 'isr-completeness'],
   ['soak-swarm', 148_000, 'cluster-recovers'],
 ])('%s with seed %i exercises %s', async (name, seed, invariant) => {
   const report = await run(
