@@ -74,8 +74,13 @@ function wrongTimes(evidence: Evidence): readonly string[] {
   })
 }
 
+/** A reset that is in flight when the members leave at the end finds an empty group. */
 function countProbes(evidence: Evidence, kind: 'ok' | 'fail'): number {
+  const left = entriesOf(evidence, 'revoked', 'ok').findLast(({ operation }) => operation.isLeaving)
   return entriesOf(evidence, 'commit', kind).filter(
-    ({ operation, process }) => process.startsWith('resetter') && operation.expects === 'refused',
+    ({ operation, process, atMs }) =>
+      process.startsWith('resetter') &&
+      operation.expects === 'refused' &&
+      atMs < (left?.atMs ?? Infinity),
   ).length
 }

@@ -28,6 +28,7 @@ it.each([
   ['zombie-consumer', 331_926, 'delivery-semantics'],
   ['at-most-vs-at-least', 708_044, 'delivery-semantics'],
   ['reassign-under-fire', 191_341, 'isr-completeness'],
+  ['offset-reset', 967_041, 'stale-commits-rejected'],
   ['soak-swarm', 148_000, 'cluster-recovers'],
 ])('%s with seed %i exercises %s', async (name, seed, invariant) => {
   const report = await run(
