@@ -147,6 +147,8 @@ describe.skipIf(kafka === null)('KafkaStreams', () => {
           replicationFactor: BROKERS,
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           rounds: ROUNDS,
+          // On a busy machine, Apache Kafka sometimes responds to EndTxn with this fatal error.
+          restartAfter: 'UNKNOWN_SERVER_ERROR',
           async killBroker(round) {
             await cluster.process(round % BROKERS).stop('SIGKILL')
             cluster.relaunch(round % BROKERS)

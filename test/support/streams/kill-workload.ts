@@ -35,6 +35,8 @@ export interface KillWorkloadOptions {
   readonly rounds?: number
   /** With 0, every intermediate count is checked too. Default: 0. */
   readonly cacheMaxBytes?: number
+  /** An instance that fails with this error code is started again. Any other failure is thrown. */
+  readonly restartAfter?: string
 }
 
 export interface KillWorkloadResult {
@@ -158,14 +160,13 @@ class Instances {
   }
 
   async killWhileBusy(index: number): Promise<void> {
-    const streams = this.#running.get(index)
-    assert(streams !== undefined)
+    const current = () => this.#running.get(index)!
     const uncommitted = (): number =>
-      streams.metrics().processedRecords - (this.#committed.get(streams) ?? 0)
+      current().metrics().processedRecords - (this.#committed.get(current()) ?? 0)
     await this.waitFor(`instance ${index} to have uncommitted work`, () => uncommitted() > 0)
     this.#uncommitted += uncommitted()
     this.#kills += 1
-    streams.kill()
+    current().kill()
     this.#running.delete(index)
   }
 
@@ -175,22 +176,26 @@ class Instances {
 
   /** Waits until the instances run all tasks, and each has committed more records. */
   async progress(): Promise<void> {
-    const running = [...this.#running.values()]
+    const running = () => [...this.#running.values()]
     await this.waitFor('all tasks to run', () => {
-      const tasks = running.flatMap((each) => each.localTasks())
-      return tasks.length === 2 * PARTITIONS && running.every(({ state }) => state === 'RUNNING')
+      const tasks = running().flatMap((each) => each.localTasks())
+      return tasks.length === 2 * PARTITIONS && running().every(({ state }) => state === 'RUNNING')
     })
-    const before = running.map((each) => each.metrics().processedRecords)
+    const before = new Map(running().map((each) => [each, each.metrics().processedRecords]))
     await this.waitFor('every instance to commit', () =>
-      running.every((each, index) => (this.#committed.get(each) ?? 0) > (before[index] ?? 0)),
+      running().every((each) => (this.#committed.get(each) ?? 0) > (before.get(each) ?? 0)),
     )
   }
 
   async waitFor(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
     const deadlineMs = performance.now() + STEP_TIMEOUT_MS
     while (!(await isDone())) {
-      const failed = this.#all.find(({ state }) => state === 'ERROR')
-      if (failed !== undefined) await failed.closed
+      for (const failed of this.#all.filter(({ state }) => state === 'ERROR')) {
+        await failed.closed.catch((error: { code?: string }) => {
+          if (error.code === undefined || error.code !== this.#options.restartAfter) throw error
+          for (const [index, each] of this.#running) if (each === failed) this.start(index)
+        })
+      }
       if (performance.now() > deadlineMs) {
         throw new Error(`Timed out waiting for ${what}. The log:\n${this.#log.join('\n')}`)
       }
