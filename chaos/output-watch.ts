@@ -63,11 +63,13 @@ export class OutputWatch {
         ...delivery,
         lost: delivery.lost.filter(({ input }) => overdue.has(describePosition(input))),
       }))
-    if (overdue.size > 0) {
-      await this.#poll(OVERDUE_MS, async () => {
+    // Records that the application has queued keep arriving, so wait until none has for a while.
+    for (let left = missingIn(withOverdue()).length; left > 0;) {
+      const hasProgress = await this.#poll(OVERDUE_MS, async () => {
         deliveries = await this.compare()
-        return missingIn(withOverdue()).length === 0
+        return missingIn(withOverdue()).length < left
       })
+      left = hasProgress === null ? 0 : missingIn(withOverdue()).length
     }
     return withOverdue()
   }

@@ -103,6 +103,14 @@ describe('the cause', () => {
     expect(causeOf(both, second, send())).toBe('commit-before-processing')
   })
 
+  it('is not taken from a record that was acknowledged after the output was read', () => {
+    const evidence = [{ ...fetch, to: 1 }, { ...commit, offset: 2 }, send()]
+    expect(violationOf('at-least-once', ['ab'], [], evidence)).toMatchObject({
+      cause: 'commit-before-processing',
+      record: { id: 'b' },
+    })
+  })
+
   const inTransaction = { ...commit, isTransactional: true }
   it.each([
     ['non-idempotent-retry', [fetch, send({ isDelivered: false }), send(), commit]],
