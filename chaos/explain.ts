@@ -78,15 +78,16 @@ export function explainDelivery(delivery: Delivery, run: RunEvidence): Violation
       count: unexpected.length,
     }
   }
+  const [firstLost] = lost
+  if (firstLost === undefined) return null
   // A record that reached a broker says more about the cause than those that were queued behind it.
-  // One without a cause may only have been acknowledged after the output was read.
+  // If its cause is unknown, though, it may have been acknowledged after the output was read.
   const others = delivery.delivered.slice(0, SAMPLE_RECORDS).map(historyOf)
   const sent = lost.filter(({ id }) => index.wasSent(id)).slice(0, SAMPLE_RECORDS)
   const record =
     sent.find((each) => diagnoseLoss(historyOf(each), others) !== 'unknown') ??
     lost.find(({ id }) => !index.wasSent(id)) ??
-    lost[0]
-  if (record === undefined) return null
+    firstLost
   const problem = `was lost: it is not in ${quote(output)}`
   const violation = explain('lost', [record], problem, (history) => diagnoseLoss(history, others))
   const mayBeFiltered = violation.remedy !== null && !index.wasSent(record.id)

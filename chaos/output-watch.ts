@@ -63,13 +63,15 @@ export class OutputWatch {
         ...delivery,
         lost: delivery.lost.filter(({ input }) => overdue.has(describePosition(input))),
       }))
-    // Records that the application has queued keep arriving, so wait until none has for a while.
-    for (let left = missingIn(withOverdue()).length; left > 0;) {
+    const countOverdue = (): number => missingIn(withOverdue()).length
+    // The application may still have records queued, so keep waiting as long as some arrive.
+    while (countOverdue() > 0) {
+      const before = countOverdue()
       const hasProgress = await this.#poll(OVERDUE_MS, async () => {
         deliveries = await this.compare()
-        return missingIn(withOverdue()).length < left
+        return countOverdue() < before
       })
-      left = hasProgress === null ? 0 : missingIn(withOverdue()).length
+      if (hasProgress === null) break
     }
     return withOverdue()
   }
