@@ -130,12 +130,18 @@ export function after(span: Span | null, skippedMs: number): Span | null {
   return fromMs < span.untilMs ? { fromMs, untilMs: span.untilMs } : null
 }
 
+/** Returns the items that fall within the span, or none if it is null. */
+export function inSpan<T extends { readonly atMs: number }>(
+  items: readonly T[],
+  span: Span | null,
+): readonly T[] {
+  return items.filter(({ atMs }) => span !== null && atMs >= span.fromMs && atMs < span.untilMs)
+}
+
 /** The evidence with only the history and the events of the span, or with none. */
 export function during(evidence: Evidence, span: Span | null): Evidence {
-  const isInside = ({ atMs }: { readonly atMs: number }): boolean =>
-    span !== null && atMs >= span.fromMs && atMs < span.untilMs
   const { history, events } = evidence
-  return { ...evidence, history: history.filter(isInside), events: events.filter(isInside) }
+  return { ...evidence, history: inSpan(history, span), events: inSpan(events, span) }
 }
 
 /** The sends that were acknowledged within the span. */

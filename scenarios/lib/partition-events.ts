@@ -1,4 +1,4 @@
-import { chaosSpan, during, type Evidence, type Span } from './evidence.ts'
+import { chaosSpan, during, inSpan, type Evidence, type Span } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 
 /** The state of a partition as reported by one event. */
@@ -57,5 +57,5 @@ export function leaderMoves(
     latest.set(moment.name, moment)
     return before !== undefined && before.leader !== moment.leader
   })
-  return moves.filter(({ atMs }) => span !== null && atMs >= span.fromMs && atMs < span.untilMs)
+  return inSpan(moves, span)
 }

@@ -6,15 +6,30 @@ import type { AdminDone } from './cluster-admin.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 
 const PROCESS = 'nemesis'
-const RECREATE_RETRY_MS = 200
-const RECREATE_TRIES = 50
-const RESEND_MS = 50
-const SEND_TRIES = 5
+
+interface Retry {
+  readonly tries: number
+  readonly delayMs: number
+  readonly isRetriable: (errorName: string) => boolean
+}
+
+/** Like Kafka's admin client, this sends an idempotent request again if its connection failed. */
+const ON_DISCONNECT: Retry = {
+  tries: 5,
+  delayMs: 50,
+  isRetriable: (name) => name === 'DISCONNECTED',
+}
+/** A recreated topic must exist again at the end of the run. */
+const UNTIL_CREATED: Retry = {
+  tries: 50,
+  delayMs: 200,
+  isRetriable: (name) => name !== 'TOPIC_ALREADY_EXISTS',
+}
 
 /** Admin operations, all of which are recorded in the history. */
 export const ADMIN_FAULTS: Injectors = {
   'elect-preferred': (context) =>
-    resent(context, { op: 'elect', topic: '' }, (done) => context.admin.electPreferred(done)),
+    retried(context, { op: 'elect', topic: '' }, (done) => context.admin.electPreferred(done)),
   'create-partitions': (context, fault) => {
     const topic = faultTopic(fault)
     return recorded(context, { op: 'create-partitions', topic }, (done) =>
@@ -24,13 +39,13 @@ export const ADMIN_FAULTS: Injectors = {
   'alter-topic': (context, fault) => {
     const topic = faultTopic(fault)
     const { name, value } = fault.params
-    return resent(context, { op: 'alter-topic', topic }, (done) =>
+    return retried(context, { op: 'alter-topic', topic }, (done) =>
       context.admin.alterTopic(topic, name, value, done),
     )
   },
   'reassign-topic': (context, fault) => {
     const wanted = reassignmentOf(fault, context.plan.topics)
-    return resent(context, { op: 'reassign', topic: faultTopic(fault) }, (done) =>
+    return retried(context, { op: 'reassign', topic: faultTopic(fault) }, (done) =>
       context.admin.reassign(wanted, done),
     )
   },
@@ -40,36 +55,28 @@ export const ADMIN_FAULTS: Injectors = {
       context,
       { op: 'delete-topic', topic },
       (done) => context.admin.deleteTopic(topic, done),
-      () => createAgain(context, topic, RECREATE_TRIES),
+      () => createAgain(context, topic),
     )
   },
 }
 
-/** Retries, because the topic must exist again at the end of the run. */
-function createAgain(context: FaultContext, name: string, tries: number): void {
+function createAgain(context: FaultContext, name: string): void {
   const plan = context.plan.topics.find((topic) => topic.name === name)
-  if (plan === undefined || tries === 0) return
-  recorded(
-    context,
-    { op: 'create-topic', topic: name },
-    (done) => context.admin.createTopic(plan, done),
-    (error) => {
-      if (error === null || errorNameOf(error) === 'TOPIC_ALREADY_EXISTS') return
-      context.admin.after(RECREATE_RETRY_MS, () => createAgain(context, name, tries - 1))
-    },
-  )
+  if (plan === undefined) return
+  const operation = { op: 'create-topic', topic: name } as const
+  retried(context, operation, (done) => context.admin.createTopic(plan, done), UNTIL_CREATED)
 }
 
-/** Sends an idempotent request again if its connection failed, as Kafka's admin client does. */
-function resent(
+function retried(
   context: FaultContext,
   operation: AdminOperation,
   run: (done: AdminDone) => void,
-  tries = SEND_TRIES,
+  retry = ON_DISCONNECT,
 ): Injected {
   return recorded(context, operation, run, (error) => {
-    if (error === null || errorNameOf(error) !== 'DISCONNECTED' || tries === 1) return
-    context.admin.after(RESEND_MS, () => resent(context, operation, run, tries - 1))
+    const tries = retry.tries - 1
+    if (error === null || !retry.isRetriable(errorNameOf(error)) || tries === 0) return
+    context.admin.after(retry.delayMs, () => retried(context, operation, run, { ...retry, tries }))
   })
 }
 
