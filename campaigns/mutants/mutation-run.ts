@@ -130,7 +130,7 @@ class Kills {
     return this.first === null || broken.some((id) => !this.#foundBy.has(id))
   }
 
-  /** `plain` is the same seed without the mutant. If it fails or has no result, the seed shows nothing. */
+  /** `plain` is the same seed without the mutant. If it fails or has no result, the seed is ignored. */
   add(outcome: SeedOutcome, plain: SeedOutcome, seeds: number): void {
     if (isFailure(plain) || plain.verdict === 'harness-error') return
     this.first ??= { outcome, seeds }

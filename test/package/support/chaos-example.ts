@@ -13,7 +13,7 @@ export async function runChaosExample(name: string, flags: string, command: stri
     const app = command.replace('%', version)
     const output = await project.run(`kafkette chaos ${options} -- ${app} 2>/dev/null || true`)
     const { violation, error, verdict } = (JSON.parse(output) as ScenarioReport).runs.at(-1)!
-    if (violation?.cause === 'unknown') return JSON.stringify({ ...violation, cause: undefined })
+    if (violation?.cause === 'unknown') throw new Error(`No cause for ${JSON.stringify(violation)}`)
     return violation?.cause ?? error ?? verdict
   }
   // A seed does not fix the application's timing, so the bug gets a few chances to show.
