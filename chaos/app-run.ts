@@ -23,7 +23,7 @@ import { formatMs, RunClock } from './run-clock.ts'
 import { actsOnApp, expectationsOf, inputOf, isInline, requestsOf } from './scenario-fields.ts'
 import { createRedactor, redactFindings } from './scenario-secrets.ts'
 import type { Hook, RunContext, Scenario } from './scenario.ts'
-import { emptyReport, Schedule, type NumberedFault } from './faults/schedule.ts'
+import { emptyReport, hasKinds, Schedule, type NumberedFault } from './faults/schedule.ts'
 import { securityEnvironment, type SecurityEnvironment } from './app/security-env.ts'
 import { AppFailure, type Supervisor } from './app/supervisor.ts'
 import { Traffic } from './watch/traffic.ts'
@@ -188,7 +188,7 @@ class AppRun {
     const session = this.#session
     const flow = await session.start(await this.#prepare(this.#environment), {
       onOutput,
-      restartsFunction: this.#options.faults.some(({ fault }) => fault.kind !== undefined),
+      restartsFunction: hasKinds(this.#options.faults),
       hasFaultFired: () => this.#checks.hasFaultFired(),
       isUnderFault: () =>
         this.#faults.some(({ firedMs, endedMs }, index) => {
@@ -233,8 +233,8 @@ class AppRun {
   async #injectFaults(flow: Flow | null, supervisor: Supervisor): Promise<void> {
     const { scenario, faults } = this.#options
     const { outputs, progress, feed } = this.#session
-    // The first fault must find a steady state, whose requests also show the application's habits.
-    if (faults.some(({ fault }) => fault.kind !== undefined)) await flow?.catchUp.warmUp()
+    if (flow !== null && hasKinds(faults)) await this.#checks.warmUp(flow, supervisor)
+    if (this.#judge.violation !== null) return
     await new Schedule({
       ...{ scenario, supervisor, outputs, progress, feed },
       environment: this.#environment,

@@ -6,6 +6,7 @@ import type { RunEnvironment } from './environment.ts'
 import type { HookContext } from './external/hook-command.ts'
 import { InputFeed, type Source } from './input/input-feed.ts'
 import { isGenerated, type InputPlan } from './input/input-records.ts'
+import { wasReadUncommitted } from './watch/evidence.ts'
 import { OutputWatch } from './watch/output-watch.ts'
 import { Outputs } from './watch/outputs.ts'
 import { Progress } from './watch/progress.ts'
@@ -210,18 +211,11 @@ export class AppSession {
   /** An aborted copy has the ID of a real input, so it counts only if it was read uncommitted. */
   #visibleAborted(): readonly Item[] {
     const { evidence } = this.#options.traffic
-    const wasRead = ({ topic, partition, offset }: Item): boolean =>
-      evidence.some(
-        (entry) =>
-          entry.kind === 'fetch' &&
-          !entry.isReadCommitted &&
-          entry.topic === topic &&
-          entry.partition === partition &&
-          entry.from <= offset &&
-          offset <= entry.to,
-      )
     return (this.feed?.extras ?? [])
-      .filter(({ isAborted, original, item }) => isAborted && (original === null || wasRead(item)))
+      .filter(
+        ({ isAborted, original, item }) =>
+          isAborted && (original === null || wasReadUncommitted(evidence, item)),
+      )
       .map(({ item }) => item)
   }
 }

@@ -2,6 +2,7 @@ export const MAX_SEED = 2 ** 31 - 1
 export const MAX_RUNS = 10_000
 export const MAX_RECORDS = 100_000
 export const MAX_INSTANCES = 10
+export const MAX_KEYS = 300
 
 /** Maps a larger number to a valid seed. */
 export function wrapSeed(seed: number): number {

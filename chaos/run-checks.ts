@@ -13,12 +13,13 @@ import { mismatchError } from './watch/output-watch.ts'
 import type { FaultReport } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
 import type { Scenario, ScheduledFault } from './scenario.ts'
-import type { NumberedFault } from './faults/schedule.ts'
+import { hasKinds, type NumberedFault } from './faults/schedule.ts'
 import type { Supervisor } from './app/supervisor.ts'
 import type { Traffic } from './watch/traffic.ts'
 
 /** How long to wait for the last commit. It is longer than the default auto-commit interval. */
 const LAG_MS = 6000
+const WARM_UP_MS = 500
 
 export interface RunChecksOptions {
   readonly scenario: Scenario
@@ -57,20 +58,14 @@ export class RunChecks {
 
   /** For a baseline run: feeds all of the input at once, and waits for the outputs. */
   async observe({ source, watch }: Flow, supervisor: Supervisor): Promise<readonly Observation[]> {
-    const { session, traffic, timeoutMs } = this.#options
+    const { session, traffic } = this.#options
     const errorOf = (text: string): KafketteError =>
       new KafketteError('APPLICATION', supervisor.withOutput(text))
     await source.finish()
     const { observations, isStalled } = await watch.observeBaseline()
-    if (isStalled && this.hasFaultFired()) {
-      this.failProgress('stalled', supervisor.withOutput(describeStall(timeoutMs)))
-      return observations
-    }
     if (isStalled) {
-      const hint = traffic.use.hasCommitted ? '' : `. It never committed. ${allowHint('commits')}`
-      throw errorOf(
-        `without any fault, the application made no progress for ${formatMs(timeoutMs)}, although input remained${hint}`,
-      )
+      this.#onEarlyStall(supervisor)
+      return observations
     }
     for (const observation of observations) {
       const { target, outputs } = observation
@@ -89,6 +84,13 @@ export class RunChecks {
     return observations.map((each) => ({ ...each, hasRedelivery }))
   }
 
+  /** The first fault must find a steady state, whose requests also show the application's habits. */
+  async warmUp({ catchUp }: Flow, supervisor: Supervisor): Promise<void> {
+    await this.#options.clock.sleep(WARM_UP_MS)
+    const stall = await catchUp.wait()
+    if (stall !== null) this.#onEarlyStall(supervisor, stall.quietMs)
+  }
+
   /** Returns whether there is a violation after these faults. */
   async checkStep(
     flow: Flow,
@@ -96,7 +98,9 @@ export class RunChecks {
     step: readonly ScheduledFault[],
   ): Promise<boolean> {
     const { faults, reports, judge } = this.#options
-    const stall = step.some(({ kind }) => kind !== undefined) ? await flow.catchUp.wait() : null
+    const stall = step.some(({ kind }) => kind !== undefined)
+      ? await flow.catchUp.wait()
+      : flow.catchUp.stall
     if (stall !== null) {
       const fired = faults.filter((_, index) => reports[index]?.firedMs !== null)
       const suspects = fired
@@ -137,6 +141,19 @@ export class RunChecks {
     await this.#checkCommits()
   }
 
+  /** Before the first fault, a stall is a violation only if undecodable input can have caused it. */
+  #onEarlyStall(supervisor: Supervisor, quietMs = this.#options.timeoutMs): void {
+    const { session, traffic } = this.#options
+    if (this.hasFaultFired()) {
+      return this.failProgress('stalled', supervisor.withOutput(describeStall(quietMs)))
+    }
+    const hint =
+      session.workload?.problem ??
+      (traffic.use.hasCommitted ? '' : `. It never committed. ${allowHint('commits')}`)
+    const text = `without any fault, the application made no progress for ${formatMs(quietMs)}, although input remained${hint}`
+    throw new KafketteError('APPLICATION', supervisor.withOutput(text))
+  }
+
   /** An application that never commits loses nothing, but only because it starts over every time. */
   async #checkCommits(): Promise<void> {
     const { scenario, faults, environment, session, traffic, judge, clock } = this.#options
@@ -147,7 +164,7 @@ export class RunChecks {
       judge.doubt ??= `the application never committed an offset, so no fault could test its commits. ${allowHint('commits')}`
       return
     }
-    if (faults.every(({ fault }) => fault.kind === undefined)) return
+    if (!hasKinds(faults)) return
     const countLag = async (): Promise<number> =>
       (await environment.findUncommitted(feed.items)).length
     if (await clock.until(LAG_MS, async () => (await countLag()) === 0)) return

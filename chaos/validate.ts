@@ -17,7 +17,7 @@ import { ConfigError, messageOf } from '../src/base/errors.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import { dependencies, hookCommand, sink, workload } from './external/validate-external.ts'
 import { FAULT_CLASSES } from './faults/fault-kinds.ts'
-import { MAX_INSTANCES, MAX_RECORDS } from './limits.ts'
+import { MAX_INSTANCES, MAX_KEYS, MAX_RECORDS } from './limits.ts'
 import { isRecordMatch } from './record-id.ts'
 import {
   aliasesOf,
@@ -38,7 +38,7 @@ import { duration, faults, fn, scheduleOf } from './validate-faults.ts'
 
 const GUARANTEES = ['at-least-once', 'exactly-once', 'ordered', 'final-value'] as const
 const MAX_RATE = 10_000
-const MAX_KEYS = 300
+
 /** The runner sets these options of `startCluster`. */
 const MANAGED_OPTIONS = ['seed', 'signal', 'requestLog']
 const VIOLATION_KINDS = [

@@ -55,7 +55,8 @@ export class AppFaults {
       instance.isClaimed = true
       await this.#restart(instance, fault, firing)
       instance.isClaimed = false
-      await catchUp?.wait(TAKEOVER_MS)
+      // Restarting the next instance could repair the stall.
+      if (await catchUp?.wait()) break
     }
     return null
   }
@@ -147,7 +148,7 @@ export class AppFaults {
     const isKept = (id: string): boolean => hasOthers && !instance.memberIds.has(id)
     const evicted = fault.evict === true ? await environment.evictMembers(isKept) : 0
     await clock.sleep(durationMs(fault, DEFAULT_MS))
-    if (evicted > 0 && hasOthers) await catchUp?.wait(TAKEOVER_MS)
+    if (evicted > 0 && hasOthers) await catchUp?.waitAtMost(TAKEOVER_MS)
     log('undone', `${name} resumes`)
     instance.app.signal('SIGCONT')
     held?.release()

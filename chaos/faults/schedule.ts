@@ -2,7 +2,7 @@ import { parseDurationMs } from '../../src/base/duration.ts'
 import { describeFault, describeTrigger } from './describe-fault.ts'
 import { FaultInjector } from './fault-injector.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
-import { TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
+import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
 import { killIfAhead } from './kill-if-ahead.ts'
 import { saveLeaders } from './replica-sizes.ts'
 import type { FaultReport, ScenarioStep } from '../report.ts'
@@ -40,6 +40,11 @@ export function numberFaults(schedule: readonly ScheduledFault[]): readonly Numb
   })
 }
 
+/** Whether the runner follows the application's progress between these faults. */
+export function hasKinds(faults: readonly NumberedFault[]): boolean {
+  return faults.some(({ fault }) => fault.kind !== undefined)
+}
+
 export function emptyReport({ number, fault }: NumberedFault): OpenReport {
   const missed = 'the run ended first'
   return {
@@ -59,6 +64,8 @@ export class Schedule {
   readonly #startedMs: number
   /** The faults that have ended since the last check. */
   readonly #unchecked: OpenFault[] = []
+  /** The faults that waited in vain for the application, which may therefore have stalled. */
+  readonly #expired = new Set<OpenReport>()
   #restoreLeaders: (() => Promise<void>) | undefined
   #isCutShort = false
 
@@ -107,8 +114,7 @@ export class Schedule {
     const { environment, hasViolation } = this.#options
     const due = members.filter(
       ({ fault, report }) =>
-        (report.firedMs !== null ||
-          (fault.kind !== undefined && report.missed?.includes('within'))) &&
+        (report.firedMs !== null || (fault.kind !== undefined && this.#expired.has(report))) &&
         fault.at === undefined &&
         fault.fault !== 'delay',
     )
@@ -130,6 +136,7 @@ export class Schedule {
     const { clock, source, traffic } = this.#options
     if (this.#isCutShort) return
     source?.advance()
+    const armedMs = clock.nowMs()
     const topics = topicsOf(fault, [...traffic.written].slice(0, MAX_TOPICS))
     let missed: string | null = 'the application wrote to no topic'
     const skipped: string[] = []
@@ -144,7 +151,11 @@ export class Schedule {
       if (missed !== null) skipped.push(missed)
     }
     report.missed = report.firedMs === null ? missed : null
-    if (report.firedMs === null) return
+    if (report.firedMs === null) {
+      if (clock.nowMs() - armedMs > Math.min(DEFAULT_MS, timeoutOf(fault) / 2))
+        this.#expired.add(report)
+      return
+    }
     report.endedMs = clock.nowMs()
     for (const reason of skipped)
       this.#options.warn(`Fault ${report.number} missed a topic: ${reason}`)

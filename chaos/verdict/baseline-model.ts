@@ -232,13 +232,10 @@ function withoutCopies({ id, outputs }: Sample): Sample {
 
 /** Another topic matters only for the inputs that have nothing in the named output. */
 function samplesOf({ target, inputs, outputs }: Observation): readonly Sample[] {
-  const byId = Map.groupBy(
-    outputs.flatMap((item) => target.outputIds(item).map((id) => ({ id, item }))),
-    ({ id }) => id,
-  )
+  const byId = target.groupOutputs(outputs)
   return inputs.map((input) => {
     const id = target.inputId(input) ?? ''
-    const all = (byId.get(id) ?? []).map(({ item }) => item)
+    const all = byId.get(id) ?? []
     const primary = all.filter(({ topic }) => target.isPrimary(topic))
     const outputs = (primary.length > 0 ? primary : all).map((item) => ({
       topic: item.topic,

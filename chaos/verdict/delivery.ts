@@ -67,7 +67,8 @@ export function compareDelivery(
   aborted: readonly Item[] = [],
 ): Delivery {
   const totals = { ...NOTHING, target, inputs: inputs.length, outputs: outputs.length }
-  if (target.isFinal) return { ...totals, wrong: compareFinals(target, outputs) }
+  const ghosts = findForwarded(target, aborted, inputs, outputs)
+  if (target.isFinal) return { ...totals, aborted: ghosts, wrong: compareFinals(target, outputs) }
   const byId = new Map<string, { id: string; input: Item; outputs: Item[] }>()
   for (const input of inputs) {
     const id = target.inputId(input)
@@ -76,15 +77,11 @@ export function compareDelivery(
   }
   const records = [...byId.values()]
   const abortedIds = new Set(aborted.map((input) => target.inputId(input)))
-  const strangers = aborted.flatMap((input) => {
-    const id = target.inputId(input)
-    return id === null || byId.has(id) ? [] : { id, input, outputs: [] }
-  })
-  for (const record of strangers) byId.set(record.id, record)
+  const ghostIds = new Set(ghosts.map(({ id }) => id))
   const unexpected = outputs.filter((item) => {
-    const owners = target.outputIds(item).flatMap((id) => byId.get(id) ?? [])
-    for (const owner of owners) owner.outputs.push(item)
-    return owners.length === 0 && target.isPrimary(item.topic)
+    const ids = target.outputIds(item)
+    for (const id of ids) byId.get(id)?.outputs.push(item)
+    return !ids.some((id) => byId.has(id) || ghostIds.has(id)) && target.isPrimary(item.topic)
   })
   const results = records.map((record) => ({ record, ...compareOutputs(target, record) }))
   const where = (test: (result: (typeof results)[number]) => boolean): readonly Delivered[] =>
@@ -100,10 +97,7 @@ export function compareDelivery(
     reordered: target.comparison.guarantee === 'ordered' ? findReordered(target, records) : [],
     // A service may store an ID for which it has responded with an error.
     unexpected: inputs[0]?.partition === -1 ? [] : unexpected,
-    aborted: [
-      ...strangers.filter((record) => record.outputs.length > 0),
-      ...duplicated.filter(({ id }) => abortedIds.has(id)),
-    ],
+    aborted: [...ghosts, ...duplicated.filter(({ id }) => abortedIds.has(id))],
     wrong: results.flatMap(({ record, problem }) => (problem === null ? [] : { record, problem })),
     deadLettered: where(({ isDeadLettered }) => isDeadLettered).length,
     unlearned: where(({ isUnlearned }) => isUnlearned),
@@ -131,6 +125,23 @@ export function describePosition({ topic, partition, offset }: RecordPosition): 
   return partition < 0
     ? `entry ${offset + 1} of ${topic}`
     : `${topic}-${partition} at offset ${offset}`
+}
+
+/** The aborted records that have an ID of their own, and an output with that ID. */
+function findForwarded(
+  target: Target,
+  aborted: readonly Item[],
+  inputs: readonly Item[],
+  outputs: readonly Item[],
+): readonly Delivered[] {
+  if (aborted.length === 0) return []
+  const taken = new Set(inputs.map((input) => target.inputId(input)))
+  const byId = target.groupOutputs(outputs)
+  return aborted.flatMap((input) => {
+    const id = target.inputId(input)
+    const found = id === null || taken.has(id) ? undefined : byId.get(id)
+    return id === null || found === undefined ? [] : { id, input, outputs: found }
+  })
 }
 
 function compareOutputs(

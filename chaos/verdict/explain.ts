@@ -9,7 +9,7 @@ import {
   type LossContext,
   type RecordHistory,
 } from './diagnose.ts'
-import type { Evidence, Shutdown } from '../watch/evidence.ts'
+import { wasReadUncommitted, type Evidence, type Shutdown } from '../watch/evidence.ts'
 import type { ExtraRecord } from '../input/input-feed.ts'
 import { EvidenceIndex, shorten } from './record-history.ts'
 import { quote } from '../record-id.ts'
@@ -95,7 +95,11 @@ class Explanation {
     }
     if (kind === 'wrong-value' && bad !== undefined) {
       if (bad.record === null)
-        return { ...plainViolation(kind, bad.problem, this.#run), count: wrong.length }
+        return {
+          ...plainViolation(kind, bad.problem, this.#run),
+          ...causesOf(this.#whyWrongAggregate()),
+          count: wrong.length,
+        }
       const problem = `has a wrong output: ${bad.problem}`
       return this.#explain(kind, [bad.record], problem, wrong.length, ['unknown'])
     }
@@ -138,6 +142,19 @@ class Explanation {
     const cause = diagnoseDuplicate(history)
     if (cause !== 'unknown' || !this.#delivery.target.isSink) return cause
     return history.fetches.length > 1 ? 'redelivery' : 'sink-retry'
+  }
+
+  /** An aggregate has no history per record, so only the application's habits can explain it. */
+  #whyWrongAggregate(): Diagnosis {
+    const { evidence, extras = [] } = this.#run
+    const usesTransactions = (kind: 'produce' | 'commit'): boolean =>
+      evidence.some((entry) => entry.kind === kind && entry.isTransactional)
+    const causes: Cause[] = []
+    if (extras.some(({ isAborted, item }) => isAborted && wasReadUncommitted(evidence, item)))
+      causes.push('read-uncommitted')
+    if (usesTransactions('produce') && !usesTransactions('commit'))
+      causes.push('offsets-outside-transaction')
+    return [causes[0] ?? 'unknown', ...causes.slice(1)]
   }
 
   #explainStray(): Violation {

@@ -1,7 +1,7 @@
 // Selects the evidence that involves one record, and describes it.
 import type { Delivered } from './delivery.ts'
 import type { RecordHistory } from './diagnose.ts'
-import type { Evidence, FetchEntry, Outcome, ProduceEntry } from '../watch/evidence.ts'
+import { fetchesOf, type Evidence, type Outcome, type ProduceEntry } from '../watch/evidence.ts'
 import { quote } from '../record-id.ts'
 import type { FaultReport, RecordPosition, TimelineEntry } from '../report.ts'
 import type { Target } from './target.ts'
@@ -57,11 +57,6 @@ export class EvidenceIndex {
     const produces = [...new Set(this.#produces.get(id))].filter(
       (send) => missing === undefined || !isStored(send),
     )
-    const fetchesOf = (position: RecordPosition): FetchEntry[] =>
-      evidence
-        .filter((entry) => entry.kind === 'fetch')
-        .filter((entry) => isSamePartition(entry, position))
-        .filter(({ from, to }) => from <= position.offset && position.offset <= to)
     const commits = evidence
       .filter((entry) => entry.kind === 'commit')
       .filter((entry) => isSamePartition(entry, input) && entry.offset > input.offset)
@@ -83,7 +78,7 @@ export class EvidenceIndex {
     // A sink does not show when it stored a record, so any delivery may have had an effect.
     const sinkEffectMs = outputs.length > 0 && produces.length === 0 ? 0 : undefined
     const firstEffectMs = sinkEffectMs ?? (produces[0] ?? commits[final])?.atMs ?? Infinity
-    const fetches = fetchesOf(input)
+    const fetches = fetchesOf(evidence, input)
     const first = Math.max(
       0,
       fetches.findLastIndex(({ atMs }) => atMs <= firstEffectMs),
@@ -98,7 +93,7 @@ export class EvidenceIndex {
     const shown = commits.filter((each, index) => final === -1 || index <= final || own.has(each))
     return {
       fetches: fetches.slice(first),
-      abortedFetches: aborted === undefined ? [] : fetchesOf(aborted),
+      abortedFetches: aborted === undefined ? [] : fetchesOf(evidence, aborted),
       produces,
       commits: shown.filter(({ atMs }, index) => atMs >= sinceMs || index === final),
       transactionEnds,
@@ -130,16 +125,19 @@ export class EvidenceIndex {
       'respondedMs' in entry ? [entry.atMs, entry.respondedMs ?? entry.atMs] : entry.atMs,
     )
     if (acceptedMs !== undefined) times.push(acceptedMs)
-    // A record that the application still held is lost when its process ends.
-    const lastMs = Math.max(...times)
-    const exitMs = exitsMs.find((atMs) => atMs >= lastMs && atMs <= lastMs + HELD_MS)
-    if (exitMs !== undefined) times.push(exitMs)
-    const [fromMs, toMs] = [Math.min(...times), Math.max(...times) + AFTERMATH_MS]
-    const suspects = faults.filter(({ number, firedMs, endedMs }) =>
-      culprit !== undefined
-        ? number === culprit
-        : firedMs !== null && firedMs <= toMs && (endedMs ?? Infinity) >= fromMs,
-    )
+    const [fromMs, lastMs] = [Math.min(...times), Math.max(...times)]
+    const suspectsUntil = (endMs: number): readonly FaultReport[] =>
+      faults.filter(({ number, firedMs, endedMs }) =>
+        culprit !== undefined
+          ? number === culprit
+          : firedMs !== null && firedMs <= endMs && (endedMs ?? Infinity) >= fromMs,
+      )
+    // A record that the application still held is lost when its process ends. A much later exit
+    // matters only if no other fault can explain the loss.
+    const heldMs = suspectsUntil(lastMs + AFTERMATH_MS).length > 0 ? HELD_MS : Infinity
+    const exitMs = exitsMs.find((atMs) => atMs >= lastMs && atMs - lastMs <= heldMs)
+    const toMs = (exitMs ?? lastMs) + AFTERMATH_MS
+    const suspects = suspectsUntil(toMs)
     const numbers = suspects.map(({ number }) => number)
     const untilMs = Math.max(toMs, ...suspects.map(({ endedMs }) => endedMs ?? Infinity))
     const produces = [...histories.values()].flatMap((history) => history.produces)

@@ -108,6 +108,13 @@ export class Target {
     return id === null ? found : [this.#options.assigned?.get(id) ?? id]
   }
 
+  /** The outputs of each ID. */
+  groupOutputs(outputs: readonly Item[]): ReadonlyMap<string, readonly Item[]> {
+    const pairs = outputs.flatMap((item) => this.outputIds(item).map((id) => ({ id, item })))
+    const groups = [...Map.groupBy(pairs, ({ id }) => id)]
+    return new Map(groups.map(([id, all]) => [id, all.map(({ item }) => item)]))
+  }
+
   /** Like `outputIds`, for a Produce request. A value that has a schema is still serialized there. */
   sentIds(record: RecordContent): readonly string[] {
     const { firstId = null, assigned } = this.#options

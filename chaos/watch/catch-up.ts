@@ -2,16 +2,16 @@
 import type { Source } from '../input/input-feed.ts'
 import type { Instance } from '../app/instance.ts'
 import type { Progress } from './progress.ts'
+import { QuietTimer } from './quiet-timer.ts'
 import type { Item } from '../record-id.ts'
 import { formatMs, type RunClock } from '../run-clock.ts'
 import type { Supervisor } from '../app/supervisor.ts'
 
 const POLL_MS = 25
-const WARM_UP_MS = 500
-const NOTICE_MS = 5000
 
 export interface Stall {
   readonly text: string
+  readonly quietMs: number
   /** The instance whose consumer has stopped, if there is one. */
   readonly silent: Instance | undefined
 }
@@ -29,57 +29,69 @@ export interface CatchUpOptions {
 }
 
 export class CatchUp {
+  /** The first stall that `wait` has found. */
+  stall: Stall | null = null
   readonly #options: CatchUpOptions
 
   constructor(options: CatchUpOptions) {
     this.#options = options
   }
 
-  /**
-   * Waits until the application has processed a new input of each partition, or gives up without a
-   * verdict after `limitMs`. Resolves with the stall, if there is one.
-   */
-  async wait(limitMs = Infinity): Promise<Stall | null> {
-    const { clock, source, progress, supervisor, timeoutMs, silenceMs, onWaiting } = this.#options
+  /** Waits until the application has processed a new input of each partition, or has stalled. */
+  async wait(): Promise<Stall | null> {
+    const stall = this.stall ?? (await this.#follow(Infinity))
+    return (this.stall ??= stall)
+  }
+
+  /** Like `wait`, but during a fault, which excuses a stall. */
+  async waitAtMost(limitMs: number): Promise<void> {
+    await this.#follow(limitMs)
+  }
+
+  async #follow(limitMs: number): Promise<Stall | null> {
+    const { clock, source, supervisor, timeoutMs, silenceMs, onWaiting } = this.#options
     const [startedMs, known] = [clock.nowMs(), source.items.length]
     await source.burst(new Set(source.items.map(({ partition }) => partition)).size)
     // For a workload, the goal is the next ID that the service accepts.
     const goals = new Map(source.items.map(({ partition }, index) => [partition, index]))
     if (goals.has(-1)) goals.set(-1, known)
-    let [state, changedMs, noticeMs] = ['', startedMs, NOTICE_MS]
+    const timer = new QuietTimer(clock, onWaiting)
+    let hangs = 0
     while (clock.nowMs() - startedMs < limitMs) {
       await this.#refresh()
       const lagging = [...goals].flatMap(([partition, goal]) => {
-        const isDone = (item: Item): boolean =>
-          item.partition === partition && progress.isDone(item)
-        const last = source.items.findLastIndex(isDone)
-        return last < goal ? `${partition}:${last}` : []
+        const next = this.#findPending(partition)
+        return next <= goal ? `${partition}:${next}` : []
       })
       const absent = this.#findAbsent(startedMs)
-      // The outputs of an open transaction count as stored, although its client may hang.
+      // A client may hang in a later transaction than that of the awaited inputs.
       const isInCommit = supervisor.instances.some(
         (each) => each.isAvailable && each.addedOffsetsMs !== null,
       )
       if (lagging.length === 0 && absent === undefined && !isInCommit) return null
-      if (state !== lagging.join())
-        [state, changedMs, noticeMs] = [lagging.join(), clock.nowMs(), NOTICE_MS]
-      if (await supervisor.restartIfClientHangs()) changedMs = clock.nowMs()
-      const quietMs = clock.nowMs() - changedMs
-      const quiet = quietMs >= silenceMs ? (absent ?? this.#findSilent(changedMs)) : undefined
+      if (await supervisor.restartIfClientHangs()) hangs += 1
+      const quietMs = timer.measure(`${lagging.join()} ${hangs}`, timeoutMs)
+      const quiet = quietMs >= silenceMs ? (absent ?? this.#findSilent()) : undefined
       const silent = quiet?.isJoining === true ? undefined : quiet
-      if (silent !== undefined || quietMs >= timeoutMs) return this.#describe(quietMs, silent)
-      if (quietMs >= noticeMs) {
-        onWaiting(describeWait(noticeMs, timeoutMs))
-        noticeMs += NOTICE_MS
-      }
+      if (silent !== undefined || quietMs >= timeoutMs) return this.#describe(silent)
     }
     return null
   }
 
-  /** Lets the application work without faults for a moment. */
-  async warmUp(): Promise<void> {
-    await this.#options.clock.sleep(WARM_UP_MS)
-    await this.wait(this.#options.timeoutMs)
+  /**
+   * The index of a partition's first unfinished input after the last processed one. A later input that
+   * needs no output proves nothing, because many clients keep fetching while their handler is stuck.
+   */
+  #findPending(partition: number): number {
+    const { source, progress } = this.#options
+    let pending = source.items.length
+    for (let index = pending - 1; index >= 0; index -= 1) {
+      const item = source.items[index] as Item
+      if (item.partition !== partition) continue
+      if (progress.isProcessed(item)) break
+      if (!progress.isDone(item)) pending = index
+    }
+    return pending
   }
 
   /** Pauses and updates the progress. A slow sink is read less often. */
@@ -100,27 +112,27 @@ export class CatchUp {
     )
   }
 
-  #findSilent(sinceMs: number): Instance | undefined {
+  #findSilent(): Instance | undefined {
     const { supervisor, clock, silenceMs, lastFetchMs } = this.#options
-    const limitMs = Math.max(sinceMs, clock.nowMs() - silenceMs / 2)
+    const limitMs = clock.nowMs() - silenceMs / 2
     if (lastFetchMs() > limitMs) return undefined
     return supervisor.instances.find((each) => each.memberIds.size > 0 && each.lastSeenMs < limitMs)
   }
 
-  #describe(quietMs: number, silent: Instance | undefined): Stall {
+  #describe(silent: Instance | undefined): Stall {
     const { supervisor, timeoutMs, silenceMs } = this.#options
     const text =
       silent === undefined
-        ? describeStall(Math.min(quietMs, timeoutMs))
+        ? describeStall(timeoutMs)
         : `${supervisor.nameOf(silent)} is still running, but has stopped consuming: it made no progress for ${formatMs(silenceMs)}, and sends no heartbeats`
-    return { text: supervisor.withOutput(text, silent), silent }
+    return {
+      text: supervisor.withOutput(text, silent),
+      quietMs: silent === undefined ? timeoutMs : silenceMs,
+      silent,
+    }
   }
 }
 
 export function describeStall(quietMs: number): string {
   return `The application made no progress for ${formatMs(quietMs)}, although the cluster was healthy and input remained`
-}
-
-export function describeWait(quietMs: number, timeoutMs: number): string {
-  return `The application has made no progress for ${formatMs(quietMs)}; the limit is ${formatMs(timeoutMs)}`
 }

@@ -1,5 +1,6 @@
 // What a run observed, from which `explain.ts` reconstructs the history of one record.
 import type { RecordContent } from '../record-id.ts'
+import type { RecordPosition } from '../report.ts'
 
 interface PartitionEntry {
   readonly atMs: number
@@ -80,3 +81,18 @@ export interface Shutdown {
 
 export type RequestEntry = FetchEntry | ProduceEntry | CommitEntry | EndTxnEntry
 export type Evidence = RequestEntry | LogEntry | ActionEntry
+
+/** The responses that delivered a record. */
+export function fetchesOf(
+  evidence: readonly Evidence[],
+  { topic, partition, offset }: RecordPosition,
+): readonly FetchEntry[] {
+  return evidence
+    .filter((entry) => entry.kind === 'fetch')
+    .filter((entry) => entry.topic === topic && entry.partition === partition)
+    .filter(({ from, to }) => from <= offset && offset <= to)
+}
+
+export function wasReadUncommitted(evidence: readonly Evidence[], record: RecordPosition): boolean {
+  return fetchesOf(evidence, record).some(({ isReadCommitted }) => !isReadCommitted)
+}

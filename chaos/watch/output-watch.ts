@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { poll } from '../../src/real/until.ts'
 import { isUniform, type Observation } from '../verdict/baseline-model.ts'
-import { describeWait } from './catch-up.ts'
+import { QuietTimer } from './quiet-timer.ts'
 import {
   compareDelivery,
   definiteViolation,
@@ -23,7 +23,6 @@ const BASELINE_COMPLETE_MS = 1200
 const OVERDUE_MS = 2000
 /** The same without a commit to go by. It is longer than the default auto-commit interval. */
 const UNCOMMITTED_MS = 10_000
-const NOTICE_MS = 5000
 
 export interface OutputWatchOptions {
   readonly environment: RunEnvironment
@@ -169,29 +168,18 @@ export class OutputWatch {
     }>,
   ): Promise<boolean> {
     const { environment, clock, timeoutMs, isSingleStage, lacksCommits, onWaiting } = this.#options
-    let [progress, progressMs, noticeMs] = ['', clock.nowMs(), NOTICE_MS]
+    const timer = new QuietTimer(clock, onWaiting)
     let isDone = false
     await this.#poll(Infinity, async () => {
       const { state, awaited, isComplete, isBroken, delivered } = await probe()
       const uncommitted = lacksCommits()
         ? notPassed(awaited, delivered)
         : await environment.findUncommitted(awaited)
-      if (`${state} ${uncommitted.length}` !== progress) {
-        ;[progress, progressMs, noticeMs] = [
-          `${state} ${uncommitted.length}`,
-          clock.nowMs(),
-          NOTICE_MS,
-        ]
-      }
-      const quietMs = clock.nowMs() - progressMs
       const isCertain = isComplete && (awaited.length === 0 || !lacksCommits())
       const patienceMs = isCertain ? completeMs : isSingleStage() ? this.#overdueMs() : timeoutMs
       isDone = isBroken || uncommitted.length === 0
-      if (quietMs >= noticeMs) {
-        onWaiting(describeWait(noticeMs, isDone ? patienceMs : timeoutMs))
-        noticeMs += NOTICE_MS
-      }
-      return isBroken || quietMs >= (isDone ? patienceMs : timeoutMs)
+      const limitMs = isDone ? patienceMs : timeoutMs
+      return isBroken || timer.measure(`${state} ${uncommitted.length}`, limitMs) >= limitMs
     })
     return isDone
   }

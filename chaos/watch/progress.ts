@@ -1,26 +1,33 @@
 // Follows the application through its input. It uses the requests, which is cheaper than reading the
 // topics and works while brokers are down, but is not exact enough for a verdict.
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import type { CommitEntry, Evidence, ProduceEntry } from './evidence.ts'
+import type { CommitEntry, EndTxnEntry, Evidence, ProduceEntry } from './evidence.ts'
 import type { Outputs } from './outputs.ts'
-import type { Item } from '../record-id.ts'
+import { textOf, type Item } from '../record-id.ts'
 import type { Target } from '../verdict/target.ts'
 
 /** How many outputs each input has in one target. */
 type Counts = Map<string, number>
+type Write = ProduceEntry | CommitEntry
 
 export class Progress {
   readonly #evidence: readonly Evidence[]
   readonly #outputs: Outputs
   readonly #stored = new Map<Target, Counts>()
   readonly #ids = new WeakMap<Item, readonly (string | null)[]>()
-  /** The next offsets by partition. A transaction may still abort those that it has submitted. */
+  /** The next offsets by partition. */
   readonly #fetched = new Map<string, number>()
-  readonly #submitted = new Map<string, number>()
+  /** These may include the offsets of a transaction that the coordinator has aborted. */
+  readonly #transacted = new Map<string, number>()
   readonly #committed = new Map<string, number>()
+  /** What had been fetched when an aggregate last changed. */
+  #aggregated = new Map<string, number>()
+  readonly #lastRows = new Map<Target, string>()
+  /** The writes of open transactions, by producer ID. */
+  readonly #transactions = new Map<number, Write[]>()
   /** The records that a share group has acknowledged. */
   readonly #acknowledged = new Set<string>()
-  #unanswered: (ProduceEntry | CommitEntry)[] = []
+  #unanswered: (Write | EndTxnEntry)[] = []
   #next = 0
 
   constructor(evidence: readonly Evidence[], outputs: Outputs) {
@@ -32,14 +39,22 @@ export class Progress {
   update(): void {
     for (const entry of this.#evidence.slice(this.#next)) {
       if (entry.kind === 'fetch') raise(this.#fetched, entry, entry.to + 1)
-      else if (entry.kind === 'produce' || entry.kind === 'commit') this.#unanswered.push(entry)
+      else if ('error' in entry) this.#unanswered.push(entry)
     }
     this.#next = this.#evidence.length
-    this.#unanswered = this.#unanswered.filter((entry) => {
-      if (entry.kind === 'produce' && (entry.error === 'NONE' || entry.acks === 0))
-        this.#store(entry)
-      else if (entry.kind === 'commit' && entry.error === 'NONE') this.#commit(entry)
-      else return entry.error === null
+    // An EndTxn request can take effect without a response, so a later one settles it.
+    const lastEnd = this.#unanswered.findLastIndex(
+      ({ kind, error }) => kind === 'end-txn' && error === 'NONE',
+    )
+    this.#unanswered = this.#unanswered.filter((entry, index) => {
+      const isAssumed =
+        entry.kind === 'end-txn'
+          ? entry.error === null && index < lastEnd
+          : 'acks' in entry && entry.acks === 0
+      if (entry.error !== 'NONE' && !isAssumed) return entry.error === null
+      if (entry.kind === 'end-txn') this.#endTransaction(entry)
+      else if (entry.isTransactional) this.#addToTransaction(entry)
+      else this.#apply(entry)
       return false
     })
   }
@@ -50,6 +65,7 @@ export class Progress {
     for (const target of this.#outputs.targets.filter(({ isSink }) => isSink)) {
       // A sink may be unreadable for a moment, and the comparison reports one that stays so.
       const rows = await this.#outputs.readSink(target).catch(() => [])
+      if (target.isFinal && rows.length > 0) this.#noteRows(target, rows)
       const counts = this.#countsOf(target)
       const ids = Map.groupBy(
         rows.flatMap((row) => target.outputIds(row)),
@@ -63,11 +79,21 @@ export class Progress {
     return isPast(this.#fetched, item)
   }
 
-  /** Whether the application has finished with an input, whatever the result. */
+  /** Whether a commit or the outputs prove that the application has processed an input. */
+  isProcessed(item: Item): boolean {
+    if (this.#isStored(item) === true) return true
+    return item.partition >= 0 && (isPast(this.#transacted, item) || this.#isReleased(item))
+  }
+
+  /** Also true for an input that has no output to wait for, once the application has received it. */
   isDone(item: Item): boolean {
-    if (item.partition < 0) return this.#isStored(item) ?? true
-    if (isPast(this.#submitted, item) || this.#isReleased(item)) return true
-    return this.#isStored(item) ?? this.isFetched(item)
+    if (this.isProcessed(item)) return true
+    if (this.#isStored(item) === false) return false
+    if (item.partition < 0) return true
+    // An input may leave an aggregate unchanged, which only a commit can tell from a stall.
+    const hasCommits = this.#committed.size + this.#transacted.size + this.#acknowledged.size > 0
+    const isAggregated = hasCommits && this.#outputs.targets.some(({ isFinal }) => isFinal)
+    return isPast(isAggregated ? this.#aggregated : this.#fetched, item)
   }
 
   /** Whether a crash would lose this input: nothing will deliver it again, and it lacks an output. */
@@ -102,9 +128,33 @@ export class Progress {
     return result
   }
 
+  #noteRows(target: Target, rows: readonly Item[]): void {
+    const values = rows.map(({ bytes }) => textOf(bytes)).join('\n')
+    if (values !== this.#lastRows.get(target)) this.#aggregated = new Map(this.#fetched)
+    this.#lastRows.set(target, values)
+  }
+
+  #addToTransaction(entry: Write): void {
+    const { producerId = -1 } = entry
+    const writes = this.#transactions.get(producerId) ?? []
+    writes.push(entry)
+    this.#transactions.set(producerId, writes)
+  }
+
+  #endTransaction({ producerId, isCommit }: EndTxnEntry): void {
+    if (isCommit) for (const entry of this.#transactions.get(producerId) ?? []) this.#apply(entry)
+    this.#transactions.delete(producerId)
+  }
+
+  #apply(entry: Write): void {
+    if (entry.kind === 'produce') this.#store(entry)
+    else this.#commit(entry)
+  }
+
   #store({ topic, records }: ProduceEntry): void {
     for (const target of this.#outputs.targets.filter((each) => each.covers(topic))) {
       const counts = this.#countsOf(target)
+      if (target.isFinal) this.#aggregated = new Map(this.#fetched)
       const weight = target.isDeadLetter(topic) ? Infinity : 1
       for (const id of records.flatMap((record) => target.sentIds(record))) {
         counts.set(id, (counts.get(id) ?? 0) + weight)
@@ -115,7 +165,7 @@ export class Progress {
   #commit(entry: CommitEntry): void {
     const { from, offset, isTransactional } = entry
     if (from === undefined)
-      raise(isTransactional ? this.#submitted : this.#committed, entry, offset)
+      raise(isTransactional ? this.#transacted : this.#committed, entry, offset)
     else for (let at = from; at < offset; at += 1) this.#acknowledged.add(recordKey(entry, at))
   }
 

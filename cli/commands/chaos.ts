@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { FAULT_CLASSES, FAULT_KINDS } from '../../chaos/faults/fault-kinds.ts'
-import { MAX_INSTANCES, MAX_RECORDS } from '../../chaos/limits.ts'
+import { MAX_INSTANCES, MAX_KEYS } from '../../chaos/limits.ts'
 import { isRecordMatch } from '../../chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { parsePort } from '../http-flags.ts'
@@ -61,7 +61,7 @@ function sourceOptions(): readonly Option[] {
       integer(1, 10_000),
     ),
     new Option('--keys <count>', 'spread generated records over this many keys').argParser(
-      integer(1, MAX_RECORDS),
+      integer(1, MAX_KEYS),
     ),
     new Option('--undecodable-input', 'give every tenth generated record an invalid value'),
     new Option('--duplicate-input', 'write some input records twice'),

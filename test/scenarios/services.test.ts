@@ -11,6 +11,11 @@ type Handler = (id: number, send: Send) => unknown
 const copy: Handler = (id, send) => send(`${id}`, { id })
 const GROUP = { 'group.id': 'billing', 'fetch.max.wait.ms': '50' }
 
+function counter(isCountedTwice = () => false): Handler {
+  let count = 0
+  return (_, send) => send('total', { count: (count += isCountedTwice() ? 2 : 1) })
+}
+
 function connect(bootstrapServers: string) {
   const client = createClient({ bootstrapServers, ports: realPorts() })
   const producer = client.producer({ 'linger.ms': '0' })
@@ -102,10 +107,7 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
 
   it('that counts a record twice has a wrong final value', async ({ expect }) => {
     const { faults, strikes } = bug()
-    const app = service(() => {
-      let count = 0
-      return (_, send) => send('total', { count: (count += strikes() ? 2 : 1) })
-    })
+    const app = service(() => counter(strikes))
     const { violation } = await run({
       app,
       faults,
@@ -179,6 +181,23 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
       warnings: [expect.stringContaining('read_uncommitted')],
     })
   })
+
+  const latest = (): Handler => (id, send) => send(`key-${id % 3}`, { id })
+
+  it.for([
+    ['counts', counter, 'wrong-value'],
+    ['overwrites', latest, 'aborted'],
+  ] as const)(
+    'whose aggregate %s an aborted record fails',
+    async ([, create, kind], { expect }) => {
+      const { violation } = await run({
+        app: service(create),
+        faults: [{ fault: 'aborted-input' }],
+        expect: { output: 'invoices', guarantee: 'final-value' },
+      })
+      expect(violation).toMatchObject({ kind, cause: 'read-uncommitted' })
+    },
+  )
 
   it('with two instances survives a pause and a rolling restart', async ({ expect }) => {
     const faults = productionFaults({ kinds: ['app-pause', 'app-restart'] })
