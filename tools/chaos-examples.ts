@@ -84,6 +84,7 @@ console.table(
     }
   }),
 )
+if (results.some(({ isExpected }) => !isExpected)) process.exitCode = 1
 
 function findApplication(name: string, version: string): Application & { readonly cwd: string } {
   if (name in CORPUS) return { ...CORPUS[name]!, cwd: join(CORPUS_PATH, name) }

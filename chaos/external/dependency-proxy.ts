@@ -46,7 +46,6 @@ export class DependencyProxy {
   readonly #server: Server
   readonly #effects = new ActiveEffects<Effect>()
   readonly #open = new Set<ProxiedConnection>()
-  #connections = 0
 
   /** Rejects if the dependency does not accept a connection, or if `port` is in use. */
   static async start(address: string, port = 0): Promise<DependencyProxy> {
@@ -64,11 +63,6 @@ export class DependencyProxy {
     this.#server = server.on('connection', (client) => this.#accept(client, target))
   }
 
-  /** How many connections the proxy has accepted, including those that it then reset. */
-  get connections(): number {
-    return this.#connections
-  }
-
   apply(effect: Effect, delayMs = DEFAULT_DELAY_MS): ActiveEffect {
     const active = this.#effects.add(effect, delayMs)
     if (effect === 'refuse') {
@@ -83,7 +77,6 @@ export class DependencyProxy {
   }
 
   #accept(client: Socket, target: Target): void {
-    this.#connections++
     if (this.#effects.hit('refuse') !== null) {
       resetSocket(client.on('error', () => undefined))
       return

@@ -5,7 +5,7 @@ import { checkOptionNames } from '../../src/base/option-checks.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 import { FAULT_KINDS, type FaultKind } from './fault-kinds.ts'
-import { kindsNamed, pick } from './random-faults.ts'
+import { kindsNamed, pick, shuffle } from './random-faults.ts'
 import { commandOf, comparisonsOf, dependencyNames, inputOf, SINK_URL } from '../scenario-fields.ts'
 import type {
   DependencyFault,
@@ -100,13 +100,6 @@ function shapeOf(scenario: Scenario, random: Random, outage: Duration): Shape {
     nth: 1 + random.below(MAX_NTH),
   })
   return { input, writes, isCommand: commandOf(scenario) !== null, outage, random, atWork }
-}
-
-function shuffle<T>(random: Random, items: readonly T[]): readonly T[] {
-  return items
-    .map((item) => ({ item, rank: random.u32() }))
-    .sort((a, b) => a.rank - b.rank)
-    .map(({ item }) => item)
 }
 
 /** Clients take seconds to settle after a leader change, so these follow each other directly. */

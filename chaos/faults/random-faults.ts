@@ -81,11 +81,10 @@ export function randomFaults(
     const chosen = RANDOM_FAULT_KINDS.filter(
       (kind) => kinds?.includes(kind) ?? isSupported(kind, scenario),
     )
-    return chosen
-      .flatMap((kind) => STEPS[kind](random.fork(kind)))
-      .map((step) => ({ step, rank: random.u32() }))
-      .sort((a, b) => a.rank - b.rank)
-      .flatMap(({ step }) => step.map((fault) => ({ ...fault, optional: true })))
+    const steps = chosen.flatMap((kind) => STEPS[kind](random.fork(kind)))
+    return shuffle(random, steps)
+      .flat()
+      .map((fault) => ({ ...fault, optional: true }))
   }
 }
 
@@ -113,4 +112,11 @@ function nth(random: Random): number {
 
 export function pick<T>(random: Random, choices: readonly T[]): T {
   return choices[random.below(choices.length)] as T
+}
+
+export function shuffle<T>(random: Random, items: readonly T[]): readonly T[] {
+  return items
+    .map((item) => ({ item, rank: random.u32() }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item)
 }

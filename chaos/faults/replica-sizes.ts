@@ -9,58 +9,60 @@ export interface ReplicaSizes {
   readonly followers: readonly number[]
 }
 
+interface Partition {
+  readonly topic: string
+  readonly partition: number
+  readonly leader: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+}
+
 /** Gives a broker back the non-internal partitions that it lost in an earlier failover. */
-export async function restoreLeaderships(cluster: Cluster, id: number): Promise<void> {
-  const names = (await cluster.admin.listTopics()).map(({ name }) => name)
-  for (const { name, partitions } of await cluster.admin.topics.describeByMetadata(names)) {
-    for (const { partition, leader, replicas, isr } of partitions) {
-      if (replicas[0] !== id || leader === id || !isr.includes(id)) continue
-      await cluster.moveLeader(name, partition, id)
-    }
-  }
+export function restoreLeaderships(cluster: Cluster, id: number): Promise<void> {
+  return moveLeaders(cluster, ({ replicas }) => (replicas[0] === id ? id : undefined))
 }
 
 /** Notes the leaders of the non-internal partitions, and returns a function that restores them. */
 export async function saveLeaders(cluster: Cluster): Promise<() => Promise<void>> {
-  const names = (await cluster.admin.listTopics()).map(({ name }) => name)
-  const saved = await cluster.admin.topics.describeByMetadata(names)
-  return async () => {
-    for (const [index, { name, partitions }] of (
-      await cluster.admin.topics.describeByMetadata(names)
-    ).entries()) {
-      for (const { partition, leader, isr } of partitions) {
-        const wanted =
-          saved[index]?.partitions.find((each) => each.partition === partition)?.leader ?? leader
-        if (wanted !== leader && isr.includes(wanted))
-          await cluster.moveLeader(name, partition, wanted)
-      }
-    }
-  }
+  const keyOf = ({ topic, partition }: Partition): string => topicPartitionKey(topic, partition)
+  const saved = new Map((await listPartitions(cluster)).map((each) => [keyOf(each), each.leader]))
+  return () => moveLeaders(cluster, (each) => saved.get(keyOf(each)))
 }
 
 /** Moves a broker's non-internal partitions to other leaders, where that is possible. */
-export async function demote(cluster: Cluster, id: number): Promise<void> {
-  const names = (await cluster.admin.listTopics()).map(({ name }) => name)
-  for (const { name, partitions } of await cluster.admin.topics.describeByMetadata(names)) {
-    for (const { partition, leader, replicas, isr } of partitions) {
-      const successor = replicas.find((each) => each !== id && isr.includes(each))
-      if (leader === id && successor !== undefined)
-        await cluster.moveLeader(name, partition, successor)
-    }
+export function demote(cluster: Cluster, id: number): Promise<void> {
+  return moveLeaders(cluster, ({ leader, replicas, isr }) =>
+    leader === id ? replicas.find((each) => each !== id && isr.includes(each)) : undefined,
+  )
+}
+
+/** Ignores a choice that is not in the ISR. */
+async function moveLeaders(
+  cluster: Cluster,
+  choose: (partition: Partition) => number | undefined,
+): Promise<void> {
+  for (const each of await listPartitions(cluster)) {
+    const { topic, partition, leader, isr } = each
+    const wanted = choose(each) ?? leader
+    if (wanted !== leader && isr.includes(wanted))
+      await cluster.moveLeader(topic, partition, wanted)
   }
+}
+
+async function listPartitions({ admin }: Cluster): Promise<readonly Partition[]> {
+  const names = (await admin.listTopics()).map(({ name }) => name)
+  return (await admin.topics.describeByMetadata(names)).flatMap(({ name, partitions }) =>
+    partitions.map((each) => ({ ...each, topic: name })),
+  )
 }
 
 /** Covers the non-internal partitions that a broker leads, if they have a responsive follower. */
 export async function readReplicaSizes(
-  { admin, brokers }: Cluster,
+  cluster: Cluster,
   leaderId: number,
 ): Promise<ReadonlyMap<string, ReplicaSizes>> {
-  const names = (await admin.listTopics()).map(({ name }) => name)
-  const led = (await admin.topics.describeByMetadata(names)).flatMap(({ name, partitions }) =>
-    partitions
-      .filter(({ leader }) => leader === leaderId)
-      .map(({ partition }) => ({ topic: name, partition })),
-  )
+  const { admin, brokers } = cluster
+  const led = (await listPartitions(cluster)).filter(({ leader }) => leader === leaderId)
   const sizesOn = async (id: number): Promise<ReadonlyMap<string, number>> => {
     const replicas = (await admin.logDirs.describe(id, led)).flatMap((each) => each.replicas)
     return new Map(

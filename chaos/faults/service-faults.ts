@@ -66,9 +66,13 @@ export class ServiceFaults {
     restart: () => Promise<unknown>,
   ): Promise<string | null> {
     const down = this.#options.environment.cluster.registry.fault({ error: 503, ...ALWAYS })
-    const restarted = restart()
+    let isRestarted = false
+    const restarted = restart().finally(() => (isRestarted = true))
     // A process that needs the registry to start does not get further until the outage has ended.
-    await Promise.race([restarted, this.#options.clock.until(Infinity, () => down.hits > 0)])
+    await Promise.race([
+      restarted,
+      this.#options.clock.until(Infinity, () => isRestarted || down.hits > 0),
+    ])
     const missed = await this.#hold([down], fault, firing, {
       injected: 'The schema registry responds with 503',
       undone: 'The schema registry is available again',

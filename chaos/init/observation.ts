@@ -1,8 +1,9 @@
 // What `kafkette init` is given, and what it learns from one run.
 import type { RecordToProduce, SchemaInput } from '../../fixture/index.ts'
-import { Redactor } from '../../src/base/redaction.ts'
+import type { Redactor } from '../../src/base/redaction.ts'
 import { describeMatch } from '../record-id.ts'
 import type { ClusterOptions, RecordMatch } from '../scenario.ts'
+import { createRedactor } from '../scenario-secrets.ts'
 import { DEAD_LETTER } from '../verdict/target.ts'
 
 export interface InitOptions {
@@ -43,12 +44,7 @@ export interface ObservedOutput {
 
 /** Knows the secrets that the application is given. */
 export function redactorOf({ command, env = {}, cluster }: InitOptions): Redactor {
-  const redactor = new Redactor()
-  redactor.addCommand(command)
-  redactor.addSettings(cluster.security?.users ?? {}, () => true)
-  for (const settings of [process.env, env, cluster.properties ?? {}])
-    redactor.addSettings(settings)
-  return redactor
+  return createRedactor({ app: { command, env }, cluster, faults: [], expect: [] })
 }
 
 export function isDeadLetterTopic(name: string): boolean {

@@ -72,10 +72,9 @@ describe('DependencyProxy', () => {
   })
 
   it('forwards more than its buffers hold, and a half-close', async () => {
-    const { proxy, open } = await start()
+    const { open } = await start()
     const sent = Buffer.alloc(24 * 2 ** 20, 'abcdefg')
     expect((await buffer(open().end(sent))).equals(sent)).toBe(true)
-    expect(proxy.connections).toBe(1)
   })
 
   it('resets open and new connections while it refuses', async () => {
