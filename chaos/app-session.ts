@@ -62,7 +62,7 @@ export class AppSession {
     const { scenario, environment, timeoutMs, traffic } = options
     this.#options = options
     this.outputs = new Outputs({ scenario, environment, timeoutMs, written: traffic.written })
-    this.progress = new Progress(traffic.evidence, this.outputs)
+    this.progress = new Progress(traffic, this.outputs)
   }
 
   /** Whether the runner sees every request between the input and the outputs. */
@@ -194,6 +194,15 @@ export class AppSession {
       environment,
       outputs,
       isSingleStage: () => this.hasRequests && ![...traffic.written].some(isStage),
+      areStagesDrained: async () => {
+        if (!this.hasRequests) return null
+        progress.update()
+        // Kafka Streams commits no offsets for a changelog.
+        const tails = progress.tailsOf(
+          [...traffic.written].filter((topic) => isStage(topic) && !topic.endsWith('-changelog')),
+        )
+        return (await environment.findUncommitted(tails)).length === 0
+      },
       lacksCommits: () =>
         scenario.allowUntested?.includes('commits') === true && !traffic.use.hasCommitted,
       aborted: () => this.#visibleAborted(),

@@ -133,6 +133,7 @@ export type Cause =
   | 'consumer-stopped'
   | 'sink-retry'
   | 'key-not-preserved'
+  | 'marked-before-processing'
   | 'duplicate-input'
   | 'undecodable-input'
   | 'unknown'

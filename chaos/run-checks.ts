@@ -149,7 +149,9 @@ export class RunChecks {
     }
     const hint =
       session.workload?.problem ??
-      (traffic.use.hasCommitted ? '' : `. It never committed. ${allowHint('commits')}`)
+      (traffic.use.hasCommitted
+        ? '. If it skips records on purpose, it must commit their offsets too'
+        : `. It never committed. ${allowHint('commits')}`)
     const text = `without any fault, the application made no progress for ${formatMs(quietMs)}, although input remained${hint}`
     throw new KafketteError('APPLICATION', supervisor.withOutput(text))
   }

@@ -34,7 +34,8 @@ export interface FaultTiming {
   readonly overlaps?: boolean
   /**
    * Groups faults in the report. After a fault with a kind, the schedule waits until the application
-   * has caught up with its input, so that a later restart cannot hide a stall.
+   * has caught up with its input, so that a later restart cannot hide a stall. If such a fault is
+   * optional and aimed at the application, it fires during a burst of input when its trigger does not occur.
    */
   readonly kind?: string
 }

@@ -11,6 +11,7 @@ import { findGroupMembers } from './linux-processes.ts'
 
 /** How long a command's background processes may keep its output open after it has exited. */
 const LINGER_MS = 1000
+const SHOWN_LINES = 30
 
 export interface HookContext {
   readonly cluster: Cluster
@@ -92,7 +93,8 @@ export class HookProcess extends AppProcess {
 
   /** Adds the end of the command's diagnostic output. */
   error(problem: string): Error {
-    const output = (this.#parser === undefined ? this.output : this.stderr).trim()
+    const lines = (this.#parser === undefined ? this.output : this.stderr).trim().split('\n')
+    const output = lines.slice(-SHOWN_LINES).join('\n')
     return hookError(`${this.#name} ${problem}${output === '' ? '' : `: ${output}`}`)
   }
 

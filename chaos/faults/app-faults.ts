@@ -1,11 +1,16 @@
 // The faults that act on the application's processes and group members. Each method resolves when its
 // fault has ended, with null or with the reason why it did not apply.
-import { DEFAULT_MS, durationMs, type Firing, type InjectorOptions } from './firing.ts'
+import {
+  BURST_RECORDS,
+  DEFAULT_MS,
+  durationMs,
+  type Firing,
+  type InjectorOptions,
+} from './firing.ts'
 import type { Instance } from '../app/instance.ts'
 import { commandOf } from '../scenario-fields.ts'
 import type { FaultTiming, ProcessFault } from '../scenario.ts'
 
-const BURST_RECORDS = 20
 const BURST_FETCH_MS = 2000
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
 const GRACE_MS = 30_000

@@ -14,6 +14,8 @@ import type { HeldRequest, Traffic } from '../watch/traffic.ts'
 export const DEFAULT_MS = 1000
 /** How long a fault waits for something to affect. */
 export const TRIGGER_TIMEOUT_MS = 10_000
+/** The extra input with which a fault finds the application busy. */
+export const BURST_RECORDS = 20
 
 export interface InjectorOptions {
   readonly scenario: Scenario

@@ -185,6 +185,7 @@ function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
     [[['rebalance', input !== null && { fault: 'rebalance', ...atWork('after') }]]],
     [[['app-kill', onApp('kill', atCommit)]]],
     [[['app-kill', input !== null && onApp('kill', { after: COMMITS })]]],
+    [[['app-kill', writes && input !== null && onApp('kill', atWork('before'))]]],
     [[['app-kill', writes && onApp('kill', atWork('after'))]]],
     [[['app-stop', onApp('stop', {})]]],
     [[['app-restart', isCommand && { fault: 'rolling-restart', target: 'app' }]]],
@@ -193,11 +194,14 @@ function appBlocks(shape: Shape, scenario: Scenario): readonly Block[] {
       [['app-pause', process.platform !== 'win32' && onApp('pause', pause)]],
       [['scale', isCommand && { fault: 'scale-in' }]],
     ],
-    [[['registry-outage', hasRegistry && { fault: 'registry-outage', for: '2s' }]]],
+    [[['registry-outage', hasRegistry && { fault: 'registry-outage', for: shape.outage }]]],
   ]
 }
 
-function dependencyBlocks({ outage, random }: Shape, scenario: Scenario): readonly Block[] {
+function dependencyBlocks(
+  { outage, random, isCommand }: Shape,
+  scenario: Scenario,
+): readonly Block[] {
   return dependencyNames(scenario).flatMap((target) => {
     const on = (effect: DependencyFault['effect'], more: FaultTiming = {}): ScheduledFault => ({
       fault: 'dependency',
@@ -213,6 +217,11 @@ function dependencyBlocks({ outage, random }: Shape, scenario: Scenario): readon
       ['http-error', target === SINK_URL && on(429)],
       ['http-error', target === SINK_URL && on(pick(random, [500, 502, 503]))],
     ]
-    return entries.map((entry) => [[entry]])
+    // The application is killed with a call that it has begun, but that has had no effect.
+    const interrupted: Step = [
+      ['dependency', isCommand && on('reset-before')],
+      ['app-kill', isCommand && { fault: 'kill', target: 'app' }],
+    ]
+    return [...entries.map((entry) => [[entry]]), [interrupted]]
   })
 }

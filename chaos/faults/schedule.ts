@@ -7,7 +7,7 @@ import { killIfAhead } from './kill-if-ahead.ts'
 import { saveLeaders } from './replica-sizes.ts'
 import type { FaultReport, ScenarioStep } from '../report.ts'
 import { formatMs } from '../run-clock.ts'
-import { requestsOf } from '../scenario-fields.ts'
+import { actsOnApp, requestsOf } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
 
@@ -142,7 +142,9 @@ export class Schedule {
     const skipped: string[] = []
     for (const topic of topics) {
       const aimed = { ...fault, topic }
-      const triggered = await this.#awaitTrigger(aimed)
+      let triggered = await this.#awaitTrigger(aimed)
+      if (typeof triggered === 'string' && (await this.#firesAnyway(fault)))
+        triggered = { held: null }
       if (typeof triggered === 'string') missed = triggered
       else {
         missed = await this.#injector.inject(aimed, this.#firingOf(report, triggered.held, onFired))
@@ -159,6 +161,12 @@ export class Schedule {
     report.endedMs = clock.nowMs()
     for (const reason of skipped)
       this.#options.warn(`Fault ${report.number} missed a topic: ${reason}`)
+  }
+
+  /** An application that commits rarely or never must still be killed, unless that would hide a stall. */
+  async #firesAnyway(fault: ScheduledFault): Promise<boolean> {
+    if (fault.kind === undefined || fault.optional !== true || !actsOnApp(fault)) return false
+    return (await this.#options.catchUp?.wait()) === null
   }
 
   #firingOf(report: OpenReport, held: Triggered['held'], onFired?: () => void): Firing {

@@ -6,6 +6,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { describeEffect } from './describe-fault.ts'
 import type { ActiveEffect } from '../external/dependency-proxy.ts'
 import {
+  BURST_RECORDS,
   DEFAULT_MS,
   durationMs,
   TRIGGER_TIMEOUT_MS,
@@ -38,6 +39,7 @@ export class ServiceFaults {
       if (api !== 'Fetch') return cluster.fault({ api, error, topic, clientId, ...ALWAYS })
       return this.#failFetches(fault)
     })
+    if (apis.includes('Produce')) this.#burst(fault)
     const what = `${apis.join(' and ')} requests${topic === undefined ? '' : ` for ${quote(topic)}`}`
     return this.#hold(effects, { for: ERROR_MS, ...fault }, firing, {
       injected: `${what} fail with ${error}`,
@@ -87,11 +89,18 @@ export class ServiceFaults {
     const { target, effect } = fault
     const active =
       typeof effect === 'number' ? endpoint?.reject(effect) : proxies.get(target)?.apply(effect)
+    this.#burst(fault)
     return this.#hold(active === undefined ? [] : [active], fault, firing, {
       injected: describeEffect(fault),
       undone: `${target} works again`,
       missed: `the application did not use ${target}`,
     })
+  }
+
+  /** A write that fails in the middle of a batch lets later records overtake it. */
+  #burst({ kind }: FaultTiming): void {
+    const { feed, clock } = this.#options
+    if (kind !== undefined) feed?.burst(BURST_RECORDS).catch((error: unknown) => clock.abort(error))
   }
 
   /** An incremental Fetch names no partitions, so the errors replace the records of the response. */

@@ -122,6 +122,25 @@ export function isUniform(observation: Observation): boolean {
   return routes.size === 1 && !routes.has('')
 }
 
+/**
+ * Some filters commit only the records that they forward. Their uncommitted `tail` has no outputs and,
+ * unlike that of a stalled application, is about as short as the gaps between earlier outputs.
+ */
+export function isFilteredTail(observation: Observation, tail: readonly Item[]): boolean {
+  const samples = samplesOf(observation)
+  const gaps = new Map<number, number>()
+  let longest = 0
+  for (const [index, { partition }] of observation.inputs.entries()) {
+    const gap = gaps.get(partition) ?? 0
+    const hasOutput = samples[index]?.outputs.length !== 0
+    if (hasOutput) longest = Math.max(longest, gap)
+    gaps.set(partition, hasOutput ? 0 : gap + 1)
+  }
+  return [...Map.groupBy(tail, ({ partition }) => partition)].every(
+    ([partition, { length }]) => length <= Math.min(gaps.get(partition) ?? 0, 2 * longest),
+  )
+}
+
 /** False if the user's way of matching records finds no output for any input. */
 export function hasMatches(observation: Observation): boolean {
   return (

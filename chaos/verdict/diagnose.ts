@@ -19,6 +19,8 @@ const ACKS_ALL = -1
 export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'commit-before-processing':
     'The offset was committed before the output had been written. Write the output and wait for its acknowledgement first; with auto-commit, store an offset only after that.',
+  'marked-before-processing':
+    'The record was delivered again after its write had failed, and was then skipped, as if it were a duplicate. Mark a record as processed only after its output is stored, or in the same transaction.',
   'unawaited-send':
     'The offset was committed although the output had not been acknowledged. Await every send, or flush the producer, and check for errors before the commit.',
   'weak-acks':
@@ -40,13 +42,13 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
   'ignored-send-error':
     'A write failed, and the offset was committed anyway. Check the result of every write (the delivery report, or the HTTP status), and retry or exit instead of committing.',
   'ignored-dependency-error':
-    'A call to a database, an API or the registry failed, and the record was skipped. Retry, exit or write a dead letter instead of committing.',
+    'A call to a database, an API or the registry failed, and the record was skipped or written without the result. Retry, exit or write a dead letter instead of committing.',
   'out-of-order-commit':
     'A later record finished first, and its offset was committed past this one. With concurrent workers, commit only up to the oldest record that is unfinished.',
   'commit-on-shutdown':
     'After SIGTERM, the application committed records that it had not processed. Finish the queued work first, or commit only the offsets of finished records.',
   'accepted-before-ack':
-    'The service accepted the request although its write had not succeeded. Respond only after the acknowledgement, or store the request in an outbox first.',
+    'The service accepted the request although its write had not succeeded. Respond only after the acknowledgement, or store the request in an outbox and remove it only after the acknowledgement.',
   'zombie-not-fenced':
     "An instance that had lost its partitions still committed its transaction. Pass the consumer's current group metadata, with its generation, when you add the offsets to the transaction.",
   'consumer-stopped':
@@ -73,6 +75,8 @@ export interface LossContext {
   readonly isSink: boolean
   /** Whether the last record that the commit covers had been stored by then. */
   readonly wasOvertaken: boolean
+  /** Whether the application fetched it more than once. */
+  readonly wasRedelivered?: boolean
   /** Whether the commit followed SIGTERM. */
   readonly isShutdown: boolean
   /** Whether a dependency, or Produce requests, were failing between its delivery and its commit. */
@@ -96,13 +100,15 @@ export function diagnoseLoss(history: RecordHistory, context: LossContext): Diag
 }
 
 function diagnoseEarlyCommit(
-  { produces, commits }: RecordHistory,
+  { fetches, produces, commits }: RecordHistory,
   context: LossContext,
 ): Diagnosis {
   const { others, isSink, wasOvertaken, isShutdown, hadWriteErrors, hadDependencyErrors } = context
   const [first, last] = [produces[0], produces.at(-1)]
   if (isSink && last === undefined) {
     if (isShutdown) return ['commit-on-shutdown', 'commit-before-processing']
+    if (hadDependencyErrors && context.wasRedelivered)
+      return ['ignored-send-error', 'marked-before-processing', 'commit-before-processing']
     if (hadDependencyErrors) return ['ignored-send-error', 'commit-before-processing']
     return wasOvertaken
       ? ['out-of-order-commit', 'commit-before-processing']
@@ -113,6 +119,14 @@ function diagnoseEarlyCommit(
   const waits = others.length > 0 && !others.some(wasCommittedEarly)
   const isOftenEarly = others.filter(wasCommittedEarly).length > others.length / 4
   if (isShutdown && others.length > 0 && !isOftenEarly) return ['commit-on-shutdown']
+  const isRedelivered =
+    last !== undefined && fetches.some(({ atMs }) => atMs > last.atMs && atMs <= commitMs)
+  if (isRedelivered && waits) {
+    return [
+      'marked-before-processing',
+      hadWriteErrors ? 'ignored-send-error' : 'commit-before-processing',
+    ]
+  }
   if (last?.isDelivered === true && (last.respondedMs ?? 0) <= commitMs) {
     // The application had been told of the error when it committed.
     return waits ? ['ignored-send-error'] : ['unawaited-send', 'ignored-send-error']

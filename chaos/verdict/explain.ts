@@ -9,7 +9,7 @@ import {
   type LossContext,
   type RecordHistory,
 } from './diagnose.ts'
-import { wasReadUncommitted, type Evidence, type Shutdown } from '../watch/evidence.ts'
+import { fetchesOf, wasReadUncommitted, type Evidence, type Shutdown } from '../watch/evidence.ts'
 import type { ExtraRecord } from '../input/input-feed.ts'
 import { EvidenceIndex, shorten } from './record-history.ts'
 import { quote } from '../record-id.ts'
@@ -101,7 +101,14 @@ class Explanation {
           count: wrong.length,
         }
       const problem = `has a wrong output: ${bad.problem}`
-      return this.#explain(kind, [bad.record], problem, wrong.length, ['unknown'])
+      const { fetches, commits } = this.#historyOf(bad.record)
+      const hadErrors = this.#hadDependencyErrors(
+        fetches[0]?.atMs ?? Infinity,
+        commits.at(-1)?.atMs ?? Infinity,
+      )
+      return this.#explain(kind, [bad.record], problem, wrong.length, [
+        hadErrors ? 'ignored-dependency-error' : 'unknown',
+      ])
     }
     return kind === 'unexpected' ? this.#explainStray() : this.#explainLoss()
   }
@@ -217,7 +224,7 @@ class Explanation {
     others: readonly RecordHistory[],
   ): LossContext {
     const { target, delivered } = this.#delivery
-    const { evidence, shutdowns = [], faults, dependencyFaults = [] } = this.#run
+    const { evidence, shutdowns = [] } = this.#run
     const commit = commits.at(-1)
     const [fromMs, toMs] = [fetches[0]?.atMs ?? 0, commit?.atMs ?? Infinity]
     const tail = delivered.find(
@@ -242,12 +249,8 @@ class Explanation {
       isShutdown: shutdowns.some(
         (each) => each.isGraceful && each.fromMs <= toMs && toMs <= each.toMs,
       ),
-      hadDependencyErrors: faults.some(
-        ({ number, firedMs, endedMs }) =>
-          dependencyFaults.includes(number) &&
-          (firedMs ?? Infinity) <= toMs + LOG_DELAY_MS &&
-          (endedMs ?? Infinity) >= fromMs,
-      ),
+      wasRedelivered: fetchesOf(evidence, input).length > 1,
+      hadDependencyErrors: this.#hadDependencyErrors(fromMs, toMs),
       hadWriteErrors: evidence.some(
         (entry) =>
           entry.kind === 'produce' &&
@@ -256,6 +259,16 @@ class Explanation {
           entry.atMs <= toMs,
       ),
     }
+  }
+
+  #hadDependencyErrors(fromMs: number, toMs: number): boolean {
+    const { faults, dependencyFaults = [] } = this.#run
+    return faults.some(
+      ({ number, firedMs, endedMs }) =>
+        dependencyFaults.includes(number) &&
+        (firedMs ?? Infinity) <= toMs + LOG_DELAY_MS &&
+        (endedMs ?? Infinity) >= fromMs,
+    )
   }
 
   #historyOf(record: Delivered): RecordHistory {

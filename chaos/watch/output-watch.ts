@@ -1,6 +1,6 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { poll } from '../../src/real/until.ts'
-import { isUniform, type Observation } from '../verdict/baseline-model.ts'
+import { isFilteredTail, isUniform, type Observation } from '../verdict/baseline-model.ts'
 import { QuietTimer } from './quiet-timer.ts'
 import {
   compareDelivery,
@@ -32,6 +32,8 @@ export interface OutputWatchOptions {
   readonly timeoutMs: number
   /** False if a record may be waiting in an intermediate topic although its offset is committed. */
   readonly isSingleStage: () => boolean
+  /** Whether the application has committed everything that it wrote to intermediate topics; null if unknown. */
+  readonly areStagesDrained: () => Promise<boolean | null>
   /** True if the application does not commit, so that its offsets say nothing. */
   readonly lacksCommits: () => boolean
   /** The records of aborted transactions that the application may have seen. */
@@ -139,7 +141,7 @@ export class OutputWatch {
     readonly observations: readonly Observation[]
     readonly isStalled: boolean
   }> {
-    const { source, timeoutMs } = this.#options
+    const { source, timeoutMs, areStagesDrained } = this.#options
     let observations: readonly Observation[] = []
     const hasOutput = async (): Promise<boolean> =>
       (await this.#observe()).every(({ outputs }) => outputs.length > 0)
@@ -149,9 +151,17 @@ export class OutputWatch {
     }
     const isDone = await this.#settle(BASELINE_COMPLETE_MS, async () => {
       observations = await this.#observe()
-      const isComplete = observations.every(isUniform)
+      const isComplete = observations.every(isUniform) && (await areStagesDrained()) !== false
       const state = observations.map(({ outputs }) => outputs.length).join()
-      return { state, awaited: isComplete ? [] : source.items, isComplete, isBroken: false }
+      const looksSkipped = (tail: readonly Item[]): boolean =>
+        observations.every((each) => isFilteredTail(each, tail))
+      return {
+        state,
+        awaited: isComplete ? [] : source.items,
+        isComplete,
+        isBroken: false,
+        looksSkipped,
+      }
     })
     return { observations, isStalled: !isDone }
   }
@@ -165,21 +175,27 @@ export class OutputWatch {
       readonly isComplete: boolean
       readonly isBroken: boolean
       readonly delivered?: readonly Item[]
+      readonly looksSkipped?: (uncommitted: readonly Item[]) => boolean
     }>,
   ): Promise<boolean> {
-    const { environment, clock, timeoutMs, isSingleStage, lacksCommits, onWaiting } = this.#options
+    const { environment, clock, timeoutMs, areStagesDrained, lacksCommits, onWaiting } =
+      this.#options
     const timer = new QuietTimer(clock, onWaiting)
     let isDone = false
     await this.#poll(Infinity, async () => {
-      const { state, awaited, isComplete, isBroken, delivered } = await probe()
+      const { state, awaited, isComplete, isBroken, delivered, looksSkipped } = await probe()
       const uncommitted = lacksCommits()
         ? notPassed(awaited, delivered)
         : await environment.findUncommitted(awaited)
       const isCertain = isComplete && (awaited.length === 0 || !lacksCommits())
-      const patienceMs = isCertain ? completeMs : isSingleStage() ? this.#overdueMs() : timeoutMs
-      isDone = isBroken || uncommitted.length === 0
+      const isDrained = isCertain || (await areStagesDrained()) === true
+      const isSkipped = uncommitted.length > 0 && looksSkipped?.(uncommitted) === true
+      const overdueMs = isSkipped ? UNCOMMITTED_MS : this.#overdueMs()
+      const patienceMs = isCertain ? completeMs : isDrained ? overdueMs : timeoutMs
+      isDone = isBroken || isSkipped || uncommitted.length === 0
       const limitMs = isDone ? patienceMs : timeoutMs
-      return isBroken || timer.measure(`${state} ${uncommitted.length}`, limitMs) >= limitMs
+      const quietMs = timer.measure(`${state} ${uncommitted.length} ${isDrained}`, limitMs)
+      return isBroken || quietMs >= limitMs
     })
     return isDone
   }

@@ -1,9 +1,11 @@
 // Follows the application through its input. It uses the requests, which is cheaper than reading the
 // topics and works while brokers are down, but is not exact enough for a verdict.
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import type { CommitEntry, EndTxnEntry, Evidence, ProduceEntry } from './evidence.ts'
+import type { CommitEntry, EndTxnEntry, ProduceEntry } from './evidence.ts'
 import type { Outputs } from './outputs.ts'
 import { textOf, type Item } from '../record-id.ts'
+import type { RecordPosition } from '../report.ts'
+import type { Traffic } from './traffic.ts'
 import type { Target } from '../verdict/target.ts'
 
 /** How many outputs each input has in one target. */
@@ -11,7 +13,7 @@ type Counts = Map<string, number>
 type Write = ProduceEntry | CommitEntry
 
 export class Progress {
-  readonly #evidence: readonly Evidence[]
+  readonly #traffic: Pick<Traffic, 'evidence' | 'fetched'>
   readonly #outputs: Outputs
   readonly #stored = new Map<Target, Counts>()
   readonly #ids = new WeakMap<Item, readonly (string | null)[]>()
@@ -27,21 +29,25 @@ export class Progress {
   readonly #transactions = new Map<number, Write[]>()
   /** The records that a share group has acknowledged. */
   readonly #acknowledged = new Set<string>()
+  /** The last record that the application wrote to each partition. */
+  readonly #tails = new Map<string, RecordPosition>()
+  /** By input ID, its latest copy in a topic that the application consumes, such as a retry topic. */
+  readonly #forwarded = new Map<string | null, RecordPosition>()
   #unanswered: (Write | EndTxnEntry)[] = []
   #next = 0
 
-  constructor(evidence: readonly Evidence[], outputs: Outputs) {
-    this.#evidence = evidence
+  constructor(traffic: Pick<Traffic, 'evidence' | 'fetched'>, outputs: Outputs) {
+    this.#traffic = traffic
     this.#outputs = outputs
   }
 
   /** Takes in the new requests. */
   update(): void {
-    for (const entry of this.#evidence.slice(this.#next)) {
+    for (const entry of this.#traffic.evidence.slice(this.#next)) {
       if (entry.kind === 'fetch') raise(this.#fetched, entry, entry.to + 1)
       else if ('error' in entry) this.#unanswered.push(entry)
     }
-    this.#next = this.#evidence.length
+    this.#next = this.#traffic.evidence.length
     // An EndTxn request can take effect without a response, so a later one settles it.
     const lastEnd = this.#unanswered.findLastIndex(
       ({ kind, error }) => kind === 'end-txn' && error === 'NONE',
@@ -75,6 +81,11 @@ export class Progress {
     }
   }
 
+  /** The last record that the application wrote to each partition of these topics. */
+  tailsOf(topics: readonly string[]): readonly RecordPosition[] {
+    return [...this.#tails.values()].filter(({ topic }) => topics.includes(topic))
+  }
+
   isFetched(item: Item): boolean {
     return isPast(this.#fetched, item)
   }
@@ -98,7 +109,9 @@ export class Progress {
 
   /** Whether a crash would lose this input: nothing will deliver it again, and it lacks an output. */
   isAhead(item: Item): boolean {
-    return this.#isReleased(item) && this.#isStored(item) === false
+    if (!this.#isReleased(item) || this.#isStored(item) !== false) return false
+    const copies = this.#ids.get(item)?.flatMap((id) => this.#forwarded.get(id) ?? []) ?? []
+    return copies.every((copy) => this.#isReleased(copy))
   }
 
   /** Whether no crash can lose this input any more. */
@@ -106,7 +119,7 @@ export class Progress {
     return this.#isStored(item) ?? this.#isReleased(item)
   }
 
-  #isReleased(item: Item): boolean {
+  #isReleased(item: RecordPosition): boolean {
     if (item.partition < 0 || isPast(this.#committed, item)) return true
     return this.#acknowledged.size > 0 && this.#acknowledged.has(recordKey(item, item.offset))
   }
@@ -147,8 +160,21 @@ export class Progress {
   }
 
   #apply(entry: Write): void {
-    if (entry.kind === 'produce') this.#store(entry)
-    else this.#commit(entry)
+    if (entry.kind === 'commit') return this.#commit(entry)
+    this.#notePositions(entry)
+    this.#store(entry)
+  }
+
+  #notePositions({ topic, partition, baseOffset, records }: ProduceEntry): void {
+    // With acks=0, the offset is unknown.
+    const first = baseOffset < 0 ? Infinity : baseOffset
+    const at = (index: number): RecordPosition => ({ topic, partition, offset: first + index })
+    this.#tails.set(topicPartitionKey(topic, partition), at(records.length - 1))
+    if (!this.#traffic.fetched.has(topic)) return
+    for (const [index, record] of records.entries()) {
+      for (const id of this.#outputs.targets.flatMap((target) => target.sentIds(record)))
+        this.#forwarded.set(id, at(index))
+    }
   }
 
   #store({ topic, records }: ProduceEntry): void {
@@ -187,7 +213,10 @@ function raise(
   offsets.set(key, Math.max(offset, offsets.get(key) ?? 0))
 }
 
-function isPast(offsets: ReadonlyMap<string, number>, { topic, partition, offset }: Item): boolean {
+function isPast(
+  offsets: ReadonlyMap<string, number>,
+  { topic, partition, offset }: RecordPosition,
+): boolean {
   return offset < (offsets.get(topicPartitionKey(topic, partition)) ?? 0)
 }
 

@@ -153,7 +153,7 @@ function faultOptions(): readonly Option[] {
     new Option('--skip-faults <kinds>', 'omit these kinds of fault').argParser(addNames),
     new Option(
       '--outage <time>',
-      'how long an outage of Kafka or a dependency lasts (default: 11s)',
+      'how long an outage of Kafka, the registry or a dependency lasts (default: 11s)',
     ).argParser(duration(1)),
     new Option(
       '--allow-untested <list>',

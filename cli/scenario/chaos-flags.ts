@@ -121,8 +121,15 @@ export function checkFlags(flags: ChaosFlags): void {
   }
   const injects = (kind: FaultKind): boolean =>
     (flags.faults?.includes(kind) ?? true) && flags.skipFaults?.includes(kind) !== true
-  if (has('outage') && !injects('outage') && !injects('dependency')) {
-    throw new ConfigError('--outage requires the kind of fault "outage" or "dependency"')
+  if (
+    has('outage') &&
+    !injects('outage') &&
+    !injects('registry-outage') &&
+    !injects('dependency')
+  ) {
+    throw new ConfigError(
+      '--outage requires the kind of fault "outage", "registry-outage" or "dependency"',
+    )
   }
   if (flags.baseline !== false) return
   if (flags.values === 'baseline' || flags.expect === 'final-value') {

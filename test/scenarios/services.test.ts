@@ -1,4 +1,7 @@
 // Tests the verdicts for services that do more than copy one topic to another.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, it } from 'vitest'
 import { productionFaults, runScenario } from '../../chaos/index.ts'
 import type { AppFunction, Scenario, ScheduledFault } from '../../chaos/index.ts'
@@ -10,6 +13,7 @@ type Handler = (id: number, send: Send) => unknown
 
 const copy: Handler = (id, send) => send(`${id}`, { id })
 const GROUP = { 'group.id': 'billing', 'fetch.max.wait.ms': '50' }
+const MANUAL = { 'auto.offset.reset': 'earliest', 'enable.auto.commit': 'false' }
 
 function counter(isCountedTwice = () => false): Handler {
   let count = 0
@@ -28,21 +32,26 @@ function connect(bootstrapServers: string) {
 function service(
   create: () => Handler,
   properties: Properties = {},
-  mode: 'commit' | 'no-commit' | 'share' = 'commit',
+  mode: 'commit' | 'no-commit' | 'commit-outputs' | 'share' = 'commit',
 ): AppFunction {
   return async ({ cluster, signal }) => {
     const { client, send } = connect(cluster.bootstrapServers)
     const handle = create()
-    const offsets = { 'auto.offset.reset': 'earliest', 'enable.auto.commit': 'false' }
     const consumer =
       mode === 'share'
         ? client.shareConsumer(GROUP)
-        : client.consumer({ ...GROUP, ...offsets, ...properties })
+        : client.consumer({ ...GROUP, ...MANUAL, ...properties })
     consumer.subscribe(['orders'])
     while (!signal.aborted) {
       const records = await consumer.poll(50)
       const ids = records.map(({ value }) => (JSON.parse(String(value)) as { id: number }).id)
-      await Promise.all(ids.map(async (id) => handle(id, send)))
+      const results = await Promise.all(ids.map(async (id) => handle(id, send)))
+      if (mode === 'commit-outputs' && 'seek' in consumer) {
+        const sent = records.filter((_, index) => results[index] !== false)
+        for (const { topic, partition, offset } of sent)
+          await consumer.commitSync([{ topic, partition, offset: offset + 1 }])
+        continue
+      }
       // After a rebalance, the records are delivered again.
       if (ids.length > 0 && mode !== 'no-commit') await consumer.commitSync().catch(() => undefined)
     }
@@ -58,12 +67,25 @@ const consumer = kafka.consumer({ groupId: 'poster', maxWaitTimeInMs: 50, heartb
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 process.on('SIGTERM', () => consumer.disconnect().finally(() => process.exit()))
 consumer.subscribe({ topics: ['orders'], fromBeginning: true }).then(() => consumer.run({
+  autoCommit: process.env.BUG !== 'no-commit',
   eachMessage: async ({ message }) => {
     const post = () => fetch(process.env.SINK_URL, { method: 'POST', body: message.value })
     while (!(await post()).ok && process.env.BUG !== 'ignore') {
       if (process.env.BUG === 'stop') consumer.disconnect().then(() => setInterval(() => {}, 1000))
       await require('node:timers/promises').setTimeout(20)
     }
+  },
+}))`
+
+/** Marks each record as processed before it sends the output. */
+const MARKER = `const kafka = new (require('kafkajs').Kafka)({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(',') })
+const [consumer, producer] = [kafka.consumer({ groupId: 'marker', maxWaitTimeInMs: 50 }), kafka.producer()]
+const { existsSync, writeFileSync } = require('node:fs')
+producer.connect().then(() => consumer.subscribe({ topics: ['orders'], fromBeginning: true })).then(() => consumer.run({
+  eachMessage: async ({ message: { key, value } }) => {
+    if (existsSync(process.env.SEEN + '/' + key)) return
+    writeFileSync(process.env.SEEN + '/' + key, '')
+    await producer.send({ topic: 'invoices', messages: [{ key, value }] })
   },
 }))`
 
@@ -173,6 +195,74 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
     ])
     expect([plain.verdict, declared.verdict]).toEqual(['inconclusive', 'pass'])
     expect(plain.error).toContain('never committed')
+  })
+
+  it('that never commits is killed all the same', async ({ expect }) => {
+    const { violation } = await run({
+      ...poster({ BUG: 'no-commit' }),
+      allowUntested: ['commits'],
+      faults: [
+        {
+          fault: 'kill',
+          target: 'app',
+          before: 'OffsetCommit',
+          timeout: '100ms',
+          kind: 'app-kill',
+          optional: true,
+        },
+      ],
+      expect: { sink: { http: 0 }, guarantee: 'exactly-once' },
+    })
+    expect(violation).toMatchObject({ kind: 'duplicated', cause: 'redelivery' })
+  })
+
+  it('that marks a record as processed too early loses it', async ({ expect, onTestFinished }) => {
+    const env = { SEEN: mkdtempSync(join(tmpdir(), 'kafkette-seen-')) }
+    onTestFinished(() => rmSync(env.SEEN, { recursive: true }))
+    const { violation } = await run({
+      app: { command: [process.execPath, '-e', MARKER], env },
+      faults: productionFaults({ kinds: ['app-kill'] }),
+    })
+    expect(violation).toMatchObject({ kind: 'lost', cause: 'marked-before-processing' })
+  })
+
+  it('need not commit the records that it filters out, but must not stop', async ({ expect }) => {
+    const filter = (limit: number): Partial<Scenario> => ({
+      baseline: true,
+      timeout: '12s',
+      app: service(
+        () => {
+          let count = 0
+          return (id, send) => id % 4 === 0 && (count += 1) <= limit && copy(id, send)
+        },
+        {},
+        'commit-outputs',
+      ),
+    })
+    const [correct, stopped] = await Promise.all([run(filter(Infinity)), run(filter(15))])
+    expect(correct).toMatchObject({ verdict: 'pass', error: null })
+    expect(stopped.error).toContain('made no progress')
+  })
+
+  it('with a retry topic gets its verdict before the timeout', async ({ expect }) => {
+    const { faults, strikes } = bug()
+    const app: AppFunction = async ({ cluster, signal }) => {
+      const { client } = connect(cluster.bootstrapServers)
+      const [producer, consumer] = [client.producer(), client.consumer({ ...GROUP, ...MANUAL })]
+      consumer.subscribe(['orders', 'retries'])
+      while (!signal.aborted) {
+        const records = await consumer.poll(50)
+        for (const { topic, key, value } of records) {
+          if (topic === 'retries' && strikes()) continue
+          const fails = topic === 'orders' && Number(String(key)) % 5 === 0
+          await producer.send({ topic: fails ? 'retries' : 'invoices', key, value })
+        }
+        if (records.length > 0) await consumer.commitSync()
+      }
+      await client.close()
+    }
+    const { violation } = await run({ app, faults, topics: { retries: {} }, timeout: '10m' })
+    expect(violation).toMatchObject({ kind: 'lost', count: 1 })
   })
 
   it('that forwards an aborted record fails', async ({ expect }) => {

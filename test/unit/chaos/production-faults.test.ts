@@ -45,6 +45,11 @@ it('selects and skips kinds', () => {
   expect(() => productionFaults({ skip: ['outag' as never] })).toThrow('did you mean "outage"?')
 })
 
+it('applies the length of an outage to the registry', () => {
+  const options = { kinds: ['registry-outage'], outage: '30s' } as const
+  expect(schedule(SHAPES.sink, 1, options)).toMatchObject([{ for: '30s' }])
+})
+
 it('never signals an application that is a function', () => {
   expect(schedule({ ...TOPICS, app: () => undefined })).not.toContainEqual(
     expect.objectContaining({ target: 'app' }),
