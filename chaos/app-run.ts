@@ -22,7 +22,7 @@ import { RunChecks } from './run-checks.ts'
 import { formatMs, RunClock } from './run-clock.ts'
 import { actsOnApp, expectationsOf, inputOf, isInline, requestsOf } from './scenario-fields.ts'
 import { createRedactor, redactFindings } from './scenario-secrets.ts'
-import type { Hook, RunContext, Scenario } from './scenario.ts'
+import type { Hook, RunContext, Scenario, ScheduledFault } from './scenario.ts'
 import { emptyReport, hasKinds, Schedule, type NumberedFault } from './faults/schedule.ts'
 import { securityEnvironment, type SecurityEnvironment } from './app/security-env.ts'
 import { AppFailure, type Supervisor } from './app/supervisor.ts'
@@ -364,9 +364,10 @@ class AppRun {
 
   #evidence(): RunEvidence {
     const { feed, workload, supervisor, hasRequests } = this.#session
-    const dependencyFaults = this.#options.faults.filter(
-      ({ fault }) => fault.fault === 'dependency' || fault.fault === 'registry-outage',
-    )
+    const numbersOf = (...names: readonly ScheduledFault['fault'][]): readonly number[] =>
+      this.#options.faults.flatMap(({ fault, number }) =>
+        names.includes(fault.fault) ? number : [],
+      )
     return {
       evidence: this.#traffic.evidence,
       faults: this.#faults,
@@ -374,7 +375,8 @@ class AppRun {
       extras: feed?.extras,
       acceptedMs: workload?.acceptedMs,
       shutdowns: supervisor?.shutdowns,
-      dependencyFaults: dependencyFaults.map(({ number }) => number),
+      dependencyFaults: numbersOf('dependency', 'registry-outage'),
+      rebalanceFaults: numbersOf('scale-out', 'scale-in', 'rebalance'),
     }
   }
 

@@ -24,6 +24,7 @@ const CONNECT_IDS = 'connect(or)?($|-)'
 const MIRROR_IDS = '.*->|.*-mm2($|-)'
 
 type Group = { readonly groupId: string; readonly protocolType: string }
+type Member = Group & { readonly memberId: string; readonly hasPartitions: boolean }
 type Offsets = ReadonlyMap<string, { readonly offset: number }>
 
 /** The clusters of one run, and the application as those clusters see it. */
@@ -170,7 +171,7 @@ export class RunEnvironment {
   }
 
   /** The members of the application's groups. */
-  async members(): Promise<readonly (Group & { readonly memberId: string })[]> {
+  async members(): Promise<readonly Member[]> {
     const { consumerGroups, shareGroups } = this.cluster.admin
     // The members of a streams group cannot be removed, so they are left to their session timeout.
     const groups = (await this.#groups()).filter(({ protocolType }) => protocolType !== 'streams')
@@ -178,7 +179,11 @@ export class RunEnvironment {
       const { members } = await (
         group.protocolType === 'share' ? shareGroups : consumerGroups
       ).describe(group.groupId)
-      return members.map(({ memberId }) => ({ ...group, memberId }))
+      return members.map(({ memberId, partitions }) => ({
+        ...group,
+        memberId,
+        hasPartitions: partitions.length > 0,
+      }))
     })
     return (await Promise.all(all)).flat()
   }

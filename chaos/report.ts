@@ -133,6 +133,7 @@ export type Cause =
   | 'consumer-stopped'
   | 'sink-retry'
   | 'key-not-preserved'
+  | 'dropped-on-rebalance'
   | 'marked-before-processing'
   | 'duplicate-input'
   | 'undecodable-input'

@@ -66,7 +66,9 @@ export class DependencyProxy {
   apply(effect: Effect, delayMs = DEFAULT_DELAY_MS): ActiveEffect {
     const active = this.#effects.add(effect, delayMs)
     if (effect === 'refuse') {
-      for (const connection of this.#open) if (connection.reset()) this.#effects.hit(effect)
+      // Retries of a request that has already had its effect would hide that the client gives up.
+      for (const connection of this.#open)
+        if (!connection.awaitsResponse && connection.reset()) this.#effects.hit(effect)
     }
     return active
   }
@@ -99,7 +101,7 @@ class ProxiedConnection {
   readonly #toServer: Writable
   #timer: ReturnType<typeof setTimeout> | undefined
   /** A greeting, such as MySQL's, is not a response. */
-  #awaitsResponse = false
+  awaitsResponse = false
 
   constructor(client: Socket, server: Socket, effects: ActiveEffects<Effect>) {
     this.#client = client
@@ -112,14 +114,14 @@ class ProxiedConnection {
       final: (done) => server.end(done),
     })
     client.on('data', (bytes: Buffer) => {
-      if (effects.hit('reset-before') !== null) return void this.reset()
+      if ((effects.hit('refuse') ?? effects.hit('reset-before')) !== null) return void this.reset()
       const delayMs = effects.hit('delay')
       const dueMs = delayMs === null ? null : monotonicMs() + delayMs
       if (!this.#toServer.write({ bytes, dueMs })) client.pause()
     })
     server.on('data', (bytes: Buffer) => {
-      if (this.#awaitsResponse && effects.hit('reset-after') !== null) return void this.reset()
-      this.#awaitsResponse = false
+      if (this.awaitsResponse && effects.hit('reset-after') !== null) return void this.reset()
+      this.awaitsResponse = false
       if (!client.write(bytes)) server.pause()
     })
     this.#toServer.on('drain', () => client.resume())
@@ -140,7 +142,7 @@ class ProxiedConnection {
 
   #forwardWhenDue({ bytes, dueMs }: Chunk, done: () => void): void {
     const forward = (): void => {
-      this.#awaitsResponse = true
+      this.awaitsResponse = true
       this.#server.write(bytes, done)
     }
     if (dueMs === null) return forward()

@@ -14,7 +14,7 @@ import type { FaultTiming, ProcessFault } from '../scenario.ts'
 const BURST_FETCH_MS = 2000
 /** The default `terminationGracePeriodSeconds` of Kubernetes. */
 const GRACE_MS = 30_000
-/** Limits the wait for other instances to take over from a paused one. */
+/** Limits the wait for other instances to take over partitions. */
 const TAKEOVER_MS = 15_000
 const REJOIN_MS = 5000
 
@@ -67,7 +67,7 @@ export class AppFaults {
   }
 
   async scaleOut({ log }: Firing): Promise<string | null> {
-    const { supervisor, scenario } = this.#options
+    const { supervisor, scenario, clock } = this.#options
     const obstacle = this.#findScalingObstacle()
     if (obstacle !== null) return obstacle
     const instance = await supervisor.add()
@@ -80,6 +80,8 @@ export class AppFaults {
     instance.isOnTrial = instance.isClaimed = false
     this.#extra = instance
     log('injected', `Instance ${instance.number} has started`)
+    // A cooperative rebalance revokes partitions only after the new member has joined.
+    await clock.until(TAKEOVER_MS, () => this.#hasItsShare(instance))
     return null
   }
 
@@ -110,6 +112,15 @@ export class AppFaults {
     }
     await Promise.all(victims.map(kill))
     return true
+  }
+
+  /** Also true if the instance can expect no partitions. */
+  async #hasItsShare({ memberIds, removal }: Instance): Promise<boolean> {
+    if (memberIds.size === 0 || removal !== null) return true
+    const { environment, feed } = this.#options
+    const owners = (await environment.members()).filter(({ hasPartitions }) => hasPartitions)
+    const partitions = new Set(feed?.items.map(({ partition }) => partition)).size
+    return owners.length >= partitions || owners.some(({ memberId }) => memberIds.has(memberId))
   }
 
   /** Unless the user asks for instances, an application that looks like a singleton runs alone. */

@@ -27,6 +27,8 @@ export async function killIfAhead(
   const end = (): boolean => (state.isOver = true)
   until.then(end, end)
   if (source === null || target === undefined) return 'the outputs cannot be matched with the input'
+  const hasSink = outputs.targets.some(({ isSink }) => isSink)
+  const hasTopic = outputs.targets.some(({ isSink }) => !isSink)
   let watched: readonly Item[] = []
   const findAhead = (): readonly Item[] => {
     progress.update()
@@ -36,19 +38,23 @@ export async function killIfAhead(
     state.seen = source.items.length
     return watched.filter((item) => progress.isAhead(item))
   }
-  const findStuck = async (): Promise<Item | undefined> => {
+  const findStuck = async (afterMs = hasTopic ? STUCK_MS : 0): Promise<Item | undefined> => {
     const suspects = findAhead()
     if (suspects.length === 0) return undefined
+    if (afterMs > 0) await clock.sleep(afterMs)
     // A sink is read after the commits, so that a row cannot be missed.
-    if (target.isSink) await progress.refresh()
-    else await clock.sleep(STUCK_MS)
+    await progress.refresh()
     progress.update()
     return suspects.find((item) => progress.isAhead(item))
   }
   for (; !state.isOver && state.kills < MAX_KILLS; await clock.sleep(POLL_MS)) {
     if (findAhead().length === 0) continue
+    if (hasSink && hasTopic && (await findStuck(0)) === undefined) {
+      await clock.sleep(SINK_POLL_MS)
+      continue
+    }
     // The write would otherwise arrive before the kill.
-    const stalls = !target.isSink && (state.stalls += 1) <= MAX_STALLS
+    const stalls = hasTopic && (state.stalls += 1) <= MAX_STALLS
     const resume = stalls ? traffic.stall('Produce') : undefined
     let record = await findStuck()
     if (record === undefined && stalls) {
@@ -67,7 +73,7 @@ export async function killIfAhead(
       }
     }
     resume?.('all')
-    if (target.isSink) await clock.sleep(SINK_POLL_MS)
+    if (hasSink) await clock.sleep(SINK_POLL_MS)
   }
   return state.kills > 0 ? null : 'no record was committed or accepted before its output was stored'
 }

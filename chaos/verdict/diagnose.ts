@@ -47,6 +47,8 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'A later record finished first, and its offset was committed past this one. With concurrent workers, commit only up to the oldest record that is unfinished.',
   'commit-on-shutdown':
     'After SIGTERM, the application committed records that it had not processed. Finish the queued work first, or commit only the offsets of finished records.',
+  'dropped-on-rebalance':
+    'The record was discarded during a rebalance, and a later offset was committed. When partitions are revoked, flush their buffered records or leave them uncommitted, and keep those of the other partitions.',
   'accepted-before-ack':
     'The service accepted the request although its write had not succeeded. Respond only after the acknowledgement, or store the request in an outbox and remove it only after the acknowledgement.',
   'zombie-not-fenced':
@@ -77,6 +79,8 @@ export interface LossContext {
   readonly wasOvertaken: boolean
   /** Whether the application fetched it more than once. */
   readonly wasRedelivered?: boolean
+  /** Whether partitions were reassigned between its delivery and its commit. */
+  readonly hadRebalance?: boolean
   /** Whether the commit followed SIGTERM. */
   readonly isShutdown: boolean
   /** Whether a dependency, or Produce requests, were failing between its delivery and its commit. */
@@ -89,7 +93,8 @@ export function diagnoseLoss(history: RecordHistory, context: LossContext): Diag
   const last = produces.at(-1)
   if (last?.isTransactional === true) {
     const isSeparate = commits.some(({ isTransactional }) => !isTransactional)
-    return [isSeparate ? 'offsets-outside-transaction' : 'unknown']
+    if (isSeparate) return ['offsets-outside-transaction']
+    return [(last.error ?? 'NONE') === 'NONE' ? 'unknown' : 'ignored-send-error']
   }
   if (last !== undefined && (isAcknowledged(last) || last.acks === 0)) {
     return [last.acks === ACKS_ALL ? 'unknown' : 'weak-acks']
@@ -107,9 +112,11 @@ function diagnoseEarlyCommit(
   const [first, last] = [produces[0], produces.at(-1)]
   if (isSink && last === undefined) {
     if (isShutdown) return ['commit-on-shutdown', 'commit-before-processing']
-    if (hadDependencyErrors && context.wasRedelivered)
+    if (hadDependencyErrors && context.wasRedelivered === true)
       return ['ignored-send-error', 'marked-before-processing', 'commit-before-processing']
     if (hadDependencyErrors) return ['ignored-send-error', 'commit-before-processing']
+    if (wasOvertaken && context.hadRebalance === true)
+      return ['dropped-on-rebalance', 'out-of-order-commit', 'commit-before-processing']
     return wasOvertaken
       ? ['out-of-order-commit', 'commit-before-processing']
       : ['commit-before-processing']
@@ -141,6 +148,8 @@ function diagnoseEarlyCommit(
   if (hadDependencyErrors && last === undefined)
     return ['ignored-dependency-error', 'commit-before-processing']
   if (hadWriteErrors && waits) return ['ignored-send-error', 'unawaited-send']
+  if (wasOvertaken && context.hadRebalance === true && waits)
+    return ['dropped-on-rebalance', 'out-of-order-commit']
   if (wasOvertaken) return ['out-of-order-commit']
   // If the application normally sends before it commits, this send may have been queued in its client.
   if (sendsFirst) return ['unawaited-send', 'commit-before-processing']

@@ -33,6 +33,8 @@ export interface RunEvidence {
   readonly shutdowns?: readonly Shutdown[]
   /** The numbers of the faults that make a dependency or the registry fail. */
   readonly dependencyFaults?: readonly number[]
+  /** The numbers of the faults that reassign the partitions of a running instance. */
+  readonly rebalanceFaults?: readonly number[]
 }
 
 type Lost = Delivery['lost'][number]
@@ -102,7 +104,8 @@ class Explanation {
         }
       const problem = `has a wrong output: ${bad.problem}`
       const { fetches, commits } = this.#historyOf(bad.record)
-      const hadErrors = this.#hadDependencyErrors(
+      const hadErrors = this.#wasActive(
+        this.#run.dependencyFaults,
         fetches[0]?.atMs ?? Infinity,
         commits.at(-1)?.atMs ?? Infinity,
       )
@@ -249,8 +252,9 @@ class Explanation {
       isShutdown: shutdowns.some(
         (each) => each.isGraceful && each.fromMs <= toMs && toMs <= each.toMs,
       ),
+      hadRebalance: this.#wasActive(this.#run.rebalanceFaults, fromMs, toMs),
       wasRedelivered: fetchesOf(evidence, input).length > 1,
-      hadDependencyErrors: this.#hadDependencyErrors(fromMs, toMs),
+      hadDependencyErrors: this.#wasActive(this.#run.dependencyFaults, fromMs, toMs),
       hadWriteErrors: evidence.some(
         (entry) =>
           entry.kind === 'produce' &&
@@ -261,11 +265,10 @@ class Explanation {
     }
   }
 
-  #hadDependencyErrors(fromMs: number, toMs: number): boolean {
-    const { faults, dependencyFaults = [] } = this.#run
-    return faults.some(
+  #wasActive(numbers: readonly number[] | undefined, fromMs: number, toMs: number): boolean {
+    return this.#run.faults.some(
       ({ number, firedMs, endedMs }) =>
-        dependencyFaults.includes(number) &&
+        numbers?.includes(number) === true &&
         (firedMs ?? Infinity) <= toMs + LOG_DELAY_MS &&
         (endedMs ?? Infinity) >= fromMs,
     )

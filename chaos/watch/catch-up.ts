@@ -8,6 +8,8 @@ import { formatMs, type RunClock } from '../run-clock.ts'
 import type { Supervisor } from '../app/supervisor.ts'
 
 const POLL_MS = 25
+/** Longer than the default auto-commit interval. */
+const GAP_MS = 6000
 
 export interface Stall {
   readonly text: string
@@ -40,6 +42,7 @@ export class CatchUp {
   /** Waits until the application has processed a new input of each partition, or has stalled. */
   async wait(): Promise<Stall | null> {
     const stall = this.stall ?? (await this.#follow(Infinity))
+    if (stall === null) await this.#awaitGaps()
     return (this.stall ??= stall)
   }
 
@@ -76,6 +79,20 @@ export class CatchUp {
       if (silent !== undefined || quietMs >= timeoutMs) return this.#describe(silent)
     }
     return null
+  }
+
+  /** Until its offset is committed, the next fault would deliver a skipped input again, and hide the bug. */
+  async #awaitGaps(): Promise<void> {
+    const { clock, source, progress } = this.#options
+    const endMs = clock.nowMs() + GAP_MS
+    const overtaken = [...Map.groupBy(source.items, ({ partition }) => partition)].flatMap(
+      ([partition, items]) =>
+        partition < 0
+          ? []
+          : items.slice(0, items.findLastIndex((item) => progress.isProcessed(item)) + 1),
+    )
+    while (clock.nowMs() < endMs && !overtaken.every((item) => progress.isDone(item)))
+      await this.#refresh()
   }
 
   /**

@@ -1,5 +1,5 @@
 // Tests the verdicts for services that do more than copy one topic to another.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, it } from 'vitest'
@@ -263,6 +263,41 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
     }
     const { violation } = await run({ app, faults, topics: { retries: {} }, timeout: '10m' })
     expect(violation).toMatchObject({ kind: 'lost', count: 1 })
+  })
+
+  it('commits past a skipped record before a rebalance can deliver it again', async ({
+    expect,
+  }) => {
+    const { faults, strikes } = bug()
+    const autoCommit = {
+      'enable.auto.commit': 'true',
+      'auto.commit.interval.ms': '3000',
+      'heartbeat.interval.ms': '100',
+    }
+    const { violation } = await run({
+      app: service(() => (id, send) => strikes() || copy(id, send), autoCommit, 'no-commit'),
+      faults: [
+        { ...faults[0]!, kind: 'skip', for: '300ms' },
+        { fault: 'rebalance', kind: 'rebalance' },
+      ],
+    })
+    expect(violation).toMatchObject({ kind: 'lost', count: 1 })
+  })
+
+  it('that writes to a topic and a sink is not killed for an early commit', async ({ expect }) => {
+    const env = { SEEN: mkdtempSync(join(tmpdir(), 'kafkette-seen-')) }
+    const { faults, verdict } = await run({
+      app: { command: [process.execPath, '-e', MARKER], env },
+      faults: [
+        { fault: 'kill-if-ahead', optional: true },
+        { fault: 'slow-brokers', delayMs: 5 },
+      ],
+      expect: [
+        { output: 'invoices', guarantee: 'at-least-once' },
+        { sink: () => readdirSync(env.SEEN), guarantee: 'at-least-once' },
+      ],
+    }).finally(() => rmSync(env.SEEN, { recursive: true }))
+    expect([verdict, faults[0]?.firedMs]).toEqual(['pass', null])
   })
 
   it('that forwards an aborted record fails', async ({ expect }) => {

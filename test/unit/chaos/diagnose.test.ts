@@ -39,6 +39,16 @@ it.each<[string, { kind: string }[], Partial<LossContext>]>([
   ['weak-acks', [fetch(0), send(1, { acks: 1 }), commit(2)], {}],
   ['unknown', [fetch(0), send(1), commit(2)], {}],
   ['offsets-outside-transaction', [fetch(0), send(1, IN_TRANSACTION), commit(2)], {}],
+  [
+    'ignored-send-error',
+    [fetch(0), send(1, { ...IN_TRANSACTION, ...REJECTED }), commit(2, IN_TRANSACTION)],
+    {},
+  ],
+  [
+    'dropped-on-rebalance or out-of-order-commit',
+    UNSENT,
+    { ...WAITS, wasOvertaken: true, hadRebalance: true },
+  ],
   ['accepted-before-ack', [send(1, REJECTED)], { isAccepted: true }],
   ['commit-before-processing', UNSENT, COMMITS_FIRST],
   ['commit-before-processing', UNSENT, { isSink: true }],

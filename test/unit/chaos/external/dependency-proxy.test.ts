@@ -89,6 +89,25 @@ describe('DependencyProxy', () => {
     expect(effect.hits).toBe(2)
   })
 
+  it('lets a forwarded request finish before it refuses', async () => {
+    const server = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .on('data', () => {
+          proxy.apply('refuse')
+          socket.write('stored')
+        }),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const proxy = await DependencyProxy.start(`127.0.0.1:${(server.address() as AddressInfo).port}`)
+    onTestFinished(() => proxy.close().then(() => void server.close()))
+    const client = connect(parseDependency(proxy.address))
+    client.write('first')
+    expect(String(await once(client, 'data'))).toBe('stored')
+    client.write('second')
+    await expect(once(client, 'data')).rejects.toThrow(RESET)
+  })
+
   it.each([
     ['reset-before', ''],
     ['reset-after', 'request'],
