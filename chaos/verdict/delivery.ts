@@ -225,7 +225,10 @@ function compareFinals(target: Target, outputs: readonly Item[]): Delivery['wron
  * Only the first output of a record in each partition counts. If keys repeat in the input, only their
  * order matters, because an application may process different keys concurrently.
  */
-function findReordered(target: Target, records: readonly Delivered[]): Delivery['reordered'] {
+export function findReordered(
+  target: Target,
+  records: readonly Delivered[],
+): Delivery['reordered'] {
   const copies = records.flatMap((record, index) =>
     record.outputs
       .filter(({ topic }) => target.isPrimary(topic) && !target.isDeadLetter(topic))

@@ -1,4 +1,5 @@
 // Infers the likely bug from the requests that involved a record.
+import { ErrorCode, isRetriable } from '../../src/wire/error-codes.ts'
 import type { CommitEntry, EndTxnEntry, FetchEntry, ProduceEntry } from '../watch/evidence.ts'
 import type { Cause } from '../report.ts'
 
@@ -81,6 +82,8 @@ export interface LossContext {
   readonly wasRedelivered?: boolean
   /** Whether partitions were reassigned between its delivery and its commit. */
   readonly hadRebalance?: boolean
+  /** Whether outputs overtake each other even without a retry, as those of concurrent workers do. */
+  readonly isConcurrent?: boolean
   /** Whether the commit followed SIGTERM. */
   readonly isShutdown: boolean
   /** Whether a dependency, or Produce requests, were failing between its delivery and its commit. */
@@ -126,6 +129,10 @@ function diagnoseEarlyCommit(
   const waits = others.length > 0 && !others.some(wasCommittedEarly)
   const isOftenEarly = others.filter(wasCommittedEarly).length > others.length / 4
   if (isShutdown && others.length > 0 && !isOftenEarly) return ['commit-on-shutdown']
+  const isUnordered = wasOvertaken && context.isConcurrent === true && !isOftenEarly
+  // After a retriable error, the client may still have been retrying.
+  if (isUnordered && !isFatal(last?.error ?? 'NONE') && !hadDependencyErrors)
+    return ['out-of-order-commit', hadWriteErrors ? 'ignored-send-error' : 'unawaited-send']
   const isRedelivered =
     last !== undefined && fetches.some(({ atMs }) => atMs > last.atMs && atMs <= commitMs)
   if (isRedelivered && waits) {
@@ -148,7 +155,7 @@ function diagnoseEarlyCommit(
   if (hadDependencyErrors && last === undefined)
     return ['ignored-dependency-error', 'commit-before-processing']
   if (hadWriteErrors && waits) return ['ignored-send-error', 'unawaited-send']
-  if (wasOvertaken && context.hadRebalance === true && waits)
+  if (wasOvertaken && context.hadRebalance === true && waits && last === undefined)
     return ['dropped-on-rebalance', 'out-of-order-commit']
   if (wasOvertaken) return ['out-of-order-commit']
   // If the application normally sends before it commits, this send may have been queued in its client.
@@ -190,6 +197,10 @@ export function diagnoseDuplicate(history: RecordHistory): Cause {
   if (retried.length === later.length) return 'application-retry'
   const isSeparate = last.isTransactional && !commits.some((commit) => commit.isTransactional)
   return isSeparate ? 'offsets-outside-transaction' : 'redelivery'
+}
+
+function isFatal(error: string): boolean {
+  return error !== 'NONE' && !isRetriable(ErrorCode[error as keyof typeof ErrorCode])
 }
 
 function wasSentBeforeCommit({ produces: [send], commits: [commit] }: RecordHistory): boolean {

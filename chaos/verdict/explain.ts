@@ -1,5 +1,11 @@
 // Builds the violations of a report.
-import { definiteViolation, describePosition, type Delivered, type Delivery } from './delivery.ts'
+import {
+  definiteViolation,
+  describePosition,
+  findReordered,
+  type Delivered,
+  type Delivery,
+} from './delivery.ts'
 import {
   diagnoseDuplicate,
   diagnoseLoss,
@@ -194,12 +200,19 @@ class Explanation {
         )
         .slice(0, SAMPLE_RECORDS)
         .map((each) => this.#historyOf(each))
+    const isConcurrent = findReordered(
+      target,
+      delivered.filter(({ id }) => this.#index.wasSentOnce(id)),
+    ).some(({ isSplit }) => isSplit !== true)
     const samples = new Map<string | undefined, readonly RecordHistory[]>()
     const diagnose = (record: Lost): Diagnosis => {
       const [topic] = record.missing
       samples.set(topic, samples.get(topic) ?? sample(topic))
       const history = this.#historyOf(record)
-      return diagnoseLoss(history, this.#contextOf(record, history, samples.get(topic) ?? []))
+      return diagnoseLoss(history, {
+        ...this.#contextOf(record, history, samples.get(topic) ?? []),
+        isConcurrent,
+      })
     }
     // A record that reached a broker says more about the cause than those that were queued behind it.
     // If its cause is unknown, though, it may have been acknowledged after the output was read.

@@ -35,6 +35,10 @@ export class EvidenceIndex {
     return this.#produces.size > 0 || !this.#evidence.some(isOutput)
   }
 
+  wasSentOnce(id: string): boolean {
+    return this.#produces.get(id)?.length === 1
+  }
+
   wasSent(id: string): boolean {
     return this.#produces.has(id)
   }

@@ -32,6 +32,7 @@ function historyOf(entries: readonly { kind: string }[]): RecordHistory {
 /** How the application treats its other records. */
 const WAITS = { others: [historyOf([fetch(0), send(1), commit(2)])] }
 const COMMITS_FIRST = { others: [historyOf([fetch(0), commit(1), send(2)])] }
+const CONCURRENT = { ...WAITS, wasOvertaken: true, isConcurrent: true }
 const UNSENT = [fetch(0), commit(2)]
 
 it.each<[string, { kind: string }[], Partial<LossContext>]>([
@@ -48,6 +49,17 @@ it.each<[string, { kind: string }[], Partial<LossContext>]>([
     'dropped-on-rebalance or out-of-order-commit',
     UNSENT,
     { ...WAITS, wasOvertaken: true, hadRebalance: true },
+  ],
+  ['out-of-order-commit or unawaited-send', UNSENT, { ...CONCURRENT, hadRebalance: true }],
+  [
+    'out-of-order-commit or ignored-send-error',
+    [fetch(0), send(1, REJECTED), commit(2)],
+    { ...CONCURRENT, hadWriteErrors: true },
+  ],
+  [
+    'ignored-send-error',
+    [fetch(0), send(1, { error: 'TOPIC_AUTHORIZATION_FAILED' }), commit(2)],
+    CONCURRENT,
   ],
   ['accepted-before-ack', [send(1, REJECTED)], { isAccepted: true }],
   ['commit-before-processing', UNSENT, COMMITS_FIRST],
