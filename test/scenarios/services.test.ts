@@ -300,6 +300,34 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
     expect([verdict, faults[0]?.firedMs]).toEqual(['pass', null])
   })
 
+  it('with a slow second stage has both stages in its baseline', async ({ expect }) => {
+    const app: AppFunction = async (context, run) => {
+      const { client } = connect(context.cluster.bootstrapServers)
+      const producer = client.producer()
+      // The broker delays each Fetch response, as a delay topic would.
+      const slow = { 'fetch.min.bytes': '1000000', 'fetch.max.wait.ms': '4000' }
+      const consumer = client.consumer({ 'group.id': 'mailer', ...MANUAL, ...slow })
+      consumer.subscribe(['invoices'])
+      const first = service(() => copy)(context, run)
+      while (!context.signal.aborted) {
+        const records = await consumer.poll(50)
+        await Promise.all(
+          records.map(({ key, value }) => producer.send({ topic: 'mails', key, value })),
+        )
+        if (records.length > 0) await consumer.commitSync()
+      }
+      await Promise.all([first, client.close()])
+    }
+    const { baseline } = await run({
+      app,
+      topics: { invoices: {} },
+      expect: { output: '*', guarantee: 'at-least-once' },
+    })
+    expect(baseline).toEqual([
+      'Of 120 inputs, 120 had 1 output in "invoices" and 1 output in "mails"',
+    ])
+  })
+
   it('that forwards an aborted record fails', async ({ expect }) => {
     expect(await run({ faults: [{ fault: 'aborted-input' }] })).toMatchObject({
       violation: { kind: 'aborted', cause: 'read-uncommitted' },
