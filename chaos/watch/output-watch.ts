@@ -182,19 +182,22 @@ export class OutputWatch {
       this.#options
     const timer = new QuietTimer(clock, onWaiting)
     let isDone = false
+    // This is not progress, or a record that circles through a retry topic would never time out.
+    let inTransitMs = -Infinity
     await this.#poll(Infinity, async () => {
       const { state, awaited, isComplete, isBroken, delivered, looksSkipped } = await probe()
       const uncommitted = lacksCommits()
         ? notPassed(awaited, delivered)
         : await environment.findUncommitted(awaited)
       const isCertain = isComplete && (awaited.length === 0 || !lacksCommits())
-      const isDrained = isCertain || (await areStagesDrained()) === true
+      if (!isCertain && (await areStagesDrained()) !== true) inTransitMs = clock.nowMs()
       const isSkipped = uncommitted.length > 0 && looksSkipped?.(uncommitted) === true
       const overdueMs = isSkipped ? UNCOMMITTED_MS : this.#overdueMs()
+      const isDrained = clock.nowMs() - inTransitMs >= overdueMs
       const patienceMs = isCertain ? completeMs : isDrained ? overdueMs : timeoutMs
       isDone = isBroken || isSkipped || uncommitted.length === 0
       const limitMs = isDone ? patienceMs : timeoutMs
-      const quietMs = timer.measure(`${state} ${uncommitted.length} ${isDrained}`, limitMs)
+      const quietMs = timer.measure(`${state} ${uncommitted.length}`, limitMs)
       return isBroken || quietMs >= limitMs
     })
     return isDone
