@@ -150,8 +150,10 @@ export class OutputWatch {
       return { observations: await this.#observe(), isStalled: false }
     }
     const isDone = await this.#settle(BASELINE_COMPLETE_MS, async () => {
+      // The outputs are read after the commits, so that they include those of the last stage.
+      const isDrained = (await areStagesDrained()) !== false
       observations = await this.#observe()
-      const isComplete = observations.every(isUniform) && (await areStagesDrained()) !== false
+      const isComplete = isDrained && observations.every(isUniform)
       const state = observations.map(({ outputs }) => outputs.length).join()
       const looksSkipped = (tail: readonly Item[]): boolean =>
         observations.every((each) => isFilteredTail(each, tail))

@@ -318,11 +318,12 @@ describe.concurrent('a service', { timeout: 180_000 }, () => {
       }
       await Promise.all([first, client.close()])
     }
-    const { baseline } = await run({
+    const { baseline, error } = await run({
       app,
       topics: { invoices: {} },
       expect: { output: '*', guarantee: 'at-least-once' },
     })
+    expect(error).toBeNull()
     expect(baseline).toEqual([
       'Of 120 inputs, 120 had 1 output in "invoices" and 1 output in "mails"',
     ])
