@@ -1,0 +1,68 @@
+// Codecs are shared by callers that must reject a lossy conversion, such as a Streams serde, and by
+// callers that must give Apache Kafka's lossy result, such as a Connect converter. Conversions are
+// synchronous, so the caller's choice is scoped to a call instead of passed through every codec.
+
+/** Receives a description of the loss. It never contains record data, so it can be deduplicated. */
+export type LossListener = (loss: string) => void
+
+export const INVALID_UTF8 = 'bytes that are not valid UTF-8 were replaced with U+FFFD'
+export const UNPAIRED_SURROGATE = 'an unpaired surrogate in a string was replaced'
+export const ROUNDED_NUMBER = 'a number was rounded to fit a floating-point type'
+
+const ignore: LossListener = () => undefined
+let current: LossListener | null = null
+
+/** Runs a synchronous conversion that may change data, and reports each change to `listener`. */
+export function tolerateLoss<T>(convert: () => T, listener: LossListener = ignore): T {
+  const outer = current
+  current = listener
+  try {
+    return convert()
+  } finally {
+    current = outer
+  }
+}
+
+/** Returns false outside `tolerateLoss`, where a strict codec throws instead of changing data. */
+export function reportLoss(loss: string): boolean {
+  current?.(loss)
+  return current !== null
+}
+
+/** Passes on only the first occurrence of each loss. */
+export function oncePerLoss(listener: LossListener): LossListener {
+  const seen = new Set<string>()
+  return (loss) => {
+    if (seen.has(loss)) return
+    seen.add(loss)
+    listener(loss)
+  }
+}
+
+/** Whether `text`, which was decoded from this range as UTF-8, has replaced invalid bytes. */
+export function hasReplacedBytes(
+  text: string,
+  bytes: Buffer,
+  start?: number,
+  end?: number,
+): boolean {
+  return text.includes('\uFFFD') && !Buffer.from(text).equals(bytes.subarray(start, end))
+}
+
+/** Replaces invalid UTF-8 as Java does, and reports the loss. */
+export function decodeLeniently(bytes: Buffer): string {
+  const text = bytes.toString()
+  if (hasReplacedBytes(text, bytes)) reportLoss(INVALID_UTF8)
+  return text
+}
+
+/** Whether the text can be written as UTF-8: it has no unpaired surrogate, or the loss is tolerated. */
+export function canEncode(text: string): boolean {
+  return text.isWellFormed() || reportLoss(UNPAIRED_SURROGATE)
+}
+
+/** Whether a finite number becomes infinite or zero as a 32-bit float. */
+export function exceedsFloat(value: number): boolean {
+  const float = Math.fround(value)
+  return float !== value && (float === 0 || Math.abs(float) === Infinity)
+}

@@ -1,0 +1,130 @@
+// JSON for keys, values and headers. Unlike the built-in functions, these do not change data silently.
+import { reportLoss, ROUNDED_NUMBER } from './data-loss.ts'
+import { parseExactJson, rawJson, type Json } from './exact-json.ts'
+import { findJsonLimitViolation } from './json-limits.ts'
+
+/** Any number of 16 digits has 8 in a row on one side of its point. V8 finds these quickly. */
+const DIGIT_RUN = new RegExp(`${'\\d'.repeat(8)}|\\d[eE][+-]?\\d\\d\\d`)
+const LONG_DECIMAL = /\.(?:(?<=[\d.]{9})|\d{8})|\d[eE][+-]?\d+(?:[\s,\]}]|$)/
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
+const DOUBLE_DIGITS = 17
+/** Deeper values take the slow path, which also detects cycles. */
+const MAX_FAST_DEPTH = 32
+const JSON_TAGS: ReadonlySet<string> = new Set(['Object', 'Array', 'String', 'Number', 'Boolean'])
+
+/** A value, or a part of it, that the format cannot represent. */
+export class UnsupportedValueError extends TypeError {
+  readonly value: unknown
+  /** Such as `items.0.tags`; empty for the whole value. */
+  readonly path: string
+
+  constructor(value: unknown, path: readonly string[]) {
+    const found = typeof value === 'number' || value === undefined ? String(value) : tagOf(value)
+    const name = found === 'Date' ? 'Invalid Date' : found
+    super(path.length === 0 ? name : `${name} at "${path.join('.')}"`)
+    this.value = value
+    this.path = path.join('.')
+  }
+}
+
+/** Unlike `instanceof`, this recognizes values from another realm, such as a jest test. */
+export function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice(8, -1)
+}
+
+/**
+ * Whether a double holds the value of a JSON number. C's `%.17g` prints 0.1 as 0.10000000000000001,
+ * so that form of a double counts as well as the shortest one.
+ */
+export function fitsDouble(literal: string): boolean {
+  const value = Number(literal)
+  if (String(value) === literal) return true
+  if (!Number.isFinite(value)) return false
+  const digits = significantDigits(literal)
+  return [String(value), value.toPrecision(DOUBLE_DIGITS)].some(
+    (text) => significantDigits(text) === digits,
+  )
+}
+
+function significantDigits(literal: string): string {
+  return /[1-9](?:\d*[1-9])?/.exec(literal.replace(/\.|[eE].*/g, ''))?.[0] ?? ''
+}
+
+/** The first number with a fraction or exponent that a double cannot hold. `json` must be valid. */
+export function findRoundedNumber(json: string): string | null {
+  if (!LONG_DECIMAL.test(json)) return null
+  for (const [token] of json.matchAll(STRING_OR_NUMBER)) {
+    if (token[0] !== '"' && /[.eE]/.test(token) && !fitsDouble(token)) return token
+  }
+  return null
+}
+
+/**
+ * Reads integers outside the safe range as `bigint`, and ignores a byte order mark. Throws
+ * `SyntaxError`, or `RangeError` for a number that would be rounded, unless the loss is tolerated.
+ */
+export function parseRecordJson(source: string): Json {
+  const text = source.charCodeAt(0) === 0xfeff ? source.slice(1) : source
+  if (!DIGIT_RUN.test(text)) return JSON.parse(text) as Json
+  const violation = findJsonLimitViolation(text)
+  if (violation !== null) throw new SyntaxError(violation)
+  const value = parseExactJson(text)
+  const rounded = findRoundedNumber(text)
+  if (rounded === null || reportLoss(ROUNDED_NUMBER)) return value
+  throw new RangeError(`the number ${rounded}, which would be rounded to ${Number(rounded)}`)
+}
+
+/**
+ * Like `JSON.stringify`, but writes a `bigint` and -0, and throws `UnsupportedValueError` for a part
+ * that would be lost. `replace` sees at least the unsafe integers and the results of `toJSON`.
+ */
+export function printRecordJson(
+  value: unknown,
+  replace: (item: unknown, original: unknown) => unknown = (item) => item,
+): string {
+  if (isPlainJson(value, 0)) return JSON.stringify(value)
+  const parents: { readonly key: string; readonly item: unknown }[] = []
+  return JSON.stringify(value, function (this: Record<string, unknown>, key, item: unknown) {
+    while (parents.length > 0 && parents.at(-1)?.item !== this) parents.pop()
+    const isProperty = parents.length > 0 && !Array.isArray(this)
+    if (isProperty && isOmitted(this, item)) return undefined
+    parents.push({ key, item })
+    const original = this[key]
+    if (typeof item === 'bigint') return rawJson(String(item))
+    if (Object.is(item, -0)) return rawJson('-0')
+    if (item === null ? tagOf(original) !== 'Date' : hasJsonForm(item))
+      return replace(item, original)
+    throw new UnsupportedValueError(
+      item ?? original,
+      parents.slice(1).map((each) => each.key),
+    )
+  })
+}
+
+/** Whether a property holds no data: it is undefined, or a method of a class instance. */
+export function isOmitted(holder: object, item: unknown): boolean {
+  return item === undefined || (typeof item === 'function' && holder.constructor?.name !== 'Object')
+}
+
+function hasJsonForm(item: unknown): boolean {
+  return typeof item === 'number' ? Number.isFinite(item) : JSON_TAGS.has(tagOf(item))
+}
+
+/** A replacer makes `JSON.stringify` several times slower, and most values need none. */
+function isPlainJson(value: unknown, depth: number): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true
+  if (typeof value === 'number') {
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0)
+  }
+  if (typeof value !== 'object' || depth > MAX_FAST_DEPTH) return false
+  if (Array.isArray(value)) {
+    for (const item of value) if (!isPlainJson(item, depth + 1)) return false
+    return true
+  }
+  if (value.constructor !== Object) return false
+  for (const key in value) {
+    const item = (value as Record<string, unknown>)[key]
+    if (item !== undefined && !isPlainJson(item, depth + 1)) return false
+  }
+  return true
+}
