@@ -6,6 +6,7 @@ import { didYouMean } from '../src/base/nearest-name.ts'
 import { withPrefix } from '../src/base/with-prefix.ts'
 import { clientConfigDefs, type Properties } from '../src/client/index.ts'
 import type { ElectionOptions } from './leader-election.ts'
+import { API_VERSION_SETTING, ApiVersion } from './rest/api-version.ts'
 import { COMPATIBILITY_LEVELS } from './service/subject-settings.ts'
 import type { StoreOptions } from './store/schema-store.ts'
 
@@ -27,6 +28,7 @@ export interface RegistryConfig {
   readonly isEligible: boolean
   readonly groupId: string
   readonly compatibilityLevel: string
+  readonly apiVersion: ApiVersion
   readonly isModeMutable: boolean
   readonly forwardTimeoutMs: number
   readonly allowedOrigins: readonly string[]
@@ -72,6 +74,7 @@ const SETTINGS = new ConfigDef(
     setting('leader.election.sticky', 'boolean', false),
     setting('leader.read.timeout.ms', 'int', 60_000, { valid: POSITIVE }),
     setting('schema.compatibility.level', 'string', 'backward'),
+    setting(API_VERSION_SETTING, 'string', null),
     setting('mode.mutability', 'boolean', true),
     setting('access.control.allow.origin', 'list', []),
     setting('access.control.allow.methods', 'list', ['GET', 'POST', 'HEAD']),
@@ -119,6 +122,7 @@ export function parseRegistryConfig(
     isEligible: config.boolean('leader.eligibility'),
     groupId,
     compatibilityLevel: choiceOf(config, 'schema.compatibility.level', COMPATIBILITY_LEVELS),
+    apiVersion: new ApiVersion(config.nullableString(API_VERSION_SETTING)),
     isModeMutable: config.boolean('mode.mutability'),
     forwardTimeoutMs: config.int('leader.read.timeout.ms'),
     allowedOrigins: config.list('access.control.allow.origin'),

@@ -10,6 +10,7 @@ import {
   advertisedHostOption,
   registryOption,
   registryPortOption,
+  registryVersionOption,
   securityOptions,
 } from '../start/cluster-flags.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
@@ -73,6 +74,7 @@ function addNetworkOptions(command: Command): Command {
       parseUnsigned,
     )
     .addOption(registryPortOption())
+    .addOption(registryVersionOption())
     .option(
       '--control-port <port>',
       'serve the control API (kill brokers, inject faults, wait, reset); 0 picks a free port',

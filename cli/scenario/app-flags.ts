@@ -8,6 +8,7 @@ import {
   advertisedHostOption,
   registryOption,
   registryPortOption,
+  registryVersionOption,
   securityOptions,
   type ClusterFlags,
 } from '../start/cluster-flags.ts'
@@ -81,6 +82,7 @@ export function clusterOptions(): readonly Option[] {
     advertisedHostOption(),
     registryOption(),
     registryPortOption(),
+    registryVersionOption(),
     ...securityOptions('The application gets the first user'),
   ]
 }

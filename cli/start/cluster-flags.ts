@@ -1,5 +1,6 @@
 // The cluster flags that `start`, `chaos` and `init` share. `cluster-options.ts` converts them.
 import { Option } from 'commander'
+import { checkApiVersion } from '../../registry/rest/api-version.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { parsePort } from '../http-flags.ts'
 import { userFileOption, type UserFlags } from '../secret-input.ts'
@@ -10,6 +11,7 @@ export interface ClusterFlags extends UserFlags {
   readonly advertisedHost?: string
   readonly registry?: boolean
   readonly registryPort?: number
+  readonly registryVersion?: string
   readonly acls?: string
   readonly tls?: true | 'mutual'
 }
@@ -27,6 +29,15 @@ export function registryPortOption(): Option {
     '--registry-port <port>',
     'start a schema registry on this port (default: any free port)',
   ).argParser(parsePort)
+}
+
+export function registryVersionOption(): Option {
+  return new Option(
+    '--registry-version <x.y>',
+    'start a schema registry that responds as this Confluent release',
+  )
+    .argParser((text) => checkApiVersion('--registry-version', text))
+    .implies({ registry: true })
 }
 
 /** `loginHelp` says how clients get the credentials. */

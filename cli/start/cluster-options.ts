@@ -17,12 +17,13 @@ export const ALL_INTERFACES = '0.0.0.0'
 export function sharedClusterOptions(
   flags: ClusterFlags & AccessFlags,
 ): Pick<StartClusterOptions, 'brokers' | 'port' | 'advertisedHost' | 'registry' | 'security'> {
-  const { brokers, port, advertisedHost, tls, user, acls } = flags
+  const { brokers, port, advertisedHost, tls, user, acls, registryVersion: version } = flags
+  const registry = serverOptions(flags, flags.registry, flags.registryPort)
   return {
     brokers,
     port,
     advertisedHost,
-    registry: serverOptions(flags, flags.registry, flags.registryPort),
+    registry: registry && { ...registry, ...(version !== undefined && { version }) },
     security: { tls, users: user, acls: acls === undefined ? undefined : readAclFile(acls) },
   }
 }

@@ -26,6 +26,7 @@ export async function dispatch(
   options: DispatchOptions,
 ): Promise<HttpResponse> {
   const { node } = options
+  checkRouteExists(route, request, node)
   if (route.writes === true) return write(route, request, options)
   try {
     return await run(route, request, node)
@@ -45,8 +46,10 @@ async function write(
   const { node } = options
   const withoutLeader = async (): Promise<HttpResponse | null> => {
     // Only the leader may reject a write, because this instance's state may be out of date.
-    const result = await route.withoutLeader?.(restRequestOf(request), node).catch(() => null)
-    return result ? responseOf(result) : null
+    const result = await route
+      .withoutLeader?.(restRequestOf(route, request, node), node)
+      .catch(() => null)
+    return result ? responseOf(result, node) : null
   }
   const known = node.hasLeader ? null : await withoutLeader()
   if (known !== null) return known
@@ -72,19 +75,50 @@ async function run(
   request: FastifyRequest,
   node: RegistryNode,
 ): Promise<HttpResponse> {
-  return responseOf(await route.handle(restRequestOf(request), node))
+  try {
+    return responseOf(await route.handle(restRequestOf(route, request, node), node), node)
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error
+    throw new RegistryError(node.config.apiVersion.errorCode(error.errorCode), error.message)
+  }
 }
 
-function restRequestOf(request: FastifyRequest): RestRequest {
+/** Rejects a request for a route that is newer than the configured release. */
+function checkRouteExists(route: Route, request: FastifyRequest, { config }: RegistryNode): void {
+  const { apiVersion } = config
+  const hasPath = apiVersion.isAtLeast('7.0') || !CONTEXT_PREFIX.test(request.originalUrl)
+  if (hasPath && apiVersion.hasRoute(callOf(route, request))) return
+  throw noRouteError(hasPath && /^DELETE \/(config|mode)/.test(route.call))
+}
+
+export function noRouteError(hasOtherMethods: boolean): RegistryError {
+  return hasOtherMethods
+    ? new RegistryError(405, 'HTTP 405 Method Not Allowed')
+    : new RegistryError(404, 'HTTP 404 Not Found')
+}
+
+/** Resolves a route's optional subject. A context in the path counts as a subject. */
+function callOf({ call }: Route, { params, originalUrl }: FastifyRequest): string {
+  const hasSubject = 'subject' in (params as object) || CONTEXT_PREFIX.test(originalUrl)
+  return call.replace('/:subject?', hasSubject ? '/:subject' : '')
+}
+
+function restRequestOf(route: Route, request: FastifyRequest, node: RegistryNode): RestRequest {
+  const { apiVersion } = node.config
   const query = new URLSearchParams(/\?(.*)/s.exec(request.url)?.[1])
+  for (const name of apiVersion.unknownParameters(callOf(route, request))) query.delete(name)
   const [, context] = CONTEXT_PREFIX.exec(request.originalUrl) ?? []
   const params = { context: context && unescape(context), ...(request.params as object) }
-  return new RestRequest(params, query, bodyOf(request))
+  return new RestRequest(params, query, bodyOf(request), apiVersion)
 }
 
-function responseOf(result: unknown): HttpResponse {
+function responseOf(result: unknown, { config }: RegistryNode): HttpResponse {
   if (result === undefined) return { status: 204, text: '' }
-  return { status: 200, text: result instanceof RawText ? result.text : JSON.stringify(result) }
+  if (result instanceof RawText) return { status: 200, text: result.text }
+  const known = (item: unknown): unknown =>
+    typeof item === 'object' && item !== null ? config.apiVersion.knownFields(item) : item
+  const body = Array.isArray(result) ? result.map(known) : known(result)
+  return { status: 200, text: JSON.stringify(body) }
 }
 
 async function forward(

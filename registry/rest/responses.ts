@@ -24,7 +24,13 @@ export async function schemaJson(
   node: RegistryNode,
 ): Promise<object> {
   const schema = await textOf(version, request, node)
-  return { guid: guidOf(version), ...contentJson({ ...version, schema }) }
+  const { schemaType, deleted } = version
+  return {
+    guid: guidOf(version),
+    ...contentJson({ ...version, schema }),
+    ...(node.config.apiVersion.isAtLeast('8.0') && { schemaType }),
+    deleted,
+  }
 }
 
 /** The response for a version of a subject. */
@@ -33,9 +39,23 @@ export async function versionJson(
   request: RestRequest,
   node: RegistryNode,
 ): Promise<object> {
-  const { subject, version, id, deleted } = found
+  const { subject, version, id } = found
   const content = await schemaJson(found, request, node)
-  return { subject, version, id, ...content, ...(deleted && { deleted }) }
+  return { subject, version, id, ...content }
+}
+
+/**
+ * The response to a registration. Before 8.0 it has only the ID, except that from 7.5 it has a new
+ * version whose text, metadata or rules the registry may have filled in.
+ */
+export async function registrationJson(
+  found: SchemaVersion,
+  request: RestRequest,
+  node: RegistryNode,
+  isAmended = false,
+): Promise<object> {
+  if (!node.config.apiVersion.isAtLeast(isAmended ? '7.5' : '8.0')) return { id: found.id }
+  return versionJson(found, request, node)
 }
 
 /** Whether a listing includes a version, given the parameters `deleted` and `deletedOnly`. */

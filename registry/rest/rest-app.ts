@@ -5,7 +5,7 @@ import type { HttpResponse } from '../../src/real/http-exchange.ts'
 import { REGISTRY_JSON } from '../client/registry-types.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import type { BasicAuth } from './basic-auth.ts'
-import { dispatch, errorResponse, type DispatchOptions } from './dispatch.ts'
+import { dispatch, errorResponse, noRouteError, type DispatchOptions } from './dispatch.ts'
 import { CONTEXT_PREFIX } from './route.ts'
 import { SCHEMA_ROUTES } from './routes/schemas.ts'
 import { SERVER_ROUTES } from './routes/server.ts'
@@ -78,9 +78,7 @@ export async function createRestApp(options: RestAppOptions): Promise<FastifyIns
     const isKnown = ['GET', 'POST', 'PUT', 'DELETE'].some((method) =>
       app.findRoute({ method, url }),
     )
-    throw isKnown
-      ? new RegistryError(405, 'HTTP 405 Method Not Allowed')
-      : new RegistryError(404, 'HTTP 404 Not Found')
+    throw noRouteError(isKnown)
   })
   await app.ready()
   return app

@@ -2,6 +2,7 @@ import { RegistryError } from '../client/registry-types.ts'
 import type { RegistryNode } from '../registry-node.ts'
 import { LATEST } from '../service/lookups.ts'
 import { GLOBAL_CONTEXT, qualify, splitSubject } from '../store/subject-name.ts'
+import type { ApiVersion } from './api-version.ts'
 import { parseBody, type Body } from './request-body.ts'
 
 /** Places the rest of a path in a context. */
@@ -33,6 +34,7 @@ export class RestRequest {
   readonly query: URLSearchParams
   readonly #params: Readonly<Record<string, string | undefined>>
   readonly #body: Buffer | undefined
+  readonly #apiVersion: ApiVersion
   /** The context of a path that starts with `/contexts/NAME`. */
   readonly #context: string | undefined
 
@@ -40,7 +42,9 @@ export class RestRequest {
     params: Readonly<Record<string, string | undefined>>,
     query: URLSearchParams,
     body: Buffer | undefined,
+    apiVersion: ApiVersion,
   ) {
+    this.#apiVersion = apiVersion
     this.#params = params
     this.query = query
     this.#body = body
@@ -74,7 +78,7 @@ export class RestRequest {
   }
 
   get body(): Body {
-    return parseBody(this.#body)
+    return this.#apiVersion.knownFields(parseBody(this.#body))
   }
 
   param(name: string): string {

@@ -122,7 +122,7 @@ export class Registration {
     const problems = await checkCompatibility(this.parser, { parsed, metadata }, live, config)
     if (problems.length > 0) {
       const text = `Schema being registered is incompatible with an earlier schema for subject "${subject}"`
-      throw new RegistryError(409, `${text}, details: [${problems.join(', ')}]`)
+      throw new RegistryError(40901, `${text}, details: [${problems.join(', ')}]`)
     }
     const version = this.#nextVersion(subject)
     if ((given.version ?? version) !== version) {

@@ -33,9 +33,14 @@ export const SCHEMA_ROUTES: readonly Route[] = [
       const maxId = node.state.maxId(context)
       const subject = qualify(resolveAlias(request.subjectIn('subject'), node), context)
       const named = versions.findLast((each) => each.subject === subject)
+      const showsSubject = named !== undefined && node.config.apiVersion.isAtLeast('8.0')
       return {
-        ...(named !== undefined && { subject, version: named.version }),
-        ...(await schemaJson(found, request, node)),
+        ...(showsSubject && { subject, version: named.version }),
+        ...(await schemaJson(
+          named ?? versions.find(({ deleted }) => !deleted) ?? found,
+          request,
+          node,
+        )),
         ...(request.flag('fetchMaxId') && { maxId }),
       }
     },

@@ -3,9 +3,6 @@ import { isRetained } from '../../service/lookups.ts'
 import { DEFAULT_CONTEXT, joinSubject } from '../../store/subject-name.ts'
 import type { Route } from '../route.ts'
 
-/** The Confluent release whose REST API is implemented. */
-const API_VERSION = '8.0.0'
-
 export const SERVER_ROUTES: readonly Route[] = [
   { call: 'GET /', handle: () => ({}) },
   { call: 'POST /', handle: () => ({}) },
@@ -39,6 +36,6 @@ export const SERVER_ROUTES: readonly Route[] = [
   },
   {
     call: 'GET /v1/metadata/version',
-    handle: () => ({ version: API_VERSION, commitId: 'kafkette' }),
+    handle: (_request, { config }) => ({ version: config.apiVersion.text, commitId: 'kafkette' }),
   },
 ]

@@ -14,7 +14,7 @@ import type { SchemaRequest } from '../../service/registration.ts'
 import type { SchemaVersion } from '../../store/records.ts'
 import { contextOf, qualify } from '../../store/subject-name.ts'
 import { schemaRequestOf } from '../request-body.ts'
-import { isListed, matchingSubjects, textOf, versionJson } from '../responses.ts'
+import { isListed, matchingSubjects, registrationJson, textOf, versionJson } from '../responses.ts'
 import { RawText, validSubject, type RestRequest, type Route } from '../route.ts'
 
 export const SUBJECT_ROUTES: readonly Route[] = [
@@ -94,17 +94,18 @@ export const SUBJECT_ROUTES: readonly Route[] = [
     withoutLeader: async (request, node) => {
       const subject = validSubject(resolveAlias(request.subject, node), 'schema')
       const registered = await node.registration.findRegistered(subject, schemaOf(request))
-      return registered && versionJson(registered, request, node)
+      return registered && registrationJson(registered, request, node)
     },
     handle: async (request, node) => {
       const { registration, store } = node
       const subject = validSubject(resolveAlias(request.subject, node), 'schema')
       const schema = schemaOf(request)
       // A known schema needs no write, so it does not wait for one or depend on the brokers.
-      const registered =
-        (await registration.findRegistered(subject, schema)) ??
-        (await store.write(() => registration.register(subject, schema)))
-      return versionJson(registered, request, node)
+      const known = await registration.findRegistered(subject, schema)
+      if (known !== null) return registrationJson(known, request, node)
+      const added = await store.write(() => registration.register(subject, schema))
+      const isAmended = schema.schema === '' || (added.metadata ?? added.ruleSet) !== undefined
+      return registrationJson(added, request, node, isAmended)
     },
   },
   {
