@@ -18,7 +18,7 @@ export const ERROR_CODES = {
     PATTERN: ['A regular expression is invalid, uses an unsupported construct or exceeds a limit.', 'Rewrite it with the [supported syntax](patterns.md).'],
     SSL_AUTHENTICATION_FAILED: ['A TLS handshake failed in a way that a retry cannot fix.', 'Check the truststore, the client certificate and the host name.'],
     TIMEOUT: ['A request, a wait or a start-up timed out (`TimeoutError`).', 'Read the last error or state in the message. Raise the timeout only if the operation is slow.'],
-    UNEXPECTED: ['A control API request or a broker process failed with an error that has no Kafkette code.', 'With a 4xx status, correct the HTTP request. Otherwise report the message as a bug.'],
+    UNEXPECTED: ['A control API request or a broker process failed with an error that has no Kafkette code.', 'Report the message as a bug.'],
     WIRE: ['Bytes are oversized, truncated or invalid for their protocol (`WireError`).', 'Check that the peer is a Kafka listener with the same security protocol.'],
   },
   'Clusters and brokers': {
@@ -80,6 +80,8 @@ export const ERROR_CODES = {
     NO_FAULT: ['No active fault has this ID.', 'Use one of the IDs in the message. A reset removes all faults.'],
     NO_FORK: ['No fork has this ID.', 'Use the ID that was returned for the fork, and delete it only once.'],
     REGISTRY_PORT: ['The schema registry cannot listen on its address.', OTHER_PORT],
+    REQUEST_TOO_LARGE: ['A request, or the work or response that it asks for, exceeds a [limit](limits.md) (HTTP 413).', 'Split the request, or raise `--max-old-space-size`.'],
+    SERVER_BUSY: ['Other requests or the state of the cluster occupy the memory that a request needs (HTTP 503).', 'Retry with fewer concurrent requests, delete what is no longer needed, or raise `--max-old-space-size`.'],
     STRANGER: ['The `Host` or `Origin` header of a request is not allowed (HTTP 403).', "Use the server's own URL, or add the host name to `allowedHosts` or `--allowed-host`."],
     TOO_MANY_VIEWERS: ['The dashboard has reached its limit of open streams.', 'Close some of its browser tabs.'],
     UNAUTHORIZED: ['The request has no valid token (HTTP 401).', 'Send the token as `Authorization: Bearer TOKEN`.'],
@@ -186,8 +188,10 @@ export const WARNING_CODES = {
   KAFKETTE_IGNORED_OPTION: ['An option or argument is unknown or has no effect.', 'Correct or remove it.'],
   KAFKETTE_IGNORED_SETTING: ['A broker, topic, group or registry setting is unknown or has no effect.', 'Correct or remove it; see [settings](settings.md).'],
   KAFKETTE_LEAKS: ['The cluster stopped with connected clients, unfired faults, or leftover processes or handles.', "Disconnect clients before `k.stop()`, or set `leaks: 'ignore'`."],
+  KAFKETTE_LOSSY_DATA: ['A conversion changed record data, such as bytes that are not valid UTF-8 or a long decimal.', 'Use the raw bytes, as the message describes.'],
   KAFKETTE_MIRROR: ['A mirror worker reported a problem, such as an ignored setting.', 'Correct the link option or setting that the message names.'],
   KAFKETTE_NO_FILE_LOCK: ['File locks are not available in the data directory.', 'Make sure that no other container or machine uses the directory.'],
+  KAFKETTE_SECURITY: ['The cluster is less protected than its options or its data directory suggest.', 'Follow the message; see [what is protected](security.md).'],
   KAFKETTE_TRIVIAL_CHECK: ['`k.check.exactlyOnce` compares a topic with itself, which proves nothing.', 'Pass different topics as `from` and `into`.'],
   KAFKETTE_UNKNOWN_BROKER: ['A filter names a broker that the cluster has never had.', 'Correct the ID, unless the test adds that broker later.'],
 } satisfies CodeSection
