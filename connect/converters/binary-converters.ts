@@ -1,3 +1,4 @@
+import { exceedsFloat, reportLoss, ROUNDED_NUMBER } from '../../src/base/data-loss.ts'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { plainInteger } from '../../src/base/numbers.ts'
 import type { Converter, ConverterPlugin, HeaderConverter } from '../api/plugin-types.ts'
@@ -115,6 +116,7 @@ class BinaryConverter implements Converter, HeaderConverter {
     }
     if (value === null) return null
     this.#check(schema, value)
+    if (type === 'FLOAT32' && exceedsFloat(value as number)) reportLoss(ROUNDED_NUMBER)
     return write(value as never)
   }
 

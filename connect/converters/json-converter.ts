@@ -1,3 +1,4 @@
+import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type {
   Converter,
@@ -136,7 +137,10 @@ class JsonConverter implements Converter, HeaderConverter {
     const text = decodeUtf8(bytes)
     checkLimits(text)
     if (!this.#hasSchemas) {
-      if (bytes.length === 0) return NULL_VALUE
+      if (bytes.length === 0) {
+        reportLoss('empty data was read as null')
+        return NULL_VALUE
+      }
       return jsonToData(null, parseData(text, mayContainIntegralFloat(text)), false)
     }
     const known = this.#readWithLastEnvelope(text)

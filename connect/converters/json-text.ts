@@ -1,3 +1,5 @@
+import { findRoundedNumber } from '../../src/base/record-json.ts'
+import { hasReplacedBytes, reportLoss } from '../../src/base/data-loss.ts'
 import { DECIMAL_NAME } from '../api/data/logical.ts'
 import { DataError } from '../api/errors.ts'
 import { messageOf } from '../../src/base/errors.ts'
@@ -27,18 +29,20 @@ export function parseJson(bytes: Buffer): Json {
 
 /**
  * Parses the first JSON value and ignores the rest, as Kafka does. If the data may contain
- * decimals, non-integers become `ExactNumber`. Throws `DataError`.
+ * decimals or numbers that a double cannot hold, non-integers become `ExactNumber`.
+ * Throws `DataError`.
  */
 export function parseData(data: Buffer | string, hasDecimals = false): Json {
   const text = typeof data === 'string' ? data : decodeUtf8(data)
-  const isExact = hasDecimals || text.includes(DECIMAL_NAME)
+  const isExact = hasDecimals || text.includes(DECIMAL_NAME) || findRoundedNumber(text) !== null
   try {
     return parseExactJson(text, isExact)
   } catch (error) {
     // This is V8's error for trailing content, as in `{"a":1} more`.
     const end = /after JSON at position (\d+)/.exec(messageOf(error))?.[1]
-    if (end !== undefined) return parseExactJson(text.slice(0, Number(end)), isExact)
-    throw new DataError(CONVERSION_FAILED, { cause: error })
+    if (end === undefined) throw new DataError(CONVERSION_FAILED, { cause: error })
+    reportLoss('text after the first JSON value was dropped')
+    return parseExactJson(text.slice(0, Number(end)), isExact)
   }
 }
 
@@ -56,14 +60,17 @@ export function mayContainIntegralFloat(text: string): boolean {
 /** Returns undefined unless the string is exactly one JSON value. */
 export function tryParse(text: string, hasDecimals: boolean): Json | undefined {
   try {
-    return parseExactJson(text, hasDecimals)
+    return parseExactJson(text, hasDecimals || findRoundedNumber(text) !== null)
   } catch {
     return undefined
   }
 }
 
-/** Decodes UTF-8 and strips a byte order mark. */
+/** Decodes UTF-8 and strips a byte order mark. Throws `DataError` for invalid bytes, as Kafka does. */
 export function decodeUtf8(bytes: Buffer): string {
   const text = bytes.toString()
+  if (hasReplacedBytes(text, bytes)) {
+    throw new DataError(CONVERSION_FAILED, { cause: new Error('The JSON is not valid UTF-8') })
+  }
   return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text
 }

@@ -1,3 +1,5 @@
+import { exceedsFloat, reportLoss, ROUNDED_NUMBER } from '../../src/base/data-loss.ts'
+import { fitsDouble } from '../../src/base/record-json.ts'
 import { setFloatHint } from '../api/data/float-hints.ts'
 import { DECIMAL_NAME, Decimal, logicalTypeOf } from '../api/data/logical.ts'
 import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
@@ -5,6 +7,8 @@ import { Struct } from '../api/data/struct.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { ExactNumber, isJsonArray, isJsonObject, type Json } from '../../src/base/exact-json.ts'
+
+export const UNDECLARED_FIELD = 'a field that the schema does not declare was dropped'
 
 const BITS: Readonly<Record<'INT8' | 'INT16' | 'INT32' | 'INT64', number>> = {
   INT8: 8,
@@ -16,7 +20,7 @@ const BITS: Readonly<Record<'INT8' | 'INT16' | 'INT32' | 'INT64', number>> = {
 /**
  * Converts JSON to Connect data. Without a schema, objects become maps and base64 stays a string.
  * As in Kafka, out-of-range integers wrap, and a value of the wrong JSON type becomes 0, false,
- * null or an empty list. Throws `DataError`.
+ * null or an empty list. Each such loss is reported. Throws `DataError`.
  */
 export function jsonToValue(schema: Schema | null, json: Json, replacesNull: boolean): Value {
   if (schema === null) return schemaless(json)
@@ -68,7 +72,11 @@ function decimalOf(schema: Schema, json: Json): Value {
 function schemaless(json: Json): Value {
   if (typeof json === 'string' || typeof json === 'number') return json
   // Kafka reads floats through BigDecimal, which has no negative zero.
-  if (json instanceof ExactNumber) return Number(json.text) || 0
+  if (json instanceof ExactNumber) {
+    const number = float(json)
+    if (Object.is(number, -0)) reportLoss('-0.0 was read as 0.0')
+    return number || 0
+  }
   if (typeof json === 'bigint') return toInteger(64, json)
   if (isJsonArray(json)) {
     const items = json.map(schemaless)
@@ -97,17 +105,20 @@ function toBaseValue(schema: Schema, json: Json, replacesNull: boolean): Value {
     case 'INT64':
       return toInteger(BITS[schema.type], json)
     case 'FLOAT32':
+      if (exceedsFloat(float(json))) reportLoss(ROUNDED_NUMBER)
       return Math.fround(float(json))
     case 'FLOAT64':
       return float(json)
     case 'BOOLEAN':
-      return json === true
+      return typeof json === 'boolean' ? json : replaceWith(false)
     case 'STRING':
-      return typeof json === 'string' ? json : null
+      return typeof json === 'string' ? json : replaceWith(null)
     case 'BYTES':
-      return typeof json === 'string' ? bytes(json) : null
+      return typeof json === 'string' ? bytes(json) : replaceWith(null)
     case 'ARRAY': {
-      const items = isJsonObject(json) ? Object.values(json) : isJsonArray(json) ? json : []
+      const items = isJsonArray(json)
+        ? json
+        : replaceWith(isJsonObject(json) ? Object.values(json) : [])
       return items.map((item) => jsonToValue(schema.valueSchema, item, replacesNull))
     }
     case 'MAP':
@@ -119,17 +130,27 @@ function toBaseValue(schema: Schema, json: Json, replacesNull: boolean): Value {
 
 function toInteger(bits: number, json: Json): Value {
   if (Number.isSafeInteger(json) && Math.abs(Number(json)) < 2 ** (bits - 1)) return Number(json)
-  const number = float(json)
+  const number = typeof json === 'bigint' ? 0 : float(json)
   const exact =
     typeof json === 'bigint' ? json : BigInt(Number.isFinite(number) ? Math.trunc(number) : 0)
   const wrapped = BigInt.asIntN(bits, exact)
+  if (wrapped !== exact || !Number.isInteger(number))
+    reportLoss(`a number was truncated to fit int${bits}`)
   const short = Number(wrapped)
   return Number.isSafeInteger(short) ? short : wrapped
 }
 
 function float(json: Json): number {
-  if (json instanceof ExactNumber) return Number(json.text)
-  return typeof json === 'number' || typeof json === 'bigint' ? Number(json) : 0
+  if (typeof json === 'number') return json
+  if (typeof json !== 'bigint' && !(json instanceof ExactNumber)) return replaceWith(0)
+  const literal = json instanceof ExactNumber ? json.text : String(json)
+  if (!fitsDouble(literal)) reportLoss(ROUNDED_NUMBER)
+  return Number(literal)
+}
+
+function replaceWith<T>(fallback: T): T {
+  reportLoss('a value of the wrong JSON type was replaced with 0, false, null or a list')
+  return fallback
 }
 
 function bytes(text: string): Buffer {
@@ -178,6 +199,7 @@ function structOf(schema: Schema, json: Json, replacesNull: boolean): Value {
     const item = Object.hasOwn(json, name) ? (json[name] ?? null) : null
     struct.put(name, jsonToValue(inner, item, replacesNull))
   }
+  for (const name in json) if (schema.field(name) === null) reportLoss(UNDECLARED_FIELD)
   return struct
 }
 

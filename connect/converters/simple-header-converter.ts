@@ -1,3 +1,4 @@
+import { decodeLeniently, reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import type { HeaderConverter, HeaderConverterPlugin } from '../api/plugin-types.ts'
 import { formatConnectDate } from '../../src/base/dates/calendar.ts'
@@ -9,6 +10,7 @@ import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../a
 import { parseHeaderText } from '../api/data/values.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { encodeText } from './charsets.ts'
 
 /** Kafka's default header converter. It writes strings and infers their types when reading. */
 export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {
@@ -36,7 +38,7 @@ export class SimpleHeaderConverter implements HeaderConverter {
     const text = formatValue(value, schema, false)
     const recent = this.#recent.get(key)
     if (recent?.text === text) return recent.bytes
-    const bytes = Buffer.from(text)
+    const bytes = encodeText(text, 'utf8')
     if (text.length <= MAX_CACHED_LENGTH)
       setBounded(this.#recent, key, { text, bytes }, MAX_CACHED_KEYS)
     return bytes
@@ -44,7 +46,17 @@ export class SimpleHeaderConverter implements HeaderConverter {
 
   toConnectHeader(_topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return NULL_VALUE
-    return parseHeaderText(bytes.toString())
+    const text = decodeLeniently(bytes)
+    const data = parseHeaderText(text)
+    if (
+      data.value !== text &&
+      (data.value === null || formatValue(data.value, data.schema, false) !== text)
+    ) {
+      reportLoss(
+        'the inferred type does not keep the text, as when 007 becomes 7; use StringConverter to keep it',
+      )
+    }
+    return data
   }
 }
 

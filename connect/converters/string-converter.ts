@@ -1,3 +1,4 @@
+import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type {
@@ -10,14 +11,15 @@ import { javaText } from '../api/data/java-text.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { decodeText, encodeText, type Charset } from './charsets.ts'
 
 const SCHEMA = optionalSchema('STRING')
 /** The Java charsets that Node supports. */
-const ENCODINGS: ReadonlyMap<string, BufferEncoding> = new Map([
+const ENCODINGS: ReadonlyMap<string, Charset> = new Map([
   ['UTF-8', 'utf8'],
   ['UTF8', 'utf8'],
-  ['US-ASCII', 'latin1'],
-  ['ASCII', 'latin1'],
+  ['US-ASCII', 'ascii'],
+  ['ASCII', 'ascii'],
   ['ISO-8859-1', 'latin1'],
   ['UTF-16LE', 'utf16le'],
 ])
@@ -47,18 +49,20 @@ export const stringConverterPlugin: ConverterPlugin = {
 }
 
 export class StringConverter implements Converter, HeaderConverter {
-  readonly #encoding: BufferEncoding
+  readonly #encoding: Charset
 
-  constructor(encoding: BufferEncoding) {
+  constructor(encoding: Charset) {
     this.#encoding = encoding
   }
 
   fromConnectData(_topic: string, schema: Schema | null, value: Value): Buffer | null {
-    return value === null ? null : Buffer.from(javaText(value, schema), this.#encoding)
+    if (Buffer.isBuffer(value))
+      reportLoss('a byte array was written without its content; use ByteArrayConverter')
+    return value === null ? null : encodeText(javaText(value, schema), this.#encoding)
   }
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
-    return { schema: SCHEMA, value: bytes === null ? null : bytes.toString(this.#encoding) }
+    return { schema: SCHEMA, value: bytes === null ? null : decodeText(bytes, this.#encoding) }
   }
 
   fromConnectHeader(

@@ -15,6 +15,7 @@ import { copiesBytes, type ConnectorConfig } from '../config/connector-config.ts
 import { withConverterDefaults } from '../config/converter-defaults.ts'
 import { convertsHeaders, noHeadersMessage, versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
+import { watchConverter, watchHeaderConverter, watchTransform } from './loss-reporting.ts'
 import type { NamedPlugin } from './task-options.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 
@@ -39,14 +40,21 @@ export function createTaskPlugins(
   plugins: Plugins,
   context = QUIET,
   transformContext: TransformContext = QUIET,
+  onLoss: (message: string) => void = () => undefined,
 ): TaskPlugins {
   const properties = { ...connector.properties, ...byteConverters(worker, connector, context) }
+  const converter = (name: ConverterSetting): NamedPlugin<AsyncConverter> =>
+    watchConverter(name, converterOf(worker, properties, plugins, name, context), onLoss)
   return {
-    keyConverter: converterOf(worker, properties, plugins, 'key.converter', context),
-    valueConverter: converterOf(worker, properties, plugins, 'value.converter', context),
-    headerConverter: headerConverterOf(worker, properties, plugins),
+    keyConverter: converter('key.converter'),
+    valueConverter: converter('value.converter'),
+    headerConverter: watchHeaderConverter(headerConverterOf(worker, properties, plugins), onLoss),
     transforms: aliasesOf(connector, 'transforms').map((alias) =>
-      transformOf(alias, connector, plugins, context, transformContext),
+      watchTransform(
+        alias,
+        transformOf(alias, connector, plugins, context, transformContext),
+        onLoss,
+      ),
     ),
   }
 }

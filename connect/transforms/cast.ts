@@ -1,3 +1,4 @@
+import { exceedsFloat, reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
@@ -192,7 +193,24 @@ function cast(schema: Schema | null, value: Value, target: Target): Value {
   if (target === 'STRING') return textOf(value, schema)
   const isDate = schema !== null && value instanceof Instant
   const plain = isDate ? (logicalTypeOf(schema)?.toBase(schema, value) ?? value) : value
-  return numberOf(plain, schema, target)
+  const result = numberOf(plain, schema, target)
+  if (isOutOfRange(plain, target))
+    reportLoss(`a number was out of range for ${target.toLowerCase()}`)
+  return result
+}
+
+/** A cast is expected to drop precision, but not to overflow. */
+function isOutOfRange(value: Value, target: Exclude<Target, 'STRING'>): boolean {
+  if (target === 'BOOLEAN' || target === 'FLOAT64') return false
+  if (target === 'FLOAT32') return exceedsFloat(toDouble(value))
+  if (typeof value === 'string') return false
+  const integer = typeof value === 'bigint' ? value : Math.trunc(toDouble(value))
+  const limit = 2 ** (BITS[target] - 1)
+  return !(integer >= -limit && integer < limit)
+}
+
+function toDouble(value: Value): number {
+  return Number(value instanceof Decimal ? `${value.unscaled}e${-value.scale}` : value)
 }
 
 function textOf(value: NonNullable<Value>, schema: Schema | null): string {
@@ -219,7 +237,7 @@ function numberOf(
     throw new DataError(`Unexpected type in Cast transformation: ${javaClassText(value, schema)}`)
   }
   if (!isFloat) return narrowInteger(value, isFloatValue(value, schema), BITS[target])
-  const number = Number(value instanceof Decimal ? `${value.unscaled}e${-value.scale}` : value)
+  const number = toDouble(value)
   return target === 'FLOAT32' ? Math.fround(number) : number
 }
 

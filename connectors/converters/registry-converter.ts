@@ -1,3 +1,4 @@
+import { captureLossScope } from '../../src/base/data-loss.ts'
 import type { Schema } from '../../connect/api/data/schema.ts'
 import { sameSchema } from '../../connect/api/data/struct.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../../connect/api/data/value.ts'
@@ -89,12 +90,14 @@ export class RegistryConverter implements AsyncConverter {
     schema: Schema | null,
     value: Value,
   ): Promise<Buffer> {
+    const resume = captureLossScope()
     const resolver = await (this.#resolver ??= this.#load(this.#closed.signal))
     const writer = setBounded(writers, topic, await resolver.writer(topic, schema), this.#cacheSize)
-    return writer.write(value, writer.prefix)
+    return resume(() => writer.write(value, writer.prefix))
   }
 
   async #resolveAndRead(topic: string, id: number, bytes: Buffer): Promise<SchemaAndValue> {
+    const resume = captureLossScope()
     const resolver = await (this.#resolver ??= this.#load(this.#closed.signal))
     const read = await resolver.reader(topic, id)
     // The resolver still has the recent schemas, so refilling this cache needs few requests.
@@ -107,7 +110,7 @@ export class RegistryConverter implements AsyncConverter {
       (this.#readers.get(topic) ?? new Map<number, ReadValue>()).set(id, read),
     )
     this.#readerCount += 1
-    return read(bytes, PREFIX_BYTES)
+    return resume(() => read(bytes, PREFIX_BYTES))
   }
 }
 

@@ -9,13 +9,17 @@ export const INVALID_UTF8 = 'bytes that are not valid UTF-8 were replaced with U
 export const UNPAIRED_SURROGATE = 'an unpaired surrogate in a string was replaced'
 export const ROUNDED_NUMBER = 'a number was rounded to fit a floating-point type'
 
-const ignore: LossListener = () => undefined
-let current: LossListener | null = null
+interface Scope {
+  readonly listener: LossListener
+  readonly isTolerant: boolean
+}
 
-/** Runs a synchronous conversion that may change data, and reports each change to `listener`. */
-export function tolerateLoss<T>(convert: () => T, listener: LossListener = ignore): T {
+const ignore: LossListener = () => undefined
+let current: Scope | null = null
+
+function runInScope<T>(scope: Scope | null, convert: () => T): T {
   const outer = current
-  current = listener
+  current = scope
   try {
     return convert()
   } finally {
@@ -23,10 +27,32 @@ export function tolerateLoss<T>(convert: () => T, listener: LossListener = ignor
   }
 }
 
-/** Returns false outside `tolerateLoss`, where a strict codec throws instead of changing data. */
-export function reportLoss(loss: string): boolean {
-  current?.(loss)
-  return current !== null
+/** Runs a synchronous conversion that may change data, and reports each change to `listener`. */
+export function tolerateLoss<T>(convert: () => T, listener: LossListener = ignore): T {
+  return runInScope({ listener, isTolerant: true }, convert)
+}
+
+/** Runs a strict conversion, and reports the changes that codecs never reject. An outer scope wins. */
+export function observeLoss<T>(convert: () => T, listener: LossListener): T {
+  return runInScope(current ?? { listener, isTolerant: false }, convert)
+}
+
+/** Returns a function that continues a conversion in the current scope, after an `await`. */
+export function captureLossScope(): <T>(convert: () => T) => T {
+  const scope = current
+  return (convert) => runInScope(scope, convert)
+}
+
+/** Reports a change that the codec makes in any scope. */
+export function reportLoss(loss: string): void {
+  current?.listener(loss)
+}
+
+/** Reports a change inside `tolerateLoss`. Elsewhere it returns false, and the codec must throw. */
+export function acceptLoss(loss: string): boolean {
+  if (current?.isTolerant !== true) return false
+  current.listener(loss)
+  return true
 }
 
 /** Passes on only the first occurrence of each loss. */
@@ -58,7 +84,7 @@ export function decodeLeniently(bytes: Buffer): string {
 
 /** Whether the text can be written as UTF-8: it has no unpaired surrogate, or the loss is tolerated. */
 export function canEncode(text: string): boolean {
-  return text.isWellFormed() || reportLoss(UNPAIRED_SURROGATE)
+  return text.isWellFormed() || acceptLoss(UNPAIRED_SURROGATE)
 }
 
 /** Whether a finite number becomes infinite or zero as a 32-bit float. */

@@ -1,12 +1,12 @@
 // JSON for keys, values and headers. Unlike the built-in functions, these do not change data silently.
-import { reportLoss, ROUNDED_NUMBER } from './data-loss.ts'
+import { acceptLoss, ROUNDED_NUMBER } from './data-loss.ts'
 import { parseExactJson, rawJson, type Json } from './exact-json.ts'
 import { findJsonLimitViolation } from './json-limits.ts'
 
 /** Any number of 16 digits has 8 in a row on one side of its point. V8 finds these quickly. */
 const DIGIT_RUN = new RegExp(`${'\\d'.repeat(8)}|\\d[eE][+-]?\\d\\d\\d`)
 const LONG_DECIMAL = /\.(?:(?<=[\d.]{9})|\d{8})|\d[eE][+-]?\d+(?:[\s,\]}]|$)/
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g
 const DOUBLE_DIGITS = 17
 /** Deeper values take the slow path, which also detects cycles. */
 const MAX_FAST_DEPTH = 32
@@ -50,11 +50,23 @@ function significantDigits(literal: string): string {
   return /[1-9](?:\d*[1-9])?/.exec(literal.replace(/\.|[eE].*/g, ''))?.[0] ?? ''
 }
 
-/** The first number with a fraction or exponent that a double cannot hold. `json` must be valid. */
+/** The first number with a fraction or exponent that a double cannot hold. */
 export function findRoundedNumber(json: string): string | null {
+  return findDecimal(json, (literal) => !fitsDouble(literal))
+}
+
+/** The first number, such as 1e400, that becomes infinite or zero as a double. */
+export function findOutOfRangeNumber(json: string): string | null {
+  return findDecimal(
+    json,
+    (literal) => [0, Infinity].includes(Math.abs(Number(literal))) && !fitsDouble(literal),
+  )
+}
+
+function findDecimal(json: string, matches: (literal: string) => boolean): string | null {
   if (!LONG_DECIMAL.test(json)) return null
   for (const [token] of json.matchAll(STRING_OR_NUMBER)) {
-    if (token[0] !== '"' && /[.eE]/.test(token) && !fitsDouble(token)) return token
+    if (token[0] !== '"' && /[.eE]/.test(token) && matches(token)) return token
   }
   return null
 }
@@ -70,7 +82,7 @@ export function parseRecordJson(source: string): Json {
   if (violation !== null) throw new SyntaxError(violation)
   const value = parseExactJson(text)
   const rounded = findRoundedNumber(text)
-  if (rounded === null || reportLoss(ROUNDED_NUMBER)) return value
+  if (rounded === null || acceptLoss(ROUNDED_NUMBER)) return value
   throw new RangeError(`the number ${rounded}, which would be rounded to ${Number(rounded)}`)
 }
 

@@ -1,3 +1,5 @@
+import { observeLoss } from '../../src/base/data-loss.ts'
+import { warnOfLoss } from '../../src/real/loss-warning.ts'
 import type { SelectedSchema } from '../../registry/client/schema-selection.ts'
 import { PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -44,12 +46,17 @@ export function registrySerde<T = unknown>(options: RegistrySerdeOptions<T>): Se
             `serde.prepare({ topic: '${topic}', isKey, isWriter: true })`,
         )
       }
-      return Buffer.concat([writer.prefix, writer.parsed.encode(value, encodeOptions)])
+      const payload = observeLoss(() => writer.parsed.encode(value, encodeOptions), warn)
+      return Buffer.concat([writer.prefix, payload])
     },
 
     deserialize(bytes, topic) {
       const schema = schemas.get(readSchemaId(bytes), subjects.get(topic))
-      return parse(schema.decode(bytes.subarray(PREFIX_BYTES)))
+      return parse(observeLoss(() => schema.decode(bytes.subarray(PREFIX_BYTES)), warn))
     },
   }
+}
+
+function warn(loss: string): void {
+  warnOfLoss(`registrySerde() changed a record: ${loss}`)
 }

@@ -1,9 +1,17 @@
 // The serdes of org.apache.kafka.common.serialization, with the same bytes. Numbers are big-endian.
+import { acceptLoss, canEncode, exceedsFloat, ROUNDED_NUMBER } from '../../src/base/data-loss.ts'
 import { isInt64, readInt64, writeInt64 } from '../../src/base/int64.ts'
 import type { Serde } from '../api/serde.ts'
 import { decodeShortAscii } from '../state/byte-strings.ts'
-import { describeValue, wrongBytes, wrongType } from './value-checks.ts'
+import {
+  decodeText,
+  describeValue,
+  unpairedSurrogate,
+  wrongBytes,
+  wrongType,
+} from './value-checks.ts'
 
+const STRING = 'Serdes.string(), the default serde,'
 const UUID_PATTERN = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 function checkLength(serde: string, bytes: Buffer, length: number): void {
@@ -36,6 +44,9 @@ function floatingPointSerde(name: string, length: 4 | 8): Serde<number> {
   return {
     serialize(value) {
       if (typeof value !== 'number') throw wrongType(name, 'a number', value)
+      if (length === 4 && exceedsFloat(value) && !acceptLoss(ROUNDED_NUMBER)) {
+        throw wrongType(name, 'a number in the range of a 32-bit float', value)
+      }
       const bytes = Buffer.allocUnsafe(length)
       if (length === 4) bytes.writeFloatBE(value)
       else bytes.writeDoubleBE(value)
@@ -50,10 +61,11 @@ function floatingPointSerde(name: string, length: 4 | 8): Serde<number> {
 
 export const STRING_SERDE: Serde<string> = {
   serialize(value) {
-    if (typeof value === 'string') return Buffer.from(value)
-    throw wrongType('Serdes.string(), the default serde,', 'a string', value)
+    if (typeof value !== 'string') throw wrongType(STRING, 'a string', value)
+    if (!canEncode(value)) throw unpairedSurrogate(STRING)
+    return Buffer.from(value)
   },
-  deserialize: (bytes) => decodeShortAscii(bytes) ?? bytes.toString(),
+  deserialize: (bytes) => decodeShortAscii(bytes) ?? decodeText(STRING, bytes),
 }
 
 export const LONG_SERDE: Serde<number> = {

@@ -1,4 +1,5 @@
 import type { Serde } from '../api/serde.ts'
+import { lossySerde } from './lossy-serde.ts'
 import {
   BIGINT_SERDE,
   BOOLEAN_SERDE,
@@ -20,7 +21,7 @@ import { jsonSerde, msgpackSerde, type StructuredSerdeOptions } from './structur
  * value of the wrong type or range, and for bytes that it cannot have written.
  */
 export const Serdes = {
-  /** UTF-8. This is the default wherever no serde is given or inherited. */
+  /** UTF-8; throws for other bytes. This is the default wherever no serde is given or inherited. */
   string: (): Serde<string> => STRING_SERDE,
   /** Java's `Long` as a number. Throws for a value that is not a safe integer. */
   long: (): Serde<number> => LONG_SERDE,
@@ -31,7 +32,7 @@ export const Serdes = {
   /** A signed 16-bit integer. */
   short: (): Serde<number> => SHORT_SERDE,
   double: (): Serde<number> => DOUBLE_SERDE,
-  /** Rounds to single precision. */
+  /** Rounds to single precision, and throws for a number outside its range. */
   float: (): Serde<number> => FLOAT_SERDE,
   boolean: (): Serde<boolean> => BOOLEAN_SERDE,
   /** A UUID in its text form of 36 characters, converted to lower case. */
@@ -39,11 +40,16 @@ export const Serdes = {
   bytes: (): Serde<Buffer> => BYTES_SERDE,
   /** For keys or values that are always null. */
   void: (): Serde<null> => VOID_SERDE,
-  /** UTF-8 JSON, by the rules of `JSON.stringify` and `JSON.parse`. */
+  /**
+   * UTF-8 JSON. An integer outside the safe range is a `bigint`. Throws for a decimal that would be
+   * rounded, and for a `Set`, `Map` or `NaN` at any depth.
+   */
   json: <T = unknown>(options: StructuredSerdeOptions<T> = {}): Serde<T> => jsonSerde(options),
-  /** Standard MessagePack. Unlike JSON, it preserves dates, buffers and 64-bit integers. */
+  /** Standard MessagePack. Unlike JSON, it preserves dates and buffers. */
   msgpack: <T = unknown>(options: StructuredSerdeOptions<T> = {}): Serde<T> =>
     msgpackSerde(options),
+  /** Lets `serde` replace invalid text and round numbers, as Java's do, without an error or warning. */
+  lossy: <T>(serde: Serde<T>): Serde<T> => lossySerde(serde),
   /** Adds null to the type, for a topic with null keys or tombstones. The bytes do not change. */
   nullable: <T>(serde: Serde<T>): Serde<T | null> => {
     checkSerde('The argument of Serdes.nullable()', serde)

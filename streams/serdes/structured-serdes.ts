@@ -1,15 +1,25 @@
-import { types } from 'node:util'
 import type * as Msgpackr from 'msgpackr'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { rawJson } from '../../src/base/exact-json.ts'
 import { lazyPackage } from '../../src/base/lazy-package.ts'
 import { checkOptionNames } from '../../src/base/option-checks.ts'
+import {
+  parseRecordJson,
+  printRecordJson,
+  tagOf,
+  UnsupportedValueError,
+} from '../../src/base/record-json.ts'
+import { warnOfLoss } from '../../src/real/loss-warning.ts'
 import type { Serde } from '../api/serde.ts'
-import { describeValue, wrongBytes, wrongType } from './value-checks.ts'
+import { checkPacked, fromUnpacked, MSGPACK, toPackable } from './msgpack-values.ts'
+import { decodeText, describeValue, lossyBytes, wrongBytes, wrongType } from './value-checks.ts'
 
 const msgpackr = lazyPackage<typeof Msgpackr>('msgpackr')
 
 type Parser<T> = (value: unknown) => T
 
+const JSON_SERDE = 'Serdes.json()'
+const INTERNAL_TOPIC = /-(?:changelog|repartition)$/
 const UNCHECKED: Parser<unknown> = (value) => value
 const jsonSerdes = new WeakMap<Parser<unknown>, Serde<unknown>>()
 const msgpackSerdes = new WeakMap<Parser<unknown>, Serde<unknown>>()
@@ -32,18 +42,12 @@ function parserOf<T>(serde: string, options: StructuredSerdeOptions<T>): Parser<
   throw new ConfigError(`Option "parse" must be a function, not ${describeValue(parse)}`)
 }
 
-/** Whether `value` would be read back as something else, such as `{}` or null. */
-function isLossy(value: unknown): boolean {
-  if (typeof value === 'object') return types.isMap(value) || types.isSet(value)
-  return typeof value === 'function' || typeof value === 'symbol'
-}
-
 export function jsonSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
-  return sharedSerde(jsonSerdes, parserOf('Serdes.json()', options), createJsonSerde)
+  return sharedSerde(jsonSerdes, parserOf(JSON_SERDE, options), createJsonSerde)
 }
 
 export function msgpackSerde<T>(options: StructuredSerdeOptions<T>): Serde<T> {
-  return sharedSerde(msgpackSerdes, parserOf('Serdes.msgpack()', options), createMsgpackSerde)
+  return sharedSerde(msgpackSerdes, parserOf(MSGPACK, options), createMsgpackSerde)
 }
 
 /** Equal options give the same serde, because the DSL compares serdes by identity. */
@@ -56,23 +60,64 @@ function sharedSerde<T>(
   return serdes.get(parse) as Serde<T>
 }
 
+function explain(error: unknown, serde: string, expected: string): unknown {
+  if (!(error instanceof UnsupportedValueError)) return error
+  if (error.path === '') return wrongType(serde, expected, error.value)
+  return new TypeError(
+    `${serde} expects ${expected}, but found ${describeValue(error.value)} at "${error.path}"; ` +
+      'replace it with an array, a plain object, a string or null',
+  )
+}
+
+/** A large double gets an exponent, because plain digits would be read back as a `bigint`. */
+function markLargeDouble(item: unknown): unknown {
+  const isLarge = typeof item === 'number' && Math.abs(item) > Number.MAX_SAFE_INTEGER
+  return isLarge ? rawJson(item.toExponential()) : item
+}
+
+/** The topology reads its internal topics itself, and expects the type that it wrote. */
+function warnOfChangedType(original: unknown, topic: string): void {
+  if (!INTERNAL_TOPIC.test(topic) || !['Date', 'Uint8Array'].includes(tagOf(original))) return
+  warnOfLoss(
+    `${JSON_SERDE} wrote ${describeValue(original)} to ${topic}, and will read it back as plain JSON; ` +
+      `restore it with the "parse" option, or use ${MSGPACK}`,
+  )
+}
+
+function parseValue<T>(serde: string, parse: Parser<T>, value: unknown): T {
+  const parsed = parse(value)
+  if (value === null && parsed === null) {
+    warnOfLoss(
+      `${serde} read an encoded null, which is processed and written as a null key or a tombstone`,
+    )
+  }
+  return parsed
+}
+
 function createJsonSerde<T>(parse: Parser<T>): Serde<T> {
   return {
-    serialize(value) {
-      const text: string | undefined = isLossy(value) ? undefined : JSON.stringify(value)
-      if (text === undefined || text === 'null') {
-        throw wrongType('Serdes.json()', 'a value that JSON can represent', value)
+    serialize(value, topic) {
+      try {
+        const text = printRecordJson(value, (item, original) => {
+          if (item !== original && parse === UNCHECKED) warnOfChangedType(original, topic)
+          return markLargeDouble(item)
+        })
+        if (text === 'null') throw new UnsupportedValueError(value, [])
+        return Buffer.from(text)
+      } catch (error) {
+        throw explain(error, JSON_SERDE, 'a value that JSON can represent')
       }
-      return Buffer.from(text)
     },
     deserialize(bytes) {
+      const text = decodeText(JSON_SERDE, bytes)
       let value: unknown
       try {
-        value = JSON.parse(bytes.toString())
+        value = parseRecordJson(text)
       } catch (error) {
-        throw wrongBytes('Serdes.json()', 'JSON', `invalid text (${messageOf(error)})`)
+        if (error instanceof RangeError) throw lossyBytes(JSON_SERDE, error.message)
+        throw wrongBytes(JSON_SERDE, 'JSON', `invalid text (${messageOf(error)})`)
       }
-      return parse(value)
+      return parseValue(JSON_SERDE, parse, value)
     },
   }
 }
@@ -84,21 +129,25 @@ function createMsgpackSerde<T>(parse: Parser<T>): Serde<T> {
     variableMapSize: true,
     encodeUndefinedAsNil: true,
     copyBuffers: true,
-    int64AsType: 'auto' as 'number',
+    mapsAsObjects: false,
   })
   return {
     serialize(value) {
-      if (isLossy(value)) throw wrongType('Serdes.msgpack()', 'plain data', value)
-      return packr.pack(value)
+      try {
+        return packr.pack(toPackable(value))
+      } catch (error) {
+        throw explain(error, MSGPACK, 'plain data')
+      }
     },
     deserialize(bytes) {
       let value: unknown
       try {
-        value = packr.unpack(bytes)
+        value = fromUnpacked(packr.unpack(bytes))
       } catch (error) {
-        throw wrongBytes('Serdes.msgpack()', 'MessagePack', `invalid data (${messageOf(error)})`)
+        throw wrongBytes(MSGPACK, 'MessagePack', `invalid data (${messageOf(error)})`)
       }
-      return parse(value)
+      checkPacked(bytes)
+      return parseValue(MSGPACK, parse, value)
     },
   }
 }

@@ -1,4 +1,5 @@
-import { inspect } from 'node:util'
+import { inspect, types } from 'node:util'
+import { acceptLoss, hasReplacedBytes, INVALID_UTF8 } from '../../src/base/data-loss.ts'
 
 /** `the number 5` or `an instance of Map`, for error messages. */
 export function describeValue(value: unknown): string {
@@ -8,6 +9,7 @@ export function describeValue(value: unknown): string {
     return `the ${typeof value} ${inspect(value, { maxStringLength: 40 })}`
   }
   if (Array.isArray(value)) return 'an array'
+  if (types.isDate(value) && Number.isNaN(value.getTime())) return 'an invalid Date'
   const className: unknown = value.constructor?.name
   const isPlain = typeof className !== 'string' || className === 'Object' || className === ''
   return isPlain ? 'an object' : `an instance of ${className}`
@@ -26,4 +28,23 @@ export function wrongBytes(serde: string, expected: string, found: string): Rang
   return new RangeError(
     `${serde} expects ${expected}, but found ${found}; use the serde that wrote the data`,
   )
+}
+
+/** The error for bytes that `serde` cannot deserialize without changing them. */
+export function lossyBytes(serde: string, found: string): RangeError {
+  return new RangeError(
+    `${serde} found ${found}; use Serdes.bytes() to pass the data through unchanged, or Serdes.lossy(serde) to accept the change`,
+  )
+}
+
+export function unpairedSurrogate(serde: string): TypeError {
+  return new TypeError(
+    `${serde} found a string with an unpaired surrogate, which UTF-8 cannot encode; call toWellFormed() to replace it`,
+  )
+}
+
+export function decodeText(serde: string, bytes: Buffer): string {
+  const text = bytes.toString()
+  if (!hasReplacedBytes(text, bytes) || acceptLoss(INVALID_UTF8)) return text
+  throw lossyBytes(serde, 'bytes that are not valid UTF-8')
 }

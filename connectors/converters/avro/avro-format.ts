@@ -88,7 +88,8 @@ function createReader(
     for (let levels = 1; ; levels = Math.ceil(levels * 1.25)) {
       const { schema, read } = readerFor(levels)
       try {
-        return { schema, value: read(openPayload(root, bytes, offset)) }
+        const payload = openPayload(root, bytes, offset)
+        return { schema, value: payload.finish(read(payload)) }
       } catch (error) {
         if (!(error instanceof DeeperValueError)) throw error
       }

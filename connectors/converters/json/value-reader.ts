@@ -1,13 +1,14 @@
+import { reportLoss, tolerateLoss } from '../../../src/base/data-loss.ts'
 import { DECIMAL_NAME, Decimal } from '../../../connect/api/data/logical.ts'
 import type { Field, Schema } from '../../../connect/api/data/schema.ts'
 import { Struct } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import { jsonToValue } from '../../../connect/converters/json-value-reader.ts'
+import { jsonToValue, UNDECLARED_FIELD } from '../../../connect/converters/json-value-reader.ts'
 import { isArray, isObject, printDocument } from '../../../registry/formats/json/json-document.ts'
 import { toDecimal } from '../../../registry/formats/json/json-document.ts'
 import type { JsonObject, JsonValue } from '../../../registry/formats/json/json-document.ts'
-import { ExactNumber } from '../../../src/base/exact-json.ts'
+import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { findEnumSymbols, isJsonText, isObjectMap, isUnion } from './connect-names.ts'
 import type { JsonSettings } from './json-settings.ts'
 
@@ -42,7 +43,8 @@ export class ValueReader {
   read(schema: Schema, json: JsonValue | undefined, path: string): Value {
     if (json === null || json === undefined) return this.#readNull(schema, json, path)
     if (isUnion(schema)) {
-      const [field] = findBranch(schema, json)
+      // Trying a branch loses nothing.
+      const [field] = tolerateLoss(() => findBranch(schema, json))
       if (field === null) throw mismatch('a value of one of the union types', json, path)
       return new Struct(schema).put(field.name, this.read(field.schema, json, path))
     }
@@ -75,6 +77,7 @@ export class ValueReader {
       if (item === undefined && path === '' && inner.defaultValue === null) continue
       struct.put(name, this.read(inner, item, `${path}/${name}`))
     }
+    for (const name of json.keys()) if (schema.field(name) === null) reportLoss(UNDECLARED_FIELD)
     return struct
   }
 
@@ -106,7 +109,7 @@ function readPrimitive(schema: Schema, json: NonNullable<JsonValue>): Value | un
     return type === 'STRING' || type === 'BYTES' ? jsonToValue(schema, json, false) : undefined
   }
   if (!(json instanceof ExactNumber)) return undefined
-  if (isFloat) return jsonToValue(schema, Number(json.text), false)
+  if (isFloat) return jsonToValue(schema, json as unknown as Json, false)
   if (schema.name === DECIMAL_NAME) return readDecimal(schema, json)
   const bits = INTEGER_BITS[type]
   const integer = bits === undefined ? null : scaleTo(json, 0)

@@ -1,4 +1,5 @@
 // Connect's logical types as Protobuf messages.
+import { reportLoss } from '../../../src/base/data-loss.ts'
 import {
   DATE_NAME,
   dateSchema,
@@ -112,8 +113,7 @@ const TIME: LogicalMessage = {
     const minutes =
       integerAt(values, 1, 'hours', 0, 24) * 60 + integerAt(values, 2, 'minutes', 0, 59)
     const seconds = minutes * 60 + integerAt(values, 3, 'seconds', 0, 59)
-    const ms =
-      seconds * 1000 + Math.floor(integerAt(values, 4, 'nanos', 0, 999_999_999) / NANOS_PER_MS)
+    const ms = seconds * 1000 + millisecondsAt(values, 4)
     if (ms > DAY_MS) throw new DataError('Expected a time of day up to 24:00:00')
     return new Instant(ms)
   },
@@ -135,7 +135,7 @@ const TIMESTAMP: LogicalMessage = {
   path: 'google/protobuf/timestamp.proto',
   createSchema: () => timestampSchema(),
   read(values) {
-    const ms = Math.floor(integerAt(values, 2, 'nanos', 0, 999_999_999) / NANOS_PER_MS)
+    const ms = millisecondsAt(values, 2)
     return new Instant(BigInt((values.get(1) ?? 0) as number | bigint) * 1000n + BigInt(ms))
   },
   write(value) {
@@ -153,4 +153,10 @@ export function logicalMessageOf({ name }: Schema): LogicalMessage | null {
 
 export function findLogicalMessage(messageName: string): LogicalMessage | null {
   return LOGICAL_MESSAGES.find(({ fullName }) => fullName === messageName) ?? null
+}
+
+function millisecondsAt(values: WireMessage, number: number): number {
+  const nanos = integerAt(values, number, 'nanos', 0, 999_999_999)
+  if (nanos % NANOS_PER_MS !== 0) reportLoss('a time was truncated to milliseconds')
+  return Math.floor(nanos / NANOS_PER_MS)
 }

@@ -1,4 +1,5 @@
 // Derives the Connect schema of a message, together with the function that converts its values.
+import { reportLoss } from '../../../src/base/data-loss.ts'
 import {
   Schema,
   type Field as ConnectField,
@@ -334,7 +335,11 @@ function compileScalar(type: ScalarType, field: Field): Draft {
       parameters: isImplied ? null : { [TYPE]: type },
     }),
     // Connect has no unsigned types. As in Java, a uint64 keeps its 64 bits.
-    bind: () => (value) =>
-      typeof value === 'bigint' ? plainInteger(BigInt.asIntN(64, value)) : value,
+    bind: () => (value) => {
+      if (typeof value !== 'bigint') return value
+      const signed = BigInt.asIntN(64, value)
+      if (signed !== value) reportLoss('a uint64 of 2^63 or more was read as a negative int64')
+      return plainInteger(signed)
+    },
   }
 }

@@ -1,6 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
+import { checkNumberRange } from '../number-range.ts'
 import {
   InvalidDataError,
   InvalidSchemaError,
@@ -98,15 +99,19 @@ class AvroSchema implements ParsedSchema {
   }
 
   decode(payload: Buffer): unknown {
-    return readPlain(this.root, openPayload(this.root, payload, 0))
+    const reader = openPayload(this.root, payload, 0)
+    return reader.finish(readPlain(this.root, reader))
   }
 
   encodeJson(text: string): Buffer {
-    return toPayload(this.root, encodeValue(this.root, parseJsonValue(text), 'json'))
+    const value = parseJsonValue(text)
+    checkNumberRange(text)
+    return toPayload(this.root, encodeValue(this.root, value, 'json'))
   }
 
   decodeJson(payload: Buffer): string {
-    return readJson(this.root, openPayload(this.root, payload, 0))
+    const reader = openPayload(this.root, payload, 0)
+    return reader.finish(readJson(this.root, reader))
   }
 }
 

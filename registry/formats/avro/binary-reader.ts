@@ -1,5 +1,11 @@
 // avsc's decoder is not used: it throws on a long above 2^53 by default, accepts an int beyond 32
 // bits, and does not bound an array, so that five bytes can expand to millions of nulls.
+import {
+  hasReplacedBytes,
+  INVALID_UTF8,
+  acceptLoss,
+  reportLoss,
+} from '../../../src/base/data-loss.ts'
 import { MAX_VALUE_DEPTH } from '../schema-format.ts'
 import { ValueError } from './value-error.ts'
 
@@ -22,6 +28,13 @@ export class BinaryReader {
 
   get position(): number {
     return this.#position
+  }
+
+  /** Returns the payload's value. Like Java's reader, it ignores any bytes after the value. */
+  finish<T>(value: T): T {
+    if (this.#position < this.#bytes.length)
+      reportLoss('bytes after the end of an Avro value were dropped')
+    return value
   }
 
   boolean(): boolean {
@@ -62,7 +75,10 @@ export class BinaryReader {
 
   string(): string {
     const start = this.#advance(this.int())
-    return this.#bytes.toString(undefined, start, this.#position)
+    const text = this.#bytes.toString(undefined, start, this.#position)
+    if (!hasReplacedBytes(text, this.#bytes, start, this.#position) || acceptLoss(INVALID_UTF8))
+      return text
+    throw new ValueError('the string is not valid UTF-8')
   }
 
   bytes(): Buffer {

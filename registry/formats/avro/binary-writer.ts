@@ -1,12 +1,14 @@
+import { canEncode, exceedsFloat, acceptLoss, ROUNDED_NUMBER } from '../../../src/base/data-loss.ts'
 import { InvalidDataError } from '../schema-format.ts'
 import { avsc, type Tap } from './avsc.ts'
+import { ValueError } from './value-error.ts'
 
 const INITIAL_BYTES = 1024
 const MAX_RETAINED_BYTES = 1024 * 1024
 const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024
 const MAX_VARINT_BYTES = 10
 
-/** Writes Avro's binary encoding to a growing buffer. The caller validates the values. */
+/** Writes Avro's binary encoding to a growing buffer. The caller validates the types. */
 export class BinaryWriter {
   readonly #tap: Tap = new (avsc().Tap)(Buffer.allocUnsafe(INITIAL_BYTES))
 
@@ -49,6 +51,9 @@ export class BinaryWriter {
   }
 
   float(value: number): void {
+    if (exceedsFloat(value) && !acceptLoss(ROUNDED_NUMBER)) {
+      throw new ValueError(`${value} is out of range for a float`)
+    }
     this.#reserve(4).writeFloat(value)
   }
 
@@ -57,6 +62,7 @@ export class BinaryWriter {
   }
 
   string(value: string): void {
+    if (!canEncode(value)) throw new ValueError('the string has an unpaired surrogate')
     // avsc would write a lone surrogate as invalid UTF-8.
     const text = value.toWellFormed()
     const maxBytes = text.length < INITIAL_BYTES ? 3 * text.length : Buffer.byteLength(text)

@@ -2,11 +2,18 @@
 // billions of nulls; they do not limit recursion; and they lose a map key named `__proto__`. avsc has
 // no hook for those checks, and exact longs and decimals would need custom types.
 import { shortenFloat } from '../../../src/base/numbers.ts'
-import { branchName, decimalOf, type AvroType } from './avro-type.ts'
+import { branchName, decimalOf, type AvroType, type UnionType } from './avro-type.ts'
 import type { BinaryReader } from './binary-reader.ts'
 import { decodeDecimal } from './decimals.ts'
 import { printDouble, quote } from './java-json.ts'
 import { within } from './value-error.ts'
+
+const branchNames = new WeakMap<object, string>()
+
+/** The union branch that an object was read from. Its fields may fit another branch as well. */
+export function findSourceBranch(value: object): string | undefined {
+  return branchNames.get(value)
+}
 
 /** Reads a plain JavaScript value. Throws `InvalidDataError`. */
 export function readPlain(type: AvroType, reader: BinaryReader): unknown {
@@ -22,7 +29,7 @@ export function readPlain(type: AvroType, reader: BinaryReader): unknown {
     case 'enum':
       return reader.choice(type.symbols)
     case 'union':
-      return readPlain(reader.choice(type.branches), reader)
+      return readUnion(type, reader)
     case 'array':
       return readItems(reader, () => readPlain(type.items, reader))
     case 'map':
@@ -32,6 +39,16 @@ export function readPlain(type: AvroType, reader: BinaryReader): unknown {
     default:
       return reader[type.type]()
   }
+}
+
+function readUnion({ branches }: UnionType, reader: BinaryReader): unknown {
+  const branch = reader.choice(branches)
+  const value = readPlain(branch, reader)
+  if (typeof value !== 'object' || value === null) return value
+  if (branches.some((other) => other !== branch && other.type !== 'null')) {
+    branchNames.set(value, branchName(branch))
+  }
+  return value
 }
 
 /** Reads a value as Avro's JSON encoding. Throws `InvalidDataError`. */

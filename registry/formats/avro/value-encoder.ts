@@ -1,6 +1,7 @@
 // avsc's encoders are not used. They cannot choose between two records or two number types in an
 // unwrapped union, reject union defaults that Java accepts, round longs in JSON, and quote values in
 // their errors. Converting a value to the form that they need would take as much code as writing it.
+import { reportLoss } from '../../../src/base/data-loss.ts'
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'
@@ -16,6 +17,7 @@ import {
 import { BinaryWriter } from './binary-writer.ts'
 import { encodeDecimal, signExtend } from './decimals.ts'
 import { floatingValue } from './java-json.ts'
+import { findSourceBranch } from './value-decoder.ts'
 import { mismatch, ValueError, within } from './value-error.ts'
 
 /**
@@ -179,6 +181,14 @@ class ValueEncoder {
       .map((branch) => ({ branch, loss: lossOf(branch, value, members) }))
       .sort((a, b) => a.loss - b.loss)
       .map(({ branch }) => [branch, value] as const)
+    const sourceName = findSourceBranch(value as object)
+    const source =
+      sourceName === undefined
+        ? undefined
+        : matching.find((each) => branchName(each) === sourceName)
+    if (source !== undefined)
+      return [[source, value], ...candidates.filter(([each]) => each !== source)]
+    if (members !== null && matching.length > 1) reportAmbiguity(matching, members)
     const named = members?.size === 1 && branches.find((each) => members.has(branchName(each)))
     if (named === false || named === undefined) return candidates
     return [[named, members?.get(branchName(named))], ...candidates]
@@ -240,6 +250,21 @@ function lossOf(branch: BranchType, value: unknown, members: Members | null): nu
   if (branch.type !== 'record' || members === null) return 0
   for (const key of members.keys()) if (!branch.fields.has(key as string)) return 1
   return 0
+}
+
+function reportAmbiguity(branches: readonly BranchType[], members: Members): void {
+  const names = branches
+    .filter(
+      (each) =>
+        each.type === 'record' &&
+        each.fields.size === members.size &&
+        lossOf(each, null, members) === 0,
+    )
+    .map(branchName)
+  if (names.length < 2) return
+  reportLoss(
+    `the Avro records ${names.join(', ')} have the same fields, so a union value was written as the first that fits; choose one with {"${names[1]}": value}`,
+  )
 }
 
 function toInteger(type: BranchType, value: unknown): number | bigint {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { types } from 'node:util'
+import { parseRecordJson } from '../../../src/base/record-json.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
@@ -45,6 +46,15 @@ export function parseDocument(source: string): JsonValue {
     throw new InvalidDataError(`Invalid JSON: ${messageOf(error)}`, { cause: error })
   }
   return new DocumentReader(text).read(0)
+}
+
+/** Converts valid JSON to plain values. Throws `InvalidDataError` instead of rounding a number. */
+export function parseValue(json: string): unknown {
+  try {
+    return parseRecordJson(json)
+  } catch (cause) {
+    throw new InvalidDataError(`The JSON payload has ${messageOf(cause)}`, { cause })
+  }
 }
 
 /** Reads text that `JSON.parse` has accepted, so it does not check the syntax. */
@@ -136,10 +146,13 @@ export function toDocument(input: unknown, path = '', depth = 0): JsonValue {
   checkDepth(depth)
   if (input instanceof ExactNumber) return input
   if (types.isUint8Array(input)) return Buffer.from(input).toString('base64')
+  if (types.isDate(input) && Number.isNaN(input.getTime())) {
+    throw new InvalidDataError(`Expected a JSON value at #${path}, found an invalid Date`)
+  }
   const value = hasToJson(input) ? input.toJSON() : input
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value
   if (typeof value === 'bigint' || (typeof value === 'number' && Number.isFinite(value))) {
-    return new ExactNumber(String(value))
+    return new ExactNumber(Object.is(value, -0) ? '-0' : String(value))
   }
   if (Array.isArray(value)) {
     return Array.from(value, (item, at) => toDocument(item, `${path}/${at}`, depth + 1))

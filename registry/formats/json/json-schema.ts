@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { parseExactJson } from '../../../src/base/exact-json.ts'
 import type {
   CompatibilityOptions,
   Incompatibility,
@@ -9,6 +8,7 @@ import type {
 import { describeDifference } from './differences.ts'
 import {
   parseDocument,
+  parseValue,
   payloadText,
   printDocument,
   toDocument,
@@ -59,7 +59,7 @@ class JsonSchema implements ParsedSchema {
   }
 
   decode(payload: Buffer): unknown {
-    return parseExactJson(this.decodeJson(payload))
+    return parseValue(this.decodeJson(payload))
   }
 
   encodeJson(text: string): Buffer {

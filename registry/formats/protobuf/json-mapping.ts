@@ -1,9 +1,11 @@
 // Protobuf's JSON mapping, with the choices of Confluent's console tools. The mapping of protobufjs
 // needs its generated codecs. That of @bufbuild/protobuf prints other text for floats and proto2
 // defaults, and its decoder has no limit on the number of fields.
+import { printRecordJson } from '../../../src/base/record-json.ts'
 import { parseExactJson } from '../../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { shortenFloat } from '../../../src/base/numbers.ts'
+import { checkNumberRange } from '../number-range.ts'
 import { InvalidDataError } from '../schema-format.ts'
 import { isWrapperName } from './builtin-sources.ts'
 import { STRING_FORMS } from './json-strings.ts'
@@ -44,12 +46,13 @@ export function parseJsonMessage(types: Linker, message: Message, text: string):
   } catch (error) {
     throw new InvalidDataError(`Invalid JSON: ${(error as Error).message}`, { cause: error })
   }
+  checkNumberRange(text)
   return new JsonReader(types).readMessage(message, json, message.name, 0)
 }
 
 /** Throws `InvalidDataError`. */
 export function printJsonMessage(types: Linker, message: Message, bytes: Buffer): string {
-  return JSON.stringify(new JsonWriter(types).decode(message, bytes, 0))
+  return printRecordJson(new JsonWriter(types).decode(message, bytes, 0))
 }
 
 /** Whether the JSON of a message is that of its only field. */

@@ -1,6 +1,13 @@
 // Protobuf's binary encoding. It drives the Reader and Writer of protobufjs directly, because the
 // library's reflection generates JavaScript from the names in a schema.
 import type * as Protobuf from 'protobufjs/minimal.js'
+import {
+  canEncode,
+  hasReplacedBytes,
+  INVALID_UTF8,
+  acceptLoss,
+  reportLoss,
+} from '../../../src/base/data-loss.ts'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'
 import { isPackable, messageOf, type Field, type Message, type ScalarType } from './model.ts'
@@ -67,7 +74,7 @@ export function encodeMessage(
   return Buffer.concat([...prefixes, writer.finish(true)])
 }
 
-/** Skips unknown fields. Throws `InvalidDataError`. */
+/** Skips and reports unknown fields. Throws `InvalidDataError`. */
 export function decodeMessage(
   message: Message,
   bytes: Buffer,
@@ -112,7 +119,7 @@ function isZero(value: WireValue): boolean {
   return Object.is(value, 0) || value === '' || value === false
 }
 
-function writeValue(writer: Protobuf.Writer, { type }: Field, value: WireValue): void {
+function writeValue(writer: Protobuf.Writer, { name, type }: Field, value: WireValue): void {
   if (typeof type === 'object') {
     if (type.kind === 'enum') writer.int32(value as number)
     else {
@@ -123,6 +130,8 @@ function writeValue(writer: Protobuf.Writer, { type }: Field, value: WireValue):
     const [low, high] = [value, value >> 32n].map((half) => Number(BigInt.asIntN(32, half)))
     writer[type]({ low, high } as never)
   } else if (typeof value === 'string') {
+    if (!canEncode(value))
+      throw new InvalidDataError(`The string in ${name} has an unpaired surrogate`)
     // protobufjs would encode a lone surrogate as invalid UTF-8, which readers reject.
     writer.string(value.toWellFormed())
   } else writer[type](value as never)
@@ -149,6 +158,10 @@ class Decoder {
       const isPacked = field !== undefined && (tag & 7) === DELIMITED && isPackable(field)
       if (field === undefined || (!isPacked && (tag & 7) !== wireTypeOf(field))) {
         reader.skipType(tag & 7, 0, tag >>> 3)
+        // Descriptors are not record data, and their options routinely have unknown fields.
+        if (!message.fullName.startsWith('google.protobuf.')) {
+          reportLoss(`Protobuf fields that ${message.fullName} does not declare were dropped`)
+        }
         continue
       }
       this.path.push(field.name)
@@ -187,7 +200,7 @@ class Decoder {
   #readValue(message: Message, { type }: Field, previous?: WireValue): WireValue {
     const reader = this.#reader
     if (type === 'string') {
-      return message.file.syntax === 'proto3' ? reader.stringVerify() : reader.string()
+      return message.file.syntax === 'proto3' ? reader.stringVerify() : this.#readUnverifiedString()
     }
     if (type === 'bytes') return reader.bytes() as Buffer
     if (typeof type === 'string') {
@@ -199,6 +212,13 @@ class Decoder {
     const values = this.readMessage(type, (previous ?? new Map()) as WireMessage)
     reader.len = outerEnd
     return values
+  }
+
+  #readUnverifiedString(): string {
+    const bytes = this.#reader.bytes() as Buffer
+    const text = bytes.toString()
+    if (!hasReplacedBytes(text, bytes) || acceptLoss(INVALID_UTF8)) return text
+    throw new Error('the string is not valid UTF-8')
   }
 
   /** Confines the reader to a length-delimited value, and returns its previous end. */

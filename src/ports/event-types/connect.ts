@@ -23,6 +23,8 @@ export interface ConnectEvents {
   'task.abandoned': Entry
   /** A record could not be processed while `errors.log.enable` was set. */
   'record.failed': Entry
+  /** A converter or transform lost data. A task reports each kind of loss once. */
+  'record.altered': Entry
   /** A source task aborted a transaction at its connector's request. */
   'transaction.aborted': Entry
   /** The REST API served a request. */

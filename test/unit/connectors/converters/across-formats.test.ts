@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { tolerateLoss, UNPAIRED_SURROGATE } from '../../../../src/base/data-loss.ts'
 import * as logical from '../../../../connect/api/data/logical.ts'
 import { Schema, STRING_SCHEMA, structSchema } from '../../../../connect/api/data/schema.ts'
 import type { SchemaType as ConnectType } from '../../../../connect/api/data/schema.ts'
@@ -33,7 +34,12 @@ function formatOf(type: SchemaType, properties: Properties = {}): ConnectFormat 
 async function through(type: SchemaType, data: SchemaAndValue, properties?: Properties) {
   const format = formatOf(type, properties)
   const parsed = await parseSchema(type, format.schemaText(data.schema), { isNew: true })
-  return format.reader(parsed, 1)(format.writer(data.schema, parsed)(data.value, NO_PREFIX), 0)
+  const losses: string[] = []
+  const result = tolerateLoss(
+    () => format.reader(parsed, 1)(format.writer(data.schema, parsed)(data.value, NO_PREFIX), 0),
+    (loss) => losses.push(loss),
+  )
+  return { ...result, losses }
 }
 
 /** Reads a value that a client wrote. */
@@ -140,6 +146,7 @@ describe('generated Connect data', () => {
     const property = fc.asyncProperty(data, async (given) => {
       const result = await through(second, await through(first, given, properties), properties)
       expect(contents(result.value)).toEqual(contents(given.value))
+      expect(result.losses).toEqual([])
     })
     await fc.assert(property, { numRuns: 25, endOnFailure: true })
   })
@@ -187,7 +194,10 @@ it.each(['AVRO', 'PROTOBUF'] as const)('writes a JSON Schema enum as a %s string
 })
 
 it.each(['AVRO', 'PROTOBUF'] as const)('writes a lone surrogate as U+FFFD in %s', async (type) => {
-  expect((await through(type, { schema: STRING_SCHEMA, value: 'a\ud800' })).value).toBe('a\ufffd')
+  expect(await through(type, { schema: STRING_SCHEMA, value: 'a\ud800' })).toMatchObject({
+    value: 'a\ufffd',
+    losses: [UNPAIRED_SURROGATE],
+  })
 })
 
 describe('a list of key-value records', () => {

@@ -1,0 +1,101 @@
+// msgpackr silently changes several kinds of values. These functions run before and after it.
+import { isUtf8 } from 'node:buffer'
+import { types } from 'node:util'
+import { acceptLoss, canEncode, INVALID_UTF8 } from '../../src/base/data-loss.ts'
+import { MAX_JSON_DEPTH } from '../../src/base/json-limits.ts'
+import { plainInteger } from '../../src/base/numbers.ts'
+import { isOmitted, tagOf, UnsupportedValueError } from '../../src/base/record-json.ts'
+import { warnOfLoss } from '../../src/real/loss-warning.ts'
+import { lossyBytes, unpairedSurrogate } from './value-checks.ts'
+
+export const MSGPACK = 'Serdes.msgpack()'
+
+/** For the formats 0xc4 to 0xdf: the size of the length, or of the data if it has a fixed size. */
+const SIZES = [1, 2, 4, 1, 2, 4, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 16, 1, 2, 4, 2, 4, 2, 4]
+const TIMESTAMP_EXTENSION = 0xff
+const NANOS_PER_MS = 1_000_000
+
+/** Copies a value into types that msgpackr writes exactly. Throws `UnsupportedValueError`. */
+export function toPackable(value: unknown, path: string[] = []): unknown {
+  if (typeof value === 'string' && !canEncode(value)) throw unpairedSurrogate(MSGPACK)
+  if (Object.is(value, -0)) warnOfLoss(`${MSGPACK} wrote -0 as 0`)
+  if (typeof value === 'function' || typeof value === 'symbol')
+    throw new UnsupportedValueError(value, path)
+  if (typeof value !== 'object' || value === null) return value
+  if (path.length > MAX_JSON_DEPTH) {
+    throw new TypeError(
+      `${MSGPACK} found a cycle, or more than ${MAX_JSON_DEPTH} levels of nesting`,
+    )
+  }
+  // msgpackr uses `instanceof`, so values from another realm are rebuilt in this one.
+  if (types.isUint8Array(value)) return Buffer.from(value.buffer, value.byteOffset, value.length)
+  if (types.isArrayBuffer(value)) return Buffer.from(value)
+  if (types.isDate(value)) {
+    if (Number.isNaN(value.getTime())) throw new UnsupportedValueError(value, path)
+    return new Date(value.getTime())
+  }
+  if (Array.isArray(value))
+    return Array.from(value, (item, at) => packMember(String(at), item, path))
+  const { toJSON } = value as { toJSON?: unknown }
+  const json: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value
+  if (json !== value) return packMember('toJSON()', json, path)
+  if (tagOf(value) !== 'Object') throw new UnsupportedValueError(value, path)
+  const members = new Map<unknown, unknown>()
+  for (const [key, item] of Object.entries(value)) {
+    members.set(toPackable(key, path), isOmitted(value, item) ? null : packMember(key, item, path))
+  }
+  return members
+}
+
+function packMember(key: string, item: unknown, path: string[]): unknown {
+  path.push(key)
+  const packable = toPackable(item, path)
+  path.pop()
+  return packable
+}
+
+/** Converts maps to objects. msgpackr's own conversion renames the key `__proto__`. */
+export function fromUnpacked(value: unknown): unknown {
+  if (typeof value === 'bigint') return plainInteger(value)
+  if (Array.isArray(value)) return value.map(fromUnpacked)
+  if (!(value instanceof Map)) return value
+  return Object.fromEntries(
+    Array.from(value, ([key, item]) => [toPropertyName(key), fromUnpacked(item)]),
+  )
+}
+
+function toPropertyName(key: unknown): string {
+  if (typeof key === 'string') return key
+  if (typeof key === 'object' && key !== null) throw new TypeError('a map key is not a primitive')
+  warnOfLoss(`${MSGPACK} converted a map key of another type to a string`)
+  return String(key)
+}
+
+/** Checks the strings and timestamps of MessagePack that msgpackr has accepted. */
+export function checkPacked(bytes: Buffer): void {
+  for (let at = 0; at < bytes.length;) {
+    const format = bytes[at++] as number
+    const isFixedString = format >= 0xa0 && format <= 0xbf
+    if (!isFixedString && (format < 0xc4 || format > 0xdf)) continue
+    const isSizedString = format >= 0xd9 && format <= 0xdb
+    const isExtension = (format >= 0xc7 && format <= 0xc9) || (format >= 0xd4 && format <= 0xd8)
+    let size = isFixedString ? format - 0xa0 : (SIZES[format - 0xc4] as number)
+    if (isSizedString || (format >= 0xc4 && format <= 0xc9)) {
+      at += size
+      size = bytes.readUIntBE(at - size, size)
+    }
+    if (isFixedString || isSizedString) checkString(bytes, at, at + size)
+    else if (isExtension && bytes[at++] === TIMESTAMP_EXTENSION && size >= 8) {
+      const nanos = bytes.readUInt32BE(at) >>> (size === 8 ? 2 : 0)
+      if (nanos % NANOS_PER_MS !== 0) warnOfLoss(`${MSGPACK} rounded a timestamp to milliseconds`)
+    }
+    at += size
+  }
+}
+
+function checkString(bytes: Buffer, start: number, end: number): void {
+  let at = start
+  while (at < end && (bytes[at] as number) < 0x80) at += 1
+  if (at === end || isUtf8(bytes.subarray(at, end))) return
+  if (!acceptLoss(INVALID_UTF8)) throw lossyBytes(MSGPACK, 'a string that is not valid UTF-8')
+}
