@@ -1,3 +1,4 @@
+import { decodeLeniently } from '../../src/base/data-loss.ts'
 import { javaDouble } from '../../src/base/java-double.ts'
 import { shortenFloat } from '../../src/base/numbers.ts'
 
@@ -13,14 +14,14 @@ export function deserializerOf(className: string): Deserializer | null {
 }
 
 const DESERIALIZERS: ReadonlyMap<string, Deserializer> = new Map([
-  ['StringDeserializer', (bytes) => bytes.toString('utf8')],
+  ['StringDeserializer', decodeLeniently],
   ['ShortDeserializer', sized('ShortDeserializer', 2, (bytes) => String(bytes.readInt16BE()))],
   ['IntegerDeserializer', sized('IntegerDeserializer', 4, (bytes) => String(bytes.readInt32BE()))],
   ['LongDeserializer', sized('LongDeserializer', 8, (bytes) => String(bytes.readBigInt64BE()))],
   ['FloatDeserializer', sized('Deserializer', 4, (bytes) => floatText(bytes.readFloatBE()))],
   ['DoubleDeserializer', sized('Deserializer', 8, (bytes) => doubleText(bytes.readDoubleBE()))],
   ['BooleanDeserializer', sized('BooleanDeserializer', 1, booleanText)],
-  ['UUIDDeserializer', (bytes) => bytes.toString('utf8')],
+  ['UUIDDeserializer', decodeLeniently],
   ['BytesDeserializer', bytesText],
 ])
 

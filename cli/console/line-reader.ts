@@ -1,3 +1,4 @@
+import { decodeLeniently, tolerateLoss, type LossListener } from '../../src/base/data-loss.ts'
 import type { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ProducerHeader, ProducerRecord, Properties } from '../../src/client/index.ts'
 import { ToolError } from '../tool-errors.ts'
@@ -137,20 +138,30 @@ function problem(message: string): ToolError {
 /**
  * Yields the lines of a UTF-8 stream, without a leading byte order mark. Lines end with LF, CR,
  * CRLF or the end of the stream. A line that ends with CR is yielded without waiting for an LF.
+ * Invalid UTF-8 is replaced, as in Kafka, and reported before its line is yielded.
  */
-export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
-  const decoder = new TextDecoder()
+export async function* linesOf(
+  chunks: AsyncIterable<Buffer>,
+  onLoss?: LossListener,
+): AsyncGenerator<string> {
+  // Lines are split as Latin-1, which has one character for each byte.
+  let isFirst = true
+  const decode = (line: string): string => {
+    const bytes = Buffer.from(isFirst ? line.replace(/^\xef\xbb\xbf/, '') : line, 'latin1')
+    isFirst = false
+    return tolerateLoss(() => decodeLeniently(bytes), onLoss)
+  }
   let rest = ''
   let wasCr = false
   for await (const chunk of chunks) {
-    rest += decoder.decode(chunk, { stream: true })
+    rest += chunk.toString('latin1')
     if (wasCr && rest.startsWith('\n')) rest = rest.slice(1)
-    if (rest !== '') wasCr = false
+    if (chunk.length > 0) wasCr = false
     const lines = rest.split(/\r\n|\n|\r/)
     if (rest.endsWith('\r')) wasCr = true
     rest = lines.pop() ?? ''
-    yield* lines
+    for (const line of lines) yield decode(line)
   }
-  rest += decoder.decode()
-  if (rest !== '') yield rest
+  const last = decode(rest)
+  if (last !== '') yield last
 }

@@ -1,3 +1,4 @@
+import { oncePerLoss, tolerateLoss } from '../../src/base/data-loss.ts'
 import { ConnectionError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import {
   createClient,
@@ -122,13 +123,14 @@ class RecordReader {
   /** Rethrows formatter errors unless `--skip-message-on-error` is set. */
   async printAll(formatter: AsyncFormatter): Promise<void> {
     const { maxMessages, skipsErrors } = this.#plan
+    const warn = oncePerLoss((loss) => this.#io.err(`warning: in message ${this.count}, ${loss}`))
     while (this.count < maxMessages) {
       const record = await this.#next()
       if (record === null) return
       this.count += 1
       let bytes: Buffer
       try {
-        bytes = await formatter(record)
+        bytes = await tolerateLoss(() => formatter(record), warn)
       } catch (error) {
         if (error instanceof FormatterUnavailableError) {
           // The record's offset is not committed, so the next run reads the record again.

@@ -1,3 +1,4 @@
+import { oncePerLoss, tolerateLoss } from '../../src/base/data-loss.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { createClient, type Producer, type ProducerRecord } from '../../src/client/index.ts'
 import { toolPorts } from '../tool-ports.ts'
@@ -51,11 +52,12 @@ async function sendLines(
 ): Promise<void> {
   const prompt = process.stdin.isTTY && process.stdout.isTTY ? '>' : ''
   const inFlight = { sends: new Set<Promise<void>>(), characters: 0 }
-  let lineNumber = 0
+  let lineNumber = 1
+  const warn = oncePerLoss((loss) => io.err(`warning: on line ${lineNumber}, ${loss}`))
   process.stdout.write(prompt)
-  for await (const line of linesOf(process.stdin as AsyncIterable<Buffer>)) {
+  for await (const line of linesOf(process.stdin as AsyncIterable<Buffer>, warn)) {
+    const record = tolerateLoss(() => read(line, lineNumber), warn)
     lineNumber += 1
-    const record = read(line, lineNumber)
     if (record !== null && plan.isSync) await producer.send(record)
     else if (record !== null) {
       inFlight.characters += line.length

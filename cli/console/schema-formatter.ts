@@ -1,4 +1,5 @@
 // Confluent's SchemaMessageFormatter: decodes the key and value for the default formatter.
+import { oncePerLoss, tolerateLoss, type LossListener } from '../../src/base/data-loss.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
 import type { RegistryClient } from '../../registry/client/registry-client.ts'
 import { RegistryError } from '../../registry/client/registry-types.ts'
@@ -29,17 +30,17 @@ type Part = 'key' | 'value'
 /** Throws `ConfigError` for an invalid property. */
 export function schemaFormatter(options: SchemaOptions, context: RegistryContext): AsyncFormatter {
   const { properties } = options
-  const decoder = new PartDecoder(openRegistry(properties, KNOWN, context), options)
+  const warn = oncePerLoss(context.warn)
+  const decoder = new PartDecoder(openRegistry(properties, KNOWN, context), options, warn)
   const layout = { ...properties, 'key.deserializer': '', 'value.deserializer': '' }
   const print = defaultFormatter(layout, context.warn)
   const printsKey = isOn(properties, 'print.key')
   const printsValue = isOn(properties, 'print.value', true)
-  return async (record) =>
-    print({
-      ...record,
-      key: printsKey ? await decoder.decode(record, 'key') : null,
-      value: printsValue ? await decoder.decode(record, 'value') : null,
-    })
+  return async (record) => {
+    const key = printsKey ? await decoder.decode(record, 'key') : null
+    const value = printsValue ? await decoder.decode(record, 'value') : null
+    return tolerateLoss(() => print({ ...record, key, value }), warn)
+  }
 }
 
 class PartDecoder {
@@ -50,9 +51,11 @@ class PartDecoder {
   readonly #nullLiteral: string
   /** Null unless IDs are printed. */
   readonly #idSeparator: string | null
+  readonly #warn: LossListener
   readonly #schemas = new Map<number, ParsedSchema>()
 
-  constructor(client: RegistryClient, { type, properties }: SchemaOptions) {
+  constructor(client: RegistryClient, { type, properties }: SchemaOptions, warn: LossListener) {
+    this.#warn = warn
     this.#client = client
     this.#requiresPrefix = type !== null
     this.#plain = {
@@ -68,12 +71,15 @@ class PartDecoder {
     const { topic, partition, offset, [part]: bytes } = record
     const plain = this.#plain[part]
     try {
-      if (plain !== null) return bytes === null ? null : Buffer.from(plain(bytes))
+      if (plain !== null) return bytes === null ? null : this.#print(() => plain(bytes))
       if (bytes === null) return this.#withId(Buffer.from(this.#nullLiteral), null)
       if (!this.#requiresPrefix && !hasSchemaPrefix(bytes)) return this.#withId(bytes, null)
       const id = readSchemaId(bytes)
       const schema = await this.#schema(id)
-      return this.#withId(Buffer.from(schema.decodeJson(bytes.subarray(PREFIX_BYTES))), id)
+      return this.#withId(
+        this.#print(() => schema.decodeJson(bytes.subarray(PREFIX_BYTES))),
+        id,
+      )
     } catch (error) {
       if (error instanceof FormatterUnavailableError) throw error
       const where = `the ${part} at offset ${offset} of ${topic}-${partition}`
@@ -81,6 +87,10 @@ class PartDecoder {
         part === 'key' && plain === null ? '. A key without a schema needs key.deserializer' : ''
       throw new ToolError(`Cannot decode ${where}: ${messageOf(error)}${hint}`)
     }
+  }
+
+  #print(decode: () => string): Buffer {
+    return Buffer.from(tolerateLoss(decode, this.#warn))
   }
 
   #withId(text: Buffer, id: number | null): Buffer {

@@ -28,18 +28,20 @@ export function RecordTable({ records, empty }: RecordTableProps): JSX.Element {
   )
 }
 
-function Value({ record: { value, headers } }: { readonly record: RecordRow }): JSX.Element {
+function Value({ record }: { readonly record: RecordRow }): JSX.Element {
+  const { value, headers, omittedHeaders = 0 } = record
   return (
     <>
       <Bytes payload={value} absent="tombstone" />
       {headers.length > 0 && (
         <details>
-          <summary>{formatCount(headers.length, 'header')}</summary>
+          <summary>{formatCount(headers.length + omittedHeaders, 'header')}</summary>
           {headers.map(({ name, value: payload }, index) => (
             <p key={index}>
               <b>{name}</b>: <Bytes payload={payload} absent="null" />
             </p>
           ))}
+          {omittedHeaders > 0 && <p class="muted">{formatNumber(omittedHeaders)} more not shown</p>}
         </details>
       )}
     </>
@@ -54,10 +56,11 @@ interface BytesProps {
 
 export function Bytes({ payload, absent }: BytesProps): JSX.Element {
   if (payload === null) return <i class="muted">{absent}</i>
-  const { text, isBinary, isTruncated, sizeBytes, schema, decodeError } = payload
+  const { text, isBinary, isTruncated, sizeBytes, schema, decodeError, decodeWarning } = payload
   if (sizeBytes === 0) return <i class="muted">empty</i>
   return (
     <>
+      {text.startsWith('\uFEFF') && <i class="muted">BOM </i>}
       <code>{isBinary ? `0x${text}` : text}</code>
       {isTruncated && <i class="muted"> … {formatBytes(sizeBytes)} in total</i>}
       {schema !== undefined && (
@@ -67,6 +70,7 @@ export function Bytes({ payload, absent }: BytesProps): JSX.Element {
         </>
       )}
       {decodeError !== undefined && <p class="muted">Not decoded: {decodeError}</p>}
+      {decodeWarning !== undefined && <p class="muted">Incomplete: {decodeWarning}</p>}
     </>
   )
 }

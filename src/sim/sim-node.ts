@@ -146,7 +146,7 @@ export class SimNode {
     const { losesUnsynced = false, isSilent = false } = options
     this.#options.emit('node.crashed', { losesUnsynced, isSilent })
     this.#options.network.crash(this.name, isSilent)
-    this.#reportLoss(this.disk.crash(losesUnsynced, options.tear), this.store.crash(losesUnsynced))
+    this.#acceptLoss(this.disk.crash(losesUnsynced, options.tear), this.store.crash(losesUnsynced))
   }
 
   restart(): NodePorts {
@@ -227,7 +227,7 @@ export class SimNode {
     }
   }
 
-  #reportLoss({ files, names }: DiskLoss, storeChanges: number): void {
+  #acceptLoss({ files, names }: DiskLoss, storeChanges: number): void {
     if (names > 0) this.#options.emit('disk.lost-names', { count: names })
     for (const { path, lostBytes } of files) {
       this.#options.emit('disk.lost-tail', { path, lostBytes })
