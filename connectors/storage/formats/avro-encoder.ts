@@ -1,3 +1,4 @@
+import { warnIfLossy } from '../../../src/real/loss-warning.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import { sameSchema } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
@@ -53,7 +54,10 @@ export class AvroEncoder<Layout> {
     try {
       const { schemaText, layout, write } = (this.#last = this.#find(schema))
       this.#output.reset()
-      write(this.#output, value)
+      warnIfLossy(
+        () => write(this.#output, value),
+        (loss) => `In an Avro or Parquet file, ${loss}`,
+      )
       return { schemaText, layout, bytes: this.#output.copy() }
     } catch (cause) {
       const isKnown = cause instanceof InvalidDataError || cause instanceof InvalidSchemaError

@@ -1,0 +1,166 @@
+import { isUtf8 } from 'node:buffer'
+import { runInNewContext } from 'node:vm'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { Serde } from '../../../../streams/api/serde.ts'
+import { Serdes } from '../../../../streams/serdes/serdes.ts'
+import {
+  anyBytes,
+  anyText,
+  changesAsDouble,
+  collectLosses,
+  exactValue,
+  finiteDouble,
+  int64,
+  nested,
+  numberLiteral,
+  unsafeInt64,
+  validText,
+} from '../../../support/record-data.ts'
+
+const copy = (serde: Serde<unknown>, bytes: Buffer) =>
+  serde.serialize(serde.deserialize(bytes, 't'), 't')
+const store = (serde: Serde<unknown>, value: unknown) =>
+  serde.deserialize(serde.serialize(value, 't'), 't')
+const scalar = fc.oneof(
+  validText,
+  unsafeInt64,
+  fc.maxSafeInteger(),
+  fc.boolean(),
+  fc.constant(null),
+)
+const packable = fc.oneof(
+  scalar,
+  anyBytes,
+  fc.date({ noInvalidDate: true }),
+  fc.double().map((value) => value + 0),
+)
+
+it.each<[string, Serde<unknown>, fc.Arbitrary<unknown>]>([
+  ['bytes', Serdes.bytes(), anyBytes],
+  ['long', Serdes.long(), fc.maxSafeInteger()],
+  ['bigint', Serdes.bigint(), int64],
+  ['integer', Serdes.integer(), fc.integer()],
+  ['short', Serdes.short(), fc.integer({ min: -32_768, max: 32_767 })],
+  ['double', Serdes.double(), fc.double()],
+  ['float', Serdes.float(), fc.float()],
+  ['json', Serdes.json(), nested(fc.oneof(scalar, anyText, finiteDouble))],
+  ['msgpack', Serdes.msgpack(), nested(packable)],
+])('%s reads back any value of its type', (_, serde, values) => {
+  fc.assert(
+    fc.property(values, (value) => {
+      expect(store(serde, value)).toEqual(value)
+    }),
+  )
+})
+
+it.each(['string', 'msgpack'] as const)('%s keeps or rejects any text', (name) => {
+  const serde = Serdes[name]()
+  fc.assert(
+    fc.property(anyText, (text) => {
+      if (text.isWellFormed()) expect(store(serde, text)).toBe(text)
+      else expect(() => store(serde, text)).toThrow('unpaired surrogate')
+    }),
+  )
+  fc.assert(
+    fc.property(anyBytes, (data) => {
+      const bytes =
+        name === 'string' ? data : Buffer.of(0xda, data.length >> 8, data.length, ...data)
+      if (isUtf8(data)) expect(Buffer.from(serde.deserialize(bytes, 't') as string)).toEqual(data)
+      else expect(() => copy(serde, bytes)).toThrow('not valid UTF-8; use Serdes.bytes()')
+    }),
+  )
+})
+
+it.each([1e39, 1e-46])('float rejects %d', (value) => {
+  expect(() => store(Serdes.float(), value)).toThrow('range of a 32-bit float')
+})
+
+describe.each(['json', 'msgpack'] as const)('%s', (name) => {
+  const serde = Serdes[name]()
+
+  it('rejects a nested value that it would lose, and names the path', () => {
+    const values = [
+      new Set([1]),
+      new Map(),
+      runInNewContext('new Set()'),
+      new Error('x'),
+      /x/,
+      new Date(NaN),
+      Float64Array.of(1),
+      Promise.resolve(),
+      Symbol('x'),
+      () => 1,
+    ]
+    for (const seen of [...values, ...(name === 'json' ? [NaN, Infinity, [undefined]] : [])]) {
+      expect(() => store(serde, { a: {}, b: [1, { seen }] })).toThrow('at "b.1.seen')
+    }
+  })
+
+  it('writes class instances and honours toJSON', () => {
+    class Order {
+      url = new URL('http://shop/')
+      describe = () => 'order'
+    }
+    expect(store(serde, new Order())).toMatchObject({ url: 'http://shop/' })
+  })
+
+  it('rejects a cycle', () => {
+    const cycle: unknown[] = []
+    cycle.push(cycle)
+    expect(() => store(serde, cycle)).toThrow(/circular|cycle/)
+  })
+})
+
+describe('json', () => {
+  const copyText = (text: string) => copy(Serdes.json(), Buffer.from(text)).toString()
+
+  it('keeps any number, or rejects it if it would be rounded', () => {
+    fc.assert(
+      fc.property(numberLiteral, (literal) => {
+        const isRounded = /[.e]/i.test(literal) && changesAsDouble(literal)
+        if (isRounded) expect(() => copyText(`[${literal}]`)).toThrow('would be rounded')
+        else expect(exactValue(copyText(`[${literal}]`).slice(1, -1))).toBe(exactValue(literal))
+        expect(copyText(`["\\"${literal}]"]`)).toBe(`["\\"${literal}]"]`)
+      }),
+      { numRuns: 500 },
+    )
+  })
+
+  it('reads a byte order mark and the 17-digit form of a double', () => {
+    expect(copyText('\uFEFF[0.10000000000000001]')).toBe('[0.1]')
+  })
+
+  it('rejects invalid UTF-8 in a string', () => {
+    expect(() => copy(Serdes.json(), Buffer.from('"é"', 'latin1'))).toThrow('not valid UTF-8')
+  })
+
+  it('warns about a Date only where the topology reads it back', () => {
+    const write = (topic: string) =>
+      collectLosses(() => Serdes.json().serialize([new Date(0)], topic)).losses
+    expect(write('app-store-changelog')).toContain('an instance of Date')
+    expect(write('out')).toBe('')
+  })
+})
+
+it.each([
+  ['810102', 'map key'],
+  ['d7ff0000000400000001', 'timestamp'],
+  ['cb8000000000000000', '-0'],
+  ['c0', 'tombstone'],
+])('msgpack warns when it changes %s', (hex, loss) => {
+  expect(collectLosses(() => copy(Serdes.msgpack(), Buffer.from(hex, 'hex'))).losses).toContain(
+    loss,
+  )
+})
+
+it('lossy accepts replaced text and rounded numbers, but not a Set', () => {
+  const json = Serdes.lossy(Serdes.json())
+  expect(json).toBe(Serdes.lossy(Serdes.json()))
+  expect(json.deserialize(Buffer.from('["é",0.100000000000000000001]', 'latin1'), 't')).toEqual([
+    '\uFFFD',
+    0.1,
+  ])
+  expect(() => store(json, [new Set()])).toThrow('Set')
+  expect(() => copy(Serdes.string(), Buffer.of(255))).toThrow('not valid UTF-8')
+})
