@@ -17,14 +17,23 @@ export const ALL_INTERFACES = '0.0.0.0'
 export function sharedClusterOptions(
   flags: ClusterFlags & AccessFlags,
 ): Pick<StartClusterOptions, 'brokers' | 'port' | 'advertisedHost' | 'registry' | 'security'> {
-  const { brokers, port, advertisedHost, tls, user, acls, registryVersion: version } = flags
+  const {
+    brokers,
+    port,
+    advertisedHost,
+    tls = false,
+    user = {},
+    acls,
+    registryVersion: version,
+  } = flags
+  const users = Object.keys(user).length === 0 ? undefined : user
   const registry = serverOptions(flags, flags.registry, flags.registryPort)
   return {
     brokers,
     port,
     advertisedHost,
     registry: registry && { ...registry, ...(version !== undefined && { version }) },
-    security: { tls, users: user, acls: acls === undefined ? undefined : readAclFile(acls) },
+    security: { tls, users, acls: acls === undefined ? undefined : readAclFile(acls) },
   }
 }
 
