@@ -265,7 +265,7 @@ export interface SinkConnector extends Connector {
 export interface Converter {
   fromConnectData(topic: string, schema: Schema | null, value: Value): Buffer | null
   toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue
-  /** Called when the task has stopped, if it used the converter for keys or values. */
+  /** Called for a key or value converter when the task has stopped or its worker is killed. */
   close?(): void
 }
 
@@ -280,7 +280,7 @@ export interface AsyncConverter {
     value: Value,
   ): Buffer | null | Promise<Buffer | null>
   toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue | Promise<SchemaAndValue>
-  /** Called when the task has stopped. It should cancel the conversions that are still pending. */
+  /** Called when the task has stopped or its worker is killed. It should cancel pending conversions. */
   close?(): void
 }
 

@@ -61,7 +61,7 @@ export class HttpSinkClient {
       if (attempt >= retries) {
         throw new ConnectError(`${describe(request)} failed ${attempt + 1} times: ${problem}`)
       }
-      context.warn(`${describe(request)}: ${problem}; retrying`)
+      if (!context.signal.aborted) context.warn(`${describe(request)}: ${problem}; retrying`)
       const maxMs = attempt === 0 ? backoffMs : MAX_BACKOFF_MS
       await context.sleep(retryAfterMs ?? exponentialBackoffMs(attempt, backoffMs, maxMs))
     }

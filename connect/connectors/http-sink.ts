@@ -44,6 +44,7 @@ interface Entry {
 }
 
 class HttpSinkTask implements SinkTask {
+  readonly #killed = new AbortController()
   #sender: BatchSender | null = null
 
   start(properties: Properties, context: SinkTaskContext): void {
@@ -52,7 +53,8 @@ class HttpSinkTask implements SinkTask {
     if (deletes && !config.string('http.api.url').includes('${key}')) {
       context.warn('http.api.url has no ${key}, so every tombstone sends DELETE to the same URL')
     }
-    this.#sender = new BatchSender(config, context)
+    const signal = AbortSignal.any([context.signal, this.#killed.signal])
+    this.#sender = new BatchSender(config, { ...context, signal })
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -61,6 +63,10 @@ class HttpSinkTask implements SinkTask {
 
   stop(): void {
     this.#sender = null
+  }
+
+  onWorkerKill(): void {
+    this.#killed.abort()
   }
 }
 

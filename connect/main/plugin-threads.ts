@@ -34,7 +34,7 @@ export class PluginThreads implements PluginIsolation {
   createTask(task: IsolatedTask): CreatedTask {
     const thread = new TaskThread(task, this.#modules)
     return {
-      running: { run: () => thread.run() },
+      running: thread,
       metrics: { enter: () => undefined, all: () => thread.metrics },
     }
   }
@@ -79,6 +79,10 @@ class TaskThread {
       this.#thread = null
       if (this.#member !== null) await this.#task.removeMember(this.#member)
     }
+  }
+
+  onWorkerKill(): void {
+    void this.#thread?.terminate()
   }
 
   #start(resolve: () => void, reject: (error: Error) => void): void {

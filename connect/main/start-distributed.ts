@@ -53,7 +53,7 @@ export interface DistributedWorker {
   readonly url: string
   /** Idempotent. Other workers take over after `scheduled.rebalance.max.delay.ms`. */
   stop(): Promise<void>
-  /** Call this after ending the worker's ports, to close the connections of its plugins too. */
+  /** Call this after ending the worker's ports, to close its other connections and threads too. */
   killPlugins(): void
 }
 
@@ -129,6 +129,9 @@ async function startWorker(
     herder,
     url: advertisedUrl,
     stop: () => (stopping ??= stop()),
-    killPlugins: () => plugins.instances.kill(),
+    killPlugins: () => {
+      plugins.instances.kill()
+      client.close?.()
+    },
   }
 }

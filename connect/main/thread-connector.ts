@@ -113,6 +113,10 @@ export class ThreadConnector implements RunnableConnector {
     this.#rejectAll(new ConnectError('The connector thread was terminated'))
   }
 
+  onWorkerKill(): void {
+    void this.#thread?.terminate()
+  }
+
   #startThread(context: ConnectorContext | null): void {
     this.#thread = new WatchedThread({
       entry: 'connector-thread',

@@ -40,7 +40,7 @@ export interface IsolatedTask {
 
 export interface RunnableConnector extends Pick<
   SourceConnector,
-  'start' | 'taskConfigs' | 'stop' | 'validate'
+  'start' | 'taskConfigs' | 'stop' | 'validate' | 'onWorkerKill'
 > {
   /** The offsets match the connector's type. */
   alterOffsets?(

@@ -49,4 +49,6 @@ export interface TaskOptions {
 export interface RunningTask {
   /** Resolves when the task has shut down, and rejects if it failed. */
   run(): Promise<void>
+  /** Releases what killing the worker's ports does not. */
+  onWorkerKill?(): void
 }

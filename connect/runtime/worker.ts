@@ -121,8 +121,10 @@ export class Worker {
       name,
       configure: () => this.#configOf(name, requireNonNull(submitted), emit),
       create: (config) =>
-        isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
-        this.#options.plugins.instances.track(config.plugin.create()),
+        this.#options.plugins.instances.track(
+          isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
+            config.plugin.create(),
+        ),
       clock,
       ports: this.#options.clients.ports,
       log,
@@ -261,15 +263,17 @@ export class Worker {
       onTopicUsed: this.#topicListener(id, task),
     }
     const isolation = isolationOf(this.#options, config.properties)
-    if (isolation === null) return createTask(shared, { ...common, config, properties })
-    return isolation.createTask({
-      ...shared,
-      ...common,
-      group: this.#options.group ?? null,
-      connectorProperties: config.properties,
-      taskProperties: properties,
-      removeMember: (member) => this.#offsets.removeMember(config, member),
-    })
+    const created =
+      isolation?.createTask({
+        ...shared,
+        ...common,
+        group: this.#options.group ?? null,
+        connectorProperties: config.properties,
+        taskProperties: properties,
+        removeMember: (member) => this.#offsets.removeMember(config, member),
+      }) ?? createTask(shared, { ...common, config, properties })
+    this.#options.plugins.instances.track(created.running)
+    return created
   }
 
   #topicListener(id: TaskId, task: ManagedTask): (topic: string) => void {

@@ -8,6 +8,8 @@ import type { RequestSigner } from './request-signing.ts'
 export interface InterWorkerClient {
   /** Receives the worker's settings once they are resolved and trimmed, before any request. */
   configure?(worker: Properties): void
+  /** Cancels the pending requests. */
+  close?(): void
   /** `POST /connectors/{name}/tasks` */
   putTaskConfigs(
     leaderUrl: string,

@@ -6,7 +6,7 @@ import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
 import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
 import { runStages, StageFailure, type Stage, type StageOutcome } from '../stages.ts'
-import { sleep, unlessAborted } from '../waiting.ts'
+import { sleep, unlessAborted, yieldTurn } from '../waiting.ts'
 import type { ErrorSettings } from '../../config/connector-config.ts'
 
 const FIRST_DELAY_MS = 300
@@ -83,9 +83,16 @@ export class ErrorOperator {
     work: Work,
     describer: RecordDescriber<Work>,
   ): Promise<boolean | null> {
-    const { signal } = this.#options
-    const outcome = pending instanceof Promise ? await unlessAborted(pending, signal) : pending
+    const outcome = pending instanceof Promise ? await this.#await(pending) : pending
     return outcome instanceof StageFailure ? await this.#recover(outcome, work, describer) : outcome
+  }
+
+  async #await(pending: Promise<StageOutcome>): Promise<StageOutcome | null> {
+    const { clock, signal } = this.#options
+    const outcome = await unlessAborted(pending, signal)
+    // Killing a worker fails its conversions. Its clock has stopped, so the task ends here.
+    if (outcome instanceof StageFailure) await yieldTurn(clock)
+    return outcome
   }
 
   async #recover<Work>(
@@ -102,7 +109,7 @@ export class ErrorOperator {
       if (signal.aborted) return null
       metrics.count('total-retries')
       const retried = failure.retry()
-      const outcome = retried instanceof Promise ? await unlessAborted(retried, signal) : retried
+      const outcome = retried instanceof Promise ? await this.#await(retried) : retried
       if (!(outcome instanceof StageFailure)) return outcome
       metrics.count('total-record-failures')
       attempt += 1

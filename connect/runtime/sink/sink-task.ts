@@ -86,6 +86,11 @@ export class RunningSinkTask implements RunningTask {
     }
   }
 
+  onWorkerKill(): void {
+    // A stopping task closes its converters itself.
+    if (!this.#options.lifecycle.isStopping) closeConverters(this.#options)
+  }
+
   async #start(): Promise<void> {
     const { task, consumer, properties, subscription, onState, deadLetters, lifecycle } =
       this.#options

@@ -63,6 +63,11 @@ export class RunningSourceTask implements RunningTask {
     if (delivery.failure !== null) throw delivery.failure
   }
 
+  onWorkerKill(): void {
+    // A stopping task closes its converters itself.
+    if (!this.#options.lifecycle.isStopping) closeConverters(this.#options)
+  }
+
   async #start(): Promise<void> {
     const { delivery, offsets, task, properties, onState, lifecycle } = this.#options
     await delivery.prepare()
