@@ -5,6 +5,7 @@ import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import { listenError } from '../../src/real/http-server.ts'
 import { errorResponse } from './dispatch.ts'
+import { clientCertificateProblem } from '../../src/real/tls-settings.ts'
 
 const SERVICE = { name: 'schema registry', code: 'REGISTRY_PORT' }
 /** Fastify's default. It is longer than clients keep an idle connection. */
@@ -30,6 +31,7 @@ export async function openListener(options: ListenerOptions): Promise<OpenListen
   const { host, port, tls, unref, createApp } = options
   let app: Promise<FastifyInstance> | null = null
   const onRequest: RequestListener = (request, response) => {
+    if (clientCertificateProblem(request.socket) !== null) return void request.socket.destroy()
     app ??= createApp()
     app.then(
       (ready) => ready.routing(request, response),

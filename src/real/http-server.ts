@@ -4,6 +4,7 @@ import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance, FastifyServerOptions } from 'fastify'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import { formatHttpUrl, reachableHost } from '../base/http-url.ts'
+import { clientCertificateProblem } from './tls-settings.ts'
 
 /** Saves loading ajv and fast-json-stringify at start-up. A server with schemas sets a compiler. */
 const NO_SCHEMA_COMPILERS = {
@@ -25,6 +26,13 @@ export async function createHttpServer(
     ...options,
     schemaController: NO_SCHEMA_COMPILERS,
   } as object) as unknown as FastifyInstance
+  if (options.https?.requestCert === true) {
+    // Unlike a listener on `app.server`, a hook also covers the second address of localhost.
+    app.addHook('onRequest', ({ socket }, _, done) => {
+      if (clientCertificateProblem(socket) === null) done()
+      else socket.destroy()
+    })
+  }
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
   return app

@@ -1,6 +1,6 @@
 import type { Server, ServerOpts, Socket } from 'node:net'
 import type { ListenAddress } from '../ports/network.ts'
-import { serverTls } from './tls-settings.ts'
+import { clientCertificateProblem, serverTls } from './tls-settings.ts'
 
 export interface TlsServer {
   readonly server: Server
@@ -19,11 +19,19 @@ export function createTlsServer(
   onHandshakeFailure: ListenAddress['onHandshakeFailure'],
 ): TlsServer {
   const handshaking = new Map<string, Socket>()
+  const reportFailure = ({ remoteAddress = '', remotePort = 0 }: Socket, reason: string): void =>
+    onHandshakeFailure?.(
+      { host: remoteAddress, port: remotePort },
+      `TLS handshake failed: ${reason}`,
+    )
   // Loading node:tls takes milliseconds, and few clusters use it.
   const { createServer } = process.getBuiltinModule('node:tls')
   const server = createServer({ ...options, ...serverTls(tls, '') }, (socket) => {
     handshaking.delete(nameOf(socket))
-    onSocket(socket)
+    const problem = clientCertificateProblem(socket)
+    if (problem === null) return onSocket(socket)
+    reportFailure(socket, problem)
+    socket.destroy()
   })
   server.on('connection', (socket) => {
     const name = nameOf(socket)
@@ -35,9 +43,8 @@ export function createTlsServer(
   server.on('tlsClientError', (error: Error & { reason?: string }, socket: Socket) => {
     // Only OpenSSL errors have a reason. The others are clients that hung up, such as port probes.
     if (error.reason === undefined) return
-    const client = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
     const hint = error.reason === 'wrong version number' ? ' (the client is not using TLS)' : ''
-    onHandshakeFailure?.(client, `TLS handshake failed: ${error.reason}${hint}`)
+    reportFailure(socket, error.reason + hint)
   })
   const abortHandshakes = (): void => {
     for (const socket of handshaking.values()) socket.destroy()

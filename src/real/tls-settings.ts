@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import type { ConnectionOptions, SecureContextOptions, TlsOptions } from 'node:tls'
+import type { Socket } from 'node:net'
+import type { ConnectionOptions, SecureContextOptions, TlsOptions, TLSSocket } from 'node:tls'
 import { ConfigError, messageOf } from '../base/errors.ts'
 import { withPrefix } from '../base/with-prefix.ts'
 import { keyPairOf, parsePem, parseStore, storeFormat, type StoreContents } from './key-stores.ts'
@@ -41,6 +42,16 @@ export function serverTls(properties: Properties, prefix: string): TlsOptions {
     requestCert: clientAuth === 'required' || clientAuth === 'requested',
     rejectUnauthorized: clientAuth === 'required',
   }
+}
+
+/**
+ * Why the certificate that a client offered is invalid, or null. With `ssl.client.auth=requested`,
+ * Java fails such a handshake, but Node leaves it to the server to close the connection.
+ */
+export function clientCertificateProblem(socket: Socket): string | null {
+  const tls = socket as Partial<TLSSocket>
+  const isInvalid = tls.authorized === false && tls.getPeerX509Certificate?.() !== undefined
+  return isInvalid ? `invalid client certificate (${String(tls.authorizationError)})` : null
 }
 
 /**

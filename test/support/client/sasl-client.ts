@@ -16,8 +16,8 @@ export class SaslClient {
   #correlationId = 0
   #wake: () => void = () => undefined
 
-  constructor(port: number) {
-    this.#socket = createConnection(port, '127.0.0.1')
+  constructor(to: number | Socket) {
+    this.#socket = typeof to === 'number' ? createConnection(to, '127.0.0.1') : to
     this.#socket.on('data', (data: Buffer) => {
       this.#received = Buffer.concat([this.#received, data])
       this.#wake()

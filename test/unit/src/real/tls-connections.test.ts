@@ -126,6 +126,15 @@ describe('a TLS connection', () => {
     },
   )
 
+  it('accepts no certificate, but not an invalid one, for ssl.client.auth=requested', async () => {
+    const server = { ...KEY, ...TRUST, 'ssl.client.auth': 'requested' }
+    expect(await handshake(server, TRUST)).toMatchObject({ hasCertificate: false })
+    expect(await handshake(server, { ...KEY, ...TRUST })).toMatchObject({ hasCertificate: true })
+    const { key, cert } = (await generateCertificates([], [])).broker
+    const untrusted = { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert }
+    await expect(handshake(server, { ...untrusted, ...TRUST })).rejects.toThrow(/closed|ECONNRESET/)
+  })
+
   it('sends a host name with SNI, but not an IP address', async () => {
     expect(await handshake(KEY, TRUST, 'localhost')).toMatchObject({ serverName: 'localhost' })
     expect(await handshake(KEY, TRUST)).toMatchObject({ serverName: false })
