@@ -34,6 +34,7 @@ export {
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
 export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/leader-logs.ts'
+export { BROKER_RESTRICTIONS, checkBrokerRestriction } from './config/restriction-checks.ts'
 export { listenerPlan, type ListenerPlan } from './config/listener-config.ts'
 export { writeBootstrapCheckpoint, type ScramCredential } from './storage/bootstrap-checkpoint.ts'
 export {

@@ -8,6 +8,7 @@ import { option, type OptionSpec, type ParsedOptions } from './options/option-pa
 import { printWarning } from './print-problem.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
+import { findUnusedClientSecurity } from '../src/base/restrictions.ts'
 
 /** The options that `brokersOf` reads, as most of Kafka's tools word them. */
 export const BROKER_OPTIONS: readonly OptionSpec[] = [
@@ -27,7 +28,8 @@ export function readProperties(path: string): Properties {
 
 function withProviders(literal: Properties): Properties {
   const { properties, warnings } = resolveSettings(literal)
-  for (const warning of warnings) printWarning(warning)
+  for (const warning of warnings.concat(findUnusedClientSecurity(properties) ?? []))
+    printWarning(warning)
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !isProviderSetting(name)))
 }
 

@@ -1,13 +1,16 @@
 // Secrets from files and environment variables, which the process list does not show. No error
 // quotes their content.
 import { Option } from 'commander'
+import { distance } from 'fastest-levenshtein'
 import { checkToken, TOKEN_VARIABLE } from '../src/base/http-options.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { readInputFile } from './input-file.ts'
 import { printWarning } from './print-problem.ts'
+import { weakenedSecurity } from '../src/base/restrictions.ts'
 
 type Entries = Readonly<Record<string, string>>
 
+const PREFIX = 'KAFKETTE_'
 const USERS_VARIABLE = 'KAFKETTE_USERS'
 const SETTINGS_VARIABLE = 'KAFKETTE_SETTINGS'
 const USER = /^([\w.@-]+)\s*:\s*(.+)$/s
@@ -64,7 +67,10 @@ export function readToken(
   { tokenFile }: TokenFlags,
   env: NodeJS.ProcessEnv = process.env,
 ): string | undefined {
-  if (tokenFile === undefined) return checkToken(TOKEN_VARIABLE, env[TOKEN_VARIABLE]?.trim())
+  if (tokenFile === undefined) {
+    rejectMisspelled(TOKEN_VARIABLE, env, ['TOKEN', 'TOKEN_FILE', 'CONTROL_TOKEN_FILE'])
+    return checkToken(TOKEN_VARIABLE, env[TOKEN_VARIABLE]?.trim())
+  }
   const [first, second] = readLines('--token-file', tokenFile)
   if (first === undefined) throw new ConfigError(`--token-file ${tokenFile} has no token`)
   if (second !== undefined) throw new ConfigError(`${second.where}: expected only one token`)
@@ -76,6 +82,7 @@ export function readUsers(
   { user, userFile }: UserFlags,
   env: NodeJS.ProcessEnv = process.env,
 ): Entries {
+  if ((user ?? userFile) === undefined) rejectMisspelled(USERS_VARIABLE, env, ['USER_FILE'])
   const variable = env[USERS_VARIABLE]
   // An empty source would start a cluster without authentication.
   const parse = (source: string, lines: readonly Line[]): Entries => {
@@ -114,6 +121,21 @@ export function readScramArguments(flags: ScramFlags): readonly string[] {
   const { addScram = [], addScramFile: path } = flags
   const lines = path === undefined ? [] : readLines('--add-scram-file', path)
   return [...lines.map(({ text }) => text), ...addScram]
+}
+
+/** Throws `ConfigError` if `variable` is unset, but a similar name or a likely guess is set. */
+function rejectMisspelled(
+  variable: string,
+  env: NodeJS.ProcessEnv,
+  guesses: readonly string[],
+): void {
+  if (env[variable] !== undefined) return
+  const names = [variable.slice(PREFIX.length), ...guesses]
+  const isSimilar = (name: string): boolean =>
+    names.some((each) => distance(name.toUpperCase(), PREFIX + each) <= 2)
+  const found = Object.keys(env).find(isSimilar)
+  if (found !== undefined)
+    throw weakenedSecurity(`${found} is not read (did you mean "${variable}"?)`)
 }
 
 function parseEntries(lines: readonly Line[], pattern: RegExp, expected: string): Entries {

@@ -1,6 +1,7 @@
 import type { Properties } from '../connect/api/plugin-types.ts'
 import { withPrefix } from '../src/base/with-prefix.ts'
 import { clientConfigDefs } from '../src/client/index.ts'
+import { CLIENT_RESTRICTIONS, matchRestriction } from '../src/base/restrictions.ts'
 
 export type Side = 'source' | 'target'
 export type ClientKind = 'admin' | 'consumer' | 'producer'
@@ -20,7 +21,12 @@ export function clientSettings(properties: Properties, side: Side, kind: ClientK
     ...withPrefix(properties, `${side}.${kind}.`),
   })
   const settings = Object.fromEntries([
-    ...connection.filter(([name]) => clientConfigDefs.admin.keys.has(name)),
+    // The client rejects a misspelled restriction.
+    ...connection.filter(
+      ([name, text]) =>
+        clientConfigDefs.admin.keys.has(name) ||
+        matchRestriction(name, text, CLIENT_RESTRICTIONS)?.prefix === '',
+    ),
     ...own.filter(([name]) => !NOT_FOR_CLIENTS.test(`${kind}.${name}`)),
   ])
   if (kind !== 'consumer') return settings

@@ -3,12 +3,14 @@ import { ConfigDef, setting, type Config } from '../src/base/config-def.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { reachableHost } from '../src/base/http-url.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
+import { weakenedSecurity } from '../src/base/restrictions.ts'
 import { withPrefix } from '../src/base/with-prefix.ts'
 import { clientConfigDefs, type Properties } from '../src/client/index.ts'
 import type { ElectionOptions } from './leader-election.ts'
 import { API_VERSION_SETTING, ApiVersion } from './rest/api-version.ts'
 import { COMPATIBILITY_LEVELS } from './service/subject-settings.ts'
 import type { StoreOptions } from './store/schema-store.ts'
+import { checkUnknownSetting, findUnusedSecurity } from './security-checks.ts'
 
 export interface Listener {
   readonly scheme: 'http' | 'https'
@@ -101,9 +103,11 @@ export function parseRegistryConfig(
     ...Object.entries(given).map(([name, value]) => [renamed(name), value]),
     ...Object.entries(given).filter(([name]) => renamed(name) === name),
   ]) as Properties
-  for (const [name, value] of Object.entries(properties)) checkName(name, value.trim(), warn)
+  for (const name of Object.keys(properties)) checkName(name, properties, warn)
   const config = SETTINGS.parse(properties)
   const listeners = listenersOf(config)
+  const schemes = listeners.map(({ scheme }) => scheme)
+  for (const warning of findUnusedSecurity(properties, schemes)) warn(warning)
   const { host } = listeners[0]
   const groupId = config.string('schema.registry.group.id')
   return {
@@ -141,7 +145,10 @@ function renamed(name: string): string {
   return Object.hasOwn(OLD_NAMES, name) ? (OLD_NAMES[name] ?? name) : name
 }
 
-function checkName(name: string, value: string, warn: (message: string) => void): void {
+function checkName(name: string, properties: Properties, warn: (message: string) => void): void {
+  const value = properties[name]?.trim()
+  // `TLS_SETTING` also matches the misspelled settings of a store.
+  if (name.startsWith('ssl.truststore.')) checkUnknownSetting(name, properties)
   if (SETTINGS.keys.has(name) || TLS_SETTING.test(name) || isClientSetting(name)) return
   if (name.startsWith(TOPIC_PREFIX) || name.startsWith('config.providers')) return
   // Confluent's sample file has this line.
@@ -149,8 +156,9 @@ function checkName(name: string, value: string, warn: (message: string) => void)
   const isSecurity = SECURITY_PLUGIN.test(name) || /^(?:ssl|authentication)\./.test(name)
   const near = didYouMean(name, [...SETTINGS.keys.keys()])
   if (isSecurity && value !== '') {
-    throw new ConfigError(`${name} is not supported${near}, and ignoring it would weaken security`)
+    throw weakenedSecurity(`${name} is not supported${near}`)
   }
+  checkUnknownSetting(name, properties)
   warn(`${name} is not supported and has no effect${near}`)
 }
 

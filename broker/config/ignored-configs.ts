@@ -28,6 +28,18 @@ export class IgnoredConfigs {
 
   report(delta: MetadataDelta, image: MetadataImage): void {
     for (const resource of delta.changedConfigs) this.#reportResource(resource, image)
+    this.#reportUnenforcedAcls(image)
+  }
+
+  /** A node that is restarted without its authorizer allows everything. */
+  #reportUnenforcedAcls(image: MetadataImage): void {
+    const name = 'authorizer.class.name'
+    if (this.#properties[name]?.trim() || this.#reported.has(name)) return
+    const [acl] = image.acls.all()
+    if (acl === undefined) return
+    this.#reported.add(name)
+    const reason = `The stored ACLs are not enforced, because ${name} is not set. Every client may do everything.`
+    this.#events.emit('config.ignored', { scope: 'broker', resource: '', name, reason })
   }
 
   #reportResource({ resourceType, resourceName }: ConfigResource, image: MetadataImage): void {

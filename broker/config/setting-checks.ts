@@ -55,7 +55,7 @@ export class SettingChecks {
   /** The error for an invalid value, or for an unsupported one that would weaken security. */
   problemWith(name: string, text: string): string | null {
     const { listener, base } = splitSettingName(name)
-    if (listener !== null && !PER_LISTENER.test(base)) return null
+    if (listener !== null && !isPerListener(base)) return null
     const key = this.#def.keys.get(base)
     const unsupported = findUnsupported('broker', { name, base, text }, key)
     if (unsupported?.isRejected === true) return unsupported.message
@@ -71,12 +71,14 @@ export class SettingChecks {
   warningFor(name: string, text: string, properties: Properties): string | null {
     const { listener, base } = splitSettingName(name)
     if (listener !== null) {
-      if (!PER_LISTENER.test(base)) return `${name} has no effect. ${base} is not set per listener.`
-      const names = listenerNames(properties)
+      if (!isPerListener(base)) return `${name} has no effect. ${base} is not set per listener.`
+      const names = [...listenerProtocols(properties).keys()]
       if (!names.includes(listener)) {
         return `${name} has no effect. The prefix must name a listener in lower case: ${names.join(', ')}.`
       }
     }
+    const missing = missingFor(name, text, properties)
+    if (missing !== null) return `${name} has no effect without ${missing}.`
     const unsupported = findUnsupported('broker', { name, base, text }, this.#def.keys.get(base))
     return unsupported?.message ?? null
   }
@@ -87,9 +89,44 @@ export class SettingChecks {
   }
 }
 
-/** A broker also uses the settings of controller listeners, which it connects to but does not open. */
-function listenerNames(properties: Properties): readonly string[] {
+export function isPerListener(base: string): boolean {
+  return PER_LISTENER.test(base)
+}
+
+/** The entries of `listener.security.protocol.map`, by listener name in lower case. */
+export function mappedProtocols(properties: Properties): ReadonlyMap<string, string> {
+  const entries = (properties['listener.security.protocol.map'] ?? '').split(',').map((entry) => {
+    const [name = '', protocol = ''] = entry.split(':').map((part) => part.trim())
+    return [name.toLowerCase(), protocol.toUpperCase()] as const
+  })
+  return new Map(entries)
+}
+
+/**
+ * The security protocols of a node's listeners, by name in lower case, before any validation. A
+ * broker also uses the settings of controller listeners, which it connects to but does not open.
+ */
+export function listenerProtocols(properties: Properties): ReadonlyMap<string, string> {
   const { listeners = 'PLAINTEXT', 'controller.listener.names': controllers = '' } = properties
   const entries = `${listeners},${controllers}`.split(',').filter((entry) => entry.trim() !== '')
-  return [...new Set(entries.map((entry) => entry.replace(/:.*/s, '').trim().toLowerCase()))]
+  const names = entries.map((entry) => entry.replace(/:.*/s, '').trim().toLowerCase())
+  const mapped = mappedProtocols(properties)
+  const implied = (name: string): string =>
+    /^(ssl|sasl_ssl|sasl_plaintext)$/.test(name) ? name.toUpperCase() : 'PLAINTEXT'
+  return new Map(names.map((name) => [name, mapped.get(name) ?? implied(name)]))
+}
+
+/** What a node lacks for a security setting to apply, or null. */
+function missingFor(name: string, text: string, properties: Properties): string | null {
+  if (text === '' || text === 'none') return null
+  const isDenying = name === 'allow.everyone.if.no.acl.found' && text.toLowerCase() !== 'true'
+  if (isDenying || name === 'super.users') {
+    return properties['authorizer.class.name'] ? null : 'authorizer.class.name'
+  }
+  const layer = /^(ssl(?=\.client\.auth$)|sasl(?=\.enabled\.mechanisms$))/
+    .exec(name)?.[0]
+    .toUpperCase()
+  if (layer === undefined) return null
+  const isUsed = [...listenerProtocols(properties).values()].some((each) => each.includes(layer))
+  return isUsed ? null : `a listener that uses ${layer}`
 }

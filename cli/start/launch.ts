@@ -71,7 +71,7 @@ export async function launch(
 ): Promise<Started> {
   const flags = { ...given, user: readUsers(given), set: readSettings(given) }
   const token = tokenOf(flags)
-  const { properties, clusterId } = readStartVariables(process.env, hasCommand, printWarning)
+  const { properties, clusterId } = readStartVariables(process.env, hasCommand, printWarning, flags)
   if (token !== undefined && connectOptions(flags) !== undefined) {
     printWarning('The token does not protect the Connect REST API')
   }

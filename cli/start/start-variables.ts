@@ -2,6 +2,7 @@ import { isSecuritySetting, referencesIn } from '../../src/base/config-reference
 import { ConfigError } from '../../src/base/errors.ts'
 import { isUuid } from '../../src/base/uuid.ts'
 import {
+  BROKER_RESTRICTIONS,
   checkSettings,
   clusterOptions,
   isBrokerSetting,
@@ -13,6 +14,11 @@ import {
   type VariableSetting,
   type Warn,
 } from '../server/kafka-variables.ts'
+import { matchRestriction, weakenedSecurity } from '../../src/base/restrictions.ts'
+import type { SettingFlags } from '../secret-input.ts'
+import type { ClusterFlags } from './cluster-flags.ts'
+
+type SecurityFlags = Pick<ClusterFlags, 'tls' | 'user' | 'acls'> & SettingFlags
 
 export interface StartVariables {
   readonly properties: Readonly<Record<string, string>>
@@ -23,20 +29,27 @@ export interface StartVariables {
  * The `KAFKA_*` settings and the `CLUSTER_ID` that `start` applies. A variable that cannot be used
  * only gets a warning, because it may be meant for another program. For that reason no setting is
  * applied when `start` wraps a command: KAFKA_COMPRESSION_TYPE probably configures its producer.
- * An invalid security setting is never dropped, so it stops start-up.
+ * A broker's security setting is never dropped: unless a flag replaces it, it stops start-up.
  */
 export function readStartVariables(
   env: Environment,
   hasCommand: boolean,
   warn: Warn,
+  flags: SecurityFlags = {},
 ): StartVariables {
   const properties: Record<string, string> = {}
   for (const setting of settingsFromVariables(env)) {
     const { variable, name, value } = setting
-    if (hasCommand && !isBrokerSetting(name)) continue
     const problem = findProblem(setting, hasCommand)
-    if (problem === null) properties[name] = value
-    else warn(`${variable} is not applied to the brokers. ${problem}`)
+    if (problem === null) {
+      properties[name] = value
+      continue
+    }
+    const flag = missingFlag(setting, flags)
+    if (flag !== null)
+      throw weakenedSecurity(`${variable} is not applied to the brokers (use ${flag})`)
+    if (!hasCommand || isBrokerSetting(name))
+      warn(`${variable} is not applied to the brokers. ${problem}`)
   }
   const clusterId = env['CLUSTER_ID']?.trim() ?? ''
   if (isUuid(clusterId)) return { properties, clusterId }
@@ -58,4 +71,24 @@ function findProblem({ name, value }: VariableSetting, hasCommand: boolean): str
     if (error instanceof ConfigError) return error.message
     throw error
   }
+}
+
+/** The flag that would give the protection that a variable asks for, unless it has been given. */
+function missingFlag({ name, value }: VariableSetting, flags: SecurityFlags): string | null {
+  const hasUsers = Object.keys(flags.user ?? {}).length > 0
+  if (MANAGED_BROKER_CONFIGS.has(name)) {
+    // An entry such as SSL:SSL is in most protocol maps, whether or not a listener uses it.
+    const text = value.toUpperCase().replaceAll(/\b(\w+):\1\b/g, '')
+    const protocols = text.match(/\b(SSL|SASL_SSL|SASL_PLAINTEXT)(?=:\/\/|\s*,|$)/g)?.join() ?? ''
+    if (protocols.includes('SASL') && !hasUsers) return '--user, or "kafkette server"'
+    return protocols.includes('SSL') && flags.tls === undefined
+      ? '--tls, or "kafkette server"'
+      : null
+  }
+  const intended = matchRestriction(name, value, BROKER_RESTRICTIONS)?.name
+  if (intended === undefined || MANAGED_BROKER_CONFIGS.has(intended)) return null
+  if (flags.set?.[name] !== undefined || flags.set?.[intended] !== undefined) return null
+  if (intended === 'ssl.client.auth') return flags.tls === 'mutual' ? null : '--tls mutual'
+  if (intended === 'authorizer.class.name') return flags.acls === undefined ? '--acls' : null
+  return `--set ${intended}=VALUE`
 }

@@ -8,6 +8,7 @@ import type { Properties } from '../api/plugin-types.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
+import { checkWorkerRestrictions, findUnusedRestrictions } from './worker-restrictions.ts'
 
 /** Settings with these prefixes are passed to plugins as they are. */
 const PLUGIN_PREFIXES = [
@@ -85,6 +86,7 @@ function parse(def: ConfigDef, given: Properties): WorkerConfig {
       [name, startsWithAny(name, PLUGIN_PREFIXES) ? text : checkValue(def, name, text)] as const,
   )
   const properties = Object.fromEntries(entries)
+  checkWorkerRestrictions(properties)
   const worker = { config: def.parse(properties), properties }
   // An invalid policy must fail the worker's startup, not its first connector.
   overridePolicy(worker)
@@ -110,6 +112,7 @@ function warnAboutUnusedSettings(
   log: WorkerLogger,
   explain: (name: string) => string | null,
 ): void {
+  for (const text of findUnusedRestrictions(properties)) log.emit('setting.ignored', 'warn', text)
   const { keys } = clientConfigDefs.admin
   const security = listedNames('worker').filter((name) => /^(ssl|sasl|security)\./.test(name))
   const known = new Set([...def.keys.keys(), ...keys.keys(), ...security])

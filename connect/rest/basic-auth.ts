@@ -1,3 +1,4 @@
+import { ConfigError } from '../../src/base/errors.ts'
 import { parseBasicCredentials, readPasswordFile } from '../../src/real/basic-login.ts'
 import { isSameSecret } from '../../src/real/same-secret.ts'
 
@@ -21,13 +22,15 @@ export class BasicAuth {
    */
   static fromEnvironment(env: Readonly<Record<string, string | undefined>>): BasicAuth {
     const source = { variable: 'KAFKA_OPTS', entry: 'KafkaConnect' }
-    return new BasicAuth(readPasswordFile(env, source, 'BasicAuthSecurityRestExtension'))
+    const feature = 'BasicAuthSecurityRestExtension'
+    const users = readPasswordFile(env, source, feature)
+    if (Object.keys(users).length > 0) return new BasicAuth(users)
+    // Kafka would allow every request.
+    throw new ConfigError(`The password file of ${feature} has no users; expected name=password`)
   }
 
-  /** An empty password file allows every request, as in Kafka. */
   allows(method: string, path: string, authorization: string | null): boolean {
     if (INTERNAL.some(([verb, pattern]) => verb === method && pattern.test(path))) return true
-    if (this.#users.size === 0) return true
     const given = parseBasicCredentials(authorization)
     const expected = given === null ? undefined : this.#users.get(given.user)
     return given !== null && expected !== undefined && isSameSecret(given.password, expected)

@@ -22,6 +22,7 @@ import {
   type Flow,
 } from './flows.ts'
 import { INTERNAL_REST, isRestSetting, REST_NAMES } from './internal-rest.ts'
+import { checkMirrorRestriction, findUnusedSecurity } from './mirror-restrictions.ts'
 
 export interface UnusedSetting {
   readonly kind: 'setting.unknown' | 'setting.ignored'
@@ -68,7 +69,10 @@ const TOP = new Set([
   ...[...WORKER].filter((name) => WORKER_PREFIXES.some((prefix) => name.startsWith(prefix))),
 ])
 
-/** Returns a warning for each key without effect. The aliases must be valid. */
+/**
+ * Returns a warning for each key without effect, or throws `ConfigError` if ignoring it would weaken
+ * security. The aliases must be valid.
+ */
 export function findUnusedSettings(properties: Properties): readonly UnusedSetting[] {
   const aliases = clusterAliases(properties)
   const [first = '', second = ''] = aliases
@@ -82,6 +86,7 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
   // Suggestions refer to a flow that the file uses.
   const example = flows.find(isEnabled) ?? { source: first, target: second }
   const found = Object.keys(properties).flatMap((key) => {
+    checkMirrorRestriction(key, properties, aliases)
     const inFlow = parseFlowKey(key, aliases)
     if (inFlow !== null) return checkFlowKey(key, inFlow.name, inFlow.flow) ?? []
     const alias = leadingAlias(key, aliases)
@@ -92,6 +97,7 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
   })
   return [
     ...found,
+    ...findUnusedSecurity(properties, aliases).map(ignored),
     ...findForgottenFlows(
       properties,
       aliases,

@@ -6,6 +6,7 @@ import {
   type UnknownName,
 } from '../base/config-def.ts'
 import { ConfigError } from '../base/errors.ts'
+import { CLIENT_RESTRICTIONS, rejectIgnoredRestriction } from '../base/restrictions.ts'
 
 /** These are read by `securedNetwork` and the network's TLS, which also serve the brokers. */
 const SECURITY: readonly ConfigKey[] = [
@@ -142,6 +143,9 @@ const SHARE_CONSUMER: readonly ConfigKey[] = [
   }),
 ]
 
+/** The prefixes that client settings have in the files of other programs. */
+const CLIENT_PREFIX = /(^|\.)(producer|consumer|admin|override|kafka|kafkastore|properties)\.$/
+
 export type ClientKind = 'producer' | 'consumer' | 'shareConsumer' | 'admin'
 
 /** The configs of each client type, with the names, defaults and validators of the Java clients. */
@@ -165,7 +169,16 @@ export function parseClientConfig(kind: ClientKind, properties: Properties): Cli
   const config = def.parse(properties)
   if (kind === 'producer') checkProducer(config)
   if (kind === 'consumer') checkConsumer(config)
-  return { config, unknownNames: def.unknownNames(properties) }
+  const unknownNames = def.unknownNames(properties)
+  for (const { name } of unknownNames) checkUnknownClientSetting(name, properties)
+  return { config, unknownNames }
+}
+
+/** Throws `ConfigError` if ignoring the setting would leave the connections less protected. */
+export function checkUnknownClientSetting(unknown: string, properties: Properties): void {
+  rejectIgnoredRestriction(unknown, properties, CLIENT_RESTRICTIONS, ({ prefix, name }) =>
+    prefix === '' || (CLIENT_PREFIX.test(prefix) && properties[name] === undefined) ? '' : null,
+  )
 }
 
 export function requiredAcks(config: Config): -1 | 0 | 1 {

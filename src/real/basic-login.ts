@@ -2,6 +2,7 @@
 import { ConfigError } from '../base/errors.ts'
 import { readConfigText, readPropertiesFile } from './properties-file.ts'
 
+const STRING_OR_COMMENT = /("[^"\n]*")|\/\/.*|\/\*[^]*?(?:\*\/|$)/g
 const ENTRY = /([\w.$-]+)\s*\{([^}]*)\}/g
 const MODULE = /\bPropertyFileLoginModule\s+\w+([^;]*);/
 const FILE_OPTION = /\bfile\s*=\s*"([^"]*)"/
@@ -23,7 +24,7 @@ export function readPasswordFile(
       `${feature} needs a login configuration: set ${variable} to -Djava.security.auth.login.config=FILE`,
     )
   }
-  const entries = [...readConfigText(path).matchAll(ENTRY)]
+  const entries = [...readConfigText(path).replaceAll(STRING_OR_COMMENT, '$1').matchAll(ENTRY)]
   const [, , body = ''] = entries.find(([, name]) => name === entry) ?? []
   const [, options = ''] = MODULE.exec(body) ?? []
   const [, file] = FILE_OPTION.exec(options) ?? []

@@ -6,6 +6,7 @@ import { clientConfigDefs, parseClientConfig } from '../../../src/client/index.t
 import type { Properties } from '../../../connect/api/plugin-types.ts'
 import { IDENTITY_POLICY, PACKAGE } from '../../settings.ts'
 import { BYTE_ARRAY_CONVERTERS, isConnectionSetting, pick } from '../flow-configs.ts'
+import { checkUnknownClientSetting } from '../../../src/client/client-config.ts'
 
 export const SOURCE_ALIAS = 'source'
 export const TARGET_ALIAS = 'target'
@@ -120,6 +121,8 @@ function usable(kind: ClientKind, given: Properties, warnings: string[]): Proper
   })
   try {
     parseClientConfig(kind, settings)
+    for (const name of Object.keys(given))
+      if (!keys.has(name)) checkUnknownClientSetting(name, given)
   } catch (error) {
     throw new ConfigError(`${flag}: ${messageOf(error)}`)
   }

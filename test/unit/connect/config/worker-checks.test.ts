@@ -21,6 +21,7 @@ it('trims the settings of the worker, its listeners and clients, but not those o
   const { properties, warnings } = parse({
     'ssl.client.auth': 'required ',
     'admin.listeners.https.ssl.client.auth': 'Required ',
+    listeners: 'https://localhost:0',
     'admin.listeners': 'https://localhost:0',
     'producer.acks': 'all ',
     'key.converter.separator': ' ',
@@ -47,7 +48,7 @@ it('warns about unsupported and unknown settings', () => {
     'metric.reporters': 'com.example.Reporter',
     'consumer.receive.buffer.bytes': '1',
     'send.buffer.bytes': '131072',
-    'listeners.https.ssl.client.auht': 'required',
+    'listeners.https.ssl.client.auht': 'none',
   })
   expect(warnings).toEqual([
     expect.stringMatching(/^metric.reporters is not supported/),
