@@ -45,6 +45,14 @@ export async function securityEnvironment(cluster: Cluster): Promise<SecurityEnv
       'registry-ca.pem',
       registry['schema.registry.ssl.truststore.certificates'],
     ),
+    SCHEMA_REGISTRY_SSL_CERTIFICATE_LOCATION: write(
+      'registry-client.pem',
+      registry['schema.registry.ssl.keystore.certificate.chain'],
+    ),
+    SCHEMA_REGISTRY_SSL_KEY_LOCATION: write(
+      'registry-client.key',
+      registry['schema.registry.ssl.keystore.key'],
+    ),
   }
   return {
     env: Object.fromEntries(

@@ -26,6 +26,7 @@ it('gives the first user and private files, which it can remove', async () => {
   expect(read('KAFKA_SSL_CA_LOCATION')).toBe(java['ssl.truststore.certificates'])
   expect(read('KAFKA_SSL_CERTIFICATE_LOCATION')).toBe(java['ssl.keystore.certificate.chain'])
   expect(read('KAFKA_SSL_KEY_LOCATION')).toBe(java['ssl.keystore.key'])
+  expect(read('SCHEMA_REGISTRY_SSL_KEY_LOCATION')).toBe(java['ssl.keystore.key'])
   const properties = parsePropertiesText(read('KAFKA_CLIENT_PROPERTIES_FILE'))
   expect(properties['sasl.jaas.config']).toBe(java['sasl.jaas.config'])
   expect(properties).not.toHaveProperty(['client.id'])
