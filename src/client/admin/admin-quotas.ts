@@ -104,7 +104,7 @@ export class AdminQuotas extends AdminOperations {
   }
 
   /**
-   * Resolves once every broker has at least `credentials` credentials for each user. Brokers apply
+   * Resolves once every broker has exactly `credentials` credentials for each user. Brokers apply
    * a change shortly after the controller responds.
    */
   async untilBrokersKnowUsers(users: readonly string[], credentials: number): Promise<void> {
@@ -113,7 +113,7 @@ export class AdminQuotas extends AdminOperations {
       api: describeUserScramCredentialsApi,
       body: () => ({ users: users.map((name) => ({ name })) }),
       check: ({ results }) =>
-        results.every(({ credentialInfos }) => credentialInfos.length >= credentials)
+        results.every(({ credentialInfos }) => credentialInfos.length === credentials)
           ? null
           : new KafkaError(ErrorCode.REQUEST_TIMED_OUT),
     })
