@@ -40,7 +40,8 @@ export class AppClient {
       ...k.clientConfig('kafkajs'),
       clientId,
       logLevel: kafkajs.logLevel.NOTHING,
-      socketFactory: (options) => this.#connect(options),
+      // kafkajs calls unref() on a closed socket at each retry, and each call adds a listener.
+      socketFactory: (options) => this.#connect(options).setMaxListeners(0),
     })
   }
 
