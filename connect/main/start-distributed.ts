@@ -11,10 +11,15 @@ import { checkConverters } from '../runtime/task-plugins.ts'
 import { causesOf, type TraceOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
+import { sleep } from '../runtime/waiting.ts'
+import { OutageWatch } from './outage-watch.ts'
 import { PluginThreads } from './plugin-threads.ts'
-import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent, type WorkerLogger } from '../common/worker-event.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 import { redactEvents, startRedacted } from '../config/connector-secrets.ts'
+
+/** Limits the last status writes, the LeaveGroup request and the closing of the clients together. */
+const LEAVE_MS = 5000
 
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
@@ -42,6 +47,8 @@ export interface StartDistributedOptions {
   readonly traceOf?: TraceOf
   /** Collects the worker's secrets, for a caller that prints errors from plugins itself. */
   readonly redactor?: Redactor
+  /** Whether the tasks write only to Kafka, so that `stop` need not wait for them in an outage. */
+  readonly writesOnlyToKafka?: boolean
   readonly onPhase?: (phase: DistributedPhase) => void
   /** Called after each rebalance, including the first. */
   readonly onRebalanced?: () => void
@@ -51,7 +58,10 @@ export interface DistributedWorker {
   readonly herder: DistributedHerder
   /** The advertised REST URL. */
   readonly url: string
-  /** Idempotent. Other workers take over after `scheduled.rebalance.max.delay.ms`. */
+  /**
+   * Idempotent. Other workers take over after `scheduled.rebalance.max.delay.ms`. If the cluster is
+   * down or does not respond, this warns and resolves while the clients are still closing.
+   */
   stop(): Promise<void>
   /** Call this after ending the worker's ports, to close its other connections and threads too. */
   killPlugins(): void
@@ -87,7 +97,8 @@ async function startWorker(
   checkConverters(worker, plugins)
   client.configure?.(worker.properties)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit, redactor)
-  const stores = createGroupStores(worker, ports, log)
+  const outage = new OutageWatch(ports)
+  const stores = createGroupStores(worker, outage.ports, log)
   const herder = new DistributedHerder({
     worker,
     plugins,
@@ -109,9 +120,9 @@ async function startWorker(
     onRebalanced: options.onRebalanced,
     isolation: new PluginThreads(loaded.modules),
   })
-  const stop = async (): Promise<void> => {
+  const stop = async (onWorkStopped?: () => void): Promise<void> => {
     // Closing the server waits for queued requests, which only stopping the herder rejects.
-    await Promise.all([rest.close(), herder.stop()])
+    await Promise.all([rest.close(), herder.stop(onWorkStopped)])
     await stores.close()
   }
   try {
@@ -128,10 +139,32 @@ async function startWorker(
   return {
     herder,
     url: advertisedUrl,
-    stop: () => (stopping ??= stop()),
+    stop: () => (stopping ??= stopInTime(stop, outage, log, options)),
     killPlugins: () => {
       plugins.instances.kill()
       client.close?.()
     },
   }
+}
+
+/** Without a cluster, each step of a shutdown would wait for its own timeout. */
+async function stopInTime(
+  stop: (onWorkStopped: () => void) => Promise<void>,
+  outage: OutageWatch,
+  log: WorkerLogger,
+  { ports, writesOnlyToKafka = false }: StartDistributedOptions,
+): Promise<void> {
+  const ended = new AbortController()
+  const work = Promise.withResolvers<void>()
+  const mayGiveUp = writesOnlyToKafka ? Promise.resolve() : work.promise
+  const problem = await Promise.race([
+    stop(work.resolve).then(() => null),
+    mayGiveUp.then(() => outage.untilDown(ended.signal)).then(() => 'no broker is reachable'),
+    work.promise
+      .then(() => sleep(ports.clock.steady, LEAVE_MS, ended.signal))
+      .then(() => `it timed out after ${LEAVE_MS} ms`),
+  ]).finally(() => ended.abort())
+  if (problem === null) return
+  const text = `The shutdown is incomplete, because ${problem}. Tasks will resume from their last committed offsets`
+  log.emit('warning', 'warn', text)
 }

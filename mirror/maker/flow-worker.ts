@@ -90,6 +90,7 @@ export class FlowWorker implements MirrorFlow {
       const worker = await startDistributed({
         ...this.#options,
         workerProperties: this.plan.worker,
+        writesOnlyToKafka: true,
         onRebalanced: () => this.#onRebalanced(),
       })
       this.#worker = worker

@@ -77,8 +77,9 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     })
   }
 
-  stop(): Promise<void> {
-    this.#stopping ??= this.#stop()
+  /** After `onWorkStopped`, it only writes statuses, leaves the group and closes its clients. */
+  stop(onWorkStopped?: () => void): Promise<void> {
+    this.#stopping ??= this.#stop(onWorkStopped)
     return this.#stopping
   }
 
@@ -290,10 +291,10 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     this.#components.publisher.request(name)
   }
 
-  async #stop(): Promise<void> {
+  async #stop(onWorkStopped?: () => void): Promise<void> {
     const { configs, statuses, offsets } = this.#options
     this.#components.publisher.close()
-    if (this.#isLoopStarted) await this.#components.loop.stop()
+    if (this.#isLoopStarted) await this.#components.loop.stop(onWorkStopped)
     await this.worker.stop()
     await Promise.all([configs.stop(), statuses.stop(), offsets.close()])
   }

@@ -139,7 +139,7 @@ export class HerderLoop {
   }
 
   /** Stops the loop between two steps, abandoning any rebalance in progress. */
-  async stop(): Promise<void> {
+  async stop(onWorkStopped?: () => void): Promise<void> {
     const { membership, work } = this.#options
     this.#isStopped = true
     this.#idle.wake()
@@ -147,11 +147,13 @@ export class HerderLoop {
     // Leaving interrupts a rebalance, which could otherwise wait a long time for other members.
     const left = membership.isJoined ? null : membership.leave('the worker is stopping')
     await this.#finished
+    await this.#stopWork(work.running, () => {
+      this.queue.close(new ConnectError('Worker is shutting down'))
+      onWorkStopped?.()
+    })
     await left
-    await this.#stopWork(work.running)
     await membership.leave('the worker is stopping')
     membership.close()
-    this.queue.close(new ConnectError('Worker is shutting down'))
   }
 
   wake(): void {
@@ -344,11 +346,12 @@ export class HerderLoop {
     this.#syncRetriesLeft = SYNC_RETRIES
   }
 
-  async #stopWork(stopped: Work): Promise<void> {
+  async #stopWork(stopped: Work, onStopped?: () => void): Promise<void> {
     const { work, flushStatuses, clock, stages } = this.#options
-    if (isNoWork(stopped)) return
+    if (isNoWork(stopped)) return onStopped?.()
     const count = stopped.connectors.length + stopped.tasks.length
     await stages.during(`stopping ${count} connector(s) and task(s)`, () => work.stop(stopped))
+    onStopped?.()
     await settlesWithin(clock, FLUSH_MS, flushStatuses())
   }
 }
