@@ -6,14 +6,17 @@
 export type { KafketteErrorCode } from '../src/base/code-table.ts'
 export { RecordError, StreamsError, TopologyError } from './api/errors.ts'
 export type {
+  DeadLetterRecord,
   ExceptionHandler,
   ExceptionHandlerResponse,
+  ExceptionHandlerResult,
   ExceptionHandlers,
   FailedRecord,
   RecordErrorCode,
   SkippedRecord,
 } from './api/errors.ts'
 export type {
+  AsyncCallContext,
   Cancellable,
   Processor,
   ProcessorContext,
@@ -86,6 +89,12 @@ export type {
   ProcessingGuarantee,
   StreamsLogger,
 } from './runtime/streams-options.ts'
+export type {
+  HostInfo,
+  KeyQueryMetadata,
+  KeyQueryOptions,
+  StreamsMetadata,
+} from './runtime/store-locator.ts'
 export { Stores } from './state/stores.ts'
 export type {
   SessionStoreOptions,
@@ -94,6 +103,7 @@ export type {
   WindowStoreOptions,
 } from './state/stores.ts'
 export type {
+  AsyncCallback,
   BranchedKStream,
   CogroupedKStream,
   GlobalKTable,

@@ -1,5 +1,5 @@
-import { KafketteError, messageOf } from '../../src/base/errors.ts'
-import { describeOrigin, positionOf, type RecordMetadata } from './record.ts'
+import { isError, KafketteError, messageOf } from '../../src/base/errors.ts'
+import { describeOrigin, positionOf, type Header, type RecordMetadata } from './record.ts'
 
 /** A failure that stops an application. The processing exception handler cannot override it. */
 export class StreamsError extends KafketteError {}
@@ -19,15 +19,16 @@ export class RecordError extends StreamsError {
   /** The input record that led to the failure. Null if a punctuator did. */
   readonly record: RecordMetadata | null
 
-  /** `action` completes the sentence "Failed to ...", for example "deserialize the key". */
+  /** `action` completes "Failed to ...", as in "deserialize the key". `hint` ends the message. */
   constructor(
     code: RecordErrorCode,
     action: string,
     origin: RecordMetadata | null,
     cause: unknown,
+    hint = '',
   ) {
     const where = origin === null ? 'in a punctuator' : `input record ${describeOrigin(origin)}`
-    super(code, `Failed to ${action} (${where}): ${messageOf(cause)}`, { cause })
+    super(code, `Failed to ${action} (${where}): ${messageOf(cause)}${hint}`, { cause })
     this.record = positionOf(origin)
   }
 }
@@ -39,12 +40,43 @@ export type ExceptionHandlerResponse = 'continue' | 'fail'
 export interface FailedRecord {
   readonly key: unknown
   readonly value: unknown
+  /** -1 if the record has no timestamp. */
+  readonly timestampMs: number
+  readonly headers: readonly Header[]
+  /**
+   * The bytes of the input record that led to the failure. Null after a punctuator or `suppress`,
+   * and after a record cache unless `deadLetterQueueTopic` is set.
+   */
+  readonly sourceRawKey: Buffer | null
+  readonly sourceRawValue: Buffer | null
 }
 
+/** A record for a dead letter queue. Strings are encoded as UTF-8. */
+export interface DeadLetterRecord {
+  readonly topic: string
+  readonly key?: Buffer | string | null
+  readonly value: Buffer | string | null
+  /** Default: the current time. */
+  readonly timestampMs?: number
+  readonly headers?: readonly { readonly key: string; readonly value: Buffer | string | null }[]
+}
+
+/** The object form writes its records instead of the one for `deadLetterQueueTopic`. */
+export type ExceptionHandlerResult =
+  | ExceptionHandlerResponse
+  | {
+      readonly response: ExceptionHandlerResponse
+      readonly deadLetterQueueRecords: readonly DeadLetterRecord[]
+    }
+
+/**
+ * While a returned promise is pending, the task takes no input and nothing is committed. Its string
+ * is checked only at run time, because TypeScript widens the result of `async () => 'continue'`.
+ */
 export type ExceptionHandler = (
   error: RecordError,
   record: FailedRecord,
-) => ExceptionHandlerResponse
+) => ExceptionHandlerResult | PromiseLike<ExceptionHandlerResult | (string & {})>
 
 /** Every handler defaults to `fail`. */
 export interface ExceptionHandlers {
@@ -54,6 +86,11 @@ export interface ExceptionHandlers {
   readonly processingExceptionHandler?: ExceptionHandler
   /** Called when an output record cannot be serialized, or the broker rejects it. */
   readonly productionExceptionHandler?: ExceptionHandler
+  /**
+   * Receives the input record of every failure, with the headers of KIP-1034. As in Java, the
+   * application still stops unless the handler responds with `continue`. Default: none.
+   */
+  readonly deadLetterQueueTopic?: string
 }
 
 /** A record that was dropped by an operator, for example as late, or skipped by a handler. */
@@ -66,22 +103,27 @@ export interface SkippedRecord {
   readonly error: RecordError | null
 }
 
-/** Throws `error` unless the handler responds with `continue`. */
-export function skipOrThrow(
-  handler: ExceptionHandler | undefined,
-  error: RecordError,
-  record: FailedRecord,
-): SkippedRecord {
-  let response: unknown
-  try {
-    response = handler === undefined ? 'fail' : handler(error, record)
-  } catch (cause) {
-    throw new RecordError(error.code, `handle the error "${error.message}"`, error.record, cause)
+/** Explains a `TypeError` from a callback that was given a null value or key. */
+export function nullHint(
+  cause: unknown,
+  { key, value }: Pick<FailedRecord, 'key' | 'value'>,
+): string {
+  if (!isError(cause) || cause.name !== 'TypeError') return ''
+  if (value === null) {
+    return (
+      ". The record's value is null (a tombstone). Handle null, or drop tombstones with " +
+      'filter((key, value) => value !== null); Serdes.nullable() adds null to the type'
+    )
   }
-  if (response === 'fail') throw error
-  if (response === 'continue') {
-    return { record: error.record, message: `Skipped a record. ${error.message}`, error }
-  }
-  const problem = `an exception handler must return "continue" or "fail", not ${String(response)}`
-  throw new RecordError(error.code, `handle the error "${error.message}"`, error.record, problem)
+  if (key !== null || !cause.message.includes('null')) return ''
+  return ". The record's key is null; Serdes.nullable() adds null to the type"
+}
+
+/** `problem` is a clause such as "The mapper of map() is async". */
+export function notSynchronous(problem: string, alternative?: string): TopologyError {
+  const fix =
+    alternative === undefined
+      ? 'move the asynchronous work to mapValuesAsync(), filterAsync() or foreachAsync() of a KStream'
+      : `use ${alternative}`
+  return new TopologyError(`${problem}, but processing must be synchronous; ${fix}`)
 }

@@ -1,4 +1,4 @@
-import type { CurrentRecord, RecordMetadata, StreamsRecord } from './record.ts'
+import type { CurrentRecord, Header, RecordMetadata, StreamsRecord } from './record.ts'
 import type { CacheListener, StoreBuilder } from './store-builder.ts'
 
 /** `streamTime` advances with the timestamps of the task's input, and stands still without input. */
@@ -51,8 +51,20 @@ export interface OperatorContext<KOut = unknown, VOut = unknown> extends Process
   dropRecord(reason: string, subject?: string): void
   /** Returns false, and never calls `listener`, if the store has no cache. */
   onCacheFlush(storeName: string, listener: CacheListener): boolean
+  /** In an asynchronous operator, returns the result of the record's call or throws its error. */
+  callResult(): unknown
   /** One object per task and key, for processors that share state that is not in a store. */
   shared<T>(key: object, create: () => T): T
+}
+
+/** The last argument of an asynchronous operator's callback. */
+export interface AsyncCallContext {
+  /** Aborted when the call times out, or when its task is closed without a commit. */
+  readonly signal: AbortSignal
+  readonly timestampMs: number
+  readonly headers: readonly Header[]
+  /** The position of the input record. Null if a punctuator created the record. */
+  readonly recordMetadata: RecordMetadata | null
 }
 
 /** Processes the records of one task. All three methods must be synchronous. */

@@ -20,13 +20,19 @@ export interface RecordMetadata {
   readonly offset: number
 }
 
+/** The input record that led to another record. Its bytes are absent if a buffer dropped them. */
+export interface Origin extends RecordMetadata {
+  readonly key?: Buffer | null
+  readonly value?: Buffer | null
+}
+
 /**
  * The record that a task is processing. A cache or buffer that emits an update later saves these
  * fields, and sets them again while it forwards the update.
  */
 export interface CurrentRecord {
   /** Null in a punctuator. */
-  origin: RecordMetadata | null
+  origin: Origin | null
   timestampMs: number
   headers: readonly Header[]
 }

@@ -8,7 +8,7 @@ import { GroupedStream, NO_WINDOWS, type Windowing } from './aggregations/groupe
 import { GroupedTable } from './aggregations/grouped-table.ts'
 import { sessionWindowing, timeWindowing } from './aggregations/windowed-aggregates.ts'
 import { checkCallback, checkOptions } from './api/arguments.ts'
-import type { Named, Printed, ProcessOptions } from './api/options.ts'
+import type { AsyncOptions, Named, Printed, ProcessOptions } from './api/options.ts'
 import { SessionWindows, SlidingWindows, TimeWindows } from './api/windows.ts'
 import type { DslGraph } from './graph/dsl-graph.ts'
 import type { JoinType, OperatorOptions, Plan, StreamPlan, TablePlan } from './graph/plans.ts'
@@ -17,6 +17,7 @@ import { addStreamStreamJoin } from './joins/stream-stream-join.ts'
 import { addGlobalJoin, addStreamTableJoin, JOIN_METHODS } from './joins/stream-table-join.ts'
 import { addTableTableJoin } from './joins/table-table-join.ts'
 import {
+  addAsync,
   addMerge,
   addPrint,
   addRepartition,
@@ -77,6 +78,34 @@ export class Stream {
 
   foreach(action: unknown, options?: Named): void {
     addStateless(this.plan, 'foreach', action, options)
+  }
+
+  filterAsync(predicate: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'filter', predicate, options))
+  }
+
+  mapAsync(mapper: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'map', mapper, options))
+  }
+
+  flatMapAsync(mapper: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'flatMap', mapper, options))
+  }
+
+  mapValuesAsync(mapper: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'mapValues', mapper, options))
+  }
+
+  flatMapValuesAsync(mapper: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'flatMapValues', mapper, options))
+  }
+
+  peekAsync(action: unknown, options?: AsyncOptions): Stream {
+    return new Stream(addAsync(this.plan, 'peek', action, options))
+  }
+
+  foreachAsync(action: unknown, options?: AsyncOptions): void {
+    addAsync(this.plan, 'foreach', action, options)
   }
 
   print(options: Printed = {}): void {

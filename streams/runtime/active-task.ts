@@ -60,6 +60,8 @@ export class ActiveTask {
   /** Whether the stores may hold updates that are not committed. */
   #isDirty = false
   #isClosed = false
+  /** Gives the input a turn between punctuations, whose calls could otherwise keep the task full. */
+  #isInputDue = false
   readonly #committed = new Map<TaskInput, number>()
 
   constructor(options: ActiveTaskOptions) {
@@ -111,18 +113,21 @@ export class ActiveTask {
     this.isRunning = true
   }
 
-  process(deadlineMs: number): number {
+  process(deadlineMs: number, maxRecords: number): number {
     this.#touch()
-    return this.feed.process(deadlineMs)
+    this.#isInputDue = false
+    return this.feed.process(deadlineMs, maxRecords)
   }
 
   punctuate(wallMs: number): void {
     if (wallMs < this.task.nextWallClockPunctuationMs) return
+    if (this.#isInputDue && this.feed.poll()) return
+    this.#isInputDue = this.task.hasAsyncOperators
     this.#touch()
     this.task.punctuateWallClock()
   }
 
-  /** Call it after `task.flush`. */
+  /** Call it after `task.flush` has returned true. */
   offsetsToCommit(): readonly OffsetAndMetadata[] {
     return this.feed.inputs.map((input) => ({
       topic: input.queue.topic,

@@ -54,7 +54,7 @@ export class GlobalTask {
     const { task, state } = this.#open
     const { clock } = this.#context
     const punctuationMs = clock.monoMs() + task.nextWallClockPunctuationMs - clock.wallMs()
-    return Math.min(punctuationMs, state.checkpointDueMs)
+    return Math.min(punctuationMs, task.hasUnfinishedWork ? Infinity : state.checkpointDueMs)
   }
 
   store(name: string): unknown {
@@ -87,6 +87,7 @@ export class GlobalTask {
   run(deadlineMs: number): boolean {
     if (this.#open === null || !this.#isInitialized) return false
     const { task, feed, state, inputs } = this.#open
+    task.advance()
     let hasMore = feed.poll()
     for (; hasMore && monotonicMs() < deadlineMs; hasMore = feed.poll()) {
       const count = feed.process(deadlineMs)
@@ -99,6 +100,7 @@ export class GlobalTask {
     if (monotonicMs() >= state.checkpointDueMs) this.checkpoint()
     if (
       !this.isRestored &&
+      !task.hasUnfinishedWork &&
       inputs.every(({ log, input }) => nextOffsetOf(input) >= log.endOffset)
     ) {
       this.isRestored = true
@@ -111,8 +113,8 @@ export class GlobalTask {
   checkpoint(): void {
     if (this.#open === null) return
     const { task, state, inputs } = this.#open
+    if (!task.flush()) return
     for (const { log, input } of inputs) log.offset = nextOffsetOf(input)
-    task.flush()
     state.checkpoint()
   }
 

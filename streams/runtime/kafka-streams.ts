@@ -1,3 +1,4 @@
+import { present } from '../../src/base/assert.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../src/base/option-checks.ts'
@@ -14,6 +15,12 @@ import { graphOf, type Topology } from '../topology/topology.ts'
 import { InstanceContext } from './instance-context.ts'
 import { Reporter } from './reporter.ts'
 import { removeLocalState, StateDirectory } from './state-directory.ts'
+import {
+  StoreLocator,
+  type KeyQueryMetadata,
+  type KeyQueryOptions,
+  type StreamsMetadata,
+} from './store-locator.ts'
 import { StreamLoop } from './stream-loop.ts'
 import { StreamsConfig } from './streams-config.ts'
 import type { LocalTask, StreamsEvents, StreamsMetrics, StreamsState } from './streams-events.ts'
@@ -88,8 +95,9 @@ export class KafkaStreams {
   }
 
   /**
-   * Commits, checkpoints and leaves the group. After `timeoutMs` (default: 30 s) it logs a warning
-   * and stops as `kill` does. Rejects only if the last commit hits a fatal error. Safe to call twice.
+   * Waits for asynchronous calls, commits, checkpoints and leaves the group. After `timeoutMs`
+   * (default: 30 s) it logs a warning and stops as `kill` does. Rejects only if the last commit hits
+   * a fatal error. Safe to call twice.
    */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     checkOptionNames('of close()', options, ['timeoutMs'])
@@ -137,22 +145,30 @@ export class KafkaStreams {
    * `UNKNOWN_STORE`. A query throws `STORE_UNAVAILABLE` unless the state is `RUNNING`.
    */
   store<S>(name: string, type: QueryableStoreType<S>): S {
-    const builders = this.#stores()
-      .map(({ builder }) => builder)
-      .filter((builder) => builder.type !== 'internal')
-    const builder = builders.find((each) => each.name === name)
-    if (builder === undefined) {
-      const hint = didYouMean(
-        name,
-        builders.map((each) => each.name),
-      )
-      throw new StreamsError('UNKNOWN_STORE', `The topology has no store named "${name}"${hint}`)
-    }
+    const { builder } = this.#findStore(name)
     if (builder.type !== type?.type) {
       const message = `Store "${name}" must be queried with QueryableStoreTypes.${builder.type}Store()`
       throw new StreamsError('UNKNOWN_STORE', message)
     }
     return queryStore<S>(builder, () => this.#storeApis(name))
+  }
+
+  /**
+   * The instance that holds `key`. For a windowed store, pass the key without its window. Throws
+   * `UNKNOWN_STORE`, `STORE_UNAVAILABLE` unless the state is `RUNNING`, or `CONFIG` if that instance
+   * has no `applicationServer`.
+   */
+  queryMetadataForKey<K>(
+    storeName: string,
+    key: K,
+    options: KeyQueryOptions<K> = {},
+  ): KeyQueryMetadata {
+    return this.#locatorOf(storeName).locateKey(key, options)
+  }
+
+  /** The instances to ask for a scan of the whole store. Throws as `queryMetadataForKey` does. */
+  streamsMetadataForStore(storeName: string): readonly StreamsMetadata[] {
+    return this.#locatorOf(storeName).instances()
   }
 
   /** Deletes the application's local state, except that of other running instances. Throws while running. */
@@ -177,15 +193,38 @@ export class KafkaStreams {
     return [...subtopologies.flatMap(({ stores }) => stores), ...(global?.stores ?? [])]
   }
 
+  #findStore(name: string): PlannedStore {
+    const stores = this.#stores().filter(({ builder }) => builder.type !== 'internal')
+    const found = stores.find(({ builder }) => builder.name === name)
+    if (found !== undefined) return found
+    const names = stores.map(({ builder }) => builder.name)
+    throw new StreamsError(
+      'UNKNOWN_STORE',
+      `The topology has no store named "${name}"${didYouMean(name, names)}`,
+    )
+  }
+
+  #locatorOf(name: string): StoreLocator {
+    const store = this.#findStore(name)
+    const locations = present(this.#queryableLoop(name).locations, 'an assignment')
+    return new StoreLocator(store, this.#plan.subtopologies, locations)
+  }
+
+  /** The calls that a rebalance or `close` waits for may still query the stores. */
+  #queryableLoop(storeName: string): StreamLoop {
+    const loop = this.#loop
+    const isDraining =
+      !this.#hasEnded && loop?.manager.isDraining === true && loop.manager.isAllRunning
+    if (loop !== null && (this.#state === 'RUNNING' || isDraining)) return loop
+    const message = `Store "${storeName}" can be queried only in the state RUNNING, not ${this.#state}`
+    throw new StreamsError('STORE_UNAVAILABLE', message)
+  }
+
   #storeApis(name: string): readonly unknown[] {
     const loop = this.#loop
     const global = loop?.global?.isRestored === true ? loop.global.store(name) : undefined
     if (global !== undefined) return [global]
-    if (loop === null || this.#state !== 'RUNNING') {
-      const message = `Store "${name}" can be queried only in the state RUNNING, not ${this.#state}`
-      throw new StreamsError('STORE_UNAVAILABLE', message)
-    }
-    return loop.manager.tasks.flatMap(({ task }) => {
+    return this.#queryableLoop(name).manager.tasks.flatMap(({ task }) => {
       const store = task.stores.get(name)
       return store === undefined ? [] : [store.api]
     })

@@ -3,8 +3,10 @@ import type { ConsumerGroupMetadata } from '../../src/client/consumer/group-offs
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
 import { Producer } from '../../src/client/producer/producer.ts'
 import type { SendDone } from '../../src/client/producer/producer-record.ts'
-import { RecordError, skipOrThrow } from '../api/errors.ts'
-import type { OutputRecord } from '../task/task-environment.ts'
+import { RecordError, type SkippedRecord } from '../api/errors.ts'
+import { NO_HEADERS } from '../api/record.ts'
+import { FailureHandling } from '../task/failure-handling.ts'
+import type { OutputRecord, TaskEnvironment } from '../task/task-environment.ts'
 import type { TopologyPlan } from '../topology/topology-plan.ts'
 import type { InstanceContext } from './instance-context.ts'
 import type { StoreLog } from './local-state.ts'
@@ -14,7 +16,7 @@ import { isRecoverable } from './recovery.ts'
 const MAX_PENDING_RECORDS = 20_000
 const METADATA_WARNING_MS = 2000
 
-type SentRecord = Pick<OutputRecord, 'topic' | 'storeName' | 'origin' | 'key' | 'value'>
+type SentRecord = Pick<OutputRecord, 'topic' | 'storeName' | 'origin'> & Partial<OutputRecord>
 
 interface WaitingRecord {
   readonly record: OutputRecord
@@ -30,9 +32,13 @@ export class RecordCollector {
   isReady = true
   readonly #context: InstanceContext
   readonly #producer: Producer
+  readonly #failures: FailureHandling
+  /** Only a handler or a dead letter needs a sent record, which slows the garbage collector. */
+  readonly #retainsRecords: boolean
   /** Processing cannot block, so records wait here for topic metadata or buffer space. */
   #backlog: WaitingRecord[] = []
   #pendingCount = 0
+  #hasDeadLetters = false
   #isFlushingEarly = false
   #isDrainScheduled = false
   #isFetchingMetadata = false
@@ -41,7 +47,15 @@ export class RecordCollector {
   #isClosed = false
   #onDrained: (() => void) | null = null
 
-  constructor(context: InstanceContext) {
+  constructor(context: InstanceContext, environment: TaskEnvironment) {
+    const { productionExceptionHandler, deadLetterQueueTopic } = environment
+    this.#retainsRecords =
+      productionExceptionHandler !== undefined || deadLetterQueueTopic !== undefined
+    this.#failures = new FailureHandling(
+      { ...environment, onSkipped: (skipped) => this.#onSkipped(skipped) },
+      (record) => this.#sendLater(record),
+      () => this.#onHandlerSettled(),
+    )
     this.#context = context
     this.#producer = new Producer(context.clientProperties('producer.'), context.ports)
     if (context.config.isExactlyOnce) void this.#initTransactions()
@@ -50,7 +64,7 @@ export class RecordCollector {
 
   /** Whether processing must wait. The instance is woken when there is room again. */
   get isFull(): boolean {
-    return this.#backlog.length > 0 || this.#pendingCount >= MAX_PENDING_RECORDS
+    return this.#isWaiting || this.#pendingCount >= MAX_PENDING_RECORDS
   }
 
   /** Fetches metadata ahead of the first record. A failure is reported when a record needs it. */
@@ -61,6 +75,7 @@ export class RecordCollector {
   /** Advances the `offset` of `changelog` once the record is written. Reports failures later. */
   send(record: OutputRecord, changelog: StoreLog | undefined): void {
     if (this.#failure !== null || this.#isClosed) return
+    if (record.isDeadLetter === true) this.#hasDeadLetters = true
     if (this.#backlog.length === 0 && this.#trySend(record, changelog)) return
     // Another branch may still add to the record's headers.
     this.#backlog.push({ record: { ...record, headers: [...record.headers] }, changelog })
@@ -68,9 +83,17 @@ export class RecordCollector {
 
   /** Resolves when every record is written or skipped. */
   async flush(): Promise<void> {
-    if (this.#backlog.length > 0) await new Promise<void>((resolve) => (this.#onDrained = resolve))
-    if (this.#pendingCount > 0) await this.#producer.flush()
+    // A failed send may call a handler, which may send a dead letter.
+    while (
+      this.#failure === null &&
+      !this.#isClosed &&
+      (this.#isWaiting || this.#pendingCount > 0)
+    ) {
+      if (this.#isWaiting) await new Promise<void>((resolve) => (this.#onDrained = resolve))
+      else await this.#producer.flush()
+    }
     if (this.#failure !== null) throw this.#failure
+    if (!this.#isClosed) this.#hasDeadLetters = false
   }
 
   async commitTransaction(
@@ -83,14 +106,31 @@ export class RecordCollector {
     this.#isInTransaction = false
   }
 
-  /** Drops the unsent records, and tries for `timeoutMs` to abort an open transaction. */
+  /**
+   * Drops the unsent records, and tries for `timeoutMs` to abort an open transaction. Without
+   * transactions, it uses that time to write the dead letter of the record that stopped the instance.
+   */
   async close(timeoutMs: number): Promise<void> {
-    this.#isClosed = true
-    this.#backlog = []
     const producer = this.#producer
+    const flushes = this.#hasDeadLetters && !this.#context.config.isExactlyOnce
+    this.#isClosed = true
+    this.#failures.close()
+    for (const { record } of this.#backlog) {
+      if (flushes && record.isDeadLetter === true) producer.produce(record, () => {})
+    }
+    this.#backlog = []
     // `close` waits for this abort. Otherwise it would send the unsent records first.
     if (this.#isInTransaction) producer.abortTransaction().catch(() => undefined)
-    await producer.close({ timeoutMs: this.#isInTransaction ? timeoutMs : 0 })
+    await producer.close({ timeoutMs: this.#isInTransaction || flushes ? timeoutMs : 0 })
+  }
+
+  /** Cancels the timers of pending exception handlers. */
+  release(): void {
+    this.#failures.close()
+  }
+
+  get #isWaiting(): boolean {
+    return this.#backlog.length > 0 || this.#failures.isPending
   }
 
   async #initTransactions(): Promise<void> {
@@ -130,12 +170,9 @@ export class RecordCollector {
       return true
     }
     this.#pendingCount += 1
-    // Only a handler needs the key and value, and retaining them slows the garbage collector.
-    const hasHandler = this.#context.config.options.productionExceptionHandler !== undefined
     const { storeName, origin } = record
-    const sent = hasHandler
-      ? record
-      : { topic: record.topic, storeName, origin, key: null, value: null }
+    const isRetained = this.#retainsRecords || record.isDeadLetter === true
+    const sent = isRetained ? record : { topic: record.topic, storeName, origin }
     producer.produce(routed, this.#whenSent(sent, changelog))
     this.#flushIfHalfFull()
     return true
@@ -202,7 +239,7 @@ export class RecordCollector {
       if (this.#failure !== null || !this.#trySend(record, changelog)) break
       sent += 1
     }
-    this.#backlog.splice(0, sent)
+    if (this.#failure === null) this.#backlog.splice(0, sent)
     if (this.#backlog.length > 0) return
     this.#onDrained?.()
     this.#context.wake()
@@ -211,22 +248,49 @@ export class RecordCollector {
   #onSendError(record: SentRecord, cause: unknown): void {
     if (this.#failure !== null || this.#isClosed) return
     if (isRecoverable(cause)) return this.#fail(cause as Error)
-    const { config, reporter } = this.#context
-    const { topic, storeName, origin } = record
+    const { topic, storeName, origin, key, value, timestampMs = -1, headers = NO_HEADERS } = record
     const errorOf = (action: string): RecordError =>
       new RecordError('PRODUCTION', action, origin, cause)
     if (storeName !== null) {
       return this.#fail(errorOf(`write the changelog of store "${storeName}" to topic ${topic}`))
     }
-    const action = `send a record to topic ${topic}`
+    if (record.isDeadLetter === true)
+      return this.#fail(errorOf(`write a dead letter to topic ${topic}`))
+    const failed = { ...record, key, value, timestampMs, headers }
     try {
-      const handler = config.options.productionExceptionHandler
-      const skipped = skipOrThrow(handler, errorOf(action), record)
-      const state = this.#producer.transactions?.state
-      if (state === 'ABORTABLE_ERROR' || state === 'FATAL_ERROR') {
-        throw errorOf(`${action}, which cannot be skipped because it failed the transaction`)
-      }
-      reporter.onSkipped(skipped)
+      this.#failures.handle(
+        'production',
+        errorOf(`send a record to topic ${topic}${this.#whyUnskippable()}`),
+        failed,
+        origin,
+      )
+    } catch (error) {
+      this.#fail(error as Error)
+    }
+  }
+
+  #whyUnskippable(): string {
+    const state = this.#producer.transactions?.state
+    const hasFailed = state === 'ABORTABLE_ERROR' || state === 'FATAL_ERROR'
+    return hasFailed ? ', which cannot be skipped because it failed the transaction' : ''
+  }
+
+  #onSkipped(skipped: SkippedRecord): void {
+    if (skipped.error !== null && this.#whyUnskippable() !== '') throw skipped.error
+    this.#context.reporter.onSkipped(skipped)
+  }
+
+  /** The dead letter of a failed send is created inside a callback of the producer. */
+  #sendLater(record: OutputRecord): void {
+    this.#hasDeadLetters = true
+    this.#backlog.push({ record, changelog: undefined })
+    this.#scheduleDrain()
+  }
+
+  #onHandlerSettled(): void {
+    try {
+      this.#failures.throwIfFailed()
+      this.#drain()
     } catch (error) {
       this.#fail(error as Error)
     }
@@ -235,7 +299,7 @@ export class RecordCollector {
   #fail(error: Error): void {
     if (this.#isClosed) return
     this.#failure ??= error
-    this.#backlog = []
+    this.#backlog = this.#backlog.filter(({ record }) => record.isDeadLetter === true)
     this.#onDrained?.()
     this.#context.fail(error)
   }

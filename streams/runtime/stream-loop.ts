@@ -2,21 +2,22 @@ import { messageOf } from '../../src/base/errors.ts'
 import { backoffMs } from '../../src/client/retry.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import { RecordCache } from '../state/record-cache.ts'
+import { AsyncScheduler } from '../task/async-calls.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
+import { checkAsyncOptions, defaultAsyncTimeoutMs } from './async-limits.ts'
 import { GlobalTask } from './global-task.ts'
 import type { InstanceContext } from './instance-context.ts'
 import { PartitionReader } from './partition-reader.ts'
 import { isRecoverable, TasksInvalidError } from './recovery.ts'
 import { resetOutOfRange } from './source-offsets.ts'
+import type { TaskLocations } from './store-locator.ts'
 import { StreamsGroup } from './streams-group.ts'
-import { TaskManager } from './task-manager.ts'
+import { SLICE_MS, TaskManager } from './task-manager.ts'
 import { tasksOfAssignment } from './task-specs.ts'
 import { TopicAdmin, type ApplicationTopics } from './topic-admin.ts'
 import { hasPatternSource } from './topic-layout.ts'
 import { TopicWatch } from './topic-watch.ts'
 
-/** How long the loop computes before it lets heartbeats, responses and other code run. */
-const SLICE_MS = 10
 const SLOW_COMMIT_MS = 500
 const ABORT_TIMEOUT_MS = 5000
 const FIRST_STALL_WARNING_MS = 10_000
@@ -31,6 +32,8 @@ const MIN_CHORE_INTERVAL_MS = 10
 export class StreamLoop {
   readonly manager: TaskManager
   readonly global: GlobalTask | null
+  /** Null until the first assignment. */
+  locations: TaskLocations | null = null
   readonly #context: InstanceContext
   readonly #onRunningChange: (isRunning: boolean) => void
   readonly #admin: TopicAdmin
@@ -52,15 +55,21 @@ export class StreamLoop {
 
   constructor(context: InstanceContext, onRunningChange: (isRunning: boolean) => void) {
     const { config, plan, reporter, clock } = context
-    const { options } = config
+    const { options, deadLetterQueueTopic } = config
+    checkAsyncOptions(context)
     const environment: TaskEnvironment = {
       applicationId: config.applicationId,
-      cache: config.cacheMaxBytes > 0 ? new RecordCache(config.cacheMaxBytes) : null,
+      cache:
+        config.cacheMaxBytes > 0
+          ? new RecordCache(config.cacheMaxBytes, deadLetterQueueTopic !== undefined)
+          : null,
       repartitionTopics: plan.repartitionTopics,
       timestampExtractor: options.timestampExtractor,
       deserializationExceptionHandler: options.deserializationExceptionHandler,
       processingExceptionHandler: options.processingExceptionHandler,
       productionExceptionHandler: options.productionExceptionHandler,
+      deadLetterQueueTopic,
+      scheduler: new AsyncScheduler(defaultAsyncTimeoutMs(config), () => context.wake()),
       globalStore: (name) => this.global?.store(name),
       wallMs: () => clock.wallMs(),
       onSkipped: (skipped) => reporter.onSkipped(skipped),
@@ -119,6 +128,7 @@ export class StreamLoop {
   /** Closes the stores without a checkpoint. Call it after the context has ended. */
   release(): void {
     this.#isStopping = true
+    this.manager.collector.release()
     this.manager.closeAll(false)
     try {
       this.global?.close()
@@ -189,7 +199,7 @@ export class StreamLoop {
   }
 
   async #join(): Promise<void> {
-    const { plan, reporter } = this.#context
+    const { config, plan, reporter } = this.#context
     const claims = this.manager.prepareRebalance()
     const layout = this.#prepareTopics()
     // Without patterns, the subscription is known, and the member can join in the meantime.
@@ -201,14 +211,23 @@ export class StreamLoop {
     layout.catch((error: unknown) => {
       if (!isRecoverable(error)) this.#context.fail(error)
     })
-    const { partitions, isContinuous } = await this.#group.join({ topics, claims, layout })
+    const { partitions, isContinuous, servers } = await this.#group.join({ topics, claims, layout })
     const known = await layout
     if (this.#isStopping) return
     reporter.metrics.rebalances += 1
     const specs = tasksOfAssignment(plan, partitions)
     // The leader may have seen a topic that was created after this member described them.
     const isKnown = partitions.every(({ topic }) => known.topics.has(topic))
-    if (!isKnown) this.#group.requestRejoin()
+    // A static member that restarts gets its old assignment, with the address that it had then.
+    const hasMoved =
+      servers !== undefined && specs.some(({ id }) => servers[id] !== config.applicationServer)
+    if (!isKnown || hasMoved) this.#group.requestRejoin()
+    this.locations = {
+      localServer: config.applicationServer,
+      inputsOf: (subtopology) => known.inputs.get(subtopology) ?? [],
+      serverOf: (taskId) => servers?.[taskId],
+      isLocal: (taskId) => specs.some(({ id }) => id === taskId),
+    }
     this.manager.assign(isKnown ? specs : [], known, isContinuous)
   }
 

@@ -5,6 +5,8 @@ import { checkIntegerOption, checkOptionNames } from '../../src/base/option-chec
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import { parseClientConfig, type Properties } from '../../src/client/client-config.ts'
 import { parseAddresses } from '../../src/client/client-ports.ts'
+import { checkName } from '../topology/topology-graph.ts'
+import { parseApplicationServer } from './store-locator.ts'
 import type { KafkaStreamsOptions } from './streams-options.ts'
 import {
   checkPropertyNames,
@@ -24,6 +26,8 @@ const PROPERTIES_OF_OPTIONS = {
   replicationFactor: ['replication.factor'],
   maxTaskIdleMs: ['max.task.idle.ms'],
   clientId: ['client.id'],
+  applicationServer: ['application.server'],
+  deadLetterQueueTopic: ['errors.dead.letter.queue.topic.name'],
 } as const
 /** The default and the minimum of each Streams config that has no option. */
 const INTEGER_PROPERTIES = {
@@ -57,6 +61,8 @@ export class StreamsConfig {
   readonly replicationFactor: number
   readonly maxTaskIdleMs: number
   readonly topicConfigs: Properties
+  readonly applicationServer: string | undefined
+  readonly deadLetterQueueTopic: string | undefined
   readonly #clientId: string
   readonly #properties: Properties
 
@@ -93,11 +99,23 @@ export class StreamsConfig {
     }
     this.maxTaskIdleMs = this.#integer('maxTaskIdleMs', 0, -1)
     this.#clientId = this.#text('clientId', '')
+    this.applicationServer = this.#text('applicationServer', '') || undefined
+    if (this.applicationServer !== undefined) parseApplicationServer(this.applicationServer)
+    const topic = this.#text('deadLetterQueueTopic', '')
+    if (topic !== '') checkName('dead letter queue topic', topic.trim())
+    this.deadLetterQueueTopic = topic.trim() || undefined
     this.topicConfigs = withPrefix(this.#properties, TOPIC_PREFIX)
     for (const name of Object.keys(INTEGER_PROPERTIES)) {
       this.integer(name as keyof typeof INTEGER_PROPERTIES)
     }
     this.#checkClients()
+  }
+
+  /** Applies only with `exactly_once_v2`. */
+  get transactionTimeoutMs(): number {
+    return parseClientConfig('producer', this.client('producer.', '')).config.int(
+      'transaction.timeout.ms',
+    )
   }
 
   integer(name: keyof typeof INTEGER_PROPERTIES): number {
@@ -139,7 +157,7 @@ export class StreamsConfig {
 
   #checkClients(): void {
     parseClientConfig('admin', this.client('admin.', ''))
-    const { config } = parseClientConfig('producer', this.client('producer.', ''))
+    const timeoutMs = this.transactionTimeoutMs
     for (const prefix of ['main.consumer.', 'restore.consumer.', 'global.consumer.'] as const) {
       parseClientConfig('consumer', this.client(prefix, ''))
       const isolation = clientProperties(this.#properties, prefix)['isolation.level']
@@ -149,7 +167,6 @@ export class StreamsConfig {
         )
       }
     }
-    const timeoutMs = config.int('transaction.timeout.ms')
     if (this.isExactlyOnce && this.commitIntervalMs >= timeoutMs) {
       throw new ConfigError(
         `commitIntervalMs (${this.commitIntervalMs}) must be less than transaction.timeout.ms (${timeoutMs}), or every transaction would time out`,

@@ -3,6 +3,7 @@ import { hasErrorCode, isError, messageOf } from '../../src/base/errors.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import {
   decodeAssignment,
+  decodeAssignmentUserData,
   decodeSubscription,
   encodeAssignment,
   encodeSubscription,
@@ -37,8 +38,19 @@ const FIRST_VERSION_WITH_MEMBERS = 3
 const LEAVE_TIMEOUT_MS = 10_000
 const MAX_LEAVE_ATTEMPTS = 4
 
-/** The user data of a subscription, as JSON. */
 export type TaskClaims = Pick<AssignorMember, 'owned' | 'localState'>
+
+/** The user data of a subscription, as JSON. */
+interface SubscriptionData extends Partial<TaskClaims> {
+  /** The member's `application.server`. */
+  readonly server?: string
+}
+
+/** The user data of an assignment, as JSON. A leader that runs an older release sends none. */
+interface AssignmentData {
+  /** The `application.server` of each task's owner. */
+  readonly servers?: Readonly<Record<string, string | undefined>>
+}
 
 export interface JoinRequest {
   readonly topics: readonly string[]
@@ -47,7 +59,7 @@ export interface JoinRequest {
   readonly layout: Promise<TopicLayout>
 }
 
-export interface GroupAssignment {
+export interface GroupAssignment extends AssignmentData {
   readonly partitions: readonly TopicPartition[]
   /** False if this member missed a generation, in which another may have run its tasks. */
   readonly isContinuous: boolean
@@ -134,7 +146,9 @@ export class StreamsGroup {
     const groupInstanceId = this.#groupInstanceId
     const groupId = this.#context.config.applicationId
     this.#assigned = { groupId, generation, memberId, groupInstanceId }
+    const userData = decodeAssignmentUserData(joined.assignment)?.toString() || '{}'
     return {
+      servers: (JSON.parse(userData) as AssignmentData).servers,
       partitions: decodeAssignment(joined.assignment),
       isContinuous: previous?.memberId === memberId && generation <= previous.generation + 1,
     }
@@ -217,7 +231,8 @@ export class StreamsGroup {
   #subscription(): Buffer {
     const { topics, claims } = present(this.#request, 'a join request')
     const generation = this.#assigned?.generation ?? -1
-    const userData = Buffer.from(JSON.stringify(claims))
+    const data: SubscriptionData = { ...claims, server: this.#context.config.applicationServer }
+    const userData = Buffer.from(JSON.stringify(data))
     return encodeSubscription({ topics, ownedPartitions: [], generation, userData })
   }
 
@@ -229,20 +244,30 @@ export class StreamsGroup {
 
   async #assignmentsFor(round: AssignmentInput): Promise<ReadonlyMap<string, Buffer>> {
     const tasks = allTasks(await present(this.#request, 'a join request').layout)
-    const members = round.members.map(({ memberId, metadata }): AssignorMember => {
-      const { generation, userData } = decodeSubscription(metadata)
-      const claims = JSON.parse(userData?.toString() ?? '{}') as Partial<TaskClaims>
-      return { owned: [], localState: {}, ...claims, memberId, generation }
-    })
+    const members = round.members.map(
+      ({ memberId, metadata }): AssignorMember & SubscriptionData => {
+        const { generation, userData } = decodeSubscription(metadata)
+        const claims = JSON.parse(userData?.toString() ?? '{}') as SubscriptionData
+        return { owned: [], localState: {}, ...claims, memberId, generation }
+      },
+    )
     const assignment = assignTasks(
       tasks.map(({ id, subtopology }) => ({ id, subtopology: subtopology.id })),
       members,
     )
     const partitions = new Map(tasks.map((task) => [task.id, task.partitions]))
+    const servers: Record<string, string | undefined> = {}
+    for (const { memberId, server } of members) {
+      for (const id of assignment.get(memberId) ?? []) servers[id] = server
+    }
+    const data = Buffer.from(JSON.stringify({ servers } satisfies AssignmentData))
     return new Map(
       [...assignment].map(([memberId, ids]) => [
         memberId,
-        encodeAssignment(ids.flatMap((id) => partitions.get(id) ?? [])),
+        encodeAssignment(
+          ids.flatMap((id) => partitions.get(id) ?? []),
+          data,
+        ),
       ]),
     )
   }

@@ -30,6 +30,8 @@ export interface KafkaStreamsOptions extends ExceptionHandlers {
   readonly maxTaskIdleMs?: number
   /** The prefix of the client IDs. Default: the application ID and the process ID. */
   readonly clientId?: string
+  /** The `host:port` at which your application serves queries, for `queryMetadataForKey`. Default: none. */
+  readonly applicationServer?: string
   /** For sources without their own extractor. Default: the record's timestamp. */
   readonly timestampExtractor?: TimestampExtractor
   /**

@@ -31,7 +31,6 @@ const UNSUPPORTED: ReadonlyMap<string, readonly [reason: string, accepted?: stri
   Object.entries<readonly [string, string?]>({
     'acceptable.recovery.lag': [STANDBYS],
     'allow.auto.create.topics': ['source topics are never created', 'false'],
-    'application.server': ['queries can only read the local stores'],
     'auto.commit.interval.ms': [COMMITS],
     'built.in.metrics.version': [METRICS],
     'default.deserialization.exception.handler': [`${HANDLER} deserializationExceptionHandler`],
@@ -45,7 +44,6 @@ const UNSUPPORTED: ReadonlyMap<string, readonly [reason: string, accepted?: stri
     'enable.auto.commit': [COMMITS, 'false'],
     'enable.metrics.push': [METRICS, 'false'],
     'ensure.explicit.internal.resource.naming': ['names are not checked', 'false'],
-    'errors.dead.letter.queue.topic.name': ['write failed records from an exception handler'],
     'exclude.internal.topics': ['patterns never match internal topics', 'true'],
     'global.consumer.group.instance.id': [NO_GROUP],
     'group.id': ['the group ID is the application ID'],

@@ -60,7 +60,10 @@ export class TaskFeed {
 
   /** Whether `process` has something to do. Refills the empty queues. */
   poll(): boolean {
-    if (this.#task.waitingFor !== null) return false
+    if (this.#task.waitingFor !== null || this.#task.isFull) {
+      this.idleUntilMs = Infinity
+      return false
+    }
     let hasRecords = false
     let readyAtMs = 0
     for (const input of this.inputs) {
@@ -83,14 +86,15 @@ export class TaskFeed {
   }
 
   /**
-   * Call it after `poll` returned true. Stops when a queue is empty, after `max.poll.records`, or
-   * at the monotonic time `deadlineMs`. Returns the number of records.
+   * Call it after `poll` returned true. Stops when a queue is empty, after `max.poll.records` or
+   * `maxRecords`, or at the monotonic time `deadlineMs`. Returns the number of records.
    */
-  process(deadlineMs: number): number {
+  process(deadlineMs: number, maxRecords = Infinity): number {
     const task = this.#task
     const context = this.#context
+    const limit = Math.min(this.#turnRecords, maxRecords)
     let count = 0
-    while (count < this.#turnRecords && context.isAlive) {
+    while (count < limit && context.isAlive) {
       const queue = task.process()
       if (queue === null) break
       count += 1

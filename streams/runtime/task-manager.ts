@@ -5,6 +5,7 @@ import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.
 import { monotonicMs, nextTurn } from '../../src/real/system-timers.ts'
 import type { TaskEnvironment } from '../task/task-environment.ts'
 import { ActiveTask, fingerprintOf, prepareSerdes } from './active-task.ts'
+import { TransactionBudget } from './async-limits.ts'
 import { IdleDirectories } from './idle-directories.ts'
 import type { InstanceContext } from './instance-context.ts'
 import { lookUpStoreLogs } from './local-state.ts'
@@ -18,12 +19,17 @@ import type { ApplicationTopics } from './topic-admin.ts'
 
 /** Opening a large store verifies its file, and heartbeats must continue meanwhile. */
 const MAX_OPENING_MS = 250
+/** How long an instance computes before it lets heartbeats, responses and other code run. */
+export const SLICE_MS = 10
 
 /** Opens, restores, runs, commits and closes the tasks of an instance. */
 export class TaskManager {
   readonly restorer: StateRestorer
   readonly idleDirectories: IdleDirectories
   collector: RecordCollector
+  /** Whether a commit is waiting for asynchronous work. */
+  isDraining = false
+  readonly #budget: TransactionBudget
   readonly #context: InstanceContext
   readonly #environment: TaskEnvironment
   readonly #reader: PartitionReader
@@ -45,7 +51,8 @@ export class TaskManager {
     this.#group = group
     this.idleDirectories = new IdleDirectories(context)
     this.restorer = new StateRestorer(context)
-    this.collector = new RecordCollector(context)
+    this.collector = new RecordCollector(context, environment)
+    this.#budget = new TransactionBudget(context)
   }
 
   get tasks(): readonly ActiveTask[] {
@@ -61,7 +68,7 @@ export class TaskManager {
   }
 
   get isCommitRequested(): boolean {
-    return this.#tasks.some(({ task }) => task.isCommitRequested)
+    return this.#budget.remaining <= 0 || this.#tasks.some(({ task }) => task.isCommitRequested)
   }
 
   /** The next monotonic time at which `process` has something to do without new records. */
@@ -110,6 +117,7 @@ export class TaskManager {
   process(deadlineMs: number): boolean {
     const tasks = this.#tasks.filter(({ isRunning }) => isRunning)
     const { reporter, clock } = this.#context
+    const hasMoreResults = this.#advance(deadlineMs)
     if (this.collector.isFull) return false
     for (const task of tasks) task.punctuate(clock.wallMs())
     for (let idleTurns = 0; idleTurns < tasks.length && this.#context.isAlive;) {
@@ -121,19 +129,24 @@ export class TaskManager {
         continue
       }
       idleTurns = 0
-      const count = task.process(deadlineMs)
+      const { hasAsyncOperators } = task.task
+      const count = task.process(deadlineMs, hasAsyncOperators ? this.#budget.remaining : Infinity)
+      if (hasAsyncOperators) this.#budget.onProcessed(count)
       reporter.metrics.processedRecords += count
+      if (this.#budget.remaining <= 0) return true
       if (task.task.isCommitRequested || monotonicMs() >= deadlineMs) return true
     }
-    return false
+    // Records that needed no call are ready at once, and nothing would wake the loop for them.
+    return hasMoreResults || this.#advance(deadlineMs)
   }
 
-  /** Flushes the caches and the producer, and commits the offsets. No task may run meanwhile. */
+  /** Finishes the work that has begun, and commits the offsets. No task may take input meanwhile. */
   async commit(): Promise<void> {
     const { config, reporter } = this.#context
     const tasks = this.#tasks.filter(({ needsCommit }) => needsCommit)
     if (tasks.length === 0) return
-    for (const { task } of tasks) task.flush()
+    const unfinished = tasks.filter(({ task }) => !task.flush())
+    if (unfinished.length > 0) await this.#drain(unfinished)
     const offsetsByTask = new Map(tasks.map((task) => [task, task.offsetsToCommit()]))
     const all = [...offsetsByTask.values()].flat()
     const { collector } = this
@@ -144,6 +157,7 @@ export class TaskManager {
         : this.#group.commit(all),
     )
     for (const [task, offsets] of offsetsByTask) task.onCommitted(offsets)
+    this.#budget.onCommitted()
     this.checkpoint()
     reporter.metrics.commits += 1
     const offsets = all.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
@@ -171,13 +185,47 @@ export class TaskManager {
   discard(): void {
     void this.collector.close(0)
     this.closeAll(true)
-    this.collector = new RecordCollector(this.#context)
+    this.collector = new RecordCollector(this.#context, this.#environment)
+    this.#budget.onAborted()
   }
 
   /** Call it after the collector is closed. */
   closeAll(mayCheckpoint: boolean): void {
     this.#opening = []
     for (const task of this.#tasks) this.#close(task, mayCheckpoint)
+  }
+
+  /** Forwards finished work until the monotonic time `deadlineMs`. Returns whether there was any. */
+  #advance(deadlineMs: number): boolean {
+    let hasAdvanced = false
+    for (const { task } of this.#tasks) {
+      while (!this.collector.isFull && this.#context.isAlive && task.advance()) {
+        hasAdvanced = true
+        if (monotonicMs() >= deadlineMs) break
+      }
+    }
+    return hasAdvanced
+  }
+
+  /** Waits until the tasks are flushed. A cache flush can start calls, whose results fill caches. */
+  async #drain(tasks: readonly ActiveTask[]): Promise<void> {
+    const context = this.#context
+    const startedAtMs = monotonicMs()
+    this.isDraining = true
+    try {
+      for (let rest = tasks; rest.length > 0;) {
+        const hasAdvanced = this.#advance(monotonicMs() + SLICE_MS)
+        const canFlush = rest.some(({ task }) => !task.hasUnfinishedWork)
+        await context.sleep(hasAdvanced || canFlush ? 0 : Infinity)
+        context.throwIfFailed()
+        rest = rest.filter(({ task }) => !task.flush())
+      }
+    } finally {
+      this.isDraining = false
+      this.#budget.onWaited(monotonicMs() - startedAtMs)
+      // The sleeps have used up wake-ups that were meant for the main loop.
+      context.wake()
+    }
   }
 
   #close(task: ActiveTask, mayCheckpoint: boolean): void {

@@ -1,5 +1,5 @@
 import { StreamsError } from '../api/errors.ts'
-import { NO_HEADERS, type CurrentRecord, type Header } from '../api/record.ts'
+import { NO_HEADERS, type CurrentRecord, type Header, type Origin } from '../api/record.ts'
 import { countChange, mergePages, type ByteRange, type ByteStore, type Page } from './byte-store.ts'
 import { OrderedMap } from './ordered-map.ts'
 
@@ -22,6 +22,8 @@ class CacheEntry {
   offset = 0
   timestampMs = 0
   headers: readonly Header[] = NO_HEADERS
+  /** Set only if the cache keeps sources. */
+  source: Origin | null = null
   previous: CacheEntry = this
   next: CacheEntry = this
 
@@ -52,13 +54,16 @@ class CacheEntry {
  */
 export class RecordCache {
   readonly maxBytes: number
+  /** Whether a dirty entry keeps the bytes of its input record, for a dead letter queue. */
+  readonly keepsSources: boolean
   sizeBytes = 0
   /** Least recently used first. */
   readonly clean: CacheEntry = new CacheEntry()
   /** In the order in which they were opened, which is the order in which a task flushes them. */
   readonly stores = new Set<CachedStore>()
 
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, keepsSources = false) {
+    this.keepsSources = keepsSources
     this.maxBytes = maxBytes
   }
 
@@ -141,7 +146,12 @@ export class CachedStore implements ByteStore {
     entry.offset = origin === null ? 0 : origin.offset
     entry.timestampMs = timestampMs
     entry.headers = headers.length === 0 ? NO_HEADERS : headers.map(copyHeader)
-    this.#setValue(entry, value, headers.length === 0 ? 0 : sizeOfHeaders(headers))
+    let extraBytes = headers.length === 0 ? 0 : sizeOfHeaders(headers)
+    if (this.#cache.keepsSources) {
+      entry.source = origin && copySource(origin)
+      extraBytes += ENTRY_OVERHEAD_BYTES + (origin?.key?.length ?? 0) + (origin?.value?.length ?? 0)
+    }
+    this.#setValue(entry, value, extraBytes)
     if (!entry.isDirty) this.#dirtyCount += 1
     entry.isDirty = true
     entry.moveToEndOf(this.#dirty)
@@ -210,9 +220,9 @@ export class CachedStore implements ByteStore {
     return entry
   }
 
-  #setValue(entry: CacheEntry, value: string | null, headerBytes: number): void {
+  #setValue(entry: CacheEntry, value: string | null, extraBytes: number): void {
     const valueBytes = (value?.length ?? 0) + (entry.oldValue?.length ?? 0)
-    const sizeBytes = ENTRY_OVERHEAD_BYTES + entry.key.length + valueBytes + headerBytes
+    const sizeBytes = ENTRY_OVERHEAD_BYTES + entry.key.length + valueBytes + extraBytes
     this.#cache.sizeBytes += sizeBytes - entry.sizeBytes
     entry.sizeBytes = sizeBytes
     entry.value = value
@@ -240,7 +250,8 @@ export class CachedStore implements ByteStore {
   #writeEntry(entry: CacheEntry): void {
     const { key, value, oldValue: knownOldValue, topic, partition, offset } = entry
     const current = this.#current
-    current.origin = topic === null ? null : { topic, partition, offset }
+    current.origin = entry.source ?? (topic === null ? null : { topic, partition, offset })
+    entry.source = null
     current.timestampMs = entry.timestampMs
     current.headers = entry.headers
     entry.isDirty = false
@@ -256,6 +267,16 @@ export class CachedStore implements ByteStore {
     if (value === null && oldValue === null) return
     this.#inner.put(key, value)
     this.listener(key, value, oldValue)
+  }
+}
+
+function copySource({ topic, partition, offset, key, value }: Origin): Origin {
+  return {
+    topic,
+    partition,
+    offset,
+    key: key && Buffer.copyBytesFrom(key),
+    value: value && Buffer.copyBytesFrom(value),
   }
 }
 

@@ -1,12 +1,14 @@
 import { present } from '../../src/base/assert.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import { RecordError, skipOrThrow } from '../api/errors.ts'
+import { nullHint, RecordError } from '../api/errors.ts'
 import type { TimestampExtractor } from '../api/processor.ts'
 import { describeOrigin, type StreamsRecord } from '../api/record.ts'
 import { SerdeNotReady } from '../api/serde.ts'
 import type { SourceNode } from '../topology/topology-graph.ts'
 import { findSource, type Subtopology } from '../topology/topology-plan.ts'
+import type { FailureHandling } from './failure-handling.ts'
 import type { InputRecord, TaskEnvironment } from './task-environment.ts'
+import type { TaskState } from './task-state.ts'
 
 /** The buffered records of one input partition. */
 export class InputQueue {
@@ -20,15 +22,22 @@ export class InputQueue {
   /** The first buffered record, once it is deserialized. */
   head: StreamsRecord<unknown, unknown> | null = null
   readonly #environment: TaskEnvironment
+  readonly #failures: FailureHandling
   readonly #extractor: TimestampExtractor | null
   #records: InputRecord[] = []
   #next = 0
 
-  constructor(topic: string, partition: number, source: SourceNode, environment: TaskEnvironment) {
+  constructor(
+    topic: string,
+    partition: number,
+    source: SourceNode,
+    { environment, failures }: TaskState,
+  ) {
     this.topic = topic
     this.partition = partition
     this.source = source
     this.#environment = environment
+    this.#failures = failures
     this.#extractor = environment.repartitionTopics.has(topic)
       ? null
       : (source.timestampExtractor ?? environment.timestampExtractor ?? null)
@@ -61,12 +70,13 @@ export class InputQueue {
     return record
   }
 
-  /** Sets `head`, skipping bad records if a handler allows it. Throws `SerdeNotReady`. */
+  /** Sets `head`, and skips bad records until a handler returns a promise. Throws `SerdeNotReady`. */
   decodeHead(): void {
     for (let input = this.first; input !== undefined; input = this.first) {
       this.head = this.#decode(input)
       if (this.head !== null) return
       this.shift()
+      if (this.#failures.isPending) return
     }
   }
 
@@ -82,8 +92,7 @@ export class InputQueue {
     } catch (cause) {
       if (cause instanceof SerdeNotReady) throw cause
       const error = new RecordError('DESERIALIZATION', action, input, cause)
-      const handler = this.#environment.deserializationExceptionHandler
-      this.#environment.onSkipped(skipOrThrow(handler, error, input))
+      this.#failures.handle('deserialization', error, input, input)
       return null
     }
     const timestampMs = this.#extractTimestamp(input, key, value)
@@ -107,7 +116,13 @@ export class InputQueue {
       if (Number.isSafeInteger(timestampMs)) return timestampMs
       throw new Error(`the extractor must return whole milliseconds, not ${String(timestampMs)}`)
     } catch (cause) {
-      throw new RecordError('TIMESTAMP', 'extract the timestamp', input, cause)
+      throw new RecordError(
+        'TIMESTAMP',
+        'extract the timestamp',
+        input,
+        cause,
+        nullHint(cause, { key, value }),
+      )
     }
   }
 }
@@ -115,16 +130,16 @@ export class InputQueue {
 /** The input partitions of a task. The record with the smallest timestamp is processed next. */
 export class InputQueues {
   readonly #subtopology: Subtopology
-  readonly #environment: TaskEnvironment
+  readonly #task: TaskState
   readonly #queues = new Map<string, InputQueue>()
   /** The queues that have a `head`, as a binary heap. Equal timestamps leave it in Java's order. */
   readonly #heap: InputQueue[] = []
   /** The queues that have records but no `head`. */
   readonly #undecoded: InputQueue[] = []
 
-  constructor(subtopology: Subtopology, environment: TaskEnvironment) {
+  constructor(subtopology: Subtopology, task: TaskState) {
     this.#subtopology = subtopology
-    this.#environment = environment
+    this.#task = task
   }
 
   /** Creates the queue on first use. */
@@ -133,7 +148,7 @@ export class InputQueues {
     let queue = this.#queues.get(key)
     if (queue === undefined) {
       const source = present(findSource(this.#subtopology, topic), `the source of ${topic}`)
-      queue = new InputQueue(topic, partition, source, this.#environment)
+      queue = new InputQueue(topic, partition, source, this.#task)
       this.#queues.set(key, queue)
     }
     return queue
@@ -144,12 +159,13 @@ export class InputQueues {
     queue.append(records)
   }
 
-  /** The queue whose `head` is next, or null if all are empty. Throws as `decodeHead` does. */
+  /** The queue whose `head` is next, or null if there is none yet. Throws as `decodeHead` does. */
   peek(): InputQueue | null {
     for (let queue = this.#undecoded[0]; queue !== undefined; queue = this.#undecoded[0]) {
       queue.decodeHead()
-      this.#undecoded.shift()
+      if (queue.head !== null || queue.size === 0) this.#undecoded.shift()
       if (queue.head !== null) this.#push(queue)
+      else if (this.#task.failures.isPending) return null
     }
     return this.#heap[0] ?? null
   }

@@ -1,5 +1,5 @@
 import { present } from '../../src/base/assert.ts'
-import { RecordError } from '../api/errors.ts'
+import { RecordError, StreamsError } from '../api/errors.ts'
 import { NO_HEADERS } from '../api/record.ts'
 import { prepareSerdes, SerdeNotReady } from '../api/serde.ts'
 import type { OpenStore } from '../api/store-builder.ts'
@@ -10,7 +10,10 @@ import { decodeCommitMetadata, encodeCommitMetadata } from './commit-metadata.ts
 import { InputQueues, type InputQueue } from './input-queues.ts'
 import type { OutputRecord, TaskEnvironment } from './task-environment.ts'
 import { RunningProcessor, RunningSink, type TaskNode } from './task-nodes.ts'
+import { TaskStages } from './task-stages.ts'
 import { TaskState } from './task-state.ts'
+
+const MAX_FLUSH_ROUNDS = 100
 
 export interface StreamTaskOptions {
   readonly subtopology: Subtopology
@@ -22,8 +25,9 @@ export interface StreamTaskOptions {
 }
 
 /**
- * Runs a sub-topology for one partition, synchronously and without a client. The caller restores
- * `stores`, calls `initialize`, and then feeds `inputs`. After any error, only `close` is safe.
+ * Runs a sub-topology for one partition, without a client. The caller restores `stores`, calls
+ * `initialize`, and then feeds `inputs`. Every method is synchronous: the results of asynchronous
+ * work wait until the caller invokes `advance`. After any error, only `close` is safe.
  */
 export class StreamTask {
   readonly id: string
@@ -32,15 +36,21 @@ export class StreamTask {
   /** Set while a serde fetches what it needs. `process` does nothing until it resolves. */
   waitingFor: Promise<void> | null = null
   readonly #state: TaskState
+  readonly #stages: TaskStages
+  readonly #isGlobal: boolean
   readonly #processors: RunningProcessor[] = []
   readonly #childrenOfSources = new Map<SourceNode, TaskNode[]>()
   #serdeFailure: RecordError | null = null
+  #flushRounds = 0
 
   constructor({ subtopology, partition, environment, storage, send }: StreamTaskOptions) {
     this.id = `${subtopology.id}_${partition}`
     this.subtopology = subtopology
-    this.inputs = new InputQueues(subtopology, environment)
-    this.#state = new TaskState(this.id, partition, environment, send)
+    this.#isGlobal = subtopology.sources.some((source) => source.isGlobal)
+    this.#state = new TaskState(this.id, partition, environment, send, this.#isGlobal)
+    this.inputs = new InputQueues(subtopology, this.#state)
+    const stages = new TaskStages(subtopology, this.#state)
+    this.#stages = stages
     for (const store of subtopology.stores) this.#openStore(store, storage)
     const children = new Map<string, TaskNode[]>()
     for (const node of subtopology.nodes) {
@@ -53,12 +63,15 @@ export class StreamTask {
       const running =
         node.kind === 'sink'
           ? new RunningSink(node, this.#state)
-          : new RunningProcessor(node, this.#state)
+          : new RunningProcessor(node, this.#state, stages.stageOf(node.name))
       if (running instanceof RunningProcessor) {
         this.#processors.push(running)
         children.set(node.name, running.children)
       }
-      for (const parent of node.parents) present(children.get(parent), parent).push(running)
+      for (const parent of node.parents) {
+        const child = stages.connect(stages.stageOf(parent), node, running)
+        present(children.get(parent), parent).push(child)
+      }
     }
   }
 
@@ -71,6 +84,20 @@ export class StreamTask {
     return this.#state.isCommitRequested
   }
 
+  get hasAsyncOperators(): boolean {
+    return this.#stages.first.next !== null
+  }
+
+  /** Whether a record that has left `inputs` still waits for a call or an exception handler. */
+  get hasUnfinishedWork(): boolean {
+    return this.#stages.queuedEntries > 0 || this.#state.failures.isPending
+  }
+
+  /** Whether `process` does nothing until some of that work has finished. */
+  get isFull(): boolean {
+    return this.#state.failures.isPending || this.#stages.isFull
+  }
+
   /** Calls `Serde.prepare` for every topic that the topology names. */
   async prepareSerdes(): Promise<void> {
     const { nodes, stores } = this.subtopology
@@ -80,9 +107,8 @@ export class StreamTask {
       if (node.kind === 'sink' && typeof node.topic === 'string')
         await prepareSerdes(node, node.topic, true)
     }
-    const isGlobal = this.subtopology.sources.some((source) => source.isGlobal)
     for (const { builder, changelogTopic } of stores)
-      await prepareSerdes(builder, changelogTopic, !isGlobal)
+      await prepareSerdes(builder, changelogTopic, !this.#isGlobal)
   }
 
   /** Continues from the stream time in a committed offset's metadata. Call it before `initialize`. */
@@ -91,7 +117,7 @@ export class StreamTask {
     if (decoded === null) return
     const state = this.#state
     queue.partitionTimeMs = decoded.partitionTimeMs
-    state.streamTimeMs = Math.max(state.streamTimeMs, decoded.partitionTimeMs)
+    this.#stages.restoreStreamTime(decoded.partitionTimeMs)
     for (const [name, value] of decoded.values) {
       state.metadata.set(name, Math.max(value, state.metadata.get(name) ?? value))
     }
@@ -119,44 +145,75 @@ export class StreamTask {
     const state = this.#state
     const { current } = state
     const { timestampMs } = record
-    current.origin = this.inputs.take()
+    const { first } = this.#stages
+    const input = this.inputs.take()
+    this.#flushRounds = 0
+    current.origin = input
     current.timestampMs = timestampMs
     current.headers = record.headers
     if (timestampMs > queue.partitionTimeMs) queue.partitionTimeMs = timestampMs
-    if (timestampMs > state.streamTimeMs) state.streamTimeMs = timestampMs
+    if (timestampMs > first.streamTimeMs) first.streamTimeMs = timestampMs
     state.isActive = true
     try {
       for (const child of present(this.#childrenOfSources.get(queue.source), 'a source')) {
         child.process(record)
       }
-      state.streamTimePunctuators.run(state.streamTimeMs)
+      this.#stages.endInput(input)
     } finally {
       state.isActive = false
     }
     return queue
   }
 
+  /** Continues with one record whose asynchronous work has finished. Returns false if none has. */
+  advance(): boolean {
+    const { failures } = this.#state
+    failures.throwIfFailed()
+    return !failures.isPending && this.#whileActive(() => this.#stages.advance())
+  }
+
   /** Runs the wall-clock punctuators that are due, and returns whether there was one. */
   punctuateWallClock(): boolean {
     const { wallClockPunctuators, environment } = this.#state
-    return this.#whileActive(() => wallClockPunctuators.run(environment.wallMs()))
+    const wallMs = environment.wallMs()
+    if (wallMs < this.nextWallClockPunctuationMs) return false
+    return this.#whileActive(() => wallClockPunctuators.run(wallMs))
   }
 
-  /** When `punctuateWallClock` should be called next. `Infinity` if nothing is scheduled. */
+  /** When `punctuateWallClock` should be called next. `Infinity` also while the task has to wait. */
   get nextWallClockPunctuationMs(): number {
-    return this.#state.wallClockPunctuators.nextDueMs
+    return this.isFull ? Infinity : this.#state.wallClockPunctuators.nextDueMs
   }
 
-  /** Emits cached updates and sends all pending changelog records, as a commit requires. */
-  flush(): void {
-    this.#whileActive(() => {
-      for (const store of this.#state.stores.values()) store.flush()
-    })
-    this.#state.isCommitRequested = false
+  /**
+   * Emits cached updates and sends all pending changelog records, as a commit requires. Returns
+   * false if the task has unfinished work, before or afterwards; `advance` it and flush again.
+   */
+  flush(): boolean {
+    if (this.hasUnfinishedWork) return false
+    this.#whileActive(() => this.#stages.flush())
+    if (!this.hasUnfinishedWork) {
+      this.#flushRounds = 0
+      this.#state.isCommitRequested = false
+      return true
+    }
+    this.#flushRounds += 1
+    if (this.#flushRounds <= MAX_FLUSH_ROUNDS) return false
+    throw new StreamsError(
+      'STORE',
+      `Cannot flush task ${this.id} because the results of its asynchronous calls keep updating a table upstream of them`,
+    )
+  }
+
+  /** Aborts the calls, and ignores the results that are still to come. */
+  abort(): void {
+    this.#stages.close()
+    this.#state.failures.close()
   }
 
   /** Closes every processor and store without flushing, and then throws the first error. */
   close(): void {
+    this.abort()
     const errors: unknown[] = []
     for (const part of [...this.#processors, ...this.#state.stores.values()]) {
       try {
@@ -178,7 +235,7 @@ export class StreamTask {
   }
 
   #peek(): InputQueue | null {
-    if (this.waitingFor !== null) return null
+    if (this.waitingFor !== null || this.isFull) return null
     if (this.#serdeFailure !== null) throw this.#serdeFailure
     try {
       return this.inputs.peek()

@@ -1,7 +1,8 @@
 import type { ExceptionHandlers, SkippedRecord } from '../api/errors.ts'
 import type { TimestampExtractor } from '../api/processor.ts'
-import type { Header, RecordMetadata } from '../api/record.ts'
+import type { Header, Origin, RecordMetadata } from '../api/record.ts'
 import type { RecordCache } from '../state/record-cache.ts'
+import type { AsyncScheduler } from './async-calls.ts'
 
 /** A serialized input record. A `ConsumerRecord` is one. */
 export interface InputRecord extends RecordMetadata {
@@ -26,7 +27,9 @@ export interface OutputRecord {
   /** The store whose changelog this record belongs to. Such a record must never be skipped. */
   readonly storeName: string | null
   /** The input record that led to this one. */
-  readonly origin: RecordMetadata | null
+  readonly origin: Origin | null
+  /** Such a record must never be skipped either. */
+  readonly isDeadLetter?: boolean
 }
 
 /** What the runtime or the test driver provides to all of its tasks. */
@@ -39,6 +42,9 @@ export interface TaskEnvironment extends ExceptionHandlers {
   /** See `OperatorContext`. Default: 1000, as in Java. */
   readonly emitIntervalMs?: number
   readonly repartitionTopics: ReadonlyMap<string, unknown>
+  readonly scheduler: AsyncScheduler
+  /** Makes each stage flush its caches after each input record, even while the records overlap. */
+  readonly flushesEachRecord?: boolean
   /** Lets a test fill a store while no processor is running. */
   readonly allowsDirectWrites?: boolean
   /** The interface of the global store with this name, if there is one. */

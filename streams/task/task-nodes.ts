@@ -3,7 +3,13 @@ import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption } from '../../src/base/option-checks.ts'
 import { partitionOfKey } from '../../src/wire/murmur2.ts'
-import { RecordError, skipOrThrow, StreamsError, TopologyError } from '../api/errors.ts'
+import {
+  notSynchronous,
+  nullHint,
+  RecordError,
+  StreamsError,
+  TopologyError,
+} from '../api/errors.ts'
 import type {
   Cancellable,
   OperatorContext,
@@ -21,6 +27,8 @@ import {
 import { serializeOrNull } from '../api/serde.ts'
 import type { CacheListener, StoreBuilder } from '../api/store-builder.ts'
 import { checkName, type ProcessorNode, type SinkNode } from '../topology/topology-graph.ts'
+import { isPromise } from './failure-handling.ts'
+import type { PunctuationQueue } from './punctuation-queue.ts'
 import type { OutputRecord } from './task-environment.ts'
 import type { TaskState } from './task-state.ts'
 
@@ -31,6 +39,12 @@ const DEFAULT_EMIT_INTERVAL_MS = 1000
 export interface TaskNode {
   readonly name: string
   process(record: AnyRecord): void
+}
+
+/** Stream time as a node sees it, which lags behind the input after an asynchronous operator. */
+export interface StreamClock {
+  readonly streamTimeMs: number
+  readonly punctuators: PunctuationQueue
 }
 
 /** Runs one processor of a task, and is that processor's context. */
@@ -45,10 +59,11 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   readonly children: TaskNode[] = []
   readonly #node: ProcessorNode
   readonly #task: TaskState
+  readonly #clock: StreamClock
   readonly #processor: Processor
   #isInitialized = false
 
-  constructor(node: ProcessorNode, task: TaskState) {
+  constructor(node: ProcessorNode, task: TaskState, clock: StreamClock) {
     this.name = node.name
     this.applicationId = task.environment.applicationId
     this.taskId = task.id
@@ -58,6 +73,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
     this.metadata = task.metadata
     this.#node = node
     this.#task = task
+    this.#clock = clock
     this.#processor = node.supplier()
     if (typeof this.#processor?.process !== 'function') {
       throw new TopologyError(`The supplier of "${node.name}" must return an object with process()`)
@@ -86,7 +102,12 @@ export class RunningProcessor implements TaskNode, OperatorContext {
       const result: unknown = this.#processor.process(record, this)
       if (result !== undefined) this.#rejectPromise(result)
     } catch (cause) {
-      this.#handleFailure(`process a record in ${this.name}`, cause, record)
+      this.#handleFailure(
+        `process a record in ${this.name}`,
+        cause,
+        record,
+        nullHint(cause, record),
+      )
     }
   }
 
@@ -124,7 +145,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   schedule(intervalMs: number, type: PunctuationType, punctuator: Punctuator): Cancellable {
     checkIntegerOption('intervalMs', intervalMs, 1, Number.MAX_SAFE_INTEGER)
     const run = (timestampMs: number): void => this.#punctuate(punctuator, timestampMs)
-    if (type === 'streamTime') return this.#task.streamTimePunctuators.add(0, intervalMs, run)
+    if (type === 'streamTime') return this.#clock.punctuators.add(0, intervalMs, run)
     if (type === 'wallClockTime') {
       const dueMs = this.currentSystemTimeMs() + intervalMs
       return this.#task.wallClockPunctuators.add(dueMs, intervalMs, run)
@@ -143,7 +164,7 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   currentStreamTimeMs(): number {
-    return this.#task.streamTimeMs
+    return this.#clock.streamTimeMs
   }
 
   currentSystemTimeMs(): number {
@@ -156,6 +177,12 @@ export class RunningProcessor implements TaskNode, OperatorContext {
 
   onCacheFlush(storeName: string, listener: CacheListener): boolean {
     return present(this.#task.stores.get(storeName), `store ${storeName}`).onCacheFlush(listener)
+  }
+
+  callResult(): unknown {
+    const { state, outcome } = present(this.#task.finishedCall, 'a finished call')
+    if (state === 'rejected') throw outcome
+    return outcome
   }
 
   shared<T>(key: object, create: () => T): T {
@@ -178,7 +205,8 @@ export class RunningProcessor implements TaskNode, OperatorContext {
     try {
       this.#rejectPromise(punctuator(timestampMs))
     } catch (cause) {
-      this.#handleFailure(`punctuate ${this.name}`, cause, { key: null, value: null })
+      const record = { key: null, value: null, timestampMs, headers: NO_HEADERS }
+      this.#handleFailure(`punctuate ${this.name}`, cause, record)
     }
   }
 
@@ -186,16 +214,15 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   #rejectPromise(result: unknown): void {
     if (!isPromise(result)) return
     result.then(undefined, () => {})
-    throw new TopologyError(`"${this.name}" returned a promise, but processing must be synchronous`)
+    throw notSynchronous(`"${this.name}" returned a promise`)
   }
 
-  #handleFailure(action: string, cause: unknown, record: Pick<AnyRecord, 'key' | 'value'>): void {
+  #handleFailure(action: string, cause: unknown, record: AnyRecord, hint = ''): void {
     // A downstream node has already called the handler.
     if (cause instanceof RecordError) throw cause
-    const error = new RecordError('PROCESSING', action, this.current.origin, cause)
+    const error = new RecordError('PROCESSING', action, this.current.origin, cause, hint)
     if (cause instanceof StreamsError) throw error
-    const { environment } = this.#task
-    environment.onSkipped(skipOrThrow(environment.processingExceptionHandler, error, record))
+    this.#task.failures.handle('processing', error, record, this.current.origin)
   }
 }
 
@@ -213,7 +240,7 @@ export class RunningSink implements TaskNode {
 
   process(record: AnyRecord): void {
     const node = this.#node
-    const { current, environment } = this.#task
+    const { current, failures } = this.#task
     let topic = typeof node.topic === 'string' ? node.topic : ''
     let step = 'choose the topic'
     let key: Buffer | null
@@ -230,8 +257,9 @@ export class RunningSink implements TaskNode {
       value = serializeOrNull(node.valueSerde, record.value, topic)
     } catch (cause) {
       const action = `${step} in ${this.name}${topic === '' ? '' : ` for topic ${topic}`}`
-      const error = new RecordError('PRODUCTION', action, current.origin, cause)
-      environment.onSkipped(skipOrThrow(environment.productionExceptionHandler, error, record))
+      const hint = topic === '' ? nullHint(cause, record) : ''
+      const error = new RecordError('PRODUCTION', action, current.origin, cause, hint)
+      failures.handle('production', error, record, current.origin)
       return
     }
     this.#task.send({
@@ -272,8 +300,4 @@ function checkTimestamp(timestampMs: number): void {
   throw new RangeError(
     `timestampMs of a forwarded record must be a non-negative integer, not ${timestampMs}`,
   )
-}
-
-function isPromise(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as PromiseLike<unknown> | null | undefined)?.then === 'function'
 }

@@ -1,6 +1,8 @@
 import { TopologyError } from '../api/errors.ts'
 import { NO_HEADERS, describeOrigin, positionOf, type CurrentRecord } from '../api/record.ts'
 import type { OpenStore } from '../api/store-builder.ts'
+import type { AsyncCall } from './async-calls.ts'
+import { FailureHandling } from './failure-handling.ts'
 import { PunctuationQueue } from './punctuation-queue.ts'
 import type { OutputRecord, TaskEnvironment } from './task-environment.ts'
 
@@ -14,9 +16,10 @@ export class TaskState {
   readonly stores = new Map<string, OpenStore<unknown>>()
   readonly metadata = new Map<string, number>()
   readonly shared = new Map<object, unknown>()
-  readonly streamTimePunctuators = new PunctuationQueue()
+  readonly failures: FailureHandling
   readonly wallClockPunctuators = new PunctuationQueue()
-  streamTimeMs = -1
+  /** The call whose record an asynchronous operator is processing. */
+  finishedCall: AsyncCall | null = null
   isCommitRequested = false
   /** Whether the task is calling its processors. */
   isActive = false
@@ -26,11 +29,13 @@ export class TaskState {
     partition: number,
     environment: TaskEnvironment,
     send: (record: OutputRecord) => void,
+    isGlobal: boolean,
   ) {
     this.id = id
     this.partition = partition
     this.environment = environment
     this.send = send
+    this.failures = new FailureHandling(environment, isGlobal ? null : send)
   }
 
   /** What a timer or a promise does later would belong to no commit, and could be lost. */

@@ -34,7 +34,10 @@ export interface SerializedRecord {
 
 const SERDES = ['keySerde', 'valueSerde']
 
-/** Sends records to a `TopologyTestDriver`. Each record is fully processed before a call returns. */
+/**
+ * Sends records to a `TopologyTestDriver`. Each record is fully processed before a call returns,
+ * unless it starts asynchronous work; see `TopologyTestDriver.settle`.
+ */
 export class TestInputTopic<K, V> {
   readonly topic: string
   /** @internal */
@@ -111,10 +114,11 @@ export class TestOutputTopic<K, V> {
   readonly keySerde: Serde<unknown>
   /** @internal */
   readonly valueSerde: Serde<unknown>
-  readonly #queue: SerializedRecord[]
+  /** Throws while the driver has unfinished work. */
+  readonly #queue: () => SerializedRecord[]
 
   /** @internal */
-  constructor(topic: string, options: TestTopicOptions<K, V>, queue: SerializedRecord[]) {
+  constructor(topic: string, options: TestTopicOptions<K, V>, queue: () => SerializedRecord[]) {
     checkOptionNames('of createOutputTopic()', options, SERDES)
     this.topic = topic
     this.keySerde = serdeOption('keySerde', options.keySerde)
@@ -123,16 +127,16 @@ export class TestOutputTopic<K, V> {
   }
 
   isEmpty(): boolean {
-    return this.#queue.length === 0
+    return this.#queue().length === 0
   }
 
   getQueueSize(): number {
-    return this.#queue.length
+    return this.#queue().length
   }
 
   /** Throws `StreamsError` with code `EMPTY_TOPIC` if there is no unread record. */
   readRecord(): StreamsRecord<K, V> {
-    const record = this.#queue.shift()
+    const record = this.#queue().shift()
     if (record !== undefined) return this.#deserialize(record)
     throw new StreamsError('EMPTY_TOPIC', `Topic "${this.topic}" has no unread records`)
   }
@@ -147,7 +151,9 @@ export class TestOutputTopic<K, V> {
   }
 
   readRecordsToList(): StreamsRecord<K, V>[] {
-    return this.#queue.splice(0).map((record) => this.#deserialize(record))
+    return this.#queue()
+      .splice(0)
+      .map((record) => this.#deserialize(record))
   }
 
   readKeyValuesToList(): KeyValue<K, V>[] {
@@ -160,7 +166,11 @@ export class TestOutputTopic<K, V> {
 
   /** The last value of each key, including null for a tombstone. Keys are compared as bytes. */
   readKeyValuesToMap(): Map<K, V> {
-    const latest = new Map(this.#queue.splice(0).map((each) => [each.key?.toString('hex'), each]))
+    const latest = new Map(
+      this.#queue()
+        .splice(0)
+        .map((each) => [each.key?.toString('hex'), each]),
+    )
     const records = [...latest.values()].map((record) => this.#deserialize(record))
     return new Map(records.map(({ key, value }) => [key, value]))
   }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { checkIntegerOption, checkOptionNames } from '../../src/base/option-checks.ts'
-import { wallClockMs } from '../../src/real/system-timers.ts'
+import { nextTurn, wallClockMs } from '../../src/real/system-timers.ts'
 import {
   StreamsError,
   TopologyError,
@@ -17,13 +17,28 @@ import type {
   ReadOnlySessionStore,
   ReadOnlyWindowStore,
 } from '../api/stores.ts'
+import {
+  parseApplicationServer,
+  StoreLocator,
+  type KeyQueryMetadata,
+  type KeyQueryOptions,
+  type StreamsMetadata,
+} from '../runtime/store-locator.ts'
 import { openTaskStorage } from '../state/lmdb-storage.ts'
 import { RecordCache } from '../state/record-cache.ts'
 import { queryStore } from '../state/store-queries.ts'
 import { memoryStorage, type TaskStorage } from '../state/task-storage.ts'
+import { AsyncScheduler, DEFAULT_ASYNC_TIMEOUT_MS } from '../task/async-calls.ts'
+import { Fifo } from '../task/fifo.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { OutputRecord, TaskEnvironment } from '../task/task-environment.ts'
-import { findSource, mergeSubtopologies, planTopology } from '../topology/topology-plan.ts'
+import { checkName } from '../topology/topology-graph.ts'
+import {
+  findSource,
+  mergeSubtopologies,
+  planTopology,
+  type PlannedStore,
+} from '../topology/topology-plan.ts'
 import { graphOf, type Topology } from '../topology/topology.ts'
 import {
   checkMs,
@@ -49,6 +64,15 @@ export interface TopologyTestDriverOptions extends ExceptionHandlers {
    */
   readonly emitIntervalMs?: number
   readonly timestampExtractor?: TimestampExtractor
+  /** The `host:port` that `queryMetadataForKey` returns. Default: none. */
+  readonly applicationServer?: string
+}
+
+/** An input record or a change of the wall clock, which may have to wait for earlier ones. */
+interface Step {
+  /** Null for the wall clock. */
+  readonly topic: string | null
+  readonly run: () => void
 }
 
 const OPTIONS = [
@@ -61,16 +85,20 @@ const OPTIONS = [
   'deserializationExceptionHandler',
   'processingExceptionHandler',
   'productionExceptionHandler',
+  'deadLetterQueueTopic',
+  'applicationServer',
 ]
 const DEFAULT_CACHE_BYTES = 10 * 1024 * 1024
 
 /**
  * Runs a topology synchronously, without a broker. As in Java, every topic has one partition, one
- * task runs all sub-topologies, and the driver commits after each record.
+ * task runs all sub-topologies, and the driver commits after each record. With asynchronous
+ * operators or exception handlers, await `settle` before reading the results.
  */
 export class TopologyTestDriver implements Disposable {
-  /** The records that operators dropped or exception handlers skipped. */
-  readonly skippedRecords: SkippedRecord[] = []
+  readonly #skipped: SkippedRecord[] = []
+  readonly #options: TopologyTestDriverOptions
+  readonly #steps = new Fifo<Step>()
   readonly #task: StreamTask
   readonly #globalTask: StreamTask
   readonly #storage: TaskStorage
@@ -84,6 +112,13 @@ export class TopologyTestDriver implements Disposable {
   readonly #withoutTimestamp = new WeakSet<SerializedRecord>()
   #wallMs: number
   #isClosed = false
+  #lastTopic: string | null = null
+  /** Set when asynchronous work starts, and cleared only by `settle`, so that timing cannot matter. */
+  #isUnsettled = false
+  #needsFlush = false
+  #hasFailed = false
+  #settling: Promise<void> | null = null
+  #wake: (() => void) | null = null
 
   /** Throws `TopologyError` for an invalid topology, and `ConfigError` for an invalid option. */
   constructor(topology: Topology, options: TopologyTestDriverOptions = {}) {
@@ -92,17 +127,27 @@ export class TopologyTestDriver implements Disposable {
     checkIntegerOption('cacheMaxBytes', cacheMaxBytes, 0, Number.MAX_SAFE_INTEGER)
     const emitIntervalMs = checkMs('emitIntervalMs', options.emitIntervalMs ?? 0)
     this.#wallMs = checkMs('initialWallClockMs', options.initialWallClockMs ?? wallClockMs())
+    const { deadLetterQueueTopic, applicationServer } = options
+    if (deadLetterQueueTopic !== undefined)
+      checkName('dead letter queue topic', deadLetterQueueTopic)
+    if (applicationServer !== undefined) parseApplicationServer(applicationServer)
+    this.#options = options
     const plan = planTopology(graphOf(topology), applicationId)
     const environment: TaskEnvironment = {
       ...options,
       applicationId,
       emitIntervalMs,
-      cache: cacheMaxBytes === 0 ? null : new RecordCache(cacheMaxBytes),
+      cache:
+        cacheMaxBytes === 0
+          ? null
+          : new RecordCache(cacheMaxBytes, deadLetterQueueTopic !== undefined),
       repartitionTopics: plan.repartitionTopics,
       allowsDirectWrites: true,
+      flushesEachRecord: true,
+      scheduler: new AsyncScheduler(DEFAULT_ASYNC_TIMEOUT_MS, () => this.#wake?.()),
       globalStore: (name) => this.#globalTask.stores.get(name)?.api,
       wallMs: () => this.#wallMs,
-      onSkipped: (skipped) => void this.skippedRecords.push(skipped),
+      onSkipped: (skipped) => void this.#skipped.push(skipped),
     }
     if (stateDir !== undefined) {
       mkdirSync(stateDir, { recursive: true })
@@ -129,10 +174,17 @@ export class TopologyTestDriver implements Disposable {
       })
       this.#globalTask.initialize()
       this.#task.initialize()
+      this.#isUnsettled = this.#isBusy
     } catch (error) {
       this.#closeStorage()
       throw error
     }
+  }
+
+  /** The records that operators dropped or exception handlers skipped. */
+  get skippedRecords(): SkippedRecord[] {
+    this.#checkSettled()
+    return this.#skipped
   }
 
   /** Throws `TopologyError` if no source reads the topic. */
@@ -146,27 +198,33 @@ export class TopologyTestDriver implements Disposable {
       throw new TopologyError(`No source reads the topic "${topic}"${didYouMean(topic, known)}`)
     }
     const input = new TestInputTopic(topic, options, this.#wallMs, (record) => {
-      this.#checkOpen()
-      this.#deliver(topic, record)
-      this.#processAll()
+      this.#submit({ topic, run: () => this.#deliver(topic, record) })
     })
     this.#inputs.push(input)
     return input
   }
 
-  /** Reads a sink, repartition or changelog topic. Throws `TopologyError` if nothing can write it. */
+  /**
+   * Reads a sink, repartition, changelog or dead letter topic. Throws `TopologyError` if nothing can
+   * write it. A topic that only an exception handler names is known after its first record.
+   */
   createOutputTopic<K = string, V = string>(
     topic: string,
     options: TestTopicOptions<K, V> = {},
   ): TestOutputTopic<K, V> {
     const { nodes, sinkTopics, stores } = this.#task.subtopology
     const changelogs = stores.filter(({ isLogged }) => isLogged).map((each) => each.changelogTopic)
-    const known = [...sinkTopics, ...changelogs]
+    const known = [...sinkTopics, ...changelogs, ...this.#producedTopics]
+    if (this.#options.deadLetterQueueTopic !== undefined)
+      known.push(this.#options.deadLetterQueueTopic)
     const isDynamic = nodes.some((node) => node.kind === 'sink' && typeof node.topic !== 'string')
     if (!isDynamic && !known.includes(topic)) {
       throw new TopologyError(`The topology does not write "${topic}"${didYouMean(topic, known)}`)
     }
-    const output = new TestOutputTopic(topic, options, this.#unreadOf(topic))
+    const output = new TestOutputTopic(topic, options, () => {
+      this.#checkSettled()
+      return this.#unreadOf(topic)
+    })
     this.#outputs.push(output)
     return output
   }
@@ -181,22 +239,56 @@ export class TopologyTestDriver implements Disposable {
 
   /** Advances the mocked wall clock and runs the punctuators that are due. */
   advanceWallClockTime(durationMs: number): void {
-    this.#checkOpen()
-    this.#wallMs += checkMs('durationMs', durationMs)
-    this.#globalTask.punctuateWallClock()
-    this.#task.punctuateWallClock()
-    this.#task.flush()
-    this.#processAll()
+    checkMs('durationMs', durationMs)
+    const run = (): void => {
+      this.#wallMs += durationMs
+      this.#globalTask.punctuateWallClock()
+      this.#task.punctuateWallClock()
+      this.#needsFlush = !this.#task.flush()
+    }
+    this.#submit({ topic: null, run })
+  }
+
+  /**
+   * Waits for the asynchronous operators and exception handlers, and processes their results. Until
+   * then, reading a result or closing the driver throws `ILLEGAL_STATE`. Rejects with the error that
+   * would stop an application, after which the driver accepts no input. Timeouts use real time.
+   */
+  settle(): Promise<void> {
+    this.#settling ??= this.#settle()
+    return this.#settling
+  }
+
+  /** As in `KafkaStreams`. The driver holds every key, in partition 0. */
+  queryMetadataForKey<K>(
+    storeName: string,
+    key: K,
+    options: KeyQueryOptions<K> = {},
+  ): KeyQueryMetadata {
+    return this.#locatorOf(storeName).locateKey(key, options)
+  }
+
+  streamsMetadataForStore(storeName: string): readonly StreamsMetadata[] {
+    return this.#locatorOf(storeName).instances()
   }
 
   /** Every topic that has received a record, including internal topics. */
   producedTopicNames(): ReadonlySet<string> {
+    this.#checkSettled()
     return new Set(this.#producedTopics)
   }
 
   /** A store with the interface that processors see, for example to fill it before a test. */
   getStateStore<S>(store: StoreBuilder<S> | string): S {
-    return this.#findStore(typeof store === 'string' ? store : store.name).api as S
+    const api = this.#findStore(typeof store === 'string' ? store : store.name).api as object
+    if (!this.#task.hasAsyncOperators) return api as S
+    // A test may keep the store, and read it after more input.
+    const get = (target: object, name: string | symbol): unknown => {
+      this.#checkSettled()
+      const member: unknown = Reflect.get(target, name)
+      return typeof member === 'function' ? member.bind(target) : member
+    }
+    return new Proxy(api, { get }) as S
   }
 
   /** The store as an interactive query sees it: read-only, and without timestamps. */
@@ -223,7 +315,7 @@ export class TopologyTestDriver implements Disposable {
       )
   }
 
-  /** Closes the processors and deletes the state. Safe to call twice. */
+  /** Closes the processors, deletes the state, and throws if work is unfinished. Safe to call twice. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -232,11 +324,59 @@ export class TopologyTestDriver implements Disposable {
       this.#globalTask.close()
     } finally {
       this.#closeStorage()
+      this.#wake?.()
     }
+    this.#checkSettled()
   }
 
   [Symbol.dispose](): void {
     this.close()
+  }
+
+  get #isBusy(): boolean {
+    return this.#task.hasUnfinishedWork || this.#globalTask.hasUnfinishedWork
+  }
+
+  #submit(step: Step): void {
+    this.#checkOpen()
+    if (this.#hasFailed) {
+      throw new StreamsError(
+        'ILLEGAL_STATE',
+        'The test driver stopped when settle() rejected; create a new one',
+      )
+    }
+    if (this.#isUnsettled) {
+      this.#steps.push(step)
+      this.#wake?.()
+    } else {
+      this.#processAll(step)
+    }
+  }
+
+  #start({ topic, run }: Step): void {
+    this.#lastTopic = topic
+    run()
+  }
+
+  async #settle(): Promise<void> {
+    try {
+      // A test that does not await this call must find the driver unsettled.
+      await nextTurn()
+      while (this.#isUnsettled) {
+        this.#checkOpen()
+        this.#processAll()
+        if (this.#isBusy) await new Promise<void>((resolve) => (this.#wake = resolve))
+        else this.#isUnsettled = false
+      }
+    } catch (error) {
+      this.#hasFailed = true
+      this.#isUnsettled = this.#isClosed
+      this.#task.abort()
+      this.#globalTask.abort()
+      throw error
+    } finally {
+      this.#settling = null
+    }
   }
 
   #deliver(topic: string, record: SerializedRecord): void {
@@ -245,16 +385,41 @@ export class TopologyTestDriver implements Disposable {
       const offset = this.#nextOffsets.get(topic) ?? 0
       this.#nextOffsets.set(topic, offset + 1)
       task.inputs.add(task.inputs.queue(topic, 0), [{ ...record, topic, partition: 0, offset }])
-      if (task === this.#globalTask) while (this.#processOne(task)) task.flush()
     }
   }
 
-  #processAll(): void {
-    this.#captureOutput()
-    while (this.#processOne(this.#task)) {
-      this.#task.flush()
-      this.#captureOutput()
+  /** Processes everything that does not have to wait. */
+  #processAll(first?: Step): void {
+    try {
+      if (first !== undefined) this.#start(first)
+      do this.#captureOutput()
+      while (this.#processNext())
+    } catch (error) {
+      if (this.#sent.some(({ isDeadLetter }) => isDeadLetter === true)) this.#captureOutput()
+      throw error
+    } finally {
+      this.#isUnsettled ||= this.#isBusy
     }
+  }
+
+  #processNext(): boolean {
+    const task = this.#task
+    this.#globalTask.advance()
+    while (this.#processOne(this.#globalTask)) this.#globalTask.flush()
+    if (this.#globalTask.hasUnfinishedWork) return false
+    const canFlush = this.#needsFlush && !task.hasUnfinishedWork
+    if (canFlush || task.advance() || this.#processOne(task)) {
+      this.#needsFlush = !task.flush()
+      return true
+    }
+    if (this.#sent.length > 0) return true
+    // Only the records of one topic overlap, so a later table update cannot overtake a record.
+    const step = this.#steps.first
+    const overlaps = step?.topic !== null && step?.topic === this.#lastTopic && !task.isFull
+    if (step === undefined || (task.hasUnfinishedWork && !overlaps)) return false
+    this.#steps.shift()
+    this.#start(step)
+    return true
   }
 
   #processOne(task: StreamTask): boolean {
@@ -284,25 +449,35 @@ export class TopologyTestDriver implements Disposable {
     return records
   }
 
-  #findStore(name: string): { readonly builder: StoreBuilder; readonly api: unknown } {
+  #locatorOf(name: string): StoreLocator {
+    return new StoreLocator(this.#findStore(name).planned, [this.#task.subtopology], {
+      localServer: this.#options.applicationServer,
+      inputsOf: () => null,
+      serverOf: () => undefined,
+      isLocal: () => true,
+    })
+  }
+
+  #findStore(name: string): { readonly planned: PlannedStore; readonly api: unknown } {
     this.#checkOpen()
+    this.#checkSettled()
     const stores = [this.#task, this.#globalTask].flatMap((task) =>
-      task.subtopology.stores.map(({ builder }) => ({
-        builder,
-        api: task.stores.get(builder.name)?.api,
+      task.subtopology.stores.map((planned) => ({
+        planned,
+        api: task.stores.get(planned.builder.name)?.api,
       })),
     )
-    const found = stores.find(({ builder }) => builder.name === name)
+    const found = stores.find(({ planned }) => planned.builder.name === name)
     if (found !== undefined) return found
     const hint = didYouMean(
       name,
-      stores.map(({ builder }) => builder.name),
+      stores.map(({ planned }) => planned.builder.name),
     )
     throw new TopologyError(`No processor of the topology uses a store named "${name}"${hint}`)
   }
 
   #query<S>(name: string, type: StoreBuilder['type']): S {
-    const { builder } = this.#findStore(name)
+    const { builder } = this.#findStore(name).planned
     if (builder.type !== type) {
       throw new TopologyError(`Store "${name}" has the type ${builder.type}, not ${type}`)
     }
@@ -311,6 +486,14 @@ export class TopologyTestDriver implements Disposable {
 
   #checkOpen(): void {
     if (this.#isClosed) throw new StreamsError('CLOSED', 'The test driver is closed')
+  }
+
+  #checkSettled(): void {
+    if (!this.#isUnsettled) return
+    throw new StreamsError(
+      'ILLEGAL_STATE',
+      'The test driver has unfinished asynchronous work; call "await driver.settle()" after piping input or advancing time',
+    )
   }
 
   #closeStorage(): void {

@@ -1,6 +1,7 @@
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { TopologyError } from '../api/errors.ts'
 import type {
+  AsyncCallContext,
   ProcessorSupplier,
   StreamPartitioner,
   TimestampExtractor,
@@ -27,12 +28,22 @@ export interface SourceNode {
   readonly isGlobal: boolean
 }
 
+/** A call that must finish before a processor receives a record. */
+export interface AsyncCallSpec {
+  readonly call: (key: unknown, value: unknown, context: AsyncCallContext) => unknown
+  readonly concurrency: number
+  /** Undefined means the application's default. */
+  readonly timeoutMs: number | undefined
+  readonly orderByKey: boolean
+}
+
 export interface ProcessorNode {
   readonly kind: 'processor'
   readonly name: string
   readonly parents: readonly string[]
   readonly supplier: ProcessorSupplier
   readonly stores: Set<string>
+  readonly asyncCall?: AsyncCallSpec
 }
 
 export interface SinkNode {

@@ -40,9 +40,13 @@ export function decodeSubscription(bytes: Buffer): Subscription {
   }
 }
 
-export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
+export function encodeAssignment(
+  partitions: readonly TopicPartition[],
+  userData: Buffer | null = null,
+): Buffer {
   return encodeVersioned(consumerProtocolAssignment, {
     assignedPartitions: partitionsByTopic(partitions),
+    userData,
   })
 }
 
@@ -50,6 +54,11 @@ export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer 
 export function decodeAssignment(bytes: Buffer): readonly TopicPartition[] {
   if (bytes.length === 0) return []
   return flatten(decodeVersioned(consumerProtocolAssignment, bytes).assignedPartitions)
+}
+
+/** The output of a custom assignor. */
+export function decodeAssignmentUserData(bytes: Buffer): Buffer | null {
+  return bytes.length === 0 ? null : decodeVersioned(consumerProtocolAssignment, bytes).userData
 }
 
 function encodeVersioned<T>(

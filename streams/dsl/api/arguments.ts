@@ -1,7 +1,7 @@
 // Checks of the DSL's arguments for JavaScript callers, and of what their callbacks return.
 import { ConfigError } from '../../../src/base/errors.ts'
 import { checkOptionNames } from '../../../src/base/option-checks.ts'
-import { TopologyError } from '../../api/errors.ts'
+import { notSynchronous, TopologyError } from '../../api/errors.ts'
 import { checkSerde } from '../../serdes/serde-option.ts'
 import { describeValue } from '../../serdes/value-checks.ts'
 import { checkName } from '../../topology/topology-graph.ts'
@@ -25,33 +25,46 @@ export function checkOptions(operator: string, options: unknown, known: readonly
 }
 
 /** `role` names the argument in errors, for example "predicate of filter()". */
-export function checkCallback(role: string, callback: unknown): Callback {
-  if (typeof callback !== 'function') {
-    throw new TopologyError(`The ${role} must be a function, not ${describeValue(callback)}`)
+export function checkFunction(role: string, callback: unknown): Callback {
+  if (typeof callback === 'function') return callback as Callback
+  throw new TopologyError(`The ${role} must be a function, not ${describeValue(callback)}`)
+}
+
+/** Requires a synchronous function. `alternative` is the operator that accepts an asynchronous one. */
+export function checkCallback(role: string, callback: unknown, alternative?: string): Callback {
+  const call = checkFunction(role, callback)
+  if (Object.prototype.toString.call(call).startsWith('[object Async')) {
+    throw notSynchronous(`The ${role} is async`, alternative)
   }
-  if (Object.prototype.toString.call(callback).startsWith('[object Async')) {
-    throw new TopologyError(`The ${role} is async, but processing must be synchronous`)
-  }
-  return (...args) => checkResult(role, (callback as Callback)(...args))
+  return (...args) => checkResult(role, call(...args), alternative)
 }
 
 /** Rejects a promise, and converts undefined to null. */
-export function checkResult(role: string, result: unknown): unknown {
+export function checkResult(role: string, result: unknown, alternative?: string): unknown {
   if (typeof result !== 'object' || result === null) return result ?? null
   const { then } = result as Partial<PromiseLike<unknown>>
   if (typeof then !== 'function') return result
   // An unhandled rejection would end the process before the error below is reported.
   then.call(result, undefined, () => {})
-  throw new TopologyError(`The ${role} returned a promise, but processing must be synchronous`)
+  throw notSynchronous(`The ${role} returned a promise`, alternative)
+}
+
+/** Checks an element of an array that a callback returned. */
+export function checkElement(role: string, element: unknown): unknown {
+  return checkResult(
+    role,
+    element,
+    'an asynchronous operator such as mapAsync(), and await every element of its result',
+  )
 }
 
 export function checkPair(role: string, result: unknown): readonly [unknown, unknown] {
   if (Array.isArray(result) && result.length === 2) {
-    checkResult(role, result[0])
-    checkResult(role, result[1])
+    checkElement(role, result[0])
+    checkElement(role, result[1])
     return result as [unknown, unknown]
   }
-  checkResult(role, result)
+  checkElement(role, result)
   throw new TypeError(`The ${role} must return [key, value], not ${describeValue(result)}`)
 }
 

@@ -1,9 +1,14 @@
 // The typed interfaces of the DSL. Every method throws `TopologyError` for a wrong argument and
-// `ConfigError` for a wrong option. Callbacks must be synchronous.
-import type { ProcessorSupplier, TopicNameExtractor } from '../../api/processor.ts'
+// `ConfigError` for a wrong option. Only the methods that end in `Async` await their callbacks.
+import type {
+  AsyncCallContext,
+  ProcessorSupplier,
+  TopicNameExtractor,
+} from '../../api/processor.ts'
 import type { Windowed } from '../../api/record.ts'
 import type {
   AggregateOptions,
+  AsyncOptions,
   EmitStrategy,
   Grouped,
   Named,
@@ -37,6 +42,13 @@ export type NullIn<T> = T extends null | undefined ? null : never
  * the type is still unknown, and that check must accept every serde.
  */
 export type Inferred<T> = NoInfer<unknown extends T ? never : T>
+
+/** The callback of an asynchronous operator. */
+export type AsyncCallback<A, B, R> = (
+  first: A,
+  second: B,
+  context: AsyncCallContext,
+) => PromiseLike<R> | R
 
 /** A sequence of independent records. */
 export interface KStream<K, V> extends Operand<'KStream', K, V> {
@@ -78,6 +90,31 @@ export interface KStream<K, V> extends Operand<'KStream', K, V> {
   foreach(action: (key: K, value: V) => void, options?: Named): void
   /** Writes `[label]: key, value` to the standard output for each record. */
   print(options?: Printed): void
+
+  /**
+   * Awaits `mapper(value, key, context)` for several records at a time. As in every asynchronous
+   * operator, the calls for one key do not overlap, the results keep the order of the input, and an
+   * offset is committed only after its calls have finished.
+   */
+  mapValuesAsync<VOut>(mapper: AsyncCallback<V, K, VOut>, options?: AsyncOptions): KStream<K, VOut>
+  flatMapValuesAsync<VOut>(
+    mapper: AsyncCallback<V, K, Iterable<VOut> & object>,
+    options?: AsyncOptions,
+  ): KStream<K, VOut>
+  /** Changes the key, so a following aggregation or join repartitions. */
+  mapAsync<KOut, VOut>(
+    mapper: AsyncCallback<K, V, readonly [KOut, VOut]>,
+    options?: AsyncOptions,
+  ): KStream<KOut, VOut>
+  /** Changes the key, so a following aggregation or join repartitions. */
+  flatMapAsync<KOut, VOut>(
+    mapper: AsyncCallback<K, V, Iterable<readonly [KOut, VOut]>>,
+    options?: AsyncOptions,
+  ): KStream<KOut, VOut>
+  filterAsync(predicate: AsyncCallback<K, V, boolean>, options?: AsyncOptions): KStream<K, V>
+  peekAsync(action: AsyncCallback<K, V, unknown>, options?: AsyncOptions): KStream<K, V>
+  /** After a crash, `action` runs again for the uncommitted records, even with `exactly_once_v2`. */
+  foreachAsync(action: AsyncCallback<K, V, unknown>, options?: AsyncOptions): void
 
   merge<KOther, VOther>(
     other: KStream<KOther, VOther>,

@@ -15,6 +15,18 @@ export interface Named {
   readonly name?: string
 }
 
+export interface AsyncOptions extends Named {
+  /** The most calls that one instance runs at a time, over all its tasks. 1 to 10,000. Default: 10. */
+  readonly concurrency?: number
+  /**
+   * A call that takes longer fails with `TIMEOUT`, and its signal is aborted. Default: 30 s, or half
+   * of `transaction.timeout.ms` with `exactly_once_v2`.
+   */
+  readonly timeoutMs?: number
+  /** False lets the calls for one key overlap. The results keep their order anyway. Default: true. */
+  readonly orderByKey?: boolean
+}
+
 export interface StorageOptions {
   /** Default: `lmdb`. */
   readonly storeType?: 'lmdb' | 'inMemory'

@@ -118,7 +118,10 @@ export class DslGraph {
       if (!this.#immediateStores.has(name)) continue
       // Unlike no cache, an empty one still omits the tombstone of a key that does not exist.
       const open: StoreBuilder['open'] = (context) =>
-        store.open({ ...context, cache: context.cache && new RecordCache(0) })
+        store.open({
+          ...context,
+          cache: context.cache && new RecordCache(0, context.cache.keepsSources),
+        })
       stores.set(name, { ...store, open })
     }
     topology.graph.copartitionGroups.push(...this.#copartitionGroups)

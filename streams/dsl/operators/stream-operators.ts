@@ -6,23 +6,28 @@ import { checkIntegerOption } from '../../../src/base/option-checks.ts'
 import { TopologyError } from '../../api/errors.ts'
 import type { StreamPartitioner, TopicNameExtractor } from '../../api/processor.ts'
 import { describeValue } from '../../serdes/value-checks.ts'
-import { checkName } from '../../topology/topology-graph.ts'
+import { checkName, type AsyncCallSpec } from '../../topology/topology-graph.ts'
 import {
   checkCallback,
+  checkElement,
+  checkFunction,
   checkIterable,
   checkOptions,
   checkPair,
-  checkResult,
   type Callback,
 } from '../api/arguments.ts'
-import type { Named, Printed } from '../api/options.ts'
-import { forwardAs, passThrough, type Operator } from '../graph/dsl-graph.ts'
+import type { AsyncOptions, Named, Printed } from '../api/options.ts'
+import { forwardAs, passThrough, supplierOf, type Operator } from '../graph/dsl-graph.ts'
 import { inheritSerdes, type OperatorOptions, type StreamPlan } from '../graph/plans.ts'
 import { repartition } from '../graph/repartition.ts'
 
 const NEW_KEY = { keySerde: undefined, needsRepartition: true }
 const NEW_VALUE = { valueSerde: undefined }
 const SINK_OPTIONS = ['name', 'keySerde', 'valueSerde', 'partitioner']
+const DEFAULT_CONCURRENCY = 10
+const MAX_CONCURRENCY = 10_000
+/** The longest delay of a Node timer. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1
 
 interface StatelessOperator {
   readonly prefix: string
@@ -87,7 +92,7 @@ const STATELESS = {
     effect: NEW_VALUE,
     create: (mapper, role) => (context) => (record) => {
       for (const value of checkIterable(role, mapper(record.value, record.key))) {
-        forwardAs(context, record, record.key, checkResult(role, value))
+        forwardAs(context, record, record.key, checkElement(role, value))
       }
     },
   },
@@ -116,10 +121,53 @@ export function addStateless(
 ): StreamPlan {
   const { prefix, argument, effect, create }: StatelessOperator = STATELESS[kind]
   const role = `${argument} of ${caller}()`
-  const operator = create(checkCallback(role, callback), role)
+  const asyncKind = kind === 'filterNot' ? 'filter' : kind === 'selectKey' ? 'map' : kind
+  const operator = create(checkCallback(role, callback, `${asyncKind}Async()`), role)
   checkOptions(`${caller}()`, options, ['name'])
   const { graph } = stream
   const node = graph.addOperator(graph.nodeName(prefix, options.name), [stream.node], operator)
+  return { ...stream, ...effect, node }
+}
+
+/** Adds the synchronous operator `kind`, whose callback returns the result of a finished call. */
+export function addAsync(
+  stream: StreamPlan,
+  kind: keyof typeof STATELESS,
+  callback: unknown,
+  options: AsyncOptions = {},
+): StreamPlan {
+  const { prefix, argument, effect, create }: StatelessOperator = STATELESS[kind]
+  const role = `${argument} of ${kind}Async()`
+  const call = checkFunction(role, callback)
+  checkOptions(`${kind}Async()`, options, ['name', 'concurrency', 'timeoutMs', 'orderByKey'])
+  const { concurrency = DEFAULT_CONCURRENCY, timeoutMs, orderByKey = true } = options
+  checkIntegerOption('concurrency', concurrency, 1, MAX_CONCURRENCY)
+  if (timeoutMs !== undefined) checkIntegerOption('timeoutMs', timeoutMs, 1, MAX_TIMEOUT_MS)
+  if (typeof orderByKey !== 'boolean') {
+    throw new ConfigError(`Option "orderByKey" must be a boolean, not ${describeValue(orderByKey)}`)
+  }
+  if (Object.prototype.toString.call(call) === '[object AsyncGeneratorFunction]') {
+    throw new TopologyError(
+      `The ${role} must return a promise, but it is an async generator; collect its results in an array`,
+    )
+  }
+  const asyncCall: AsyncCallSpec = {
+    call: effect === NEW_VALUE ? (key, value, context) => call(value, key, context) : call,
+    concurrency,
+    timeoutMs,
+    orderByKey,
+  }
+  const supplier = supplierOf((context) =>
+    create(() => context.callResult() ?? null, role)(context),
+  )
+  const name = stream.graph.nodeName(`${prefix}-ASYNC`, options.name)
+  const parents = [stream.node.name]
+  const node = stream.graph.add({
+    name,
+    parents: [stream.node],
+    write: ({ graph }) =>
+      graph.addNode({ kind: 'processor', name, parents, supplier, stores: new Set(), asyncCall }),
+  })
   return { ...stream, ...effect, node }
 }
 

@@ -10,6 +10,7 @@ import {
   KafkaStreams,
   Serdes,
   StreamsBuilder,
+  type KStream,
   type ProcessingGuarantee,
   type Topology,
 } from '../../../streams/index.ts'
@@ -35,6 +36,8 @@ export interface KillWorkloadOptions {
   readonly rounds?: number
   /** With 0, every intermediate count is checked too. Default: 0. */
   readonly cacheMaxBytes?: number
+  /** Passes the words and the counts through calls that take 10 ms. Default: false. */
+  readonly isAsync?: boolean
   /** An instance that fails with this error code is started again. Any other failure is thrown. */
   readonly restartAfter?: string
 }
@@ -49,15 +52,16 @@ export interface KillWorkloadResult {
 }
 
 /** Counts the words of `<name>-lines` into `<name>-counts`. */
-function wordCountTopology(name: string): Topology {
+function wordCountTopology(name: string, { isAsync = false }: KillWorkloadOptions): Topology {
+  const enrich = <V>(stream: KStream<string, V>): KStream<string, V> =>
+    isAsync
+      ? stream.mapValuesAsync((value) => sleep(10).then(() => value), { concurrency: 100 })
+      : stream
   const builder = new StreamsBuilder()
-  builder
-    .stream(`${name}-lines`)
-    .flatMapValues((line) => line.split(' '))
+  const counts = enrich(builder.stream(`${name}-lines`).flatMapValues((line) => line.split(' ')))
     .groupBy((_key, word) => word)
     .count({ materialized: 'counts' })
-    .toStream()
-    .to(`${name}-counts`, { valueSerde: Serdes.long() })
+  enrich(counts.toStream()).to(`${name}-counts`, { valueSerde: Serdes.long() })
   return builder.build()
 }
 
@@ -137,7 +141,7 @@ class Instances {
   start(index: number): void {
     const { bootstrapServers, replicationFactor = 3, sessionTimeoutMs = 1000 } = this.#options
     const write = (message: string): void => void this.#log.push(`instance ${index}: ${message}`)
-    const streams = new KafkaStreams(wordCountTopology(this.#name), {
+    const streams = new KafkaStreams(wordCountTopology(this.#name, this.#options), {
       applicationId: this.#name,
       bootstrapServers,
       replicationFactor,

@@ -7,6 +7,7 @@ import {
   type TopologyTestDriverOptions,
   type Windowed,
 } from '../../../../streams/index.ts'
+import { AsyncScheduler } from '../../../../streams/task/async-calls.ts'
 import { StreamTask } from '../../../../streams/task/stream-task.ts'
 import { RecordCache } from '../../../../streams/state/record-cache.ts'
 import { memoryStorage } from '../../../../streams/state/task-storage.ts'
@@ -64,6 +65,7 @@ export function runTask(define: Define, changelog: readonly OutputRecord[] = [])
       cache: new RecordCache(1_000_000),
       repartitionTopics: plan.repartitionTopics,
       emitIntervalMs: 0,
+      scheduler: new AsyncScheduler(1000, () => {}),
       globalStore: () => undefined,
       wallMs: () => 0,
       onSkipped: ({ message }) => void output.push(message),
