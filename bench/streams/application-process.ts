@@ -1,6 +1,8 @@
-// The Kafkette side of the Streams benchmark. BenchApplication.java has the same topologies.
+// The Kafkette side of the Streams benchmark. BenchApplication.java has the same topologies,
+// except for the enrichment.
 //
 //   node application-process.ts WORKLOAD INPUT OUTPUT RECORDS_PER_RUN [CONFIG=VALUE...]
+import { setTimeout } from 'node:timers/promises'
 import {
   KafkaStreams,
   Serdes,
@@ -31,6 +33,17 @@ if (workload === 'word-count') {
     .flatMapValues((line) => line.toLowerCase().split(' '))
     .selectKey((_key, word) => word)
     .repartition({ name: 'words' })
+    .processValues(commitAfterRun<string>)
+    .groupByKey()
+    .count({ materialized: 'counts' })
+    .toStream()
+    .to(output!)
+} else if (workload === 'enrichment') {
+  builder
+    .stream(input!)
+    .mapValuesAsync((value, _key, { signal }) => setTimeout(10, value, { signal }), {
+      concurrency: 100,
+    })
     .processValues(commitAfterRun<string>)
     .groupByKey()
     .count({ materialized: 'counts' })

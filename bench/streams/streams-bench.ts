@@ -127,13 +127,16 @@ export class StreamsBench implements AsyncDisposable {
   /** Rejects unless the last output of every key is correct. Resolves with the number of records. */
   async verify(instance: Instance): Promise<number> {
     const ends = await endOffsets(this.#admin, instance.output, PARTITIONS)
-    const total = ends.reduce((sum, end) => sum + end, 0)
     const consumer = await this.readOutput(instance)
     const found = new Map<string, number>()
-    for (let read = 0; read < total;) {
-      for (const { key, value } of await consumer.poll(POLL_MS)) {
-        found.set(key!.toString('latin1'), Number(value!.readBigInt64BE()))
-        read += 1
+    let total = 0
+    // Transaction markers have offsets too, so the end offsets do not give the number of records.
+    for (const [partition, end] of ends.entries()) {
+      while ((await consumer.position({ topic: instance.output, partition })) < end) {
+        for (const { key, value } of await consumer.poll(POLL_MS)) {
+          found.set(key!.toString('latin1'), Number(value!.readBigInt64BE()))
+          total += 1
+        }
       }
     }
     await consumer.close({ timeoutMs: 0 })

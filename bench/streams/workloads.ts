@@ -5,6 +5,7 @@ import { SimRandom } from '../../src/sim/sim-random.ts'
 export const WORDS_PER_LINE = 10
 const VOCABULARY = 50_000
 const SENSORS = 10_000
+const ENRICHMENT_VALUE_BYTES = 100
 const WINDOW_MS = 60_000
 const READINGS_PER_MS = 2
 /** Less than the grace period, so that no reading is dropped. */
@@ -16,7 +17,7 @@ type Input = Omit<ProducerRecord, 'topic'>
 
 export interface Workload {
   /** Selects the topology in both applications. */
-  readonly topology: 'word-count' | 'windowed-sum'
+  readonly topology: 'word-count' | 'windowed-sum' | 'enrichment'
   /** The last value of each output key, given the input so far. Keys are Latin-1 text. */
   readonly expected: ReadonlyMap<string, number>
   /** The next input records, which cause `count` updates of the aggregate. */
@@ -64,6 +65,23 @@ export function windowedSum(): Workload {
         const windowedKey = key + int64(timestampMs - (timestampMs % WINDOW_MS)).toString('latin1')
         expected.set(windowedKey, (expected.get(windowedKey) ?? 0) + value)
         yield { key, value: int64(value), timestampMs }
+      }
+    },
+  }
+}
+
+/** Only Kafkette runs it. Each record waits 10 ms for a lookup, and is then counted by its key. */
+export function enrichment(): Workload {
+  const random = SimRandom.ofSeed(1)
+  const expected = new Map<string, number>()
+  return {
+    topology: 'enrichment',
+    expected,
+    *next(count) {
+      for (let index = 0; index < count; index += 1) {
+        const key = `sensor${random.below(SENSORS)}`
+        expected.set(key, (expected.get(key) ?? 0) + 1)
+        yield { key, value: key.padEnd(ENRICHMENT_VALUE_BYTES) }
       }
     },
   }
