@@ -1,19 +1,15 @@
 import { resolveTarget } from '../simulator/plan/resolve-target.ts'
 import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../fixture/index.ts'
-import type {
-  Broker,
-  ReadRecord,
-  RecordedEvent,
-  RequestFilter,
-  StartClusterOptions,
-} from '../fixture/index.ts'
+import type { Broker, RecordedEvent, RequestFilter, StartClusterOptions } from '../fixture/index.ts'
 import { findBrokerInstability, OWN_CLIENT_ID } from '../fixture/internal.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
 import { wrapSeed } from './limits.ts'
+import type { Item } from './record-id.ts'
 import type { RecordPosition } from './report.ts'
 import type { Scenario } from './scenario.ts'
 import { aliasesOf, comparisonsOf, deliveriesOf, inputOf, isRemote } from './scenario-fields.ts'
+import type { HeldRecords } from './watch/held-records.ts'
 
 const DEFAULT_BROKERS = 3
 const DEFAULT_PARTITIONS = 3
@@ -109,10 +105,11 @@ export class RunEnvironment {
     topic: string,
     alias: string | undefined,
     timeoutMs: number,
-  ): Promise<readonly ReadRecord[]> {
+    held: HeldRecords,
+  ): Promise<readonly Item[]> {
     const cluster = alias === undefined ? this.cluster : this.clusterNamed(alias)
     const exists = (await cluster.admin.listTopics()).some(({ name }) => name === topic)
-    return exists ? cluster.read(topic, { timeoutMs }) : []
+    return exists ? held.read(cluster, topic, timeoutMs) : []
   }
 
   /** Whether all running brokers are registered and in sync, and all others are fenced. */

@@ -1,5 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ReadRecord } from '../fixture/index.ts'
+import { tolerateLoss } from '../src/base/data-loss.ts'
+import { fitsDouble } from '../src/base/record-json.ts'
 import type { RecordPosition } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
 
@@ -28,11 +30,14 @@ export function externalItem(
 
 /** Replaces a key or a value that has a registered schema by its JSON. */
 export function decodeItem(record: ReadRecord): Item {
-  const { topic, partition, offset, headers } = record
+  const { topic, partition, offset, rawHeaders } = record
+  const headers = Object.fromEntries(
+    rawHeaders.map(({ key, value }) => [key, value?.toString() ?? null]),
+  )
   const decode = (bytes: Buffer | null, part: 'decoded' | 'decodedKey'): Buffer | null => {
     if (bytes?.[0] !== SCHEMA_MAGIC_BYTE) return bytes
     try {
-      const value = record[part]
+      const value = tolerateLoss(() => record[part])
       const replacer = (_: string, each: unknown): unknown =>
         typeof each === 'bigint' ? `${each}` : each
       return Buffer.from(typeof value === 'string' ? value : JSON.stringify(value, replacer))
@@ -78,7 +83,7 @@ export function textOf(bytes: Buffer | null): string | null {
 /** Returns null if the bytes are not JSON. */
 export function parseJson(bytes: Buffer | null): unknown {
   try {
-    return JSON.parse(bytes?.toString() ?? 'null', keepLongIntegers)
+    return JSON.parse(bytes?.toString() ?? 'null', keepLongNumbers)
   } catch {
     return null
   }
@@ -94,7 +99,12 @@ function jsonField(bytes: Buffer | null, path: string): string | null {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Different int64 IDs above 2^53 would otherwise become the same number. */
-function keepLongIntegers(_key: string, value: unknown, context?: { source?: string }): unknown {
-  return Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value
+/** Different int64 IDs above 2^53, or long decimals, would otherwise become the same number. */
+function keepLongNumbers(
+  _key: string,
+  value: unknown,
+  { source = '' }: { source?: string } = {},
+): unknown {
+  if (typeof value !== 'number') return value
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER || !fitsDouble(source) ? source : value
 }

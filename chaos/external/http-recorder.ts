@@ -6,6 +6,7 @@ import { ActiveEffects, type ActiveEffect } from './active-effects.ts'
 import { MIB, OutputLimits, toText, type SinkRow } from './hook-output.ts'
 
 const MAX_BODY_BYTES = 16 * MIB
+const MAX_RECEIVING_BYTES = 64 * MIB
 const READ_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
 
 export interface RecordingEndpoint {
@@ -23,6 +24,7 @@ export class HttpRecorder implements RecordingEndpoint {
   readonly #rejections = new ActiveEffects<'reject'>()
   readonly #limits = new OutputLimits(this.name, 'request')
   readonly #rows: SinkRow[] = []
+  #receivingBytes = 0
   #failure: Error | null = null
 
   static async start(): Promise<HttpRecorder> {
@@ -52,10 +54,17 @@ export class HttpRecorder implements RecordingEndpoint {
   #receive(request: IncomingMessage, response: ServerResponse): void {
     const chunks: Buffer[] = []
     let bytes = 0
+    request.on('close', () => (this.#receivingBytes -= bytes))
     request.on('data', (chunk: Buffer) => {
       bytes += chunk.length
+      this.#receivingBytes += chunk.length
       try {
         this.#limits.checkSize(bytes, MAX_BODY_BYTES)
+        if (this.#receivingBytes > MAX_RECEIVING_BYTES) {
+          throw this.#limits.error(
+            `the requests in progress exceed the limit of ${MAX_RECEIVING_BYTES / MIB} MiB`,
+          )
+        }
         chunks.push(chunk)
       } catch (error) {
         this.#failure ??= error as Error

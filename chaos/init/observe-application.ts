@@ -15,7 +15,8 @@ import { withDefaults } from '../environment.ts'
 import { InputRecords, randomFirstId } from '../input/input-records.ts'
 import { isListening } from '../app/instance-tracker.ts'
 import { instanceEnvironment } from '../app/instance.ts'
-import { decodeItem, type RecordContent } from '../record-id.ts'
+import type { RecordContent } from '../record-id.ts'
+import { HeldRecords } from '../watch/held-records.ts'
 import { formatMs } from '../run-clock.ts'
 import { securityEnvironment } from '../app/security-env.ts'
 import { findIds } from './find-ids.ts'
@@ -104,10 +105,11 @@ class ObservedRun {
       // Many applications commit or flush only when they stop.
       await this.#app.stop('SIGTERM', GRACE_MS)
     }
+    const held = new HeldRecords()
     const outputs = new Map<string, readonly RecordContent[]>()
     for (const topic of usage.writes) {
       if (!usage.reads.has(topic) && !isDeadLetterTopic(topic))
-        outputs.set(topic, (await this.#cluster.read(topic)).map(decodeItem))
+        outputs.set(topic, await held.read(this.#cluster, topic))
     }
     return {
       input,

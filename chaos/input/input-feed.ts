@@ -5,10 +5,11 @@ import { Producer } from '../../src/client/index.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { InputRecords, isUndecodable, type InputPlan, type InputRecord } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
-import { decodeItem, type Item } from '../record-id.ts'
+import type { Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
+import { HeldRecords } from '../watch/held-records.ts'
 
 export const DEFAULT_RATE = 50
 /** Records arrive in small batches, which gives concurrent workers something to reorder. */
@@ -117,8 +118,8 @@ export class InputFeed implements Source {
     const { cluster, input } = this.#options
     return this.#enqueue(async () => {
       const extras = new Set(this.extras.map(({ item }) => describePosition(item)))
-      const records = await cluster.read(input.topic, { timeoutMs })
-      return records.filter((each) => !extras.has(describePosition(each))).map(decodeItem)
+      const records = await new HeldRecords().read(cluster, input.topic, timeoutMs)
+      return records.filter((each) => !extras.has(describePosition(each)))
     })
   }
 

@@ -2,12 +2,18 @@ import { readFileSync, statSync } from 'node:fs'
 import * as v from 'valibot'
 import { assertValid, expected, integer, object, plainObject } from '../../simulator/plan/schema.ts'
 import type { ProduceOptions, RecordToProduce, RecordValue } from '../../fixture/index.ts'
+import { isBase64 } from '../../src/base/base64.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { parseExactJson, rawJson } from '../../src/base/exact-json.ts'
+import { countJsonValues } from '../../src/base/json-limits.ts'
+import { budget, tooLarge } from '../../src/real/memory-budget.ts'
 import { MAX_RECORDS } from '../limits.ts'
 
 const MAX_FILE_MIB = 64
 const MAX_DEPTH = 100
+/** The heap for a JSON value while its line is parsed, and afterwards unless it becomes text. */
+const PARSED_VALUE_BYTES = 400
+const HELD_VALUE_BYTES = 80
 const EXAMPLE = '{"key": "a", "value": {"id": 1}}'
 
 type Part = 'key' | 'value'
@@ -41,15 +47,29 @@ export function readRecordsFile(
   path: string,
   options: ProduceOptions = {},
 ): readonly RecordToProduce[] {
-  const records = readText(path)
-    .split(/\r\n?|\n/)
-    .flatMap((line, index) =>
-      line.trim() === '' ? [] : [parseLine(line.trim(), `${path}:${index + 1}`, options)],
-    )
-  if (records.length === 0 || records.length > MAX_RECORDS) {
-    throw new ConfigError(`${path} has ${records.length} records; expected 1 to ${MAX_RECORDS}`)
+  const text = readText(path)
+  const lines: { readonly line: string; readonly where: string }[] = []
+  let [number, count] = [1, 0]
+  for (const [run] of text.matchAll(/(?:\r\n?|\n){1,1000}|[^\r\n]+/g)) {
+    if (/^[\r\n]/.test(run)) number += run.replaceAll('\r\n', '\n').length
+    else if (run.trim() !== '' && ++count <= MAX_RECORDS)
+      lines.push({ line: run.trim(), where: `${path}:${number}` })
   }
-  return records
+  if (count === 0 || count > MAX_RECORDS) {
+    throw new ConfigError(`${path} has ${count} records; expected 1 to ${MAX_RECORDS}`)
+  }
+  const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined
+  let heldValues = 0
+  return lines.map(({ line, where }) => {
+    const values = countJsonValues(Buffer.from(line))
+    if (heldValues * HELD_VALUE_BYTES + values * PARSED_VALUE_BYTES > budget.limitBytes) {
+      const purpose = { subject: `${where}: the input`, remedy: 'use fewer JSON values' }
+      throw new ConfigError(tooLarge(purpose).message)
+    }
+    const record = parseLine(line, where, options)
+    heldValues += hasSchema ? values : Object.keys(record.headers ?? {}).length
+    return record
+  })
 }
 
 function readText(path: string): string {
@@ -98,13 +118,6 @@ function partOf(fields: Parts, part: Part, hasSchema: boolean): RecordValue {
   if (part in fields) throw new Error(`"${part}" and "${part}Base64" cannot be combined`)
   if (hasSchema) throw new Error(`"${part}Base64" cannot be combined with a ${part} schema`)
   return Buffer.from(encoded, 'base64')
-}
-
-/** `Buffer.from` would skip invalid characters. Line breaks and the URL-safe alphabet are valid. */
-function isBase64(value: unknown): boolean {
-  if (typeof value !== 'string') return false
-  const digits = /^([\w+/-]*)={0,2}$/.exec(value.replaceAll(/[\r\n]/g, ''))?.[1]
-  return digits !== undefined && digits.length % 4 !== 1
 }
 
 function isTooDeep(value: unknown, levels: number): boolean {

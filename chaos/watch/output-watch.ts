@@ -1,6 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { poll } from '../../src/real/until.ts'
 import { isFilteredTail, isUniform, type Observation } from '../verdict/baseline-model.ts'
+import { HeldRecords } from './held-records.ts'
 import { QuietTimer } from './quiet-timer.ts'
 import {
   compareDelivery,
@@ -214,7 +215,8 @@ export class OutputWatch {
   async #observe(): Promise<readonly Observation[]> {
     const { source, outputs, timeoutMs } = this.#options
     if (outputs.targets.length === 0) return []
-    const all = await Promise.all(outputs.targets.map((target) => outputs.read(target)))
+    const held = new HeldRecords()
+    const all = await Promise.all(outputs.targets.map((target) => outputs.read(target, held)))
     // The input is read last, so that it has the source of every output record.
     const inputs = await source.read(timeoutMs)
     return outputs.targets.map((target, index) => {

@@ -3,11 +3,12 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { DependencyProxy } from '../external/dependency-proxy.ts'
 import type { HookContext } from '../external/hook-command.ts'
-import { isNotCreatedYet, openSink, type OpenSink } from '../external/sink.ts'
-import { decodeItem, externalItem, quote, textOf, type Item } from '../record-id.ts'
+import { isNotCreatedYet, openSink, type OpenSink, type SinkRow } from '../external/sink.ts'
+import { externalItem, quote, type Item } from '../record-id.ts'
 import { comparisonsOf, inputOf, SINK_URL } from '../scenario-fields.ts'
 import type { DeliveryExpectation, Scenario } from '../scenario.ts'
 import { Target, type TargetOptions } from '../verdict/target.ts'
+import { HeldRecords } from './held-records.ts'
 
 export interface OutputsOptions {
   readonly scenario: Scenario
@@ -56,8 +57,8 @@ export class Outputs {
         this.targets.push(target)
         if (sink === undefined || !('sink' in expectation)) continue
         this.#sinks.set(target, sink)
-        const rows = await this.readSink(target)
-        this.#earlier.set(target, new Set(rows.map(({ keyBytes }) => textOf(keyBytes))))
+        const rows = await this.#readRows(target, sink)
+        this.#earlier.set(target, new Set(rows.map(({ id }) => id)))
         if (sink.http === null || !('http' in expectation.sink)) continue
         this.endpoint = sink.http
         await addProxy(SINK_URL, `http://127.0.0.1:${sink.http.port}`, expectation.sink.http)
@@ -95,31 +96,35 @@ export class Outputs {
   }
 
   /** Reads the sink or the topic of a target, and the other topics that it covers. */
-  async read(target: Target): Promise<readonly Item[]> {
+  async read(target: Target, held: HeldRecords): Promise<readonly Item[]> {
     const { scenario, environment, timeoutMs, written } = this.#options
     const named = target.isSink || target.place === '*' ? [] : [target.place]
     const others = [...written].filter((topic) => topic !== inputOf(scenario)?.topic)
     const topics = new Set([...named, ...others.filter((topic) => target.covers(topic))])
     const { cluster } = target.comparison as DeliveryExpectation
     const records = await Promise.all(
-      [...topics].map((topic) => environment.readOutput(topic, cluster, timeoutMs)),
+      [...topics].map((topic) => environment.readOutput(topic, cluster, timeoutMs, held)),
     )
-    return [...(await this.readSink(target)), ...records.flat().map(decodeItem)]
+    return [...(await this.readSink(target, held)), ...records.flat()]
   }
 
   /** Leaves out the rows that are older than the run. */
-  async readSink(target: Target): Promise<readonly Item[]> {
+  async readSink(target: Target, held = new HeldRecords()): Promise<readonly Item[]> {
     const sink = this.#sinks.get(target)
     if (sink === undefined) return []
+    const earlier = this.#earlier.get(target)
+    return (await this.#readRows(target, sink)).flatMap((row, index) =>
+      earlier?.has(row.id) === true ? [] : held.add(externalItem(sink.name, index, row)),
+    )
+  }
+
+  async #readRows(target: Target, sink: OpenSink): Promise<readonly SinkRow[]> {
     const rows = await sink.read().catch((error: unknown) => {
       if (!isNotCreatedYet(error)) throw error
       this.#problems.set(target, messageOf(error))
       return []
     })
     if (rows.length > 0) this.#problems.delete(target)
-    const earlier = this.#earlier.get(target)
-    return rows.flatMap((row, index) =>
-      earlier?.has(row.id) === true ? [] : externalItem(sink.name, index, row),
-    )
+    return rows
   }
 }

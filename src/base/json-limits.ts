@@ -35,7 +35,24 @@ export function findJsonLimitViolation(
   return null
 }
 
-function findClosingQuote(text: string, opening: number): number {
+/** At least the number of values that parsing would create, up to `limit`. Does not check syntax. */
+export function countJsonValues(json: Buffer, limit = Infinity): number {
+  const text = json.toString('latin1')
+  let [values, depth] = [1, 0]
+  // A document that is too deep is never parsed.
+  for (let at = 0; at < text.length && depth <= MAX_JSON_DEPTH && values <= limit; at += 1) {
+    const code = text.charCodeAt(at)
+    if (code === QUOTE) at = findClosingQuote(text, at)
+    else if (code === COMMA) values += 1
+    else if (code === 0x5b || code === 0x7b) {
+      values += 1
+      depth += 1
+    } else if (code === 0x5d || code === 0x7d) depth -= 1
+  }
+  return values
+}
+
+export function findClosingQuote(text: string, opening: number): number {
   for (let at = text.indexOf('"', opening + 1); at !== -1; at = text.indexOf('"', at + 1)) {
     let backslashes = 0
     while (text.charCodeAt(at - backslashes - 1) === BACKSLASH) backslashes += 1

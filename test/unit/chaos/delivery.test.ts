@@ -141,3 +141,12 @@ describe('the cause', () => {
     ])
   })
 })
+
+it('keeps the digits of a long decimal', () => {
+  const record = {
+    keyBytes: null,
+    bytes: Buffer.from('{"id":0.12345678901234567891}'),
+    headers: {},
+  }
+  expect(idOf(record, 'json:id')).toBe('0.12345678901234567891')
+})

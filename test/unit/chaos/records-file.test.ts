@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { readRecordsFile } from '../../../chaos/input/records-file.ts'
+import { lowerBudget } from '../../support/memory-budget.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-records-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -67,4 +68,13 @@ it.each([
   [Buffer.from('{"value":"\xe9"}', 'latin1'), 'cannot read the records'],
 ])('rejects file %#', (content, message) => {
   expect(() => read(content)).toThrow(message)
+})
+
+it('counts the records and their values before it parses them', () => {
+  expect(() => read('x\n'.repeat(100_001))).toThrow('has 100001 records')
+  lowerBudget(1)
+  const line = (values: number): string => `{"value":[${'0,'.repeat(values)}0]}\n`
+  expect(() => read('\r\n'.repeat(2500) + line(3000))).toThrow(':2501: the input needs more memory')
+  expect(read(line(1000).repeat(20))).toHaveLength(20)
+  expect(() => read(line(1000).repeat(20), { valueSchema: 'latest' })).toThrow('more memory')
 })

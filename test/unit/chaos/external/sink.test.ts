@@ -155,6 +155,20 @@ describe('the HTTP sink', () => {
     ])
   })
 
+  it('limits the bytes of incomplete requests', async () => {
+    const { sink } = await open()
+    const closed = Array.from({ length: 5 }, () => {
+      const socket = connect(sink.http!.port, '127.0.0.1')
+        .on('error', () => undefined)
+        .resume()
+      socket.write(`POST /1 HTTP/1.1\r\nHost: a\r\nContent-Length: ${2 ** 24}\r\n\r\n`)
+      socket.write(Buffer.alloc(13 * 2 ** 20))
+      return new Promise((resolve) => socket.on('close', resolve))
+    })
+    await Promise.race(closed)
+    await expect(sink.read()).rejects.toThrow('the requests in progress exceed the limit of 64 MiB')
+  })
+
   it('records nothing while it rejects requests', async () => {
     const { sink, send } = await open()
     const effect = sink.http!.reject(429)
