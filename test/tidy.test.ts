@@ -144,12 +144,15 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/rest': [
     ...CONNECT,
     'src/real/basic-login.ts',
+    'src/real/http-limits.ts',
     'src/real/http-server.ts',
     'src/real/properties-file.ts',
     'src/real/same-secret.ts',
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],
+  // The limit on tasks depends on the size of the heap.
+  'connect/runtime/running-connector.ts': [...CONNECT, 'src/real/memory-budget.ts'],
   'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],

@@ -20,6 +20,14 @@ import { checkSinkTopics } from './sink-topics.ts'
 import type { ValidationContext } from './validation-context.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 
+/** Each alias adds a group of settings, whose validation takes about 10 KiB. */
+const MAX_LIST_ENTRIES = {
+  transforms: 2000,
+  predicates: 2000,
+  'topic.creation.groups': 2000,
+  topics: 1_000_000,
+}
+
 /**
  * Validates a connector's common, plugin, transform, predicate, converter and client settings. The
  * groups, errors and counts match Java's AbstractHerder.validateConnectorConfig. Rejects with
@@ -30,6 +38,7 @@ export async function validateConnector(
   context: ValidationContext,
 ): Promise<ConfigInfos> {
   const raw = (await context.resolve?.(properties)) ?? properties
+  checkListSizes(raw)
   const className = raw['connector.class'] ?? null
   if (className === null) {
     // Without a class, the types of the settings are unknown, so only their names reveal secrets.
@@ -58,6 +67,14 @@ export async function validateConnector(
     error_count: infos.reduce((sum, { errorCount }) => sum + errorCount, 0),
     groups: [...new Set(infos.flatMap(({ groups }) => groups))],
     configs: infos.flatMap(({ configs }) => configs),
+  }
+}
+
+function checkListSizes(raw: RawConfigValues): void {
+  for (const [name, limit] of Object.entries(MAX_LIST_ENTRIES)) {
+    if ((raw[name] ?? '').split(',', limit + 1).length <= limit) continue
+    const text = `"${name}" has more than ${limit} entries; divide them among several connectors`
+    throw new RequestError(400, text)
   }
 }
 

@@ -4,6 +4,7 @@ import type { SecureContextOptions, TlsOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { findRejectionReason, type RequestGuard } from '../../src/base/request-guard.ts'
+import { admitResponse, memoryOf } from '../../src/real/http-limits.ts'
 import { createHttpServer } from '../../src/real/http-server.ts'
 import { clearTimeout, setTimeout, wallClockMs } from '../../src/real/system-timers.ts'
 import { parseHeaderRules, type HeaderRule } from '../config/listener-settings.ts'
@@ -157,11 +158,10 @@ async function handleRequest(
       return await forward(error, forwarded, tls)
     }
   }
-  const { status, body, json, location } = await withTimeout(
-    dispatch(),
-    herder,
-    options.requestTimeoutMs,
+  const { status, body, json, location } = await memoryOf(request).during(() =>
+    withTimeout(dispatch(), herder, options.requestTimeoutMs),
   )
+  await admitResponse(request, json ?? body)
   reply.code(status)
   if (location !== undefined) {
     reply.header('location', `${request.protocol}://${request.host}${location}`)

@@ -1,6 +1,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
+import { budget } from '../../src/real/memory-budget.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { ConnectError, TooManyTasksError } from '../api/errors.ts'
@@ -16,6 +17,8 @@ const STOP_TIMEOUT_MS = 5000
 export const CONNECTOR_CALL_TIMEOUT_MS = 90_000
 /** Most sinks generate `tasks.max` task configs, so a huge value would exhaust the heap. */
 const MAX_TASKS = 10_000
+/** The heap of an idle task with its clients, and of its copies of the config. */
+const TASK_BYTES = { base: 48 * 1024, perSetting: 512, perCharacter: 4 }
 
 export interface RunningConnectorOptions {
   readonly name: string
@@ -74,19 +77,19 @@ export class RunningConnector {
     if (this.#connector === null || this.#config === null) {
       throw new ConnectError(`Connector "${name}" has not been started`)
     }
-    const { maxTasks, config } = this.#config
-    const generated = Promise.resolve(
-      this.#connector.taskConfigs(Math.min(maxTasks, MAX_TASKS + 1)),
-    )
+    const { maxTasks, config, properties } = this.#config
+    const limit = taskLimitOf(properties)
+    const generated = Promise.resolve(this.#connector.taskConfigs(Math.min(maxTasks, limit + 1)))
     const configs = await withTimeout(
       clock,
       CONNECTOR_CALL_TIMEOUT_MS,
       generated,
       `taskConfigs of connector "${name}"`,
     )
-    if (configs.length > MAX_TASKS) {
+    if (configs.length > limit) {
       throw new TooManyTasksError(
-        `The connector ${name} has generated more than ${MAX_TASKS} tasks; lower tasks.max`,
+        `The connector ${name} has generated more than ${limit} tasks; lower tasks.max` +
+          (limit < MAX_TASKS ? ', or raise --max-old-space-size' : ''),
       )
     }
     const text = tooManyTasks(name, configs.length, maxTasks)
@@ -190,4 +193,12 @@ export class RunningConnector {
 export function tooManyTasks(name: string, tasks: number, maxTasks: number): string | null {
   if (tasks <= maxTasks) return null
   return `The connector ${name} has generated ${tasks} tasks, which is greater than ${maxTasks}, the maximum number of tasks it is configured to create.`
+}
+
+function taskLimitOf(properties: Properties): number {
+  let bytes = TASK_BYTES.base
+  for (const [name, value] of Object.entries(properties)) {
+    bytes += TASK_BYTES.perSetting + (name.length + value.length) * TASK_BYTES.perCharacter
+  }
+  return Math.min(MAX_TASKS, Math.ceil(budget.limitBytes / bytes))
 }

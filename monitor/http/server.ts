@@ -1,6 +1,7 @@
 import { hostname } from 'node:os'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { findRejectionReason } from '../../src/base/request-guard.ts'
+import { admitResponse } from '../../src/real/http-limits.ts'
 import { createHttpServer, listenHttp } from '../../src/real/http-server.ts'
 import type { LagMonitor } from '../lag-monitor.ts'
 import { failure, ROUTES, type ApiResponse, type RouteParams } from './routes.ts'
@@ -50,15 +51,19 @@ function addRoutes(app: FastifyInstance, monitor: LagMonitor): void {
   app.get('/burrow/admin/ready', (_, reply) => {
     void reply.code(monitor.isReady ? 200 : 503).send(monitor.isReady ? 'READY' : 'STARTING')
   })
-  app.get('/metrics', async (_, reply) => {
-    const registry = (await import('./metrics.ts')).collectMetrics(monitor)
-    return reply.type(registry.contentType).send(await registry.metrics())
-  })
+  app.get('/metrics', async (_, reply) =>
+    (await import('./metrics.ts')).sendMetrics(reply, monitor),
+  )
   for (const { method, url, handle } of ROUTES) {
     app.route<{ Params: RouteParams }>({
       method,
       url,
-      handler: (request, reply) => send(reply, handle(monitor, request.params)),
+      handler: async (request, reply) => {
+        const response = handle(monitor, request.params)
+        await admitResponse(request, response)
+        send(reply, response)
+        return reply
+      },
     })
   }
 }

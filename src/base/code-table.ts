@@ -151,7 +151,7 @@ export const ERROR_CODES = {
   },
   'Commands, scenarios and benchmarks': {
     ALL_DIED: ['Every broker of `kafkette start` has exited.', 'Read the broker errors that were printed earlier.'],
-    APPLICATION: ['The application under test did not become ready, or crashed.', 'Read its output in the message, and run it without faults first.'],
+    APPLICATION: ['The application under test did not become ready, crashed, or wrote more than can be compared.', 'Read its output in the message, and run it without faults first.'],
     ARGUMENT: ['The arguments of a tool with subcommands are invalid.', 'Run the tool with `--help`.'],
     BENCH: ['A benchmark lacks a prerequisite, or the system under test failed or returned a wrong result.', 'Fix the cause in the message; the run has no valid figures.'],
     CLEANUP: ['A benchmark could not delete its topic.', 'Delete the topic that the message names.'],
@@ -188,7 +188,7 @@ export const WARNING_CODES = {
   KAFKETTE_IGNORED_OPTION: ['An option or argument is unknown or has no effect.', 'Correct or remove it.'],
   KAFKETTE_IGNORED_SETTING: ['A broker, topic, group or registry setting is unknown or has no effect.', 'Correct or remove it; see [settings](settings.md).'],
   KAFKETTE_LEAKS: ['The cluster stopped with connected clients, unfired faults, or leftover processes or handles.', "Disconnect clients before `k.stop()`, or set `leaks: 'ignore'`."],
-  KAFKETTE_LOSSY_DATA: ['A conversion changed record data, such as bytes that are not valid UTF-8 or a long decimal.', 'Use the raw bytes, as the message describes.'],
+  KAFKETTE_LOSSY_DATA: ['A key, value or header changed when it was converted, such as binary data that was read as text.', 'Use the raw bytes, or a format that can hold the data; see [data fidelity](data-fidelity.md).'],
   KAFKETTE_MIRROR: ['A mirror worker reported a problem, such as an ignored setting.', 'Correct the link option or setting that the message names.'],
   KAFKETTE_NO_FILE_LOCK: ['File locks are not available in the data directory.', 'Make sure that no other container or machine uses the directory.'],
   KAFKETTE_SECURITY: ['The cluster is less protected than its options or its data directory suggest.', 'Follow the message; see [what is protected](security.md).'],

@@ -9,6 +9,8 @@ export function nearestName(name: string, known: Iterable<string>): string | nul
   let best: string | null = null
   let bestDistance = limit + 1
   for (const candidate of known) {
+    // The distance is at least the difference in length, and is slow to compute for a long name.
+    if (Math.abs(name.length - candidate.length) >= bestDistance) continue
     const edits = distance(name.toLowerCase(), candidate.toLowerCase())
     if (edits < bestDistance) {
       best = candidate

@@ -6,7 +6,7 @@ import { KafketteError, messageOf } from '../base/errors.ts'
 import { formatHttpUrl, reachableHost } from '../base/http-url.ts'
 import { clientCertificateProblem } from './tls-settings.ts'
 
-/** Saves loading ajv and fast-json-stringify at start-up. A server with schemas sets a compiler. */
+/** Saves loading ajv and fast-json-stringify at start-up. */
 const NO_SCHEMA_COMPILERS = {
   compilersFactory: {
     buildValidator: () => () => undefined,
@@ -14,7 +14,7 @@ const NO_SCHEMA_COMPILERS = {
   },
 }
 
-/** Loads fastify and creates a server whose routes receive every request body as a Buffer. */
+/** Loads fastify and creates a server with request limits. Its routes receive a body as a Buffer. */
 export async function createHttpServer(
   options: FastifyServerOptions & {
     readonly http?: ServerOptions
@@ -22,6 +22,7 @@ export async function createHttpServer(
   },
 ): Promise<FastifyInstance> {
   const { fastify } = await import('fastify')
+  const { addLimits } = await import('./http-limits.ts')
   const app = fastify({
     ...options,
     schemaController: NO_SCHEMA_COMPILERS,
@@ -33,8 +34,7 @@ export async function createHttpServer(
       else socket.destroy()
     })
   }
-  app.removeAllContentTypeParsers()
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
+  addLimits(app)
   return app
 }
 
