@@ -25,6 +25,7 @@ export async function forward(
   { url }: ForwardError,
   { method, path, query, body, authorization }: ForwardedRequest,
   tls: SecureContextOptions | null,
+  signal?: AbortSignal,
 ): Promise<RestResponse> {
   const flag = query.get('forward')
   if (flag !== null && flag.toLowerCase() !== 'true') throw new RequestError(409, TOO_MANY_HOPS)
@@ -37,6 +38,7 @@ export async function forward(
     body: body.length === 0 ? null : body,
     headers: authorization === null ? {} : { authorization },
     tls,
+    signal,
   })
   const { status, body: json } = response
   if (json.length === 0) return { status }

@@ -10,6 +10,7 @@ const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm'
 /** Sends internal requests to the leader over HTTP, in the same format as a Java worker. */
 export class HttpInterWorkerClient implements InterWorkerClient {
   readonly #namespace: readonly string[]
+  readonly #closed = new AbortController()
   #worker: Properties
 
   /** `worker` supplies the TLS settings for an HTTPS leader. `namespace` precedes every path. */
@@ -36,6 +37,10 @@ export class HttpInterWorkerClient implements InterWorkerClient {
     return this.#send('PUT', this.#urlOf(leaderUrl, name, 'fence'), null, signer)
   }
 
+  close(): void {
+    this.#closed.abort()
+  }
+
   async #send(
     method: string,
     url: string,
@@ -44,7 +49,7 @@ export class HttpInterWorkerClient implements InterWorkerClient {
   ): Promise<void> {
     const headers = signer === null ? {} : signatureHeaders(signer, body ?? Buffer.alloc(0))
     const tls = url.startsWith('https:') ? clientTls(this.#worker) : null
-    await sendToWorker({ method, url, body, headers, tls })
+    await sendToWorker({ method, url, body, headers, tls, signal: this.#closed.signal })
   }
 
   #urlOf(leaderUrl: string, name: string, resource: string): string {

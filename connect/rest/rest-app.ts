@@ -41,6 +41,8 @@ export interface RestAppOptions {
   readonly tls: TlsOptions | null
   /** The TLS options for requests forwarded over HTTPS. */
   readonly clientTls: () => SecureContextOptions
+  /** Cancels forwarded requests. */
+  readonly signal?: AbortSignal
   readonly auth: BasicAuth | null
   readonly hosts: Pick<RequestGuard, 'bindHost' | 'allowedHosts'>
   readonly allowedOrigins: string
@@ -155,7 +157,7 @@ async function handleRequest(
       const path = pathOf(request)
       const forwarded = { method: route.method, path, query, body: rawBody, authorization }
       const tls = error.url?.startsWith('https:') === true ? options.clientTls() : null
-      return await forward(error, forwarded, tls)
+      return await forward(error, forwarded, tls, options.signal)
     }
   }
   const { status, body, json, location } = await memoryOf(request).during(() =>

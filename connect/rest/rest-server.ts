@@ -1,3 +1,4 @@
+import dns from 'node:dns'
 import type { Socket } from 'node:net'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { parseListener, type Listener } from '../config/listener-settings.ts'
@@ -54,7 +55,7 @@ export class RestServer implements RestApi {
   readonly #apps: RestApp[] = []
   /** `closeAllConnections` would miss a connection in its TLS handshake. */
   readonly #sockets = new Set<Socket>()
-  #isKilled = false
+  readonly #killed = new AbortController()
   #herder: Herder | null = null
   #redactor = new Redactor()
   #log: WorkerLogger | null = null
@@ -123,13 +124,13 @@ export class RestServer implements RestApi {
 
   /** Closes all connections without waiting for in-flight requests. */
   async kill(): Promise<void> {
-    this.#isKilled = true
+    this.#killed.abort()
     for (const socket of this.#sockets) socket.destroy()
     await this.close()
   }
 
   #track(socket: Socket): void {
-    if (this.#isKilled) socket.destroy()
+    if (this.#killed.signal.aborted) socket.destroy()
     else this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)))
   }
 
@@ -140,15 +141,12 @@ export class RestServer implements RestApi {
     routes: readonly RestRoute[],
   ): Promise<Listener> {
     const listener = parseListener(text)
-    const app = await createRestApp(this.#appOptions(worker, setting, listener, routes))
-    this.#apps.push(app)
-    app.server.on('connection', (socket) => this.#track(socket))
-    if (this.#options.unref === true) {
-      app.server.unref().on('connection', (socket) => socket.unref())
-    }
+    const options = this.#appOptions(worker, setting, listener, routes)
+    const app = await this.#createApp(options)
     const { protocol, host, port } = listener
+    const [first = host, ...others] = await bindAddresses(host)
     try {
-      await listenOn(app, host, port)
+      await listenOn(app, first, port)
     } catch (error) {
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
       const reason = isTaken ? `port ${port} is in use` : messageOf(error)
@@ -158,7 +156,22 @@ export class RestServer implements RestApi {
       })
     }
     const address = app.server.address()
-    return { ...listener, port: typeof address === 'object' ? (address?.port ?? port) : port }
+    const bound = typeof address === 'object' ? (address?.port ?? port) : port
+    for (const other of others) {
+      // A hosts file may list ::1 although IPv6 is disabled.
+      await listenOn(await this.#createApp(options), other, bound).catch(() => undefined)
+    }
+    return { ...listener, port: bound }
+  }
+
+  async #createApp(options: RestAppOptions): Promise<RestApp> {
+    const app = await createRestApp(options)
+    this.#apps.push(app)
+    app.server.on('connection', (socket) => this.#track(socket))
+    if (this.#options.unref === true) {
+      app.server.unref().on('connection', (socket) => socket.unref())
+    }
+    return app
   }
 
   #appOptions(
@@ -183,6 +196,7 @@ export class RestServer implements RestApi {
       requestTimeoutMs,
       tls: protocol === 'https' ? serverTls(properties, `${setting}.https.`) : null,
       clientTls: () => clientTls(properties),
+      signal: this.#killed.signal,
       auth: hasUsers ? BasicAuth.fromEnvironment(env) : null,
       // As in Kafka Connect, CORS and custom headers do not apply to admin listeners.
       allowedOrigins: isMain ? config.string('access.control.allow.origin') : '',
@@ -193,6 +207,16 @@ export class RestServer implements RestApi {
       onRejected: (message) => this.#log?.emit('rest.rejected', 'warn', message),
     }
   }
+}
+
+/** Fastify would bind the second address of localhost with a server that it does not expose. */
+function bindAddresses(host: string): Promise<readonly string[]> {
+  return new Promise((resolve) => {
+    if (host !== 'localhost') return resolve([host])
+    dns.lookup(host, { all: true }, (error, found) =>
+      resolve(error === null ? [...new Set(found.map(({ address }) => address))] : [host]),
+    )
+  })
 }
 
 /** An empty host binds all interfaces, falling back to IPv4 if IPv6 is unavailable. */

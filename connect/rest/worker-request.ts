@@ -12,6 +12,7 @@ export interface WorkerRequest {
   readonly body: Buffer | null
   readonly headers?: Readonly<Record<string, string>>
   readonly tls?: SecureContextOptions | null
+  readonly signal?: AbortSignal
 }
 
 export interface WorkerResponse {
@@ -37,9 +38,10 @@ export async function sendToWorker(request: WorkerRequest): Promise<WorkerRespon
   throw new RequestError(status, errorMessage(body))
 }
 
-function send({ method, url, body, headers, tls }: WorkerRequest): Promise<WorkerResponse> {
+function send({ method, url, body, headers, tls, signal }: WorkerRequest): Promise<WorkerResponse> {
   const options: RequestOptions & SecureContextOptions = {
     method,
+    signal,
     timeout: TIMEOUT_MS,
     // Do not pool connections, because the other worker may stop at any time.
     agent: false,
