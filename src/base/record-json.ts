@@ -6,11 +6,13 @@ import { findJsonLimitViolation } from './json-limits.ts'
 /** Any number of 16 digits has 8 in a row on one side of its point. V8 finds these quickly. */
 const DIGIT_RUN = new RegExp(`${'\\d'.repeat(8)}|\\d[eE][+-]?\\d\\d\\d`)
 const LONG_DECIMAL = /\.(?:(?<=[\d.]{9})|\d{8})|\d[eE][+-]?\d+(?:[\s,\]}]|$)/
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g
+const LONG_INTEGER = /(?<![\d.])\d{16}/
+/** Matching whole strings instead would overflow the stack on one with millions of escapes. */
+const TOKEN = /\\.|"|-?\d[\d.eE+-]*/g
 const DOUBLE_DIGITS = 17
 /** Deeper values take the slow path, which also detects cycles. */
 const MAX_FAST_DEPTH = 32
-const JSON_TAGS: ReadonlySet<string> = new Set(['Object', 'Array', 'String', 'Number', 'Boolean'])
+const OPAQUE_TAG = /(?:Array|Error|Function|Map|Promise|Set)$/
 
 /** A value, or a part of it, that the format cannot represent. */
 export class UnsupportedValueError extends TypeError {
@@ -65,8 +67,10 @@ export function findOutOfRangeNumber(json: string): string | null {
 
 function findDecimal(json: string, matches: (literal: string) => boolean): string | null {
   if (!LONG_DECIMAL.test(json)) return null
-  for (const [token] of json.matchAll(STRING_OR_NUMBER)) {
-    if (token[0] !== '"' && /[.eE]/.test(token) && matches(token)) return token
+  let isInString = false
+  for (const token of json.match(TOKEN) ?? []) {
+    if (token === '"') isInString = !isInString
+    else if (!isInString && /[.eE]/.test(token) && matches(token)) return token
   }
   return null
 }
@@ -80,7 +84,7 @@ export function parseRecordJson(source: string): Json {
   if (!DIGIT_RUN.test(text)) return JSON.parse(text) as Json
   const violation = findJsonLimitViolation(text)
   if (violation !== null) throw new SyntaxError(violation)
-  const value = parseExactJson(text)
+  const value = LONG_INTEGER.test(text) ? parseExactJson(text) : (JSON.parse(text) as Json)
   const rounded = findRoundedNumber(text)
   if (rounded === null || acceptLoss(ROUNDED_NUMBER)) return value
   throw new RangeError(`the number ${rounded}, which would be rounded to ${Number(rounded)}`)
@@ -94,7 +98,7 @@ export function printRecordJson(
   value: unknown,
   replace: (item: unknown, original: unknown) => unknown = (item) => item,
 ): string {
-  if (isPlainJson(value, 0)) return JSON.stringify(value)
+  if (isPlainJson(value)) return JSON.stringify(value)
   const parents: { readonly key: string; readonly item: unknown }[] = []
   return JSON.stringify(value, function (this: Record<string, unknown>, key, item: unknown) {
     while (parents.length > 0 && parents.at(-1)?.item !== this) parents.pop()
@@ -118,12 +122,20 @@ export function isOmitted(holder: object, item: unknown): boolean {
   return item === undefined || (typeof item === 'function' && holder.constructor?.name !== 'Object')
 }
 
+/** Whether an object keeps its data in properties, unlike a `Set` and most other built-in types. */
+export function isDataObject(value: unknown): boolean {
+  const tag = tagOf(value)
+  return tag === 'Object' || (!OPAQUE_TAG.test(tag) && Object.keys(value ?? {}).length > 0)
+}
+
 function hasJsonForm(item: unknown): boolean {
-  return typeof item === 'number' ? Number.isFinite(item) : JSON_TAGS.has(tagOf(item))
+  const tag = tagOf(item)
+  if (tag === 'Number') return Number.isFinite(Number(item))
+  return tag === 'String' || tag === 'Boolean' || tag === 'Array' || isDataObject(item)
 }
 
 /** A replacer makes `JSON.stringify` several times slower, and most values need none. */
-function isPlainJson(value: unknown, depth: number): boolean {
+export function isPlainJson(value: unknown, depth = 0): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true
   if (typeof value === 'number') {
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0)

@@ -4,22 +4,25 @@ import { types } from 'node:util'
 import { acceptLoss, canEncode, INVALID_UTF8 } from '../../src/base/data-loss.ts'
 import { MAX_JSON_DEPTH } from '../../src/base/json-limits.ts'
 import { plainInteger } from '../../src/base/numbers.ts'
-import { isOmitted, tagOf, UnsupportedValueError } from '../../src/base/record-json.ts'
+import { isDataObject, isOmitted, UnsupportedValueError } from '../../src/base/record-json.ts'
 import { warnOfLoss } from '../../src/real/loss-warning.ts'
-import { lossyBytes, unpairedSurrogate } from './value-checks.ts'
+import { lossyBytes, unpairedSurrogate, wrongBytes } from './value-checks.ts'
 
 export const MSGPACK = 'Serdes.msgpack()'
 
 /** For the formats 0xc4 to 0xdf: the size of the length, or of the data if it has a fixed size. */
 const SIZES = [1, 2, 4, 1, 2, 4, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 16, 1, 2, 4, 2, 4, 2, 4]
 const TIMESTAMP_EXTENSION = 0xff
+/** Without its native addon, msgpackr reads longer strings with a `TextDecoder`. */
+const MAX_SHORT_STRING_BYTES = 64
 const NANOS_PER_MS = 1_000_000
 
 /** Copies a value into types that msgpackr writes exactly. Throws `UnsupportedValueError`. */
 export function toPackable(value: unknown, path: string[] = []): unknown {
   if (typeof value === 'string' && !canEncode(value)) throw unpairedSurrogate(MSGPACK)
   if (Object.is(value, -0)) warnOfLoss(`${MSGPACK} wrote -0 as 0`)
-  if (typeof value === 'function' || typeof value === 'symbol')
+  const isTooLarge = typeof value === 'bigint' && (value < -(2n ** 63n) || value >= 2n ** 64n)
+  if (isTooLarge || typeof value === 'function' || typeof value === 'symbol')
     throw new UnsupportedValueError(value, path)
   if (typeof value !== 'object' || value === null) return value
   if (path.length > MAX_JSON_DEPTH) {
@@ -39,7 +42,7 @@ export function toPackable(value: unknown, path: string[] = []): unknown {
   const { toJSON } = value as { toJSON?: unknown }
   const json: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value
   if (json !== value) return packMember('toJSON()', json, path)
-  if (tagOf(value) !== 'Object') throw new UnsupportedValueError(value, path)
+  if (!isDataObject(value)) throw new UnsupportedValueError(value, path)
   const members = new Map<unknown, unknown>()
   for (const [key, item] of Object.entries(value)) {
     members.set(toPackable(key, path), isOmitted(value, item) ? null : packMember(key, item, path))
@@ -59,9 +62,10 @@ export function fromUnpacked(value: unknown): unknown {
   if (typeof value === 'bigint') return plainInteger(value)
   if (Array.isArray(value)) return value.map(fromUnpacked)
   if (!(value instanceof Map)) return value
-  return Object.fromEntries(
-    Array.from(value, ([key, item]) => [toPropertyName(key), fromUnpacked(item)]),
-  )
+  // With an own property of this name, the assignment below does not set the prototype.
+  const object: Record<string, unknown> = value.has('__proto__') ? { ['__proto__']: null } : {}
+  for (const [key, item] of value) object[toPropertyName(key)] = fromUnpacked(item)
+  return object
 }
 
 function toPropertyName(key: unknown): string {
@@ -72,9 +76,10 @@ function toPropertyName(key: unknown): string {
 }
 
 /** Checks the strings and timestamps of MessagePack that msgpackr has accepted. */
-export function checkPacked(bytes: Buffer): void {
+export function checkPacked(bytes: Buffer, isNative: boolean): void {
   for (let at = 0; at < bytes.length;) {
     const format = bytes[at++] as number
+    if (format === 0xc1) throw wrongBytes(MSGPACK, 'MessagePack', 'the unused format 0xc1')
     const isFixedString = format >= 0xa0 && format <= 0xbf
     if (!isFixedString && (format < 0xc4 || format > 0xdf)) continue
     const isSizedString = format >= 0xd9 && format <= 0xdb
@@ -84,7 +89,7 @@ export function checkPacked(bytes: Buffer): void {
       at += size
       size = bytes.readUIntBE(at - size, size)
     }
-    if (isFixedString || isSizedString) checkString(bytes, at, at + size)
+    if (isFixedString || isSizedString) checkString(bytes, at, at + size, isNative)
     else if (isExtension && bytes[at++] === TIMESTAMP_EXTENSION && size >= 8) {
       const nanos = bytes.readUInt32BE(at) >>> (size === 8 ? 2 : 0)
       if (nanos % NANOS_PER_MS !== 0) warnOfLoss(`${MSGPACK} rounded a timestamp to milliseconds`)
@@ -93,7 +98,16 @@ export function checkPacked(bytes: Buffer): void {
   }
 }
 
-function checkString(bytes: Buffer, start: number, end: number): void {
+function checkString(bytes: Buffer, start: number, end: number, isNative: boolean): void {
+  if (
+    !isNative &&
+    end - start > MAX_SHORT_STRING_BYTES &&
+    bytes.readUIntBE(start, 3) === 0xefbbbf
+  ) {
+    warnOfLoss(
+      `${MSGPACK} dropped a byte order mark from a string; install msgpackr-extract to keep it`,
+    )
+  }
   let at = start
   while (at < end && (bytes[at] as number) < 0x80) at += 1
   if (at === end || isUtf8(bytes.subarray(at, end))) return

@@ -146,7 +146,7 @@ function createMsgpackSerde<T>(parse: Parser<T>): Serde<T> {
       } catch (error) {
         throw wrongBytes(MSGPACK, 'MessagePack', `invalid data (${messageOf(error)})`)
       }
-      checkPacked(bytes)
+      checkPacked(bytes, msgpackr().isNativeAccelerationEnabled)
       return parseValue(MSGPACK, parse, value)
     },
   }

@@ -1,5 +1,6 @@
 // Generators and oracles for the round-trip tests of keys, values and headers.
 import fc from 'fast-check'
+import { expect } from 'vitest'
 import { tolerateLoss } from '../../src/base/data-loss.ts'
 
 const piece = fc.oneof(
@@ -67,4 +68,19 @@ export function collectLosses<T>(convert: () => T): { result: T; losses: string 
   const losses: string[] = []
   const result = tolerateLoss(convert, (loss) => losses.push(loss))
   return { result, losses: losses.join('\n') }
+}
+
+/** Expects an error with the message `rejection`, or `kept` if that is false. */
+export function expectOutcome(
+  convert: () => unknown,
+  kept: unknown,
+  rejection: string | false,
+): void {
+  let outcome: unknown
+  try {
+    outcome = { kept: convert() }
+  } catch (error) {
+    outcome = String(error)
+  }
+  expect(outcome).toEqual(rejection === false ? { kept } : expect.stringContaining(rejection))
 }

@@ -8,6 +8,7 @@ import {
   changesAsDouble,
   collectLosses,
   exactValue,
+  expectOutcome,
   finiteDouble,
   numberLiteral,
   unsafeInt64,
@@ -35,12 +36,14 @@ it.each(['AVRO', 'PROTOBUF', 'JSON'] as const)(
     const schema = TEXT[type]
     fc.assert(
       fc.property(fc.record({ data: anyText, id: unsafeInt64, x: finiteDouble }), (value) => {
-        const copy = () =>
-          schema.decode(schema.encodeJson(schema.decodeJson(schema.encode(value)))) as typeof value
-        if (type !== 'JSON' && !value.data.isWellFormed())
-          expect(copy).toThrow('unpaired surrogate')
-        // JSON does not distinguish a large double from an integer.
-        else expect({ ...copy(), x: Number(String(copy().x)) || copy().x }).toEqual(value)
+        const copy = () => {
+          const json = schema.decodeJson(schema.encode(value))
+          const read = schema.decode(schema.encodeJson(json)) as { x: number | bigint }
+          // JSON does not distinguish a large double from an integer.
+          return { ...read, x: Number(read.x) }
+        }
+        const isRejected = type !== 'JSON' && !value.data.isWellFormed()
+        expectOutcome(copy, value, isRejected && 'unpaired surrogate')
       }),
     )
   },
@@ -53,8 +56,8 @@ describe.each(['AVRO', 'PROTOBUF'] as const)('%s', (type) => {
     fc.assert(
       fc.property(anyBytes, fc.double(), (data, x) => {
         const payload = BINARY[type].encode({ data, id: 1, x })
-        if (isUtf8(data)) expect(schema.encode(schema.decode(payload))).toEqual(payload)
-        else expect(() => schema.decode(payload)).toThrow('not valid UTF-8')
+        const copy = () => schema.encode(schema.decode(payload))
+        expectOutcome(copy, payload, !isUtf8(data) && 'not valid UTF-8')
         expect(collectLosses(() => schema.decodeJson(payload)).losses === '').toBe(isUtf8(data))
       }),
     )
@@ -74,9 +77,8 @@ it('JSON keeps any number, or rejects it if it would be rounded', () => {
   fc.assert(
     fc.property(numberLiteral, (literal) => {
       const copy = () => TEXT.JSON.encode(TEXT.JSON.decode(Buffer.from(literal))).toString()
-      if (/[.e]/i.test(literal) && changesAsDouble(literal))
-        expect(copy).toThrow('would be rounded')
-      else expect(exactValue(copy())).toBe(exactValue(literal))
+      const isRounded = /[.e]/i.test(literal) && changesAsDouble(literal)
+      expectOutcome(() => exactValue(copy()), exactValue(literal), isRounded && 'would be rounded')
       expect(TEXT.JSON.decodeJson(TEXT.JSON.encodeJson(literal))).toBe(literal)
     }),
   )

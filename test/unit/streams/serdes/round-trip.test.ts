@@ -3,6 +3,7 @@ import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Serde } from '../../../../streams/api/serde.ts'
+import { checkPacked } from '../../../../streams/serdes/msgpack-values.ts'
 import { Serdes } from '../../../../streams/serdes/serdes.ts'
 import {
   anyBytes,
@@ -10,6 +11,7 @@ import {
   changesAsDouble,
   collectLosses,
   exactValue,
+  expectOutcome,
   finiteDouble,
   int64,
   nested,
@@ -58,16 +60,15 @@ it.each(['string', 'msgpack'] as const)('%s keeps or rejects any text', (name) =
   const serde = Serdes[name]()
   fc.assert(
     fc.property(anyText, (text) => {
-      if (text.isWellFormed()) expect(store(serde, text)).toBe(text)
-      else expect(() => store(serde, text)).toThrow('unpaired surrogate')
+      expectOutcome(() => store(serde, text), text, !text.isWellFormed() && 'unpaired surrogate')
     }),
   )
   fc.assert(
     fc.property(anyBytes, (data) => {
       const bytes =
         name === 'string' ? data : Buffer.of(0xda, data.length >> 8, data.length, ...data)
-      if (isUtf8(data)) expect(Buffer.from(serde.deserialize(bytes, 't') as string)).toEqual(data)
-      else expect(() => copy(serde, bytes)).toThrow('not valid UTF-8; use Serdes.bytes()')
+      const read = () => Buffer.from(serde.deserialize(bytes, 't') as string)
+      expectOutcome(read, data, !isUtf8(data) && 'not valid UTF-8; use Serdes.bytes()')
     }),
   )
 })
@@ -90,9 +91,13 @@ describe.each(['json', 'msgpack'] as const)('%s', (name) => {
       Float64Array.of(1),
       Promise.resolve(),
       Symbol('x'),
+      Object(NaN),
       () => 1,
     ]
-    for (const seen of [...values, ...(name === 'json' ? [NaN, Infinity, [undefined]] : [])]) {
+    for (const seen of [
+      ...values,
+      ...(name === 'json' ? [NaN, Infinity, [undefined]] : [2n ** 64n]),
+    ]) {
       expect(() => store(serde, { a: {}, b: [1, { seen }] })).toThrow('at "b.1.seen')
     }
   })
@@ -100,7 +105,8 @@ describe.each(['json', 'msgpack'] as const)('%s', (name) => {
   it('writes class instances and honours toJSON', () => {
     class Order {
       url = new URL('http://shop/')
-      describe = () => 'order'
+      describe = () => 'order';
+      [Symbol.toStringTag] = 'Order'
     }
     expect(store(serde, new Order())).toMatchObject({ url: 'http://shop/' })
   })
@@ -119,8 +125,8 @@ describe('json', () => {
     fc.assert(
       fc.property(numberLiteral, (literal) => {
         const isRounded = /[.e]/i.test(literal) && changesAsDouble(literal)
-        if (isRounded) expect(() => copyText(`[${literal}]`)).toThrow('would be rounded')
-        else expect(exactValue(copyText(`[${literal}]`).slice(1, -1))).toBe(exactValue(literal))
+        const read = () => exactValue(copyText(`[${literal}]`).slice(1, -1))
+        expectOutcome(read, exactValue(literal), isRounded && 'would be rounded')
         expect(copyText(`["\\"${literal}]"]`)).toBe(`["\\"${literal}]"]`)
       }),
       { numRuns: 500 },
@@ -152,6 +158,11 @@ it.each([
   expect(collectLosses(() => copy(Serdes.msgpack(), Buffer.from(hex, 'hex'))).losses).toContain(
     loss,
   )
+})
+
+it('msgpack warns about the byte order mark that its JavaScript decoder drops', () => {
+  const bytes = Serdes.msgpack().serialize('\uFEFF'.padEnd(70), 't')
+  expect(collectLosses(() => checkPacked(bytes, false)).losses).toContain('byte order mark')
 })
 
 it('lossy accepts replaced text and rounded numbers, but not a Set', () => {

@@ -66,6 +66,7 @@ it.each<[Serde<unknown>, string, RegExp]>([
   [Serdes.void(), '00', /expects null/],
   [Serdes.json(), hexOf('{"a"'), /expects JSON, but found invalid text/],
   [Serdes.msgpack(), '9201', /expects MessagePack/],
+  [Serdes.msgpack(), '91c1', /unused format/],
   [Serdes.msgpack(), '0101', /expects MessagePack/],
   [SESSION_WINDOWED, '6b000000000000ea60', /at least 16 bytes, but found 9/],
 ])('rejects bytes that it cannot read (%#)', (serde, hex, message) => {
