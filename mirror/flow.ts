@@ -1,8 +1,9 @@
 import { JavaPattern } from '../src/base/patterns/java-pattern.ts'
 import type { Side } from './client-settings.ts'
-import { ReplicationPolicy } from './replication-policy.ts'
+import { HEARTBEATS_TOPIC, ReplicationPolicy } from './replication-policy.ts'
 import {
-  IDENTITY_POLICY,
+  isIdentity,
+  takesTopicsForCycles,
   type CheckpointValues,
   type CommonValues,
   type SourceValues,
@@ -14,7 +15,7 @@ export type NameFilter = (name: string) => boolean
 export function policyOf(values: CommonValues): ReplicationPolicy {
   const separator = values['replication.policy.separator']
   return new ReplicationPolicy({
-    isIdentity: values['replication.policy.class'].toLowerCase() === IDENTITY_POLICY.toLowerCase(),
+    isIdentity: isIdentity(values),
     separator,
     internalSeparator: values['replication.policy.internal.topic.separator.enabled']
       ? separator
@@ -42,6 +43,7 @@ export function replicatedTopics(values: SourceValues): NameFilter {
     (isSelected(topic) ||
       (values['heartbeats.replication.enabled'] && policy.isHeartbeats(topic))) &&
     !policy.isInternal(topic) &&
+    (!takesTopicsForCycles(values) || topic.endsWith(HEARTBEATS_TOPIC)) &&
     !policy.cameFrom(values['target.cluster.alias'], topic)
 }
 

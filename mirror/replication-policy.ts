@@ -48,6 +48,8 @@ export class ReplicationPolicy {
    */
   cameFrom(alias: string, topic: string): boolean {
     if (!this.#hasPrefixes(topic)) return false
+    // An empty separator makes Kafka read each character as an alias.
+    if (this.#options.separator === '' && alias.length !== 1) return false
     const prefix = alias + this.#options.separator
     return this.#upstreamNames(topic).some((name) => name.startsWith(prefix) && name !== prefix)
   }

@@ -15,7 +15,7 @@ import { clientSettings, type ClientKind, type Side } from './client-settings.ts
 export const PACKAGE = 'org.apache.kafka.connect.mirror'
 export const IDENTITY_POLICY = `${PACKAGE}.IdentityReplicationPolicy`
 const DEFAULT_POLICY = `${PACKAGE}.DefaultReplicationPolicy`
-const TOPIC_CHARACTERS = /^[\w.-]+$/
+const TOPIC_CHARACTERS = /^[\w.-]*$/
 const MIN_INTERVAL_SECONDS = 0.01
 
 type Setting<Type, Default> = SettingOptions & { readonly type: Type; readonly default: Default }
@@ -244,16 +244,14 @@ const SHARED: Pick<SettingsDefinition<SettingTable>, 'families' | 'ineffective' 
       reason: CUSTOM_CLASS,
       accepted: ['org.apache.kafka.clients.admin.ForwardingAdmin'],
     },
-    {
-      names: 'topics.blacklist groups.blacklist config.properties.blacklist',
-      reason: 'Kafka 4.0 removed this name; replace "blacklist" with "exclude".',
-    },
   ],
 }
 
 export const sourceSettings = new ConnectorSettings({
   ...SHARED,
   settings: SOURCE,
+  warn: (values, properties) =>
+    values.enabled ? [...removedNameWarnings(properties), ...namingWarnings(values)] : [],
   check: (values, properties) => {
     if (!values.enabled) return []
     const problems = flowProblems(values, properties, ['source', 'target'])
@@ -289,6 +287,52 @@ export const heartbeatSettings = new ConnectorSettings({
   check: (values, properties) => flowProblems(values, properties, ['target']),
 })
 
+export function isIdentity(values: CommonValues): boolean {
+  return values['replication.policy.class'].toLowerCase() === IDENTITY_POLICY.toLowerCase()
+}
+
+/** Apache's identity policy then concludes that every topic came from the target. */
+export function takesTopicsForCycles(values: CommonValues): boolean {
+  return isIdentity(values) && values['source.cluster.alias'] === values['target.cluster.alias']
+}
+
+/** Apache ignores these names silently. A key may have the prefix of a flow or a cluster. */
+export function removedNameWarnings(properties: Properties): readonly string[] {
+  return Object.keys(properties)
+    .filter(
+      (key) =>
+        /(^|\.)(topics|groups|config\.properties)\.blacklist$/.test(key) &&
+        !key.includes('transforms.'),
+    )
+    .map(
+      (key) =>
+        `${key} excludes nothing, because Kafka 4.0 removed this name. Use ${key.replace(/blacklist$/, 'exclude')}`,
+    )
+}
+
+function namingWarnings(values: CommonValues): readonly string[] {
+  const { 'source.cluster.alias': source, 'target.cluster.alias': target } = values
+  const bothAliases = `source.cluster.alias and target.cluster.alias are both "${source}"`
+  if (takesTopicsForCycles(values)) {
+    return [
+      `${bothAliases}, so IdentityReplicationPolicy mirrors no topic, as in Apache Kafka. Give the clusters different aliases`,
+    ]
+  }
+  const empty = (
+    ['replication.policy.separator', 'source.cluster.alias', 'target.cluster.alias'] as const
+  ).filter((name) => values[name] === '')
+  if (empty.length === 0) {
+    return source === target ? [`${bothAliases}. Cycle detection needs different aliases`] : []
+  }
+  const skipped =
+    empty.includes('replication.policy.separator') && target.length === 1 && !isIdentity(values)
+      ? `, and skips topics that have "${target}" before their last character`
+      : ''
+  return [
+    `With an empty ${empty.join(' and ')}, MirrorMaker cannot tell where a topic came from${skipped}. To keep topic names, set only replication.policy.class=${IDENTITY_POLICY}`,
+  ]
+}
+
 export function readsCommitted(properties: Properties): boolean {
   return (
     clientSettings(properties, 'source', 'consumer')['isolation.level']?.trim() === 'read_committed'
@@ -300,11 +344,6 @@ function flowProblems(
   properties: Properties,
   sides: readonly Side[],
 ): SettingProblem[] {
-  const alias = values['source.cluster.alias']
-  if (alias === values['target.cluster.alias']) {
-    const message = `source.cluster.alias and target.cluster.alias are both "${alias}"; they must differ`
-    return [{ name: 'target.cluster.alias', message }]
-  }
   return sides.flatMap(
     (side) => clientProblem(properties, side, values[`${side}.cluster.alias`]) ?? [],
   )

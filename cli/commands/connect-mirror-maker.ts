@@ -79,6 +79,7 @@ function start(properties: Properties, flags: Flags, redactor: Redactor): Promis
         redactor.redact(`[${flowName(flow)}] ${withAlias(message, properties, flow)}`),
       ),
     unreachable: 'retry',
+    toleratesMistakes: true,
     bundled: bundle,
     redactor,
     logLevel,
@@ -101,7 +102,12 @@ function readyText({ flows, url }: MirrorMaker): string {
   const running = flows.filter(({ herder }) => herder !== null)
   const groups = {
     mirroring: running.filter(({ isEnabled }) => isEnabled),
-    'heartbeats only': running.filter(({ isEnabled }) => !isEnabled),
+    'heartbeats only': running.filter(
+      ({ isEnabled, connectors }) => !isEnabled && connectors.includes('MirrorHeartbeatConnector'),
+    ),
+    invalid: running.filter(
+      ({ isEnabled, connectors }) => !isEnabled && !connectors.includes('MirrorHeartbeatConnector'),
+    ),
     'waiting for the target': flows.filter(({ herder }) => herder === null),
   }
   const parts = Object.entries(groups)

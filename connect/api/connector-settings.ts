@@ -38,6 +38,8 @@ export interface SettingsDefinition<Table extends SettingTable> {
   readonly unsupported?: readonly MissingSettings[]
   /** Checks combinations of settings that are each valid. `properties` has the current names. */
   check?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
+  /** Describes valid settings that are probably a mistake. */
+  warn?(values: ValuesOf<Table>, properties: Properties): readonly string[]
 }
 
 /** A connector's settings, including those of the original that are renamed or not implemented. */
@@ -107,7 +109,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
     }
   }
 
-  /** Names the settings that have no effect. */
+  /** Names the settings that have no effect or are probably a mistake. */
   warnings(properties: Properties): readonly string[] {
     const { ineffective, renamed = {} } = this.definition
     const current = this.withCurrentNames(properties)
@@ -115,7 +117,8 @@ export class ConnectorSettings<const Table extends SettingTable> {
       .filter(([old, name]) => old in properties && properties[old] !== current[name])
       .map(([old, name]) => `${old} has no effect, because ${name} replaces it`)
     const missing = this.#find(properties, ineffective, 'has no effect')
-    return [...overridden, ...missing.map(({ message }) => message)]
+    const doubtful = this.definition.warn?.(this.#parse(properties), current) ?? []
+    return [...overridden, ...missing.map(({ message }) => message), ...doubtful]
   }
 
   get #strictConfig(): DefinedConfig<Table> {

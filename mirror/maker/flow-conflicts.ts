@@ -2,7 +2,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import { offsetSyncsLocation } from '../flow.ts'
-import { IDENTITY_POLICY, sourceSettings, type SourceValues } from '../settings.ts'
+import { isIdentity, sourceSettings, type SourceValues } from '../settings.ts'
 import { connectorConfig } from './flow-configs.ts'
 import { flowName, selectFlows, type Flow } from './flows.ts'
 
@@ -14,17 +14,19 @@ interface EnabledFlow extends Flow {
 export function findFlowConflicts(properties: Properties): readonly string[] {
   const flows = selectFlows(properties)
   const enabled: EnabledFlow[] = []
+  let hasInvalid = false
   for (const flow of flows) {
     try {
       const values = sourceSettings.read(connectorConfig(properties, flow, 'MirrorSourceConnector'))
       if (values.enabled) enabled.push({ ...flow, values })
     } catch (error) {
       // The node that runs the flow reports its invalid settings.
-      if (error instanceof ConfigError) return []
-      throw error
+      if (!(error instanceof ConfigError)) throw error
+      hasInvalid = true
     }
   }
-  if (enabled.length > 0) return [...findSharedOffsetSyncs(enabled), ...findIdentityLoop(enabled)]
+  if (enabled.length > 0 || hasInvalid)
+    return [...findSharedOffsetSyncs(enabled), ...findIdentityLoop(enabled)]
   const examples = flows.slice(0, 1).map((flow) => `${flowName(flow)}.enabled=true`)
   return [
     `No flow is enabled, so only heartbeats are written. Enable one, as in ${examples.join()}`,
@@ -49,8 +51,7 @@ function findSharedOffsetSyncs(flows: readonly EnabledFlow[]): readonly string[]
 /** Only finds filters that have a pattern in common or accept every topic. */
 function findIdentityLoop(flows: readonly EnabledFlow[]): readonly string[] {
   const identity = flows.filter(
-    ({ values }) =>
-      values['replication.policy.class'].toLowerCase() === IDENTITY_POLICY.toLowerCase(),
+    ({ values }) => isIdentity(values) || values['replication.policy.separator'] === '',
   )
   for (const pattern of new Set(identity.flatMap(({ values }) => values.topics))) {
     const loop = onCycles(
@@ -62,7 +63,7 @@ function findIdentityLoop(flows: readonly EnabledFlow[]): readonly string[] {
     )
     if (loop.length === 0) continue
     return [
-      `${loop.map(flowName).join(' and ')} form a loop with IdentityReplicationPolicy, which copies the records of topics that match "${pattern}" endlessly. Give the flows disjoint topics, or use DefaultReplicationPolicy`,
+      `${loop.map(flowName).join(' and ')} form a loop with IdentityReplicationPolicy or an empty separator, which copies the records of topics that match "${pattern}" endlessly. Give the flows disjoint topics, or use DefaultReplicationPolicy with a separator`,
     ]
   }
   return []

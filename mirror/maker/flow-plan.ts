@@ -16,7 +16,7 @@ import {
 } from '../settings.ts'
 import type { FactorUse } from './cluster-probe.ts'
 import { connectorConfig, workerConfig, type ConnectorName } from './flow-configs.ts'
-import { booleanSetting, flowName, type Flow } from './flows.ts'
+import { flowName, isTrue, unlessInvalid, type Flow } from './flows.ts'
 
 /** What a flow needs from one of its clusters. */
 export interface ClusterNeeds {
@@ -30,6 +30,8 @@ export interface FlowPlan extends Flow {
   readonly worker: Properties
   /** Null for a connector that the settings turn off, and whose validation would therefore fail. */
   readonly connectors: Readonly<Record<ConnectorName, Properties | null>>
+  /** Why each invalid connector config cannot be written. */
+  readonly invalid: ReadonlyMap<ConnectorName, string>
   readonly configTopic: string
   readonly adminTimeoutMs: number
   readonly onTarget: ClusterNeeds
@@ -38,9 +40,10 @@ export interface FlowPlan extends Flow {
   readonly warnings: readonly string[]
 }
 
+/** Null for a connector that is invalid or turned off. */
 interface ConnectorValues {
-  readonly source: SourceValues
-  readonly heartbeat: HeartbeatValues
+  readonly source: SourceValues | null
+  readonly heartbeat: HeartbeatValues | null
   readonly checkpoint: CheckpointValues | null
 }
 
@@ -50,19 +53,35 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
   const connector = connectorConfig(resolved, flow, 'MirrorSourceConnector')
   const targetAdmin = internalClientSettings('admin', worker, 'probe')
   const sourceAdmin = clientSettings(connector, 'source', 'admin')
-  const isEnabled = booleanSetting(connector, 'enabled', false)
+  const isEnabled = isTrue(connector['enabled'])
   requireServers(targetAdmin, flow.target)
-  if (isEnabled) requireServers(sourceAdmin, flow.source)
   // The worker repeats this validation when it starts, and reports the warnings then.
   const storage = inFlow(
     flow,
     () => parseDistributedConfig(worker, { emit: () => undefined }).config,
   )
-  const values = inFlow(flow, () => readConnectors(connector, isEnabled))
-  const syncs =
-    isEnabled && values.source['emit.offset-syncs.enabled']
-      ? offsetSyncsLocation(values.source)
-      : null
+  const invalid = new Map<ConnectorName, string>()
+  const read = <T>(name: ConnectorName, settings: { read(config: Properties): T }): T | null =>
+    unlessInvalid(
+      () => {
+        if (isEnabled && name !== 'MirrorHeartbeatConnector')
+          requireServers(sourceAdmin, flow.source)
+        return settings.read(connector)
+      },
+      (problem) => invalid.set(name, problem),
+    )
+  const hasCheckpoints =
+    !isEnabled ||
+    ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'].every(
+      (name) => connector[name]?.trim().toLowerCase() !== 'false',
+    )
+  const values = {
+    source: read('MirrorSourceConnector', sourceSettings),
+    heartbeat: read('MirrorHeartbeatConnector', heartbeatSettings),
+    checkpoint: hasCheckpoints ? read('MirrorCheckpointConnector', checkpointSettings) : null,
+  }
+  const source = isEnabled ? values.source : null
+  const syncs = source?.['emit.offset-syncs.enabled'] === true ? offsetSyncsLocation(source) : null
   const factors = [...storageFactors(storage), ...connectorFactors(values, syncs)]
   const factorsOn = (side: Side): readonly FactorUse[] => factors.filter((use) => use.side === side)
   const configOf = (name: ConnectorName): Properties => connectorConfig(properties, flow, name)
@@ -73,13 +92,16 @@ export function planFlow(properties: Properties, resolved: Properties, flow: Flo
     connectors: {
       MirrorSourceConnector: configOf('MirrorSourceConnector'),
       MirrorHeartbeatConnector: configOf('MirrorHeartbeatConnector'),
-      MirrorCheckpointConnector: values.checkpoint && configOf('MirrorCheckpointConnector'),
+      MirrorCheckpointConnector: hasCheckpoints ? configOf('MirrorCheckpointConnector') : null,
     },
+    invalid,
     configTopic: storage.string('config.storage.topic'),
-    adminTimeoutMs: values.source['admin.timeout.ms'],
+    adminTimeoutMs:
+      values.source?.['admin.timeout.ms'] ??
+      sourceSettings.definition.settings['admin.timeout.ms'].default,
     onTarget: { admin: targetAdmin, factors: factorsOn('target') },
-    onSource: isEnabled ? { admin: sourceAdmin, factors: factorsOn('source') } : null,
-    warnings: isEnabled ? findWarnings(values, connector) : [],
+    onSource: source && { admin: sourceAdmin, factors: factorsOn('source') },
+    warnings: source === null ? [] : findWarnings(source, hasCheckpoints, connector),
   }
 }
 
@@ -97,19 +119,9 @@ function requireServers(admin: Properties, alias: string): void {
   throw new ConfigError(`Cluster "${alias}" has no address. Set ${alias}.bootstrap.servers.`)
 }
 
-function readConnectors(config: Properties, isEnabled: boolean): ConnectorValues {
-  const hasCheckpoints = ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'].every((name) =>
-    booleanSetting(config, name, true),
-  )
-  return {
-    source: sourceSettings.read(config),
-    heartbeat: heartbeatSettings.read(config),
-    checkpoint: hasCheckpoints || !isEnabled ? checkpointSettings.read(config) : null,
-  }
-}
-
 function findWarnings(
-  { source, checkpoint }: ConnectorValues,
+  source: SourceValues,
+  hasCheckpoints: boolean,
   config: Properties,
 ): readonly string[] {
   const warnings = (['topics', 'topics.exclude'] as const).flatMap((name) =>
@@ -120,7 +132,7 @@ function findWarnings(
           `${name} has the pattern [${pattern}], but no topic name contains quotes or spaces. Separate patterns with commas, and put comments on their own lines`,
       ),
   )
-  if (checkpoint === null && booleanSetting(config, 'sync.group.offsets.enabled', false)) {
+  if (!hasCheckpoints && isTrue(config['sync.group.offsets.enabled'])) {
     warnings.push(
       'sync.group.offsets.enabled has no effect while checkpoints or offset syncs are disabled',
     )
@@ -143,14 +155,15 @@ function connectorFactors(
   syncs: { readonly side: Side; readonly topic: string } | null,
 ): readonly PlacedFactor[] {
   const all = { ...checkpoint, ...heartbeat, ...source }
-  const alias = source['source.cluster.alias']
+  const alias = all['source.cluster.alias'] ?? ''
   const topics = {
     // Any name of a topic that does not exist will do.
-    'replication.factor': source.enabled && `${alias}.replication-factor-check`,
+    'replication.factor': source?.enabled === true && `${alias}.replication-factor-check`,
     'offset-syncs.topic.replication.factor': syncs?.topic ?? false,
     'checkpoints.topic.replication.factor':
-      source.enabled && checkpoint !== null && policyOf(source).checkpointsTopic(alias),
-    'heartbeats.topic.replication.factor': heartbeat['emit.heartbeats.enabled'] && HEARTBEATS_TOPIC,
+      checkpoint?.enabled === true && policyOf(checkpoint).checkpointsTopic(alias),
+    'heartbeats.topic.replication.factor':
+      heartbeat?.['emit.heartbeats.enabled'] === true && HEARTBEATS_TOPIC,
   } as const
   return (Object.keys(topics) as (keyof typeof topics)[]).flatMap((setting) => {
     const topic = topics[setting]

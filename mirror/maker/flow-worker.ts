@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../src/base/errors.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
-import { ConnectError, ForwardError } from '../../connect/api/errors.ts'
+import { ConnectError, ForwardError, RequestError } from '../../connect/api/errors.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { WorkerLogger } from '../../connect/common/worker-event.ts'
 import {
@@ -12,9 +12,9 @@ import {
 import type { Metric } from '../../connect/api/metric.ts'
 import { sleep } from '../../connect/runtime/waiting.ts'
 import { ClusterProbe } from './cluster-probe.ts'
-import { CONNECTOR_NAMES } from './flow-configs.ts'
+import { CONNECTOR_NAMES, type ConnectorName } from './flow-configs.ts'
 import type { FlowPlan } from './flow-plan.ts'
-import { flowName, type Flow } from './flows.ts'
+import { flowName, type Flow, type MistakeHandler } from './flows.ts'
 import { checkFactors } from './replication-factors.ts'
 
 const RETRY_MS = 5000
@@ -23,7 +23,7 @@ export type FlowHerder = DistributedWorker['herder']
 
 /** A flow on one node of a dedicated MirrorMaker cluster. */
 export interface MirrorFlow extends Flow {
-  /** False if the flow only emits heartbeats. */
+  /** False if the flow only emits heartbeats, or the config of its source connector is invalid. */
   readonly isEnabled: boolean
   /** The config of the flow's MirrorSourceConnector, with its config provider references. */
   readonly connectorConfig: Properties
@@ -41,11 +41,13 @@ export interface MirrorFlow extends Flow {
 export class FlowWorker implements MirrorFlow {
   readonly source: string
   readonly target: string
-  readonly isEnabled: boolean
   readonly connectorConfig: Properties
   readonly plan: FlowPlan
   readonly ports: ClientPorts
   readonly log: WorkerLogger
+  readonly onMistake: MistakeHandler
+  /** The plan's invalid connectors, and those that the worker has rejected. */
+  readonly invalid: Map<ConnectorName, string>
   readonly #options: Omit<StartDistributedOptions, 'workerProperties'>
   readonly #stopping = new AbortController()
   #worker: DistributedWorker | null = null
@@ -57,10 +59,12 @@ export class FlowWorker implements MirrorFlow {
     plan: FlowPlan,
     options: Omit<StartDistributedOptions, 'workerProperties'>,
     log: WorkerLogger,
+    onMistake: MistakeHandler,
   ) {
     this.source = plan.source
     this.target = plan.target
-    this.isEnabled = plan.isEnabled
+    this.onMistake = onMistake
+    this.invalid = new Map(plan.invalid)
     this.connectorConfig = plan.connectors.MirrorSourceConnector ?? {}
     this.plan = plan
     this.ports = options.ports
@@ -68,8 +72,14 @@ export class FlowWorker implements MirrorFlow {
     this.#options = options
   }
 
+  get isEnabled(): boolean {
+    return this.plan.isEnabled && !this.invalid.has('MirrorSourceConnector')
+  }
+
   get connectors(): readonly string[] {
-    return CONNECTOR_NAMES.filter((name) => this.plan.connectors[name] !== null)
+    return CONNECTOR_NAMES.filter(
+      (name) => this.plan.connectors[name] !== null && !this.invalid.has(name),
+    )
   }
 
   get herder(): FlowHerder | null {
@@ -82,6 +92,14 @@ export class FlowWorker implements MirrorFlow {
     return (this.herder?.metrics() ?? []).map((metric) =>
       'source' in metric.tags ? metric : { ...metric, tags: { flow, ...metric.tags } },
     )
+  }
+
+  /** Reports each problem once, although the three connectors share most settings. */
+  reportInvalid(connectors = this.plan.invalid): void {
+    for (const [problem, entries] of Map.groupBy(connectors, ([, each]) => each)) {
+      const names = entries.map(([name]) => name).join(', ')
+      this.onMistake(`${flowName(this)}: ${problem}`, `This node does not configure ${names}`)
+    }
   }
 
   /** Resolves when the worker has joined and, if it leads, has written the connector configs. */
@@ -97,6 +115,7 @@ export class FlowWorker implements MirrorFlow {
       this.#wasLeader = worker.herder.isLeader
       if (this.#wasLeader) await this.#writeConfigs(worker.herder)
       else this.#warnIfOverruled(worker.herder)
+      this.#warnIfStale(worker.herder)
     } catch (error) {
       await this.#stopWorker()
       const text = `${flowName(this)} cannot start on cluster "${this.target}": ${messageOf(error)}`
@@ -165,23 +184,35 @@ export class FlowWorker implements MirrorFlow {
     this.log.emit('setting.ignored', 'warn', text)
   }
 
+  #warnIfStale(herder: FlowHerder): void {
+    const stale = [...this.invalid.keys()].filter((name) => herder.storedConfig(name) !== null)
+    if (stale.length === 0) return
+    const text = `The config of an earlier run stays in effect for ${stale.join(', ')}, as in Apache Kafka`
+    this.log.emit('setting.ignored', 'warn', text)
+  }
+
   async #writeConfigs(herder: FlowHerder): Promise<void> {
+    const rejected = new Map<ConnectorName, string>()
     // Concurrent writes usually share one rebalance.
     const writes = CONNECTOR_NAMES.map(async (name) => {
       const wanted = this.plan.connectors[name]
-      if (isDeepStrictEqual(herder.storedConfig(name), wanted)) return
+      if (this.plan.invalid.has(name) || isDeepStrictEqual(herder.storedConfig(name), wanted))
+        return
       try {
         if (wanted === null) await herder.remove(name)
         else await herder.put(name, wanted, { replaces: true, target: null })
       } catch (error) {
         // Another node has become the leader, and writes its own configs.
         if (error instanceof ForwardError) return
-        throw new ConnectError(`Cannot configure ${name}: ${validationErrorsOf(error)}`, {
-          cause: error,
-        })
+        if (!(error instanceof RequestError) || error.status !== 400) {
+          throw new ConnectError(`Cannot configure ${name}: ${messageOf(error)}`, { cause: error })
+        }
+        rejected.set(name, validationErrorsOf(error))
       }
     })
     await Promise.all(writes)
+    for (const [name, problem] of rejected) this.invalid.set(name, problem)
+    this.reportInvalid(rejected)
   }
 
   async #retry(attempt: () => Promise<void>): Promise<void> {

@@ -4,6 +4,8 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 
 const ARROW = '->'
+/** Ignoring such a key could leave a connection unprotected. */
+const SECURITY_NAME = /\.(security\.protocol|ssl\.|sasl\.)/
 
 /** An ordered pair of cluster aliases. */
 export interface Flow {
@@ -21,7 +23,58 @@ export function booleanSetting(properties: Properties, name: string, fallback: b
   if (text === undefined) return fallback
   const value = trimValue(text).toLowerCase()
   if (value === 'true' || value === 'false') return value === 'true'
-  throw new ConfigError(`${name} is "${text}", expected true or false`)
+  const hint = text.includes('#') ? '. A comment needs its own line' : ''
+  throw new ConfigError(`${name} is "${text}", expected true or false${hint}`)
+}
+
+/** As in Apache's selection of flows, an invalid value counts as false. */
+export function isTrue(text: string | undefined, fallback = false): boolean {
+  return text === undefined ? fallback : trimValue(text).toLowerCase() === 'true'
+}
+
+/** Receives a mistake with which Apache's MirrorMaker keeps running, and what follows from it. */
+export type MistakeHandler = (problem: string, consequence: string) => void
+
+export const rejectMistake: MistakeHandler = (problem) => {
+  throw new ConfigError(problem)
+}
+
+/** Returns null after passing the message of a `ConfigError` to `onProblem`. */
+export function unlessInvalid<T>(read: () => T, onProblem: (problem: string) => void): T | null {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    onProblem(error.message)
+    return null
+  }
+}
+
+/** Reports the invalid keys and values that select flows, and drops the keys that name no flow. */
+export function checkFlowKeys(properties: Properties, onMistake: MistakeHandler): Properties {
+  const aliases = clusterAliases(properties)
+  const nameOf = (key: string, value: string): string => {
+    // A space ends the key of a properties file, so the rest of "A -> B.enabled" is the value.
+    if (key.endsWith(ARROW) || (aliases.includes(key) && value.startsWith(ARROW))) {
+      throw new ConfigError(`The key that starts with "${key}" has a space beside "->". Remove it.`)
+    }
+    return parseFlowKey(key, aliases)?.name ?? key
+  }
+  const usable = Object.entries(properties).filter(([key, value]) => {
+    const report = SECURITY_NAME.test(`${key} ${value}`) ? rejectMistake : onMistake
+    const name = unlessInvalid(
+      () => nameOf(key, value),
+      (problem) => report(problem, 'The line is ignored'),
+    )
+    if (name === 'enabled' || name === 'emit.heartbeats.enabled') {
+      unlessInvalid(
+        () => booleanSetting(properties, key, false),
+        (problem) => onMistake(problem, 'It counts as false'),
+      )
+    }
+    return name !== null
+  })
+  return Object.fromEntries(usable)
 }
 
 /** The aliases in `clusters`. Throws `ConfigError` unless there are at least two. */
@@ -78,24 +131,17 @@ export function selectFlows(
   targets: readonly string[] = [],
 ): readonly Flow[] {
   const aliases = clusterAliases(properties)
-  for (const [key, value] of Object.entries(properties)) {
-    // A space ends the key of a properties file, so the rest of "A -> B.enabled" is the value.
-    if (key.endsWith(ARROW) || (aliases.includes(key) && value.startsWith(ARROW))) {
-      throw new ConfigError(`The key that starts with "${key}" has a space beside "->". Remove it.`)
-    }
-    parseFlowKey(key, aliases)
-  }
   const unknown = targets.find((target) => !aliases.includes(target))
   if (unknown !== undefined) throw unknownAlias('--clusters', unknown, aliases)
-  const hasHeartbeats = booleanSetting(properties, 'emit.heartbeats.enabled', true)
+  const hasHeartbeats = isTrue(properties['emit.heartbeats.enabled'], true)
   const flows = aliases
     .flatMap((source) => aliases.map((target) => ({ source, target })))
     .filter(({ source, target }) => source !== target)
     .filter(({ target }) => targets.length === 0 || targets.includes(target))
     .filter(
       (flow) =>
-        booleanSetting(properties, `${flowName(flow)}.enabled`, false) ||
-        booleanSetting(properties, `${flowName(flow)}.emit.heartbeats.enabled`, hasHeartbeats),
+        isTrue(properties[`${flowName(flow)}.enabled`]) ||
+        isTrue(properties[`${flowName(flow)}.emit.heartbeats.enabled`], hasHeartbeats),
     )
   if (flows.length > 0) return flows
   const target = targets[0] ?? aliases[1] ?? ''

@@ -1,3 +1,4 @@
+import { ConfigError } from '../../src/base/errors.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
@@ -12,7 +13,14 @@ import { checkClusters, type UnreachablePolicy } from './cluster-checks.ts'
 import { findFlowConflicts } from './flow-conflicts.ts'
 import { planFlow } from './flow-plan.ts'
 import { FlowWorker, type MirrorFlow } from './flow-worker.ts'
-import { selectFlows, type Flow } from './flows.ts'
+import {
+  checkFlowKeys,
+  flowName,
+  rejectMistake,
+  selectFlows,
+  type Flow,
+  type MistakeHandler,
+} from './flows.ts'
 import { InternalRest } from './internal-rest.ts'
 import { findUnusedSettings, isCoveredByFileCheck } from './unused-settings.ts'
 
@@ -35,6 +43,11 @@ export interface MirrorMakerOptions {
    * flow can start within `admin.timeout.ms`.
    */
   readonly unreachable?: UnreachablePolicy
+  /**
+   * Whether a mistake with which Apache's MirrorMaker keeps running is only a warning. The start
+   * still fails if every enabled flow is invalid. Default: false.
+   */
+  readonly toleratesMistakes?: boolean
   /** Must include the three connectors. Default: only those. */
   readonly bundled?: LoadedPlugins
   readonly plugins?: readonly AnyPlugin[]
@@ -80,9 +93,15 @@ async function startNode(options: MirrorMakerOptions, redactor: Redactor): Promi
     )
   const emit = emitterOf(null)
   const sources = { workerProperties: properties, bundled, plugins }
-  const { loaded, resolved } = await prepareWorker(sources, emit, redactor)
-  const selected = selectFlows(resolved, options.clusters)
+  const { loaded, resolved: file } = await prepareWorker(sources, emit, redactor)
   const log = createWorkerLogger(emit, null)
+  const onMistake: MistakeHandler =
+    options.toleratesMistakes === true
+      ? (problem, consequence) =>
+          log.emit('setting.ignored', 'warn', `${problem.replace(/\.$/, '')}. ${consequence}`)
+      : rejectMistake
+  const resolved = checkFlowKeys(file, onMistake)
+  const selected = selectFlows(resolved, options.clusters)
   for (const { kind, message } of findUnusedSettings(resolved)) log.emit(kind, 'warn', message)
   const rest = new InternalRest(resolved, options.unref ?? false)
   const plans = selected.map((flow) => planFlow(properties, resolved, flow))
@@ -106,17 +125,27 @@ async function startNode(options: MirrorMakerOptions, redactor: Redactor): Promi
       onEvent: forward(options.onEvent),
       onSuppressedEvent: forward(options.onSuppressedEvent),
     }
-    return new FlowWorker(plan, worker, flowLog)
+    return new FlowWorker(plan, worker, flowLog, onMistake)
   })
   const node = createNode(flows, rest)
   try {
+    requireValidFlow(flows)
+    for (const flow of flows) flow.reportInvalid()
     await rest.listen(emit, redactor)
     await startFlows(flows, options.unreachable ?? 'fail')
+    requireValidFlow(flows)
   } catch (error) {
     await node.stop()
     throw error
   }
   return node
+}
+
+/** Apache would keep running without mirroring anything. */
+function requireValidFlow(flows: readonly FlowWorker[]): void {
+  const wanted = flows.find(({ plan }) => plan.isEnabled)
+  if (wanted === undefined || flows.some(({ isEnabled }) => isEnabled)) return
+  throw new ConfigError(`${flowName(wanted)}: ${wanted.invalid.get('MirrorSourceConnector')}`)
 }
 
 async function startFlows(flows: readonly FlowWorker[], policy: UnreachablePolicy): Promise<void> {

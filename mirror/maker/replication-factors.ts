@@ -1,17 +1,23 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import type { WorkerLogger } from '../../connect/common/worker-event.ts'
 import type { ClusterProbe, FactorUse } from './cluster-probe.ts'
+import type { MistakeHandler } from './flows.ts'
 
 /** The replication factors that a flow uses on one cluster. */
 export interface FactorCheck {
-  readonly flow: { readonly plan: { readonly configTopic: string }; readonly log: WorkerLogger }
+  readonly flow: {
+    readonly plan: { readonly configTopic: string }
+    readonly log: WorkerLogger
+    readonly onMistake: MistakeHandler
+  }
   readonly probe: ClusterProbe
   readonly factors: readonly FactorUse[]
 }
 
 /**
  * Rejects with one `ConfigError` that names every replication factor with which a missing topic
- * cannot be created. Clusters that have not responded are skipped.
+ * cannot be created. Clusters that have not responded are skipped. Only the checkpoints and
+ * heartbeats topics are optional.
  */
 export async function checkFactors(checks: readonly FactorCheck[]): Promise<void> {
   const found = await Promise.all(checks.map(findRejected))
@@ -22,7 +28,10 @@ export async function checkFactors(checks: readonly FactorCheck[]): Promise<void
   }
   if (byAlias.size === 0) return
   const problems = [...byAlias.values()].map(({ probe, uses }) => describe(probe, uses))
-  throw new ConfigError(`${problems.join(' ')} Lower these settings, or start more brokers.`)
+  const problem = `${problems.join(' ')} Lower these settings, or start more brokers.`
+  const canMirror = found.flat().every(({ setting }) => /^(checkpoints|heartbeats)\./.test(setting))
+  if (!canMirror) throw new ConfigError(problem)
+  checks[0]?.flow.onMistake(problem, 'Records are mirrored without these topics')
 }
 
 async function findRejected({ flow, probe, factors }: FactorCheck): Promise<readonly FactorUse[]> {

@@ -7,6 +7,7 @@ import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { WorkerEvent } from '../../connect/common/worker-event.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
 import { DISTRIBUTED_CONFIG } from '../../connect/config/worker-settings.ts'
+import { removedNameWarnings } from '../settings.ts'
 import {
   CLIENT_KINDS,
   isConnectionSetting,
@@ -17,6 +18,7 @@ import {
   booleanSetting,
   clusterAliases,
   flowName,
+  isTrue,
   leadingAlias,
   parseFlowKey,
   type Flow,
@@ -78,15 +80,13 @@ export function findUnusedSettings(properties: Properties): readonly UnusedSetti
   const [first = '', second = ''] = aliases
   const flows = Object.keys(properties).flatMap((key) => parseFlowKey(key, aliases)?.flow ?? [])
   const isEnabled = (flow: Flow): boolean =>
-    booleanSetting(
-      properties,
-      `${flowName(flow)}.enabled`,
-      booleanSetting(properties, 'enabled', false),
-    )
+    isTrue(properties[`${flowName(flow)}.enabled`] ?? properties['enabled'])
   // Suggestions refer to a flow that the file uses.
   const example = flows.find(isEnabled) ?? { source: first, target: second }
   const found = Object.keys(properties).flatMap((key) => {
     checkMirrorRestriction(key, properties, aliases)
+    const removed = removedNameWarnings({ [key]: '' })
+    if (removed.length > 0) return removed.map(ignored)
     const inFlow = parseFlowKey(key, aliases)
     if (inFlow !== null) return checkFlowKey(key, inFlow.name, inFlow.flow) ?? []
     const alias = leadingAlias(key, aliases)

@@ -51,14 +51,14 @@ export class RemoteTopics {
     // Cluster IDs alone prove nothing: container images come with a fixed one.
     const addresses = new Set(from?.brokers.map(({ host, port }) => `${host}:${port}`))
     if (!to?.brokers.some(({ host, port }) => addresses.has(`${host}:${port}`))) return
-    if (this.#remoteTopicOf('topic') !== 'topic') {
+    if (this.#policy.cameFrom(source.alias, this.#remoteTopicOf('topic'))) {
       const isSelected = this.#isReplicated
       this.#isReplicated = (topic) =>
         isSelected(topic) && !this.#policy.cameFrom(source.alias, topic)
       return this.#session.warn(`"${source.alias}" and "${target.alias}" are the same cluster`)
     }
     throw new ConnectError(
-      `"${source.alias}" and "${target.alias}" are the same cluster, so IdentityReplicationPolicy would copy each topic onto itself. Check their bootstrap.servers`,
+      `"${source.alias}" and "${target.alias}" are the same cluster, so IdentityReplicationPolicy would copy each topic onto itself, and an empty separator would copy the copies. Check their bootstrap.servers`,
     )
   }
 

@@ -114,6 +114,40 @@ describe('one node', () => {
     )
   })
 
+  it('runs with the mistakes that Apache runs with, and stops while the target is down', async () => {
+    const { a, b, file } = await startPair()
+    await a.produce('orders', ['1'])
+    await using node = startNode({
+      ...file,
+      'topics.blacklist': 'orders',
+      'B->A.enabled': 'false # passive',
+      'C->B.enabled': 'true',
+      'replication.policy.separator': '',
+      'source.cluster.alias': '',
+      'target.cluster.alias': '',
+      'checkpoints.topic.replication.factor': '3',
+      // Waiting for the final offset commit would outlast the test.
+      'task.shutdown.graceful.timeout.ms': '600000',
+      'B.offset.flush.timeout.ms': '600000',
+    })
+    await node.text(/^ready {2}mirroring: A->B {2}invalid: B->A/m)
+    await valuesUntil(b, 'orders', '1')
+    await b.broker(1).kill()
+    await node.stop()
+    const { code, stderr } = await node.end()
+    expect(code).toBe(0)
+    for (const text of [
+      'topics.blacklist excludes nothing',
+      'A comment needs its own line',
+      'unknown cluster alias "C"',
+      'IdentityReplicationPolicy',
+      'too few for checkpoints.topic.replication.factor=3',
+      '[A->B] The shutdown is incomplete, because no broker is reachable',
+    ]) {
+      expect(stderr).toContain(text)
+    }
+  })
+
   it('starts while a cluster is down, and starts the remaining flow when it returns', async () => {
     const { a, b, file } = await startPair()
     await b.admin.createTopics([{ name: 'refunds', partitions: 1 }])
@@ -169,6 +203,14 @@ describe('a failed start', () => {
     expect(await startNode(FLOW, '--clusters', 'B', 'C').end()).toMatchObject({
       code: 2,
       stderr: 'error: --clusters: unknown cluster alias "C"; clusters lists A, B\n',
+    })
+  })
+
+  it('names the invalid setting of the only enabled flow', async () => {
+    const file = { ...FLOW, 'bootstrap.servers': `127.0.0.1:${await findFreePort()}`, topics: '(' }
+    expect(await startNode(file).end()).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/^error: A->B: .*topics/),
     })
   })
 

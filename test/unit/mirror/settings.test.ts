@@ -112,14 +112,12 @@ it.each([
     { 'source.cluster.bootstrap.servers': '' },
     'Cluster "A" has no address; set source.cluster.bootstrap.servers',
   ],
-  [{ 'target.cluster.alias': 'A' }, 'are both "A"'],
   [{ 'source.cluster.alias': 'a b' }, 'part of topic names'],
   [{ topics: 'a, (' }, 'Invalid regex'],
   [{ 'replication.factor': '0' }, 'expected -1 or at least 1'],
   [{ 'refresh.topics.interval.seconds': '0' }, 'expected at least 0.01 seconds'],
   [{ 'replication.policy.class': 'com.example.Policy' }, 'IdentityReplicationPolicy'],
   [{ 'topic.filter.class': 'com.example.Filter' }, 'topic.filter.class is not supported'],
-  [{ 'topics.blacklist': 'secret' }, 'replace "blacklist" with "exclude"'],
   [{ 'consumer.isolation.level': 'some' }, 'Invalid consumer setting for cluster "A"'],
   [{ 'security.protocol': 'SSL' }, 'set source.cluster.security.protocol'],
   [{ 'exactly.once.support': 'required' }, 'isolation.level=read_committed'],
@@ -167,4 +165,38 @@ it('checks the offsets that the REST API submits', () => {
   expect(() => checkpoint!.alterOffsets!({}, [{ partition, offset: { offset: 1 } }])).toThrow(
     'the value 0',
   )
+})
+
+const NO_SEPARATOR = { 'replication.policy.separator': '' }
+const NO_ALIASES = { 'source.cluster.alias': '', 'target.cluster.alias': '' }
+const KEPT_NAMES = { 'replication.policy.class': IDENTITY_POLICY }
+
+// The topics are those that Apache Kafka 4.3.1 creates.
+it.each([
+  [
+    { 'topics.blacklist': 'orders' },
+    'A.orders A.Bills mm2-offset-syncs.B.internal',
+    'Use topics.exclude',
+  ],
+  [{ 'target.cluster.alias': 'A' }, 'A.orders A.Bills mm2-offset-syncs.A.internal', 'are both "A"'],
+  [{ ...NO_SEPARATOR, ...NO_ALIASES }, 'orders Bills mm2-offset-syncsinternal', IDENTITY_POLICY],
+  [NO_SEPARATOR, 'Aorders mm2-offset-syncsBinternal', 'skips topics that have "B"'],
+  [NO_ALIASES, '.orders .Bills mm2-offset-syncs..internal', 'an empty source.cluster.alias'],
+  [
+    { ...KEPT_NAMES, ...NO_SEPARATOR },
+    'orders Bills mm2-offset-syncsBinternal',
+    'an empty replication',
+  ],
+  [
+    { ...KEPT_NAMES, ...NO_SEPARATOR, ...NO_ALIASES },
+    'mm2-offset-syncsinternal',
+    'mirrors no topic',
+  ],
+])('runs %j as Apache does, with a warning', (more, topics, warning) => {
+  const values = valuesOf(more)
+  const remote = ['orders', 'Bills']
+    .filter(replicatedTopics(values))
+    .map((topic) => policyOf(values).remoteTopic(values['source.cluster.alias'], topic))
+  expect([...remote, offsetSyncsLocation(values).topic].join(' ')).toBe(topics)
+  expect(sourceSettings.warnings({ ...FLOW, ...more })).toEqual([expect.stringContaining(warning)])
 })

@@ -52,6 +52,9 @@ it.each([
   ['A.topics', 'as in A->B.topics'],
   ['B.listeners', 'Set listeners at the top level'],
   ['listeners', 'without dedicated.mode.enable.internal.rest=true'],
+  ['topics.blacklist', 'Use topics.exclude'],
+  ['A->B.groups.blacklist', 'Use A->B.groups.exclude'],
+  ['config.properties.blacklist', 'Use config.properties.exclude'],
   ['name', 'every flow runs the same three connectors'],
 ])('warns that %s has no effect, without its value', (key, advice) => {
   const [warning, ...others] = warningsOf({ [key]: 'hunter2' })
@@ -69,6 +72,7 @@ it.each<[Properties, string]>([
     'A->B and B->A share mm2-offset-syncs.A.internal on cluster "B"',
   ],
   [{ ...BOTH_WAYS, ...IDENTITY, 'A->B.topics': 'orders' }, 'A->B and B->A form a loop'],
+  [{ ...BOTH_WAYS, 'replication.policy.separator': '' }, 'A->B and B->A form a loop'],
 ])('warns about the flows of %j', (more, message) => {
   expect(warningsOf(more)).toEqual([expect.stringContaining(message)])
 })

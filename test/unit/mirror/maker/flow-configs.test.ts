@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { connectorConfig, workerConfig } from '../../../../mirror/maker/flow-configs.ts'
 import { planFlow } from '../../../../mirror/maker/flow-plan.ts'
-import { flowName, selectFlows } from '../../../../mirror/maker/flows.ts'
+import {
+  checkFlowKeys,
+  flowName,
+  rejectMistake,
+  selectFlows,
+} from '../../../../mirror/maker/flows.ts'
 import type { Properties } from '../../../../src/client/index.ts'
 
 const FLOW = { source: 'A', target: 'B' }
@@ -14,7 +19,7 @@ const FILE = {
 }
 
 function namesOf(more: Properties, targets?: readonly string[]): readonly string[] {
-  return selectFlows({ ...FILE, ...more }, targets).map(flowName)
+  return selectFlows(checkFlowKeys({ ...FILE, ...more }, rejectMistake), targets).map(flowName)
 }
 
 function sourceConfig(more: Properties): Properties {
@@ -63,6 +68,19 @@ describe('flows', () => {
     [{ 'emit.heartbeats.enabled': 'false' }, ['A'], 'No flow into A is enabled'],
   ])('rejects %j with --clusters %j', (more, targets, message) => {
     expect(() => namesOf(more, targets)).toThrow(message)
+  })
+
+  it('can report and skip the lines that Apache ignores, unless they protect a connection', () => {
+    const file = { ...FILE, 'emit.heartbeats.enabled': 'true # on', 'B->A.enabled': 'yes' }
+    const problems: string[] = []
+    const check = (more: Properties) =>
+      checkFlowKeys({ ...file, ...more }, (problem) => problems.push(problem))
+    expect(check({ 'C->B.enabled': 'true', 'A->A.enabled': 'true', B: '-> A.topics=t' })).toEqual(
+      file,
+    )
+    expect(problems).toHaveLength(5)
+    expect(selectFlows(file)).toEqual([FLOW])
+    expect(() => check({ 'a->B.consumer.security.protocol': 'SSL' })).toThrow('alias "a"')
   })
 })
 
@@ -175,12 +193,24 @@ describe('the plan of a flow', () => {
     expect(onTarget.factors.map(({ topic }) => topic)).toContain('mm2-offset-syncs.A.internal')
   })
 
+  it.each<[Properties, string, string]>([
+    [
+      { 'A.bootstrap.servers': '' },
+      'Source Checkpoint',
+      'Cluster "A" has no address. Set A.bootstrap.servers.',
+    ],
+    [{ 'A->B.topics': '(' }, 'Source Checkpoint', 'topics'],
+    [{ 'A->B.enabled': 'false # passive' }, 'Source Heartbeat Checkpoint', 'enabled'],
+    [{ 'sync.group.offsets.enabled': 'true # yes' }, 'Checkpoint', 'sync.group.offsets.enabled'],
+  ])('finds that %j is invalid for: %s', (more, kinds, message) => {
+    expect([...plan(more).invalid]).toEqual(
+      kinds.split(' ').map((kind) => [`Mirror${kind}Connector`, expect.stringContaining(message)]),
+    )
+  })
+
   it.each<[Properties, string | RegExp]>([
-    [{ 'A.bootstrap.servers': '' }, 'Cluster "A" has no address. Set A.bootstrap.servers.'],
     [{ 'B.bootstrap.servers': ' ' }, 'Cluster "B" has no address'],
-    [{ 'A->B.topics': '(' }, /^A->B: .*topics/],
     [{ 'B.session.timeout.ms': 'soon' }, /^A->B: .*session.timeout.ms/],
-    [{ 'topics.blacklist': 'secret' }, /replace "blacklist" with "exclude"/],
   ])('rejects %j', (more, message) => {
     expect(() => plan(more)).toThrow(message)
   })
