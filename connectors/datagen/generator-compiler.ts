@@ -222,6 +222,8 @@ function randomScalar(type: AvroType, args: ArgProperties): ValueGenerator | nul
       return affixed(args, cost, ({ random }) => generate(random))
     }
     case 'enum':
+      if (type.symbols.length === 0)
+        throw new ConfigError(`The enum ${type.fullName} has no symbols`)
       return number(({ writer, random }) => writer.long(random(type.symbols.length)))
     case 'bytes':
     case 'fixed':
