@@ -5,7 +5,6 @@ import { UTC } from '../../connectors/common/time-zone.ts'
 import type { Cell, Dialect, ResultColumn, Session } from '../../connectors/jdbc/dialect.ts'
 import { MysqlDialect } from '../../connectors/jdbc/dialects/mysql-dialect.ts'
 import { PostgresDialect } from '../../connectors/jdbc/dialects/postgres-dialect.ts'
-import { loadSqlite } from '../../connectors/jdbc/dialects/sqlite-dialect.ts'
 import { isBusy } from '../../connectors/jdbc/dialects/sqlite-session.ts'
 import {
   parseJdbcUrl,
@@ -14,15 +13,20 @@ import {
   type PostgresTarget,
 } from '../../connectors/jdbc/jdbc-url.ts'
 import { SqlCalendar } from '../../connectors/jdbc/sql-calendar.ts'
-import { ConfigError, hasErrorCode, isError, messageOf } from '../../src/base/errors.ts'
+import { ConfigError, isError, messageOf } from '../../src/base/errors.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
+import { ChildCalls } from '../../src/real/child-calls.ts'
 import { poll, within } from '../../src/real/until.ts'
 import { formatMs } from '../run-clock.ts'
 import type { SqlSink } from './external-types.ts'
 import type { HookContext } from './hook-command.ts'
-import { hookError, NotCreatedYetError, OutputLimits, toText, type SinkRow } from './hook-output.ts'
+import { hookError, NotCreatedYetError, type SinkRow } from './hook-output.ts'
+import { createRowMapper } from './sql-rows.ts'
+import type { SqliteQueryCalls } from './sqlite-query-process.ts'
 
 const BATCH_ROWS = 2000
+/** Even the shortest timeout leaves time for a round trip to the child process. */
+const MIN_QUERY_MS = 1000
 const SQLITE_READONLY_ROLLBACK = 776
 /** A missing table or database in PostgreSQL and in MySQL. */
 const MISSING_CODES = ['42P01', '3D000', 'ER_NO_SUCH_TABLE', 'ER_BAD_DB_ERROR']
@@ -38,11 +42,11 @@ type Reader = (name: string, context: HookContext) => Promise<readonly SinkRow[]
 /** Throws `ConfigError` for an invalid URL. Aborting the context's signal closes the connection. */
 export function createSqlReader({ sql, database }: SqlSink): Reader {
   const target = parseDatabase(database)
-  if (target.kind === 'sqlite') {
-    return (name, context) => readSqlite(resolve(target.path), sql, name, context)
-  }
-  const server = new ServerQuery(target, sql)
-  return (name, context) => server.read(name, context)
+  const query =
+    target.kind === 'sqlite'
+      ? new SqliteQuery(resolve(target.path), sql)
+      : new ServerQuery(target, sql)
+  return (name, context) => query.read(name, context)
 }
 
 function parseDatabase(database: string): Exclude<JdbcTarget, { kind: 'oracle' }> {
@@ -74,42 +78,55 @@ function toJdbcUrl(url: string): string {
   return `jdbc:${rest}`
 }
 
-/** SQLite's own busy timeout would block the thread, which the brokers share. */
-async function readSqlite(
-  path: string,
-  sql: string,
-  name: string,
-  context: HookContext,
-): Promise<readonly SinkRow[]> {
-  const query = (readOnly: boolean): readonly SinkRow[] | null => {
+/** Queries in a child process, because Node cannot interrupt a SQLite statement. */
+class SqliteQuery {
+  readonly #path: string
+  readonly #sql: string
+  #child: ChildCalls<SqliteQueryCalls> | null = null
+  #running = new AbortController()
+
+  constructor(path: string, sql: string) {
+    this.#path = path
+    this.#sql = sql
+  }
+
+  async read(name: string, context: HookContext): Promise<readonly SinkRow[]> {
+    const rows = await poll(context, () => this.#query(true, name, context))
+    if (rows !== null) return rows
+    throw hookError(`${name}: ${this.#path} was still locked after ${formatMs(context.timeoutMs)}`)
+  }
+
+  /** Returns null if the database is locked. */
+  async #query(
+    readOnly: boolean,
+    name: string,
+    context: HookContext,
+  ): Promise<readonly SinkRow[] | null> {
+    const path = this.#path
     if (!existsSync(path)) throw new NotCreatedYetError(`${name}: the file ${path} does not exist`)
+    const timeoutMs = Math.max(context.timeoutMs, MIN_QUERY_MS)
     try {
-      return querySqlite(path, readOnly, sql, name)
+      const child = (this.#child ??= await this.#start(context.signal))
+      const rows = await within({ timeoutMs }, child.call('query', path, readOnly, this.#sql, name))
+      if (rows !== undefined) return rows
     } catch (error) {
       if (isBusy(error)) return null
       // Only a writable connection can roll back the journal that a killed application left.
       const hasJournal = Reflect.get(error as Error, 'errcode') === SQLITE_READONLY_ROLLBACK
-      if (readOnly && hasJournal) return query(false)
+      if (readOnly && hasJournal) return await this.#query(false, name, context)
       throw queryError(name, error)
     }
+    this.#running.abort()
+    this.#child = null
+    throw hookError(`${name} did not finish within ${formatMs(timeoutMs)}`)
   }
-  const rows = await poll(context, () => query(true))
-  if (rows !== null) return rows
-  throw hookError(`${name}: ${path} was still locked after ${formatMs(context.timeoutMs)}`)
-}
 
-/** Opens the file for each read, because it may be replaced and must not stay locked. */
-function querySqlite(path: string, readOnly: boolean, sql: string, name: string): SinkRow[] {
-  const database = new (loadSqlite().DatabaseSync)(path, { readOnly })
-  try {
-    database.exec('PRAGMA query_only = ON')
-    const statement = database.prepare(sql)
-    statement.setReadBigInts(true)
-    statement.setReturnArrays(true)
-    const toRow = createRowMapper(name, statement.columns())
-    return Array.from(statement.iterate() as Iterable<unknown> as Iterable<unknown[]>, toRow)
-  } finally {
-    database.close()
+  async #start(closed: AbortSignal): Promise<ChildCalls<SqliteQueryCalls>> {
+    this.#running = new AbortController()
+    const signal = AbortSignal.any([closed, this.#running.signal])
+    const child = new ChildCalls<SqliteQueryCalls>('sqlite-query-process', import.meta.url, signal)
+    await child.call('ready')
+    return child
   }
 }
 
@@ -180,28 +197,8 @@ function typed(cell: Cell, column: ResultColumn | undefined): unknown {
   return NUMBER_TYPE.test(column?.type ?? '') && JSON_NUMBER.test(cell) ? rawJson(cell) : cell
 }
 
-function createRowMapper(
-  name: string,
-  columns: readonly { readonly name: string }[],
-): (cells: readonly unknown[]) => SinkRow {
-  if (columns.length === 0)
-    throw hookError(`${name}: expected a query whose first column is the ID`)
-  const limits = new OutputLimits(name, 'row')
-  const names = columns.slice(1).map((column) => column.name)
-  const repeated = names.find((each, index) => names.indexOf(each) !== index)
-  if (repeated !== undefined) {
-    throw hookError(`${name}: two columns are named "${repeated}"; rename one of them with AS`)
-  }
-  return ([id, ...cells]) => {
-    if (id === null) throw limits.error('the ID is NULL')
-    const values = cells.map((cell) => (ArrayBuffer.isView(cell) ? toText(cell) : cell))
-    const fields = names.map((each, index) => [each, values[index]])
-    return limits.toRow(id, names.length === 0 ? null : Object.fromEntries(fields))
-  }
-}
-
 function queryError(name: string, error: unknown): unknown {
-  if (hasErrorCode(error, 'APPLICATION')) return error
+  if (hasDriverCode(error, 'APPLICATION')) return hookError(messageOf(error))
   const message = `${name} failed: ${messageOf(error)}`
   const isMissing =
     hasDriverCode(isError(error) ? (error.cause ?? error) : error, ...MISSING_CODES) ||

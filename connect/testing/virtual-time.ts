@@ -8,9 +8,9 @@ import { unlessAborted } from '../runtime/waiting.ts'
 
 /** The maximum ratio of virtual time to real time while a test waits. */
 const PACE = 2000
-/** The ratio while file or socket I/O is active, so that real I/O can keep up. */
+/** The ratio while a file, socket or child process is active, so that real I/O can keep up. */
 const BUSY_PACE = 20
-const BUSY = /^(FSReq|GetAddrInfo|TCPSocket|TCPConnect|TLS|PipeConnect|UDP)/
+const BUSY = /^(FSReq|GetAddrInfo|TCPSocket|TCPConnect|TLS|PipeConnect|UDP|ProcessWrap)/
 /** The virtual time that a wait may consume before pacing applies. */
 const UNPACED_MS = 100
 

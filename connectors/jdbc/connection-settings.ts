@@ -35,6 +35,16 @@ export const CONNECTION_SETTINGS = {
     valid: '[0,...]',
     documentation: 'The delay between connection attempts.',
   },
+  'query.timeout.ms': {
+    type: 'int',
+    default: null,
+    check: (value: unknown) =>
+      Number(value) < 0
+        ? invalidValue('query.timeout.ms', String(value), 'Value must be at least 0')
+        : null,
+    documentation:
+      "The timeout of each statement, batch or fetch. 0 disables it. Default: the URL's socket timeout, or else 10 minutes; none for SQLite. Specific to Kafkette.",
+  },
   'dialect.name': {
     type: 'string',
     default: '',

@@ -1,15 +1,23 @@
 import { ConnectError } from '../../connect/api/errors.ts'
 import type { Properties, TaskContext } from '../../connect/api/plugin-types.ts'
-import { isError, messageOf } from '../../src/base/errors.ts'
+import { ConnectionError, isError, messageOf } from '../../src/base/errors.ts'
+import { within } from '../../src/real/until.ts'
 import { targetOf, type ConnectionValues } from './connection-settings.ts'
 import type { Dialect, Session } from './dialect.ts'
 import { MysqlDialect } from './dialects/mysql-dialect.ts'
 import { OracleDialect } from './dialects/oracle-dialect.ts'
 import { PostgresDialect } from './dialects/postgres-dialect.ts'
+import { connectInChild } from './dialects/sqlite-child-session.ts'
 import { SqliteDialect } from './dialects/sqlite-dialect.ts'
 import type { JdbcTarget } from './jdbc-url.ts'
-import { SqlCalendar } from './sql-calendar.ts'
-import { findTimeZone, UTC } from '../common/time-zone.ts'
+import { calendarOf, type SqlCalendar } from './sql-calendar.ts'
+
+const DEFAULT_TIMEOUT_MS = 600_000
+/** The extra time to connect, if the URL has no connect timeout. */
+const CONNECT_MS = 30_000
+
+/** The connection has been closed, which rolls back its transaction. */
+export class QueryTimeoutError extends ConnectError {}
 
 /** The database of a connector or a task, with at most one open session. */
 export class Database {
@@ -17,15 +25,18 @@ export class Database {
   readonly calendar: SqlCalendar
   readonly dialect: Dialect
   readonly #values: ConnectionValues
+  /** 0 for none. */
+  readonly #timeoutMs: number
   #session: Session | null = null
   #connection = new AbortController()
   #isClosed = false
 
   constructor(values: ConnectionValues, properties: Properties) {
-    const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
     this.#values = values
     this.target = targetOf(values, properties)
-    this.calendar = new SqlCalendar(findTimeZone(values['db.timezone']) ?? UTC, isProleptic)
+    this.calendar = calendarOf(values)
+    const { kind, socketTimeoutMs = kind === 'sqlite' ? 0 : DEFAULT_TIMEOUT_MS } = this.target
+    this.#timeoutMs = values['query.timeout.ms'] ?? socketTimeoutMs
     this.dialect = createDialect(this.target, this.calendar)
   }
 
@@ -39,18 +50,24 @@ export class Database {
       if (this.#isClosed) throw new ConnectError('The connection was closed')
       const { signal } = this.#connection
       try {
-        const session = await this.dialect.connect(signal)
+        const session = await this.#connect(signal)
         if (!signal.aborted) this.#session = session
       } catch (error) {
         this.disconnect()
         const isLast = attempt >= this.#values['connection.attempts']
-        if (isLast || this.dialect.classify(error) !== 'transient') throw error
+        if (isLast || !this.isTransient(error)) throw error
         if (context === undefined || context.signal.aborted) throw error
         context.warn(`${messageOf(error)}. Retrying.`)
         await context.sleep(this.#values['connection.backoff.ms'])
       }
     }
     return this.#session
+  }
+
+  isTransient(error: unknown): boolean {
+    // `ConnectionError` means that the child process of a SQLite session has ended.
+    const isLost = error instanceof QueryTimeoutError || error instanceof ConnectionError
+    return isLost || this.dialect.classify(error) === 'transient'
   }
 
   /** Rolls back any transaction and fails any pending call, without waiting for the server. */
@@ -63,6 +80,42 @@ export class Database {
   close(): void {
     this.#isClosed = true
     this.disconnect()
+  }
+
+  async #connect(signal: AbortSignal): Promise<Session> {
+    const { target, dialect } = this
+    if (this.#timeoutMs === 0) return await dialect.connect(signal)
+    const limit = async <T>(call: Promise<T>, timeoutMs = this.#timeoutMs): Promise<T> => {
+      const result = await within(
+        { timeoutMs, signal },
+        call.then((value) => ({ value })),
+      )
+      if (result !== undefined) return result.value
+      this.disconnect()
+      throw new QueryTimeoutError(
+        `The database did not respond within ${timeoutMs} ms. If it needs longer, raise query.timeout.ms`,
+      )
+    }
+    // A driver's connect timeout does not cover the statements that set up the session.
+    const session = await limit(
+      target.kind === 'sqlite'
+        ? connectInChild(target, this.#values, signal)
+        : dialect.connect(signal),
+      this.#timeoutMs + ('login' in target ? target.login.connectTimeoutMs : CONNECT_MS),
+    )
+    return {
+      schema: session.schema,
+      listTables: () => limit(session.listTables()),
+      describe: (table) => limit(session.describe(table)),
+      currentTime: () => limit(session.currentTime()),
+      execute: (sql) => limit(session.execute(sql)),
+      begin: () => limit(session.begin()),
+      write: (statement, rows) => limit(session.write(statement, rows)),
+      openCursor: async (sql, batchRows) => {
+        const cursor = await limit(session.openCursor(sql, batchRows))
+        return { columns: cursor.columns, read: () => limit(cursor.read()) }
+      },
+    }
   }
 }
 

@@ -52,7 +52,10 @@ export interface OracleTarget {
 }
 
 type Target = PostgresTarget | MysqlTarget | SqliteTarget | OracleTarget
-export type JdbcTarget = Target & { readonly warnings: readonly string[] }
+export type JdbcTarget = Target & {
+  readonly socketTimeoutMs: number | undefined
+  readonly warnings: readonly string[]
+}
 
 const CONNECT_TIMEOUT_MS = 10_000
 const FLAGS = {
@@ -134,6 +137,7 @@ export function parseJdbcUrl(url: string, properties: Pairs, timeZone: string): 
   const urlWins = scheme === 'postgresql' || scheme === 'mariadb'
   const parameters = new Parameters(urlWins ? [...properties, ...inUrl] : [...inUrl, ...properties])
   const target = parseTarget(scheme, location, parameters)
+  const socketTimeoutMs = parseSocketTimeoutMs(target, parameters)
   parameters.accept('serverTimezone', timeZone)
   parameters.accept('connectionTimeZone', timeZone)
   const warnings = parameters.unread.map((name) => {
@@ -143,7 +147,7 @@ export function parseJdbcUrl(url: string, properties: Pairs, timeZone: string): 
     const hint = /timezone$/i.test(name) ? ' Timestamps are converted with db.timezone.' : ''
     return `The connection parameter ${name} has no effect.${hint}`
   })
-  return { ...target, warnings }
+  return { ...target, socketTimeoutMs, warnings }
 }
 
 function parseTarget(scheme: string, location: string, parameters: Parameters): Target {
@@ -162,6 +166,12 @@ function parseTarget(scheme: string, location: string, parameters: Parameters): 
         'connection.url must start with jdbc:postgresql:, jdbc:mysql:, jdbc:mariadb:, jdbc:sqlite: or jdbc:oracle:thin:.',
       )
   }
+}
+
+function parseSocketTimeoutMs({ kind }: Target, parameters: Parameters): number | undefined {
+  if (kind === 'sqlite') return undefined
+  const value = parameters.integer(kind === 'oracle' ? 'oracle.jdbc.ReadTimeout' : 'socketTimeout')
+  return kind === 'postgres' && value !== undefined ? value * 1000 : value
 }
 
 function parseQuery(query: string): Pairs {

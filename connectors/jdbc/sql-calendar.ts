@@ -1,6 +1,12 @@
 import { DataError } from '../../connect/api/errors.ts'
 import { civilFromDays, daysFromCivil, splitDays } from '../../src/base/dates/calendar.ts'
-import { calendarLocalToUtc, parseOffsetMs, type TimeZone } from '../common/time-zone.ts'
+import {
+  calendarLocalToUtc,
+  findTimeZone,
+  parseOffsetMs,
+  UTC,
+  type TimeZone,
+} from '../common/time-zone.ts'
 
 const DAY_MS = 86_400_000
 /** 15 October 1582, the first day of the Gregorian calendar. */
@@ -127,4 +133,11 @@ function julianFromDays(epochDays: number): ReturnType<typeof civilFromDays> {
     month: ((fromMarch + 2) % 12) + 1,
     day: dayOfYear - Math.floor((153 * fromMarch + 2) / 5) + 1,
   }
+}
+
+export function calendarOf(
+  values: Readonly<Record<'db.timezone' | 'date.calendar.system', string>>,
+): SqlCalendar {
+  const isProleptic = values['date.calendar.system'].toUpperCase() !== 'LEGACY'
+  return new SqlCalendar(findTimeZone(values['db.timezone']) ?? UTC, isProleptic)
 }

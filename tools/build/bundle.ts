@@ -12,6 +12,8 @@ const PROGRAMS = [
   'connect/main/task-thread',
   'connect/main/connector-thread',
   'connectors/snowflake/driver-thread',
+  'connectors/jdbc/dialects/sqlite-session-process',
+  'chaos/external/sqlite-query-process',
   'connectors/index',
   'scenarios/transactions/transfer/copy-main',
   'bench/load/generator-process',

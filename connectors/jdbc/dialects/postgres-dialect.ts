@@ -63,6 +63,10 @@ export class PostgresDialect implements Dialect {
     const address = addressOf(this.#target.login)
     const client = await connectPostgres(address, { stream, pipeline: true })
     closed.addEventListener('abort', () => void client.end())
+    // Ends a statement whose client has timed out. Servers before 14 or on Windows reject this.
+    await client.query('SET client_connection_check_interval = 1000').catch((error: unknown) => {
+      if (this.classify(error) === 'transient') throw error
+    })
     for (const setting of this.#target.settings) {
       await client.query('SELECT set_config($1, $2, false)', [...setting])
     }

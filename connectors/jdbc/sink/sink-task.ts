@@ -7,7 +7,7 @@ import type {
 } from '../../../connect/api/plugin-types.ts'
 import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { BadRecords } from '../../common/bad-records.ts'
-import { Database, describeError } from '../database.ts'
+import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Parameter, Session, WriteStatement } from '../dialect.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
@@ -54,7 +54,7 @@ export class JdbcSinkTask implements SinkTask {
     })
     // A wrong password fails the task now. An unavailable server is retried when records arrive.
     await this.#database.session().catch((error: unknown) => {
-      if (!context.signal.aborted && !this.#isTransient(error)) throw error
+      if (!context.signal.aborted && !this.#database.isTransient(error)) throw error
     })
   }
 
@@ -85,7 +85,8 @@ export class JdbcSinkTask implements SinkTask {
       try {
         return await this.#write(records)
       } catch (error) {
-        if (!this.#isTransient(error) || this.#context.signal.aborted) throw error
+        const isBroken = this.#database.isTransient(error) && !(error instanceof QueryTimeoutError)
+        if (!isBroken || this.#context.signal.aborted) throw error
         this.#database.disconnect()
       }
     }
@@ -128,7 +129,7 @@ export class JdbcSinkTask implements SinkTask {
       await this.#send(writes, session)
       await session.execute('COMMIT')
     } catch (error) {
-      if (this.#isTransient(error)) throw error
+      if (this.#database.isTransient(error)) throw error
       await session.execute('ROLLBACK').catch(() => this.#database.disconnect())
       // A constraint violation may end, for example when another task has written the parent row.
       const isFinal = this.#retries.other >= this.#values['max.retries']
@@ -178,7 +179,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   #failureOf(error: unknown): Error {
-    const isTransient = this.#isTransient(error)
+    const isTransient = this.#database.isTransient(error)
     if (isTransient) this.#database.disconnect()
     this.#planner.clear()
     const isStopping = this.#context.signal.aborted || this.#closed.signal.aborted
@@ -192,9 +193,5 @@ export class JdbcSinkTask implements SinkTask {
     this.#retries[kind] += 1
     this.#context.timeout(this.#values['retry.backoff.ms'])
     return new RetriableConnectError(message)
-  }
-
-  #isTransient(error: unknown): boolean {
-    return this.#database.dialect.classify(error) === 'transient'
   }
 }

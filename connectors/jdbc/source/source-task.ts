@@ -102,7 +102,7 @@ export class JdbcSourceTask implements SourceTask {
     failed.failures += 1
     const reason = describeError(error, this.#values['query.masked'] !== '')
     const message = `Cannot read ${failed.query.description}: ${reason}`
-    const isTransient = this.#database.dialect.classify(error) === 'transient'
+    const isTransient = this.#database.isTransient(error)
     const isRetriable = isTransient || (failed.hasSucceeded && !(error instanceof ConnectError))
     const limit = this.#values['query.retry.attempts']
     if (!isRetriable || (limit > 0 && failed.failures >= limit)) throw new ConnectError(message)

@@ -105,6 +105,45 @@ export function connectionCases(getDatabase: () => TestDatabase, getFiles: () =>
     await waitUntil(() => proxy.sockets.size === 0)
   })
 
+  it('times out a slow query', async () => {
+    const db = getDatabase()
+    const [timeout, sql] = db.isPostgres ? [1, 'SELECT pg_sleep(600)'] : [1000, 'SELECT SLEEP(600)']
+    await expect(select(`${db.url}?socketTimeout=${timeout}`, sql)).rejects.toThrow(
+      'within 1000 ms',
+    )
+    const sleeping = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    if (db.isPostgres) await waitUntil(async () => (await db.query(sleeping)).length === 0)
+  })
+
+  it('reconnects a source and a sink whose requests were lost', async () => {
+    const db = getDatabase()
+    using reads = await startProxy(db)
+    using writes = await startProxy(db)
+    await db.query('CREATE TABLE lost (id INT PRIMARY KEY)', 'CREATE TABLE found (id INT)')
+    const through = (url: string) => ({ 'connection.url': url, 'query.timeout.ms': 1000 })
+    await db.source('lost', {
+      ...through(reads.url),
+      mode: 'incrementing',
+      'incrementing.column.name': 'id',
+    })
+    await db.sink('lost', {
+      ...through(writes.url),
+      'table.name.format': 'found',
+      'max.retries': 100,
+    })
+    for (const [id, proxy] of [null, reads, writes].entries()) {
+      if (proxy !== null) proxy.state.isFrozen = true
+      await db.query(`INSERT INTO lost VALUES (${id})`)
+      if (proxy !== null) {
+        await waitUntil(() => proxy.state.unanswered > 0)
+        proxy.state.isFrozen = false
+      }
+      await waitUntil(
+        async () => (await db.query(`SELECT 1 FROM found WHERE id = ${id}`)).length > 0,
+      )
+    }
+  })
+
   it('does not depend on the defaults of the session', async () => {
     const db = getDatabase()
     const [parameter, sql, expected] = db.isPostgres

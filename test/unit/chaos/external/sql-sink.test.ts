@@ -1,5 +1,5 @@
 import { copyFileSync, existsSync } from 'node:fs'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { isNotCreatedYet } from '../../../../chaos/external/sink.ts'
 import { loadSqlite } from '../../../../connectors/jdbc/dialects/sqlite-dialect.ts'
 import { findFreePort } from '../../../../src/real/free-port.ts'
@@ -36,6 +36,22 @@ describe('the SQL sink', () => {
     expect(await sink.read()).toEqual([
       { id: '9007199254740993', value: '{"n":9007199254740993,"b":"0xff"}' },
     ])
+  })
+
+  it('ends a query that never returns a row at the timeout, and when it is closed', async () => {
+    const { writer, database } = createDatabase()
+    const sql = `WITH RECURSIVE n AS (${SELECT} UNION ALL SELECT id FROM n) SELECT max(id) FROM n`
+    const lock = () => writer.exec('BEGIN EXCLUSIVE; COMMIT')
+    const impatient = await openTestSink({ sql, database }, { timeoutMs: 1000 })
+    await expect(impatient.read()).rejects.toThrow('did not finish within 1')
+    await vi.waitFor(lock, 30_000)
+
+    const patient = await openTestSink({ sql, database }, { timeoutMs: 600_000 })
+    const reading = patient.read().catch(String)
+    await vi.waitFor(() => expect(lock).toThrow('locked'), 30_000)
+    await patient.close()
+    expect(await reading).toContain('was closed')
+    await vi.waitFor(lock, 30_000)
   })
 
   it('retries while the database is locked', async () => {

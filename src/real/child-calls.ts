@@ -1,0 +1,98 @@
+// Runs native code that neither a timer nor the termination of a thread can interrupt.
+import { fork, type ChildProcess } from 'node:child_process'
+import { extname } from 'node:path'
+import { Worker } from 'node:worker_threads'
+import { ConnectionError, messageOf } from '../base/errors.ts'
+
+/** Kills the child after its parent, even while the child's main thread is blocked. */
+const WATCHDOG = `
+  const parent = require('node:worker_threads').workerData
+  setInterval(() => {
+    try {
+      if (process.ppid === parent) return process.kill(parent, 0)
+    } catch {}
+    process.kill(process.pid, 'SIGKILL')
+  }, 500)`
+
+type Methods = Readonly<Record<string, (...args: never[]) => unknown>>
+
+interface Request {
+  readonly id: number
+  readonly method: string
+  readonly args: never[]
+}
+
+interface Response {
+  readonly id: number
+  readonly result?: unknown
+  readonly error?: object
+}
+
+/** Calls the methods that a child process passes to `serveCalls`. */
+export class ChildCalls<Served extends Methods> {
+  readonly #child: ChildProcess
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>()
+  #lastId = 0
+  #failure: Error | null = null
+
+  /** `entry` is a file beside `moduleUrl`, without its extension. `signal` kills the process. */
+  constructor(entry: string, moduleUrl: string, signal: AbortSignal) {
+    this.#child = fork(new URL(entry + extname(moduleUrl), moduleUrl), [String(process.pid)], {
+      execArgv: ['--disable-warning=ExperimentalWarning'],
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      serialization: 'advanced',
+      // The parent decides what Ctrl-C means. On Windows, a detached process would get a console.
+      detached: process.platform !== 'win32',
+      signal,
+      killSignal: 'SIGKILL',
+    })
+    const fail = (reason: unknown): void => {
+      this.#failure ??= new ConnectionError(`The process ${entry} ended: ${messageOf(reason)}`)
+      for (const { reject } of this.#pending.values()) reject(this.#failure)
+    }
+    this.#child.on('error', fail).on('exit', (code, name) => fail(name ?? `exit code ${code}`))
+    this.#child.on('message', ({ id, result, error }: Response) => {
+      if (error === undefined) this.#pending.get(id)?.resolve(result)
+      else this.#pending.get(id)?.reject(Object.assign(new Error('The call failed'), error))
+    })
+    this.#child.channel?.unref()
+  }
+
+  /**
+   * Rejects with the message and the fields of the method's error, but not with its class, or with
+   * `ConnectionError` if the process has ended. Only a pending call keeps the parent alive.
+   */
+  async call<Name extends keyof Served & string>(
+    method: Name,
+    ...args: Parameters<Served[Name]>
+  ): Promise<Awaited<ReturnType<Served[Name]>>> {
+    if (this.#failure !== null) throw this.#failure
+    const id = ++this.#lastId
+    const response = Promise.withResolvers<unknown>()
+    this.#pending.set(id, response)
+    this.#child.ref()
+    try {
+      this.#child.send({ id, method, args })
+      return (await response.promise) as Awaited<ReturnType<Served[Name]>>
+    } finally {
+      this.#pending.delete(id)
+      if (this.#pending.size === 0) this.#child.unref()
+    }
+  }
+}
+
+/** Makes this process the child of a `ChildCalls`. */
+export function serveCalls(methods: Methods): void {
+  new Worker(WATCHDOG, { eval: true, workerData: Number(process.argv[2]) }).unref()
+  const respond = async ({ id, method, args }: Request): Promise<Response> => {
+    try {
+      return { id, result: await methods[method]?.(...args) }
+    } catch (error) {
+      return { id, error: { ...(error as object), message: messageOf(error) } }
+    }
+  }
+  process.on('message', (request: Request) => {
+    // The callback drops the error of a response to a parent that has exited.
+    void respond(request).then((response) => process.send?.(response, () => undefined))
+  })
+}
