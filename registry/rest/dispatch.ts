@@ -4,6 +4,7 @@ import { unescape } from 'node:querystring'
 import type { FastifyRequest } from 'fastify'
 import { messageOf } from '../../src/base/errors.ts'
 import { exchange, type HttpResponse } from '../../src/real/http-exchange.ts'
+import { admitResponse, memoryOf } from '../../src/real/http-limits.ts'
 import { REGISTRY_PEER } from '../client/registry-types.ts'
 import { RegistryError } from '../client/registry-types.ts'
 import { InvalidSchemaError } from '../formats/schema-format.ts'
@@ -76,7 +77,11 @@ async function run(
   node: RegistryNode,
 ): Promise<HttpResponse> {
   try {
-    return responseOf(await route.handle(restRequestOf(route, request, node), node), node)
+    const result = await memoryOf(request).during(() =>
+      route.handle(restRequestOf(route, request, node), node),
+    )
+    await admitResponse(request, result)
+    return responseOf(result, node)
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
     throw new RegistryError(node.config.apiVersion.errorCode(error.errorCode), error.message)
