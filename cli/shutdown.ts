@@ -1,6 +1,9 @@
 import { fstatSync } from 'node:fs'
 import { isatty } from 'node:tty'
 
+/** Bounds a client's close after a signal, because the cluster may be down. */
+export const INTERRUPTED_CLOSE_MS = 5000
+
 export interface StopRequest {
   /** Resolves with the reason, such as the signal name. */
   readonly requested: Promise<string>

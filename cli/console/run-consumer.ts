@@ -8,7 +8,7 @@ import {
 } from '../../src/client/index.ts'
 import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED_CLOSE_MS, listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import type { ConsumerPlan } from './consumer-options.ts'
 import { FormatterUnavailableError, type AsyncFormatter } from './message-formatter.ts'
@@ -42,6 +42,7 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
     code = FAILED
   }
   reader.rewindUnprinted()
+  if (stop.signal.aborted) await consumer.close({ timeoutMs: INTERRUPTED_CLOSE_MS })
   await client.close()
   io.err(`Processed a total of ${reader.count} messages`)
   if (plan.printsShutdown) io.out('shutdown_complete')

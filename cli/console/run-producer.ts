@@ -3,7 +3,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import { createClient, type Producer, type ProducerRecord } from '../../src/client/index.ts'
 import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { listenForShutdown } from '../shutdown.ts'
+import { INTERRUPTED_CLOSE_MS, listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import { linesOf, recordOfLine, type ReadLine } from './line-reader.ts'
 import type { ProducerPlan } from './producer-options.ts'
@@ -29,7 +29,10 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
         .then((read) => sendLines(producer, read, plan, io))
         .then(() => false),
     ])
-    return isInterrupted ? INTERRUPTED : 0
+    if (!isInterrupted) return 0
+    process.stdin.destroy()
+    await producer.close({ timeoutMs: INTERRUPTED_CLOSE_MS })
+    return INTERRUPTED
   } finally {
     process.stdin.destroy()
     await client.close()
