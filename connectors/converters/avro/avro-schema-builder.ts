@@ -143,7 +143,7 @@ export class AvroSchemaBuilder {
     return this.#define(fullName, schema, () => ({
       type: 'enum',
       doc: parameters[discards ? PARAMETERS.legacyEnumDoc : PARAMETERS.enumDoc + name] ?? null,
-      symbols: symbols.map(([symbol]) => symbol),
+      symbols: symbols.map(([symbol]) => checkName(symbol, 'rename the enum symbol')),
       default: discards ? null : (parameters[PARAMETERS.enumDefault + name] ?? null),
     }))
   }
@@ -261,9 +261,7 @@ function integerParameter<Absent>(schema: Schema, key: string, absent: Absent): 
   throw new DataError(`The schema parameter ${key} is "${text}", expected an integer`)
 }
 
-function checkName(name: string): string {
+function checkName(name: string, fix = 'rename it or set scrub.invalid.names=true'): string {
   if (avsc().isValidName(name)) return name
-  throw new DataError(
-    `"${name}" is not a valid Avro name; rename it or set scrub.invalid.names=true`,
-  )
+  throw new DataError(`"${name}" is not a valid Avro name; ${fix}`)
 }
