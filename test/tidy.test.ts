@@ -160,6 +160,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   registry: [...CORE, 'src/client', 'src/real'],
   'registry/formats': ['src/base'],
   'registry/client': ['src/base', 'src/real', 'registry/formats'],
+  'registry/client/mock-registry.ts': [
+    'src/base',
+    'registry/client',
+    'registry/service',
+    'registry/store',
+  ],
   connectors: [
     'src/base',
     'src/real',
