@@ -3,8 +3,9 @@ import type { ConsumerGroupMetadata } from '../../src/client/consumer/group-offs
 import type { OffsetAndMetadata } from '../../src/client/consumer/group-offsets.ts'
 import { Producer } from '../../src/client/producer/producer.ts'
 import type { SendDone } from '../../src/client/producer/producer-record.ts'
-import { RecordError, type SkippedRecord } from '../api/errors.ts'
+import { RecordError, StreamsError, type SkippedRecord } from '../api/errors.ts'
 import { NO_HEADERS } from '../api/record.ts'
+import { HeapGuard } from '../state/heap-guard.ts'
 import { FailureHandling } from '../task/failure-handling.ts'
 import type { OutputRecord, TaskEnvironment } from '../task/task-environment.ts'
 import type { TopologyPlan } from '../topology/topology-plan.ts'
@@ -15,6 +16,10 @@ import { isRecoverable } from './recovery.ts'
 /** `buffer.memory` counts only bytes, but a small record takes far more heap than bytes. */
 const MAX_PENDING_RECORDS = 20_000
 const METADATA_WARNING_MS = 2000
+/** Keys and values are outside the heap, so they need their own limit. */
+const MAX_BACKLOG_GIB = 2
+const FAN_OUT_FIX = 'emit fewer records per input record or punctuation'
+const GUARD = new HeapGuard('the unsent output', FAN_OUT_FIX)
 
 type SentRecord = Pick<OutputRecord, 'topic' | 'storeName' | 'origin'> & Partial<OutputRecord>
 
@@ -37,6 +42,8 @@ export class RecordCollector {
   readonly #retainsRecords: boolean
   /** Processing cannot block, so records wait here for topic metadata or buffer space. */
   #backlog: WaitingRecord[] = []
+  /** The bytes that have entered the backlog since it was last empty. */
+  #backlogBytes = 0
   #pendingCount = 0
   #hasDeadLetters = false
   #isFlushingEarly = false
@@ -72,11 +79,15 @@ export class RecordCollector {
     for (const topic of topics) this.#producer.partitionsFor(topic).catch(() => undefined)
   }
 
-  /** Advances the `offset` of `changelog` once the record is written. Reports failures later. */
+  /**
+   * Advances the `offset` of `changelog` once the record is written. Throws `MEMORY_LIMIT`, and
+   * reports other failures later.
+   */
   send(record: OutputRecord, changelog: StoreLog | undefined): void {
     if (this.#failure !== null || this.#isClosed) return
     if (record.isDeadLetter === true) this.#hasDeadLetters = true
     if (this.#backlog.length === 0 && this.#trySend(record, changelog)) return
+    this.#checkRoom(record)
     // Another branch may still add to the record's headers.
     this.#backlog.push({ record: { ...record, headers: [...record.headers] }, changelog })
   }
@@ -133,6 +144,17 @@ export class RecordCollector {
     return this.#backlog.length > 0 || this.#failures.isPending
   }
 
+  #checkRoom({ key, value }: OutputRecord): void {
+    GUARD.onAdded()
+    if (this.#backlog.length === 0) this.#backlogBytes = 0
+    this.#backlogBytes += (key?.length ?? 0) + (value?.length ?? 0)
+    if (this.#backlogBytes <= MAX_BACKLOG_GIB * 2 ** 30) return
+    throw new StreamsError(
+      'MEMORY_LIMIT',
+      `The unsent output exceeds ${MAX_BACKLOG_GIB} GiB; ${FAN_OUT_FIX}`,
+    )
+  }
+
   async #initTransactions(): Promise<void> {
     this.isReady = false
     try {
@@ -153,7 +175,8 @@ export class RecordCollector {
   /** Returns false if the record has to wait. */
   #trySend(record: OutputRecord, changelog: StoreLog | undefined): boolean {
     const producer = this.#producer
-    if (producer.isBlocked) return false
+    // A turn may pass the limit a little. A large fan-out waits in the backlog, which takes less heap.
+    if (producer.isBlocked || this.#pendingCount >= 2 * MAX_PENDING_RECORDS) return false
     const topic = producer.knownTopic(record.topic)
     if (topic === null) {
       void this.#fetchMetadata(record.topic)

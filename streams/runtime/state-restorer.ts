@@ -1,4 +1,5 @@
 import { present } from '../../src/base/assert.ts'
+import { hasErrorCode } from '../../src/base/errors.ts'
 import type { AssignedPartition } from '../../src/client/consumer/subscription-state.ts'
 import { monotonicMs } from '../../src/real/system-timers.ts'
 import type { OpenStore } from '../api/store-builder.ts'
@@ -124,6 +125,7 @@ function restoreRecords(
     try {
       store.restore(record)
     } catch (cause) {
+      if (hasErrorCode(cause, 'MEMORY_LIMIT')) throw cause
       throw new RecordError('DESERIALIZATION', `restore store "${name}"`, record, cause)
     }
   }

@@ -10,6 +10,7 @@ const lmdb = lazyPackage<typeof Lmdb>('lmdb')
 /** LMDB accepts keys of up to 1,978 bytes, but long ones make its tree deep. */
 const MAX_PLAIN_KEY_BYTES = 1024
 const ABOVE_ALL_HASHES = '\xff'.repeat(33)
+const MAX_PAGE_BYTES = 1024 * 1024
 const LENGTH_BYTES = 4
 const DELETE_BATCH_KEYS = 4096
 /** The leaf page of a key, a sibling that it splits into or merges with, and their parents. */
@@ -128,16 +129,20 @@ export class LmdbFile {
     const entries: ByteEntry[] = []
     let head: string | null = null
     let needsSort = false
+    let bytes = 0
     let isComplete = true
     for (const { key, value } of stored) {
-      if (entries.length >= limit && (head === null || !key.startsWith(head))) {
+      const isFull = entries.length >= limit || bytes >= MAX_PAGE_BYTES
+      if (isFull && (head === null || !key.startsWith(head))) {
         isComplete = false
         break
       }
       head = isLong(key) ? headOf(key) : null
       needsSort ||= head !== null
       const entry = entryOf(key, copyValue(value))
-      if (entry.key >= from && entry.key < to) entries.push(entry)
+      if (entry.key < from || entry.key >= to) continue
+      entries.push(entry)
+      bytes += entry.key.length + entry.value.length
     }
     if (needsSort) entries.sort((a, b) => (a.key < b.key === isReverse ? 1 : -1))
     return { entries, lastKey: isComplete ? null : (entries.at(-1)?.key ?? null) }

@@ -22,9 +22,14 @@ import type { TaskStorage } from './task-storage.ts'
 const FILE_NAME = 'state.mdb'
 /** Per task. A larger buffer saves page writes, because each transaction copies what it touches. */
 const MAX_BUFFER_BYTES = 4 * 1024 * 1024
+/** The tasks of a process get equal shares of this, if that is less. */
+const MAX_TOTAL_BUFFER_BYTES = 64 * 1024 * 1024
 const BUFFER_ENTRY_OVERHEAD_BYTES = 96
 /** Each write may copy a page, and LMDB never frees the page buffers of its largest transaction. */
 const MAX_TRANSACTION_WRITES = 4096
+
+/** The storages of this process that have an open store. */
+const openStorages = new Set<TaskStorage>()
 
 /** What a store needs from the storage that owns it. */
 interface SharedFile {
@@ -160,6 +165,7 @@ class LmdbStorage implements TaskStorage, SharedFile {
     } catch (error) {
       throw this.#fail('open', error)
     }
+    openStorages.add(this)
     const store =
       this.#stores.find((stored) => stored.name === name) ??
       this.#add({ name, layout, attributes: {} })
@@ -194,6 +200,7 @@ class LmdbStorage implements TaskStorage, SharedFile {
   }
 
   close(): void {
+    openStorages.delete(this)
     this.#file?.close()
     this.#file = null
     this.#clearBuffers()
@@ -210,7 +217,8 @@ class LmdbStorage implements TaskStorage, SharedFile {
   onBuffered(addedBytes: number): void {
     this.#hasUncheckpointedWrites = true
     this.#bufferBytes += addedBytes
-    if (this.#bufferBytes > MAX_BUFFER_BYTES) this.spill()
+    const shareBytes = MAX_TOTAL_BUFFER_BYTES / openStorages.size
+    if (this.#bufferBytes > Math.min(MAX_BUFFER_BYTES, shareBytes)) this.spill()
   }
 
   spill(): void {

@@ -127,7 +127,7 @@ export class StoreStack {
     const { cache, current, changelogTopic } = context
     const backing = spec.isPersistent
       ? context.storage.openStore(name, `${isTimestamped ? 'timestamped ' : ''}${spec.type}`)
-      : new MemoryByteStore()
+      : new MemoryByteStore(name)
     const keys = storeCodec(spec.keySerde, changelogTopic)
     const values = storeCodec(spec.valueSerde, changelogTopic)
     this.codec = new EntryCodec(name, keys, values, isTimestamped)

@@ -28,7 +28,7 @@ export function memoryStorage(): TaskStorage {
       return checkpointed
     },
     openStore(name) {
-      const store = stores.get(name) ?? new MemoryByteStore()
+      const store = stores.get(name) ?? new MemoryByteStore(name)
       stores.set(name, store)
       return store
     },

@@ -1,5 +1,6 @@
 import { present } from '../../src/base/assert.ts'
 import type { Origin, StreamsRecord } from '../api/record.ts'
+import { HeapGuard } from '../state/heap-guard.ts'
 import { planStages, type StagePlan } from '../topology/stage-plan.ts'
 import type { ProcessorNode, SinkNode } from '../topology/topology-graph.ts'
 import type { Subtopology } from '../topology/topology-plan.ts'
@@ -13,6 +14,12 @@ import type { TaskState } from './task-state.ts'
 // The input that an instance may have between its first and last stages. Its tasks get equal shares.
 const MAX_QUEUED_ENTRIES = 50_000
 const MAX_QUEUED_INPUT_BYTES = 32 * 1024 * 1024
+/** An estimate that only decides how often the heap is checked. */
+const QUEUED_VALUE_BYTES = 16_384
+const GUARD = new HeapGuard(
+  'the queue of an asynchronous operator',
+  'emit fewer records per input record or punctuation',
+)
 
 interface QueuedRecord {
   readonly streamTimeMs: number
@@ -106,6 +113,7 @@ export class TaskStages {
     return {
       name: node.name,
       process: ({ key, value, timestampMs, headers }) => {
+        GUARD.onAdded(typeof value === 'string' ? value.length : QUEUED_VALUE_BYTES)
         const { origin } = current
         // The parent may reuse the record, and another branch may add to its headers.
         const record = { key, value, timestampMs, headers: [...headers] }

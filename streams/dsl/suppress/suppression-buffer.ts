@@ -4,6 +4,7 @@ import type { Change } from '../../api/record.ts'
 import { deserializeOrNull, serializeOrNull, type Serde } from '../../api/serde.ts'
 import type { ChangelogRecord, OpenStore, StoreContext } from '../../api/store-builder.ts'
 import { encodeInt64, toBuffer, toByteString } from '../../state/byte-strings.ts'
+import { HeapGuard } from '../../state/heap-guard.ts'
 import { OrderedMap } from '../../state/ordered-map.ts'
 import {
   decodeUpdate,
@@ -14,6 +15,7 @@ import {
 } from './buffered-update.ts'
 
 const ALL_KEYS = { from: '', to: null, isReverse: false }
+const GUARD = new HeapGuard('the buffer of suppress()', 'shorten its delay, limit its size')
 
 export interface BufferSerdes {
   readonly keySerde: Serde<unknown>
@@ -137,6 +139,7 @@ export class SuppressionBuffer implements OpenStore<SuppressionBuffer> {
     }
     if (update === null) this.#updates.delete(key)
     else {
+      GUARD.onAdded(key.length)
       this.#updates.set(key, update)
       this.sizeBytes += updateBytes(key, update)
     }

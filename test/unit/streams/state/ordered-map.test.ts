@@ -14,7 +14,7 @@ it('keeps keys in order while chunks split and disappear', () => {
     isReverse: fc.boolean(),
   })
   const property = fc.property(fc.array(run, { minLength: 6, maxLength: 10 }), (runs) => {
-    const store = new MemoryByteStore()
+    const store = new MemoryByteStore('store')
     const model = new Set<string>()
     for (const { start, count, isDelete, bounds, isReverse } of runs) {
       for (let number = start; number < start + count; number += 1) {
