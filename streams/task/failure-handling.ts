@@ -130,7 +130,7 @@ export class FailureHandling {
     const expected = isObject
       ? '{ response: "continue" or "fail", deadLetterQueueRecords: [...] }'
       : '"continue" or "fail"'
-    const found = isObject ? inspect(result, { depth: 0 }) : String(result)
+    const found = typeof result === 'string' ? result : inspect(result, { depth: 0 })
     throw new TypeError(`an exception handler must return ${expected}, not ${found}`)
   }
 }
