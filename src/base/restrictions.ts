@@ -23,6 +23,7 @@ const MAX_SEGMENTS = 8
 export const CLIENT_AUTH: Restriction = {
   name: 'ssl.client.auth',
   variants: /^(ssl|tls)((need|require|verify)client|.*(?<!o|re)auth(?!ori))|^clientauth/,
+  values: /^(req|need|want|mandatory|optional|enable|(true|yes|on|1)$)/i,
 }
 export const LISTENERS: Restriction = { name: 'listeners', values: SECURED_PROTOCOL }
 export const SECURITY_PROTOCOL: Restriction = {
@@ -68,6 +69,7 @@ export function matchRestriction(
   const suffixes = starts.slice(-MAX_SEGMENTS).reverse()
   const tests = [
     (given: string, each: Restriction) => distance(given, squash(each.name)) <= MAX_EDITS,
+    (given: string, each: Restriction) => isReordered(given, each.name),
     (given: string, each: Restriction) => given.startsWith(squash(each.name)) && each !== LISTENERS,
     (given: string, each: Restriction) => each.variants?.test(given) === true,
   ]
@@ -116,6 +118,13 @@ export function findUnusedClientSecurity(properties: Properties, prefix = ''): s
   if (unused === undefined) return null
   const needed = unused.startsWith('ssl.') ? 'SSL' : 'SASL_PLAINTEXT'
   return `${prefix}${unused} has no effect unless ${prefix}security.protocol is ${needed} or SASL_SSL`
+}
+
+function isReordered(squashed: string, name: string): boolean {
+  return (
+    squashed.length === squash(name).length &&
+    name.split('.').every((word) => squashed.includes(word))
+  )
 }
 
 function squash(name: string): string {

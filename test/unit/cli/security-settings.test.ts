@@ -45,6 +45,7 @@ const SOURCES: Record<string, Source> = {
       SSL_CLIENT_AUTH=required
       tls.client.auth=true
       authorizer.class=a.B
+      authorizer.name.class=a.B
       authoriser.class.name=a.B
       listener.name.c.authorizer.class.name=a.B
       listener.name.c.sasl.enabled.mechanisms=PLAIN
@@ -96,6 +97,7 @@ const SOURCES: Record<string, Source> = {
       KAFKETTE_CONTROL_TOKN=t`,
     warned: `
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_SSL:SASL_SSL
+      KAFKA_CLIENT_AUTH_TOKEN=abc
       KAFKA_SASL_USERNAME=a`,
     accepted: 'KAFKETTE_USER=a KAFKETTE_USERS=a:b KAFKETTE_CONTROL_URL=u',
   },
