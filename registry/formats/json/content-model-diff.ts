@@ -40,8 +40,8 @@ export function compareObjects(report: PairReport, writer: SchemaNode, reader: S
 }
 
 export function compareArrays(report: PairReport, writer: SchemaNode, reader: SchemaNode): void {
-  const [written, accepted] = [writer.children.get('items'), reader.children.get('items')]
-  if (accepted !== undefined && accepted.source !== true) {
+  const [written, accepted] = [findItems(writer), findItems(reader)]
+  if (accepted !== undefined) {
     if (written === undefined) report.add('SCHEMA_ADDED', '/items')
     else report.descend(written, accepted, '/items')
   }
@@ -129,6 +129,12 @@ function findContentModel(
     return patterns.size === 0 ? 'open' : 'closed'
   }
   return unevaluated.source === false ? 'closed' : unevaluated
+}
+
+/** From 2019-09 on, Confluent treats `"items": true` as absent. */
+function findItems(node: SchemaNode): SchemaNode | undefined {
+  const items = node.children.get('items')
+  return items?.source === true && node.draft >= 2019 ? undefined : items
 }
 
 function findAdditional(node: SchemaNode, members: Members): SchemaNode | undefined {

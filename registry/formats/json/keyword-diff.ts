@@ -1,3 +1,4 @@
+import { ExactNumber } from '../../../src/base/exact-json.ts'
 import type { Difference } from './differences.ts'
 import { compareNumbers, isArray, isMultipleOf, printDocument } from './json-document.ts'
 import type { JsonValue } from './json-document.ts'
@@ -56,8 +57,15 @@ export function compareKeywords(kind: string, writer: Shape, reader: Shape): Dif
   return differences
 }
 
+function boundOf(node: SchemaNode, keyword: string): ExactNumber | undefined {
+  // Confluent does not compare the boolean form of an exclusive bound.
+  if (node.draft === 4 && keyword.startsWith('exclusive')) return undefined
+  const hasDefault = keyword === 'minContains' && node.draft >= 2019 && node.has('contains')
+  return node.number(keyword) ?? (hasDefault ? new ExactNumber('1') : undefined)
+}
+
 function compareBound(keyword: string, writer: SchemaNode, reader: SchemaNode): string | null {
-  const [before, after] = [writer.number(keyword), reader.number(keyword)]
+  const [before, after] = [boundOf(writer, keyword), boundOf(reader, keyword)]
   if (after === undefined) return null
   if (before === undefined) return 'ADDED'
   const order = compareNumbers(after, before)
@@ -69,7 +77,7 @@ function compareMultipleOf(writer: SchemaNode, reader: SchemaNode): string | nul
   const [before, after] = [writer.number('multipleOf'), reader.number('multipleOf')]
   if (after === undefined) return null
   if (before === undefined) return 'ADDED'
-  if (isMultipleOf(before, after)) return null
+  if (compareNumbers(before, after) === 0 || isMultipleOf(before, after)) return null
   return isMultipleOf(after, before) ? 'EXPANDED' : 'CHANGED'
 }
 

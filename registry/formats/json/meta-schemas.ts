@@ -1,64 +1,50 @@
-import type { Ajv, AnySchemaObject, Options, ValidateFunction } from 'ajv'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
-import { InvalidSchemaError } from '../schema-format.ts'
-import { isObject, toPlain, type JsonValue } from './json-document.ts'
+import { isObject, type JsonValue } from './json-document.ts'
 
 /** Later drafts have larger numbers. */
 export type Draft = 4 | 6 | 7 | 2019 | 2020
 
-type AjvModule = { readonly default: new (options: Options) => Ajv }
+const SITE = /^https?:\/\/json-schema\.org\//
+const DYNAMIC_REFERENCE = /"\$(?:dynamic|recursive)Ref":"#\w*"/g
 
-const ajv07 = lazyPackage<AjvModule>('ajv')
-const draft06 = lazyPackage<AnySchemaObject>('ajv/dist/refs/json-schema-draft-06.json')
-
-const DRAFTS: Readonly<Record<Draft, { readonly uri: string; readonly load: () => AjvModule }>> = {
-  4: { uri: 'http://json-schema.org/draft-04/schema', load: lazyPackage('ajv-draft-04') },
-  6: { uri: 'http://json-schema.org/draft-06/schema', load: ajv07 },
-  7: { uri: 'http://json-schema.org/draft-07/schema', load: ajv07 },
-  2019: { uri: 'https://json-schema.org/draft/2019-09/schema', load: lazyPackage('ajv/dist/2019') },
-  2020: { uri: 'https://json-schema.org/draft/2020-12/schema', load: lazyPackage('ajv/dist/2020') },
+function modularDraft(draft: string, ...vocabularies: string[]): (readonly [string, string])[] {
+  const all = ['applicator', 'content', 'core', 'meta-data', 'validation', ...vocabularies]
+  return ['schema', ...all.map((name) => `meta/${name}`)].map((path) => [
+    `draft/${draft}/${path}`,
+    `ajv/dist/refs/json-schema-${draft}/${path}.json`,
+  ])
 }
-const validators = new Map<Draft, ValidateFunction>()
+
+/** The copies that ajv ships, by their path on json-schema.org. */
+const FILES = new Map([
+  ['draft-04/schema', 'ajv-draft-04/dist/refs/json-schema-draft-04.json'],
+  ['draft-06/schema', 'ajv/dist/refs/json-schema-draft-06.json'],
+  ['draft-07/schema', 'ajv/dist/refs/json-schema-draft-07.json'],
+  ...modularDraft('2019-09', 'format'),
+  ...modularDraft('2020-12', 'format-annotation', 'unevaluated'),
+])
+
+function metaSchemaPathOf(document: JsonValue): string {
+  const uri = isObject(document) ? document.get('$schema') : null
+  return typeof uri === 'string' && SITE.test(uri) ? uri.replace(SITE, '') : ''
+}
 
 /** Returns null if `$schema` is absent or unknown. */
 export function findDraft(document: JsonValue): Draft | null {
-  const uri = isObject(document) ? document.get('$schema') : null
-  if (typeof uri !== 'string') return null
-  const match = /^https?:\/\/json-schema\.org\/draft[-/](0[467]|2019|2020)\b/.exec(uri)
+  const match = /^draft[-/](0[467]|2019|2020)\b/.exec(metaSchemaPathOf(document))
   return match === null ? null : (Number(match[1]) as Draft)
 }
 
-export function createAjv(draft: Draft, options: Options = {}): Ajv {
-  const { default: DraftAjv } = DRAFTS[draft].load()
-  const common = { strict: false, validateFormats: false, validateSchema: false } as const
-  return new DraftAjv({ ...common, logger: false, ...options })
+/** Whether `$schema` is the URI without a version, which Confluent reads as draft 04. */
+export function isUnversioned(document: JsonValue): boolean {
+  return /^schema#?$/.test(metaSchemaPathOf(document))
 }
 
-/** Throws `InvalidSchemaError` if the draft's meta-schema rejects the schema at `location`. */
-export function checkMetaSchema(schema: JsonValue, draft: Draft, location: string): void {
-  const validate = validators.get(draft) ?? compileMetaSchema(draft)
-  validators.set(draft, validate)
-  if (validate(toPlain(schema))) return
-  const [error] = validate.errors ?? []
-  throw new InvalidSchemaError(
-    `Invalid JSON Schema: ${location}${error?.instancePath} ${error?.message}`,
-  )
-}
-
-function compileMetaSchema(draft: Draft): ValidateFunction {
-  const ajv = createAjv(draft, { code: { optimize: false } })
-  // The built-in keyword takes quadratic time for a long `enum`.
-  ajv.removeKeyword('uniqueItems').addKeyword({
-    keyword: 'uniqueItems',
-    type: 'array',
-    errors: false,
-    error: { message: 'must not have duplicate items' },
-    validate: (_schema: boolean, items: readonly unknown[]) => {
-      // Distinct large numbers can round to the same value.
-      const exact = items.filter((item) => typeof item !== 'number')
-      return new Set(exact.map((item) => JSON.stringify(item))).size === exact.length
-    },
-  })
-  if (draft === 6) ajv.addMetaSchema(draft06())
-  return ajv.getSchema(DRAFTS[draft].uri) as ValidateFunction
+/** Returns the text of the meta-schema with this URI, or null. */
+export function findMetaSchema(uri: string): string | null {
+  const file = SITE.test(uri) ? FILES.get(uri.replace(SITE, '')) : undefined
+  if (file === undefined) return null
+  const schema = lazyPackage<{ readonly $schema: string }>(file)()
+  // In a vocabulary, a dynamic reference stands for the draft's whole meta-schema.
+  return JSON.stringify(schema).replaceAll(DYNAMIC_REFERENCE, () => `"$ref":"${schema.$schema}"`)
 }

@@ -1,5 +1,11 @@
 import { ExactNumber } from '../../../src/base/exact-json.ts'
+import { InvalidSchemaError } from '../schema-format.ts'
 import { isArray, type JsonObject, type JsonValue } from './json-document.ts'
+import type { Draft } from './meta-schemas.ts'
+
+export function failAt(location: string, problem: string): never {
+  throw new InvalidSchemaError(`Invalid JSON Schema: ${location} ${problem}`)
+}
 
 /**
  * One schema or subschema, with the differences between drafts removed. A tuple is always
@@ -11,6 +17,7 @@ export class SchemaNode {
   readonly source: JsonObject | boolean
   /** The document name and JSON pointer, for error messages. */
   readonly location: string
+  readonly draft: Draft
   /** The validation keywords that contain no schema. */
   readonly assertions = new Map<string, JsonValue>()
   /** Keywords with one schema, such as `items`. */
@@ -22,9 +29,10 @@ export class SchemaNode {
   /** The targets of `$ref`, `$recursiveRef` and `$dynamicRef`. */
   readonly targets: SchemaNode[] = []
 
-  constructor(source: JsonObject | boolean, location: string) {
+  constructor(source: JsonObject | boolean, location: string, draft: Draft) {
     this.source = source
     this.location = location
+    this.draft = draft
   }
 
   annotation(keyword: string): JsonValue | undefined {

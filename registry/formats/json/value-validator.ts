@@ -1,13 +1,15 @@
 import type { Ajv, AnySchema, ErrorObject, SchemaValidateFunction, ValidateFunction } from 'ajv'
 import type { DataValidationCxt } from 'ajv/dist/types/index.js'
 import { ExactNumber } from '../../../src/base/exact-json.ts'
+import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import type { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { InvalidDataError } from '../schema-format.ts'
 import { compareNumbers, isArray, isMultipleOf, isObject } from './json-document.ts'
 import { printDocument, toPlain, type JsonValue } from './json-document.ts'
-import { createAjv } from './meta-schemas.ts'
 import type { SchemaNode } from './schema-node.ts'
 import { WorkBudget } from './work-budget.ts'
+
+const ajv2020 = lazyPackage<{ readonly default: typeof Ajv }>('ajv/dist/2020')
 
 const BASE_STEPS = 1_000_000
 const STEPS_PER_CHARACTER = 50
@@ -61,7 +63,8 @@ export class ValueValidator {
       if (validate(toPlain(value, this.#sources))) return
       throw new InvalidDataError(`The value does not match the schema: ${this.#describe(validate)}`)
     } catch (error) {
-      if (error instanceof RangeError) failOnLimit('the schema is too large or too deeply nested')
+      if (error instanceof RangeError)
+        failOnLimit('the schema is too large or too deeply nested, or has a $ref cycle')
       throw error
     } finally {
       this.#sources.clear()
@@ -101,7 +104,11 @@ export class ValueValidator {
       // This is ajv's cache key.
       toString: () => source,
     })
-    const ajv = createAjv(2020, {
+    const ajv = new (ajv2020().default)({
+      strict: false,
+      validateFormats: false,
+      validateSchema: false,
+      logger: false,
       meta: false,
       addUsedSchema: false,
       inlineRefs: false,
@@ -137,6 +144,9 @@ export class ValueValidator {
     const steps = countSteps(node)
     const schema: Record<string, unknown> = steps === 0 ? {} : { spend: steps }
     const allOf: unknown[] = node.targets.map((target) => this.#reference(target))
+    // No value matches an empty list of alternatives.
+    if (node.has('type') && node.strings('type').length === 0) return false
+    if (['anyOf', 'oneOf'].some((keyword) => node.lists.get(keyword)?.length === 0)) return false
     for (const [keyword, value] of node.assertions) {
       const rule = createExactRule(keyword, value, (item) => this.#keyOf(item))
       if (rule === null) schema[keyword] = toPlain(value)

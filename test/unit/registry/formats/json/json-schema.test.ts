@@ -43,18 +43,23 @@ describe('parsing a JSON Schema', () => {
 
   it.each<[string, unknown, RegExp]>([
     ['malformed JSON', '{"type":', /Invalid JSON/],
-    ['a number', '5', /must be object/],
+    ['a number', '5', /must be an object/],
     ['an unknown type', { properties: { a: { type: 'text' } } }, /#\/properties\/a\/type/],
-    ['a draft 04 bound in draft 07', { minimum: 1, exclusiveMinimum: true }, /must be number/],
-    ['a bad schema in $defs', { $defs: { a: { required: 1 } } }, /\$defs\/a\/required/],
+    [
+      'a draft 04 bound in draft 07',
+      { minimum: 1, exclusiveMinimum: true },
+      /must be a number, found true/,
+    ],
+    [
+      'a bad schema in $defs',
+      { $schema: DRAFT_2020, $defs: { a: { required: 1 } } },
+      /\$defs\/a\/required/,
+    ],
     ['a bad schema that only a pointer reaches', { $ref: '#/x', x: { type: 1 } }, /#\/x\/type/],
-    ['a repeated required name', { required: ['a', 'a'] }, /duplicate/],
     ['a bad pattern', { pattern: '(' }, /invalid pattern/],
     ['a dangling pointer', { $ref: '#/definitions/a' }, /does not exist/],
     ['a pointer to an inherited name', { $ref: '#/constructor' }, /does not exist/],
     ['a file', { $ref: 'file:///no-such-schema.json' }, /never fetched/],
-    ['a reference to itself', { $ref: '#' }, /cycle/],
-    ['a cycle through combinations', { anyOf: [STRING, { not: { $ref: '#' } }] }, /cycle/],
     ['a long chain of references', chain(500, (next) => next), /chain of more than 100/],
     ['deep subschemas', `${'{"items":'.repeat(101)}{}${'}'.repeat(101)}`, /more than 100 levels/],
     ['deep JSON', `{"default":${'['.repeat(1e5)}${']'.repeat(1e5)}}`, /nesting depth/],
@@ -93,6 +98,13 @@ describe('parsing a JSON Schema', () => {
     expect(() => schema.encode({ a: [5] })).toThrow('#/a/0 must be < 5')
   })
 
+  it('does not copy a long $id for each anchor', () => {
+    const anchors = Array.from({ length: 15_000 }, (_, at) => ({ $id: `#a${at}`, ...STRING }))
+    const $defs = Object.fromEntries(anchors.entries())
+    const schema = parse({ $id: `urn:${'a'.repeat(400_000)}`, $ref: '#a7', $defs })
+    expect(() => schema.encode(1)).toThrow('must be string')
+  })
+
   it('does not share an $id between schemas', () => {
     const $id = 'https://shop.test/id.json'
     expect(parse({ $id, type: 'string' }).encode('a').toString()).toBe('"a"')
@@ -109,6 +121,13 @@ describe('encoding with a JSON Schema', () => {
     [{ type: 'integer' }, '1e2', '9007199254740993.5', '# must be integer'],
     ['{"maximum":9223372036854775807}', '9223372036854775807', '9223372036854775808', '<='],
     ['{"items":{"enum":[9007199254740993]}}', '[9007199254740993]', '[9007199254740992]', '#/0'],
+    [{ items: { oneOf: [] } }, '[]', '[1]', '#/0'],
+    [{ items: { type: [] } }, '[]', '[1]', '#/0'],
+    [{ items: { enum: [] } }, '[]', '[1]', '#/0'],
+    [{ items: { $ref: '#/items' } }, '[]', '[1]', '$ref cycle'],
+    [{ pattern: '(?x) a' }, '1', '"a"', 'not supported'],
+    [{ $ref: DRAFT_04 }, '{"minimum":1}', '{"multipleOf":0}', '#/multipleOf'],
+    [{ $ref: DRAFT_2020 }, '{"not":{"minimum":1}}', '{"not":{"minimum":""}}', '#/not/minimum'],
     [{ multipleOf: 0.01 }, '19.990', '19.991', 'multiple of 0.01'],
     [{ multipleOf: 2 }, '1e999999999', '1e-999999999', 'multiple of 2'],
     [{ uniqueItems: true }, '[{"valueOf":1},{}]', '[{"a":1,"b":0},{"b":-0,"a":1.0}]', 'duplicate'],
