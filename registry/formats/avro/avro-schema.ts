@@ -16,7 +16,7 @@ import { BinaryReader } from './binary-reader.ts'
 import { BinaryWriter } from './binary-writer.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { DefaultChecker } from './default-checker.ts'
-import { checkCycles, TypeParser } from './type-parser.ts'
+import { TypeParser } from './type-parser.ts'
 import { printCanonical, printNormalized } from './type-printer.ts'
 import { readJson, readPlain } from './value-decoder.ts'
 import { encodeValue } from './value-encoder.ts'
@@ -27,10 +27,8 @@ export function parseAvroSchema(text: string, options: ParseOptions = {}): Parse
   const parser = new TypeParser(isNew)
   const imported = imports.map((each) => parseImport(parser, each)).filter(isNamed)
   const root = parser.parse(text)
-  const { records } = parser
-  checkCycles(records)
   const defaults = new DefaultChecker()
-  if (isNew) for (const record of records) defaults.checkFields(record)
+  if (isNew) for (const record of parser.records) defaults.checkFields(record)
   return new AvroSchema(
     root,
     imported.map(({ fullName }) => fullName),

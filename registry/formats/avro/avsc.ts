@@ -31,7 +31,7 @@ export type AvscType =
       readonly name: string
       readonly fields: readonly AvscField[]
     }
-  | { readonly typeName: 'enum'; readonly name: string; readonly symbols: readonly string[] }
+  | { readonly typeName: 'enum'; readonly name: string }
   | { readonly typeName: 'fixed'; readonly name: string; readonly size: number }
 
 export interface AvscOptions {
@@ -65,9 +65,10 @@ const ESCAPED = /\b__hex((?:[\da-f]{4})*)\b/g
 const NAMESPACE = /^(?:[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)?$/
 const RESERVED = new Set([...PRIMITIVES, ...Object.getOwnPropertyNames(Object.prototype)])
 
-export function escapeName(name: string): string {
-  const needsEscape = RESERVED.has(name) || (name.startsWith(PREFIX) && avsc().isValidName(name))
-  return needsEscape ? toHex(name) : name
+/** With `allowsInvalid`, any name becomes a valid one. */
+export function escapeName(name: string, allowsInvalid: boolean): string {
+  const isSpecial = RESERVED.has(name) || name.startsWith(PREFIX)
+  return (avsc().isValidName(name) ? isSpecial : allowsInvalid) ? toHex(name) : name
 }
 
 /** With `allowsInvalid`, any namespace becomes a valid one. */

@@ -61,7 +61,7 @@ export class TypeAdapter {
       case 'fixed':
         return { type: 'fixed', size: type.size, ...definitionOf(type.name, json, properties) }
       case 'enum': {
-        const symbols = type.symbols.map(unescapeNames)
+        const symbols = json.symbols as readonly string[]
         const indexes = new Map(symbols.map((symbol, index) => [symbol, index]))
         const definition = definitionOf(type.name, json, properties)
         return {

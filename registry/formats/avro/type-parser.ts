@@ -1,7 +1,8 @@
 // avsc parses schemas: it resolves names and validates the structure. The hook in this file adds
 // limits, and what Java accepts but avsc does not: forward references, repeated definitions, empty
-// unions and some names. avsc compiles functions from the names of types and fields, after it has
-// checked that they are identifiers. It is given no docs, defaults, aliases or properties.
+// unions and enums, and some names. avsc compiles functions from the names of types and fields,
+// after it has checked that they are identifiers. It is given no docs, defaults, aliases or
+// properties.
 import { messageOf } from '../../../src/base/errors.ts'
 import { isJsonArray, isJsonObject, type Json } from '../../../src/base/exact-json.ts'
 import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
@@ -37,7 +38,7 @@ const MESSAGES: readonly (readonly [RegExp, string])[] = [
   [/^invalid type: null.*/, 'Expected a type, found null; write the null type as "null"'],
   [/^missing \w+ (items|values).*/, '"$1" is missing'],
   [/^non-array record fields.*/, 'Expected the "fields" of a record to be an array'],
-  [/^invalid enum symbols.*/, 'Expected the "symbols" of an enum to be a non-empty array'],
+  [/^invalid enum symbols.*/, 'Expected the "symbols" of an enum to be an array'],
   [/^invalid (?:.* )?(field name|symbol): "?(.*?)"?$/s, 'Invalid $1 "$2": expected an identifier'],
   [/^invalid name: (.*)/, 'Invalid namespace part or name in $1: expected identifiers and dots'],
   [/^duplicate field/, 'Duplicate field'],
@@ -55,7 +56,7 @@ export class TypeParser {
   readonly #registry: AvscOptions['registry'] = Object.create(null) as AvscOptions['registry']
   readonly #sources = new Map<AvscType, JsonObject>()
   readonly #adapter = new TypeAdapter(this.#sources)
-  readonly #checksNamespaces: boolean
+  readonly #allowsInvalidNames: boolean
   /** The definitions in the current text, by full name. Only a forward reference needs them. */
   #declarations: () => ReadonlyMap<string, Declaration> = () => new Map()
   readonly #reached = new Set<JsonObject>()
@@ -66,9 +67,9 @@ export class TypeParser {
   #types = 0
   #namedTypes = 0
 
-  /** Older versions of Avro accepted any namespace, so stored schemas may have invalid ones. */
-  constructor(checksNamespaces: boolean) {
-    this.#checksNamespaces = checksNamespaces
+  /** Older versions of Avro accepted more names, so Confluent checks them only in a new schema. */
+  constructor(isNew: boolean) {
+    this.#allowsInvalidNames = !isNew
   }
 
   parse(text: string): AvroType {
@@ -119,7 +120,9 @@ export class TypeParser {
     if (NAMED_KINDS.has(json.type)) return this.#define(json, options)
     const { type, items, values } = json
     if (!PRIMITIVE_NAMES.has(type) && type !== 'array' && type !== 'map') {
-      throw invalid('"type" to be a primitive type, record, enum, array, map or fixed', type)
+      if (typeof type !== 'string') throw invalid('"type" to be the name of a type', type)
+      // Java reads this as a reference, and drops the other attributes.
+      return avscTypes().Type.forSchema(type, options)
     }
     return this.#descend({ type, items, values }, options, json)
   }
@@ -142,7 +145,8 @@ export class TypeParser {
     const key = this.#keyOf(name)
     if (key === name.fullName && this.#registry[key] !== undefined) return undefined
     // Java also looks in the null namespace.
-    const known = this.#registry[key] ?? this.#registry[escapeName(text)]
+    const known =
+      this.#registry[key] ?? this.#registry[text.includes('.') ? text : this.#escapeName(text)]
     if (known !== undefined) return known
     // Since Avro 1.12, a name may be used before its definition.
     const declaration = this.#declarations().get(name.fullName)
@@ -170,8 +174,8 @@ export class TypeParser {
     if (Object.isFrozen(known)) this.#registry[key] = undefined
     checkCount(++this.#namedTypes, MAX_NAMED_TYPES, 'named types')
     const schema = {
-      ...structureOf(json),
-      name: escapeName(name.name),
+      ...structureOf(json, this.#allowsInvalidNames),
+      name: this.#escapeName(name.name),
       namespace: this.#escapeNamespace(name.namespace),
     }
     const type = this.#descend(schema, options, json)
@@ -182,26 +186,34 @@ export class TypeParser {
   }
 
   #keyOf({ name, namespace }: Name): string {
-    return qualify(escapeName(name), this.#escapeNamespace(namespace)).fullName
+    return qualify(this.#escapeName(name), this.#escapeNamespace(namespace)).fullName
+  }
+
+  #escapeName(name: string): string {
+    return escapeName(name, this.#allowsInvalidNames)
   }
 
   #escapeNamespace(namespace: string): string {
-    return escapeNamespace(namespace, !this.#checksNamespaces)
+    return escapeNamespace(namespace, this.#allowsInvalidNames)
   }
 }
 
 /** The attributes of a named type that avsc validates. */
-function structureOf({ type, fields, symbols, size, default: symbol }: JsonObject): object {
+function structureOf(
+  { type, fields, symbols, size, default: symbol }: JsonObject,
+  allowsInvalidNames: boolean,
+): object {
   const escape = (name: Json | undefined): string => {
     if (typeof name !== 'string') throw invalid('a field name or symbol to be a string', name)
-    return escapeName(name)
+    return escapeName(name, allowsInvalidNames)
   }
   if (type === 'fixed') return { type, size: typeof size === 'number' ? size : null }
   if (type === 'enum') {
     const names = isJsonArray(symbols) ? symbols.map(escape) : null
     return {
       type,
-      symbols: names,
+      // The adapter takes the symbols from the source, so the placeholder has no effect.
+      symbols: names?.length === 0 ? [escapeName('', true)] : names,
       default: typeof symbol === 'string' ? escape(symbol) : undefined,
     }
   }
@@ -224,25 +236,6 @@ function checkCount(count: number, limit: number, noun: string): void {
 
 function nameOf(json: JsonObject, name: string, enclosing: string): Name {
   return qualify(name, textOf(json.namespace) ?? enclosing)
-}
-
-/** Rejects a record that requires itself, which has no finite value. */
-export function checkCycles(records: readonly RecordType[]): void {
-  const finished = new Set<RecordType>()
-  const visit = (record: RecordType, path: readonly RecordType[]): void => {
-    if (finished.has(record)) return
-    if (path.includes(record)) {
-      throw new InvalidSchemaError(
-        `The record ${record.fullName} always contains itself; make the field a union with null`,
-      )
-    }
-    checkSchemaDepth(path.length)
-    for (const { type } of record.fields.values()) {
-      if (type.type === 'record') visit(type, [...path, record])
-    }
-    finished.add(record)
-  }
-  for (const record of records) visit(record, [])
 }
 
 function findDeclarations(

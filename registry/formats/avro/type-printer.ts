@@ -73,7 +73,7 @@ class TypePrinter {
     }
     this.#printed.add(type.fullName)
     const isError = type.type === 'record' && type.isError && !this.#isSorted
-    let text = `{"type":"${isError ? 'error' : type.type}","name":"${type.name}"`
+    let text = `{"type":"${isError ? 'error' : type.type}","name":${quote(type.name)}`
     if (type.namespace !== enclosing) text += `,"namespace":${quote(type.namespace)}`
     if (type.doc !== '' || !this.#isSorted) text += this.#doc(type.doc)
     if (type.type === 'record') {
@@ -81,7 +81,7 @@ class TypePrinter {
       text += `,"fields":[${fields.join(',')}]`
     } else if (type.type === 'enum') {
       text += `,"symbols":${printJson(type.symbols)}`
-      if (type.defaultSymbol !== null) text += `,"default":"${type.defaultSymbol}"`
+      if (type.defaultSymbol !== null) text += `,"default":${quote(type.defaultSymbol)}`
     } else text += `,"size":${type.size}`
     text += this.#properties(type.properties, leadingKeys(type))
     const shorten = (alias: string): string => relativeName(qualify(alias), type.namespace)
@@ -89,7 +89,7 @@ class TypePrinter {
   }
 
   #field(field: AvroField, { namespace }: Name, depth: number): string {
-    let text = `{"name":"${field.name}","type":${this.print(field.type, namespace, depth)}`
+    let text = `{"name":${quote(field.name)},"type":${this.print(field.type, namespace, depth)}`
     text += this.#doc(field.doc)
     if (field.defaultValue !== undefined) {
       const isNormalized = this.#style === 'normalized'

@@ -28,11 +28,7 @@ interface Verdict {
 describe('Avro compatibility', () => {
   it(`agrees with Apache Avro on generated schema pairs (seed ${SEED})`, async () => {
     const generator = new PairGenerator(SimRandom.ofSeed(SEED))
-    const pairs: (readonly string[])[] = []
-    while (pairs.length < PAIRS) {
-      const pair = generator.next()
-      if (!pair.some(requiresItself)) pairs.push(pair)
-    }
+    const pairs = Array.from({ length: PAIRS }, () => generator.next())
     const [, version] = /avro<\/artifactId>\s*<version>([\d.]+\.\d+)</.exec(
       readFileSync(POM, 'utf8'),
     )!
@@ -90,12 +86,6 @@ function check(pair: readonly string[]): Verdict {
         : [errorType, /path '([^']*)'/.exec(description)![1]!, additionalInfo!],
     ),
   }
-}
-
-/** Java accepts a record that has no finite value. The registry deliberately rejects it. */
-function requiresItself(text: string): boolean {
-  const result = parse(text)
-  return result instanceof InvalidSchemaError && result.message.includes('always contains itself')
 }
 
 function parse(text: string): ParsedSchema | InvalidSchemaError {

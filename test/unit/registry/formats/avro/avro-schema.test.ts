@@ -66,6 +66,21 @@ describe('Avro schema text', () => {
     }
   })
 
+  it('may have any name if it is stored, and never runs it as code', () => {
+    for (const name of ['größe', 'a-b', 'a"];throw 1;//']) {
+      const type = color([name], { name, default: name })
+      const stored = avro(record('R', [name, type], ['again', name])).canonicalText
+      const [schema, value] = [parseAvroSchema(stored), { [name]: name, again: name }]
+      expect(schema.decode(schema.encode(value))).toEqual(value)
+      expect(() => parseAvroSchema(stored, { isNew: true })).toThrow(InvalidSchemaError)
+    }
+  })
+
+  it('may have a record that always contains itself, which has no value', () => {
+    const schema = avro(record('R', ['a', 'R']), { isNew: true })
+    expect(() => schema.decode(Buffer.alloc(0))).toThrow('nested more than 500')
+  })
+
   it('may use names that are special in JavaScript or in avsc', () => {
     const symbols = color(['toString', '__proto__', 'null', '__hex0061'], { default: 'toString' })
     const union = [record('constructor'), record('a.string'), 'string']
@@ -104,8 +119,8 @@ describe('Avro schema text', () => {
     ['Invalid namespace part or name', record('R(){};throw 1;function f')],
     ['Invalid symbol "a-b"', color(['a-b'])],
     ['to be a string, found null', { ...color([]), symbols: [null] }],
-    ['non-empty array', color([])],
-    ['found "constructor"', { type: 'constructor' }],
+    ['Undefined type "constructor"', { type: 'constructor' }],
+    ['the name of a type, found ["int"]', { type: ['int'] }],
     ['found nothing', { ...record('R'), fields: [{ name: 'a' }] }],
     ['ascending, descending or ignore', record('R', ['a', 'int', { order: 'up' }])],
     ['within its own definition', record('R', ['a', ['null', record('R')]])],
@@ -117,7 +132,6 @@ describe('Avro schema text', () => {
     ['one of its symbols', color(['A'], { default: 'B' })],
     ['non-negative int', '{"type":"fixed","name":"F","size":1.5}'],
     ['two different definitions', record('R', ['a', color(['A'])], ['b', color(['B'])])],
-    ['always contains itself', record('A', ['x', ['null', record('B', ['a', 'A'])]], ['b', 'B'])],
     ['defaults are cyclic', record('R', ['a', ['null', 'R'], { default: {} }])],
     ['too complex to validate', doubling(40, 'null', { default: {} })],
     ['nested more than 100 levels deep', nested(101)],
