@@ -25,7 +25,7 @@ const DESCRIPTIONS = {
   MESSAGE_REMOVED: (path, reader, writer) =>
     `The ${reader} schema lacks the message '${path}' of the ${writer} schema`,
   FIELD_KIND_CHANGED: (path, reader, writer) =>
-    `The field '${path}' is not of the same kind (scalar, message or map) in the ${reader} schema and the ${writer} schema`,
+    `The field '${path}' is not of the same kind (scalar, message, group or map) in the ${reader} schema and the ${writer} schema`,
   FIELD_SCALAR_KIND_CHANGED: (path, reader, writer) =>
     `The field '${path}' has a scalar type in the ${reader} schema that cannot read its type in the ${writer} schema`,
   FIELD_NAMED_TYPE_CHANGED: (path, reader, writer) =>
@@ -102,8 +102,8 @@ class Comparison {
     for (const written of writer.messages) {
       if (written.mapEntry !== null) continue
       const read = messages.get(written.name)
-      if (read === undefined) this.#report('MESSAGE_REMOVED', pathOf(written))
-      else this.#compareMessages(read, written)
+      if (read !== undefined) this.#compareMessages(read, written)
+      else if (!written.isGroup) this.#report('MESSAGE_REMOVED', pathOf(written))
     }
   }
 
@@ -169,7 +169,12 @@ class Comparison {
     if (readMap !== null && writtenMap !== null) {
       this.#compareTypes(readMap[0], writtenMap[0], path)
       this.#compareTypes(readMap[1], writtenMap[1], path)
-    } else if (readMap !== null || writtenMap !== null || (read === null) !== (written === null)) {
+    } else if (
+      readMap !== null ||
+      writtenMap !== null ||
+      (read === null) !== (written === null) ||
+      reader.isDelimited !== writer.isDelimited
+    ) {
       this.#report('FIELD_KIND_CHANGED', path)
     } else if (read !== null && written !== null) {
       // The messages of the two files themselves are compared where they are declared.

@@ -5,6 +5,7 @@ import {
   fileDescriptorType,
   LABEL_NUMBERS,
   TYPE_NUMBERS,
+  VISIBILITIES,
   type EnumDescriptor,
   type FieldDescriptor,
   type FileDescriptor,
@@ -12,6 +13,7 @@ import {
   type ReservingDescriptor,
   type ServiceDescriptor,
 } from './descriptor-types.ts'
+import { EDITIONS } from './features.ts'
 import { unescapeBytes } from './literals.ts'
 import {
   createEnum,
@@ -20,6 +22,7 @@ import {
   createMessage,
   defaultJsonName,
   excerpt,
+  findFlag,
   SCALAR_TYPES,
   type Container,
   type Enum,
@@ -58,23 +61,18 @@ class DescriptorReader {
 
   readFile(descriptor: FileDescriptor): ProtoFile {
     const file = this.#file
-    const syntax =
-      descriptor.syntax === undefined || descriptor.syntax === '' ? 'proto2' : descriptor.syntax
-    if (syntax !== 'proto2' && syntax !== 'proto3') {
-      throw new InvalidSchemaError(
-        `Expected syntax "proto2" or "proto3" but found ${excerpt(syntax)}`,
-      )
-    }
-    file.syntax = syntax
+    file.syntax = readSyntax(descriptor)
     file.fullName = descriptor.package ?? ''
     const publicIndexes = new Set(descriptor.public_dependency)
     for (const [index, path] of descriptor.dependency.entries()) {
-      file.imports.push({ path, isPublic: publicIndexes.has(index) })
+      file.imports.push({ path, modifier: publicIndexes.has(index) ? 'public' : null })
     }
+    for (const path of descriptor.option_dependency) file.imports.push({ path, modifier: 'option' })
     for (const option of this.#options.decode('File', descriptor.options)) file.options.push(option)
     for (const message of descriptor.message_type) file.messages.push(this.#readMessage(message, 1))
     for (const service of descriptor.service) file.services.push(this.#readService(service))
     this.#readEnumsAndExtensions(file, descriptor)
+    markGroups(file, [])
     return file
   }
 
@@ -105,6 +103,7 @@ class DescriptorReader {
     })
     const message: Message = {
       ...createMessage(descriptor.name ?? '', this.#file),
+      visibility: VISIBILITIES[descriptor.visibility ?? 0] ?? null,
       fields,
       oneofs: oneofs.filter((oneof) => oneof.fields.length > 0),
       options: this.#options.decode('Message', descriptor.options),
@@ -116,22 +115,22 @@ class DescriptorReader {
       })),
     }
     this.#readEnumsAndExtensions(message, descriptor)
+    markGroups(message, fields)
     return message
   }
 
   #readField(descriptor: FieldDescriptor, oneof: Oneof | null): Field {
     const { name = '', number = 0, type, json_name: jsonName, default_value: text } = descriptor
-    if (type === TYPE_NUMBERS.group) {
-      throw new InvalidSchemaError(`Field ${excerpt(name)} is a group; use a nested message`)
-    }
-    const typeName = SCALAR_NAMES.get(type) ?? descriptor.type_name ?? ''
+    const isGroup = type === TYPE_NUMBERS.group
+    const fullName = SCALAR_NAMES.get(type) ?? descriptor.type_name ?? ''
+    const typeName = isGroup ? fullName.slice(fullName.lastIndexOf('.') + 1) : fullName
     const options = this.#options.decode('Field', descriptor.options)
     if (text !== undefined) options.push({ name: 'default', value: readDefault(typeName, text) })
     if (jsonName !== undefined && jsonName !== '' && jsonName !== defaultJsonName(name)) {
       options.push({ name: 'json_name', value: toLiteral('string', jsonName) })
     }
     const label = oneof === null ? this.#readLabel(descriptor) : null
-    return createField({ name, number, label, typeName, oneof, options })
+    return createField({ name, number, label, typeName, oneof, options, isGroup })
   }
 
   #readLabel({ label, proto3_optional: isOptional }: FieldDescriptor): Label | null {
@@ -143,6 +142,7 @@ class DescriptorReader {
   #readEnum(descriptor: EnumDescriptor): Enum {
     return {
       ...createEnum(descriptor.name ?? '', this.#file),
+      visibility: VISIBILITIES[descriptor.visibility ?? 0] ?? null,
       options: this.#options.decode('Enum', descriptor.options),
       reserved: readReserved(descriptor, 0),
       values: descriptor.value.map(({ name = '', number = 0, options }) => {
@@ -171,6 +171,42 @@ class DescriptorReader {
       })),
     }
   }
+}
+
+function readSyntax({ syntax = '', edition }: FileDescriptor): ProtoFile['syntax'] {
+  if (syntax === '' || syntax === 'proto2' || syntax === 'proto3') return syntax || 'proto2'
+  const found = syntax === 'editions' ? String(edition).replace('EDITION_', '') : syntax
+  const known = EDITIONS.find((each) => each === found)
+  if (known !== undefined) return known
+  throw new InvalidSchemaError(
+    `Expected proto2, proto3 or edition ${EDITIONS.join(' or ')} but found ${excerpt(found)}`,
+  )
+}
+
+/** Marks the message of each group, which the text declares inside its field. */
+function markGroups(parent: Container, fields: readonly Field[]): void {
+  const messages = new Map(parent.messages.map((message) => [message.name, message]))
+  for (const field of [...fields, ...parent.extends.flatMap((extend) => extend.fields)]) {
+    if (!field.isGroup) continue
+    const group = messages.get(field.typeName)
+    if (group?.name.toLowerCase() !== field.name) {
+      throw new InvalidSchemaError(
+        `The group ${excerpt(field.name)} needs a message of that name next to it`,
+      )
+    }
+    group.isGroup = true
+    field.type = group
+  }
+  // The stored text puts groups last, which must not change the index of a record's message.
+  const first = parent.messages.findIndex(({ isGroup }) => isGroup)
+  const moved = parent.messages.findLastIndex(
+    ({ isGroup, options }) => !isGroup && findFlag(options, 'map_entry') !== true,
+  )
+  if (first === -1 || moved < first) return
+  const [message, group] = [moved, first].map((at) => excerpt(parent.messages[at]?.name ?? ''))
+  throw new InvalidSchemaError(
+    `The message ${message} follows the group ${group} in a descriptor; declare it before the group`,
+  )
 }
 
 /** The end of a range is exclusive in a message (`endOffset` 1) and inclusive in an enum. */

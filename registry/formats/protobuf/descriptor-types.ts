@@ -16,6 +16,7 @@ export interface RangeDescriptor {
 }
 
 export interface ReservingDescriptor extends NamedDescriptor {
+  readonly visibility?: number
   readonly reserved_range: readonly RangeDescriptor[]
   readonly reserved_name: readonly string[]
 }
@@ -57,16 +58,21 @@ export interface ServiceDescriptor extends NamedDescriptor {
 export interface FileDescriptor extends NamedDescriptor {
   readonly package?: string
   readonly dependency: readonly string[]
+  readonly option_dependency: readonly string[]
   readonly public_dependency: readonly number[]
   readonly message_type: readonly MessageDescriptor[]
   readonly enum_type: readonly EnumDescriptor[]
   readonly service: readonly ServiceDescriptor[]
   readonly extension: readonly FieldDescriptor[]
   readonly syntax?: string
+  /** Such as `EDITION_2023`, or the number of an unknown edition. */
+  readonly edition?: string | number
 }
 
 export const LABEL_NUMBERS = { optional: 1, required: 2, repeated: 3 } as const
 export const TYPE_NUMBERS = { group: 10, message: 11, enum: 14 } as const
+/** In the order of `SymbolVisibility`. */
+export const VISIBILITIES = [null, 'local', 'export'] as const
 
 let fileDescriptor: Message | undefined
 
@@ -74,7 +80,7 @@ export function fileDescriptorType(): Message {
   fileDescriptor ??= linkBuiltinText(
     (BUILTIN_SOURCES.get(DESCRIPTOR_PATH) as string)
       .replaceAll(/\w+Options options/g, 'bytes options')
-      .replaceAll(/(?:Label|Type) (label|type) =/g, 'int32 $1 ='),
+      .replaceAll(/(?:Label|Type|SymbolVisibility) (label|type|visibility) =/g, 'int32 $1 ='),
   ).messages.find(({ name }) => name === 'FileDescriptorProto') as Message
   return fileDescriptor
 }

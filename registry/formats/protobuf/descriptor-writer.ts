@@ -4,6 +4,7 @@ import {
   fileDescriptorType,
   LABEL_NUMBERS,
   TYPE_NUMBERS,
+  VISIBILITIES,
   type EnumDescriptor,
   type FieldDescriptor,
   type FileDescriptor,
@@ -12,9 +13,11 @@ import {
   type ReservingDescriptor,
   type ServiceDescriptor,
 } from './descriptor-types.ts'
+import { isEdition } from './features.ts'
 import { escapeBytes } from './literals.ts'
 import {
   findOption,
+  MAX_ENUM_NUMBER,
   SCALAR_TYPES,
   visibleFiles,
   type Container,
@@ -53,15 +56,18 @@ class DescriptorWriter {
 
   describeFile(): FileDescriptor {
     const file = this.#file
-    const paths = [...new Set(file.imports.map(({ path }) => path))]
-    const publicPaths = new Set(
-      file.imports.filter(({ isPublic }) => isPublic).map(({ path }) => path),
-    )
+    // A client could not load a descriptor that depends on a missing file.
+    const imports = file.imports.filter((_, index) => file.dependencies[index] !== null)
+    const pathsWith = (...modifiers: (string | null)[]): ReadonlySet<string> =>
+      new Set(imports.flatMap(({ path, modifier }) => (modifiers.includes(modifier) ? [path] : [])))
+    const paths = [...pathsWith(null, 'public')]
+    const publicPaths = pathsWith('public')
     return {
       // The registry does not know the name of a file. Confluent's uses this one.
       name: 'default',
       package: file.fullName === '' ? undefined : file.fullName,
       dependency: paths,
+      option_dependency: [...pathsWith('option')],
       public_dependency: paths.flatMap((path, index) => (publicPaths.has(path) ? [index] : [])),
       message_type: file.messages.map((message) => this.#describeMessage(message)),
       enum_type: file.enums.map((type) => this.#describeEnum(type)),
@@ -69,6 +75,7 @@ class DescriptorWriter {
       extension: this.#describeExtensions(file),
       options: this.#encode('File', file.options, file),
       syntax: this.#isProto3 ? 'proto3' : undefined,
+      ...(isEdition(file) && { syntax: 'editions', edition: `EDITION_${file.syntax}` }),
     }
   }
 
@@ -82,10 +89,12 @@ class DescriptorWriter {
   }
 
   #describeMessage(message: Message): MessageDescriptor {
-    const oneofs: NamedDescriptor[] = message.oneofs.map(({ name, options }) => {
+    // Descriptor pools reject an empty oneof.
+    const declared = message.oneofs.filter(({ fields }) => fields.length > 0)
+    const oneofs: NamedDescriptor[] = declared.map(({ name, options }) => {
       return { name, options: this.#encode('Oneof', options, message) }
     })
-    const oneofIndexes = new Map(message.oneofs.map((oneof, index) => [oneof, index]))
+    const oneofIndexes = new Map(declared.map((oneof, index) => [oneof, index]))
     const members = [...message.fields, ...message.oneofs, ...message.messages, ...message.enums]
     const names = new Set(members.map(({ name }) => name))
     const fields = message.fields.map((field): FieldDescriptor => {
@@ -99,6 +108,7 @@ class DescriptorWriter {
     })
     return {
       name: message.name,
+      visibility: VISIBILITIES.indexOf(message.visibility) || undefined,
       field: fields,
       oneof_decl: oneofs,
       nested_type: message.messages.map((nested) => this.#describeMessage(nested)),
@@ -106,7 +116,11 @@ class DescriptorWriter {
       extension: this.#describeExtensions(message),
       extension_range: message.extensionRanges.flatMap(({ ranges, options }) => {
         const encoded = this.#encode('ExtensionRange', options, message)
-        return ranges.map(([start, end]) => ({ start, end: end + 1, options: encoded }))
+        return ranges.map(([start, end]) => ({
+          start,
+          end: Math.min(end + 1, MAX_ENUM_NUMBER),
+          options: encoded,
+        }))
       }),
       options: this.#encode(
         'Message',
@@ -130,11 +144,15 @@ class DescriptorWriter {
     const { name, number, label, type, options } = field
     // Confluent's converter writes defaults into proto3 files, but descriptor pools reject them.
     const hasDefault = !this.#isProto3 && findOption(options, 'default') !== null
+    const isImplied = label === null || (label === 'required' && isEdition(this.#file))
     return {
       name,
       number,
-      label: LABEL_NUMBERS[label ?? 'optional'],
-      type: typeof type === 'string' ? SCALAR_TYPES[type] : TYPE_NUMBERS[type.kind],
+      label: LABEL_NUMBERS[isImplied ? 'optional' : label],
+      type:
+        typeof type === 'string'
+          ? SCALAR_TYPES[type]
+          : TYPE_NUMBERS[field.isGroup ? 'group' : type.kind],
       type_name: typeof type === 'string' ? undefined : `.${type.fullName}`,
       default_value: hasDefault ? describeDefault(field) : undefined,
       json_name: field.jsonName,
@@ -146,6 +164,7 @@ class DescriptorWriter {
   #describeEnum(type: Enum): EnumDescriptor {
     return {
       name: type.name,
+      visibility: VISIBILITIES.indexOf(type.visibility) || undefined,
       value: type.values.map(({ name, number, options }) => {
         return { name, number, options: this.#encode('EnumValue', options, type) }
       }),
@@ -176,7 +195,7 @@ function describeReserved(statements: readonly Reserved[], endOffset: number): R
     reserved_name: items.filter((item) => typeof item === 'string'),
     reserved_range: items
       .filter((item) => typeof item !== 'string')
-      .map(([start, end]) => ({ start, end: end + endOffset })),
+      .map(([start, end]) => ({ start, end: Math.min(end + endOffset, MAX_ENUM_NUMBER) })),
   }
 }
 

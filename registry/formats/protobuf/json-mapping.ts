@@ -72,6 +72,19 @@ function isSpecial(message: Message): boolean {
   )
 }
 
+const ambiguousMessages = new WeakMap<Message, boolean>()
+
+/** If two fields share a JSON name, the message uses its field names, so that no value is lost. */
+function jsonKeyOf(message: Message, field: Field): string {
+  let isAmbiguous = ambiguousMessages.get(message)
+  if (isAmbiguous === undefined) {
+    isAmbiguous =
+      new Set(message.fields.map(({ jsonName }) => jsonName)).size < message.fields.length
+    ambiguousMessages.set(message, isAmbiguous)
+  }
+  return isAmbiguous ? field.name : field.jsonName
+}
+
 function hasType({ type }: Field, fullName: string): boolean {
   return typeof type === 'object' && type.fullName === fullName
 }
@@ -115,7 +128,7 @@ class JsonReader extends ValueReader {
   protected override findField(message: Message, name: string): Field | undefined {
     const fields =
       this.#fieldsByJsonName.get(message) ??
-      new Map(message.fields.map((field) => [field.jsonName, field]))
+      new Map(message.fields.map((field) => [jsonKeyOf(message, field), field]))
     this.#fieldsByJsonName.set(message, fields)
     return fields.get(name) ?? super.findField(message, name)
   }
@@ -188,11 +201,13 @@ class JsonWriter {
     // Java's printer includes the defaults of proto2 optional fields as well.
     const showsDefault = (field: Field): boolean =>
       !field.hasPresence ||
-      (message.file.syntax !== 'proto3' && field.oneof === null && messageOf(field) === null)
+      ((message.file.syntax ?? 'proto2') === 'proto2' &&
+        field.oneof === null &&
+        messageOf(field) === null)
     const fields = message.fields
       .filter((field) => values.has(field.number) || showsDefault(field))
       .sort((a, b) => a.number - b.number)
-    return Object.fromEntries(fields.map((field) => [field.jsonName, write(field)]))
+    return Object.fromEntries(fields.map((field) => [jsonKeyOf(message, field), write(field)]))
   }
 
   #writeItem(field: Field, value: WireValue, depth: number): unknown {

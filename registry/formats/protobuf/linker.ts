@@ -1,6 +1,7 @@
 // protobufjs does not resolve the types, because its lookup ignores imports and also searches
 // unrelated nested scopes. It would accept schemas that other clients cannot load.
 import { InvalidSchemaError } from '../schema-format.ts'
+import { featuresOf, isEdition } from './features.ts'
 import {
   defaultJsonName,
   excerpt,
@@ -9,7 +10,9 @@ import {
   isIdentifier,
   isPackable,
   isScalarType,
+  mapEntryName,
   messageOf,
+  missingImports,
   visibleFiles,
   type Container,
   type Enum,
@@ -20,6 +23,7 @@ import {
 
 /** Every nested name repeats the names around it, so this bounds memory and output. */
 const MAX_NAME_LENGTH = 512
+const LABELS = { EXPLICIT: 'optional', IMPLICIT: null, LEGACY_REQUIRED: 'required' } as const
 
 interface Scope {
   readonly fullName: string
@@ -37,7 +41,7 @@ export class Linker {
   /** Adds the names of a file, after those of its dependencies. */
   declare(file: ProtoFile): void {
     if (this.#scopes.has(file)) return
-    for (const dependency of file.dependencies) this.declare(dependency)
+    for (const dependency of file.dependencies) if (dependency !== null) this.declare(dependency)
     let scope = this.#root
     for (const part of file.fullName === '' ? [] : file.fullName.split('.')) {
       const known = scope.members?.get(part)
@@ -74,14 +78,18 @@ export class Linker {
       message.fullName = inner.fullName
       for (const field of message.fields)
         field.fullName = define(inner, field.name, 'other').fullName
-      for (const oneof of message.oneofs) define(inner, oneof.name, 'other')
+      // Unlike protoc, Java lets a oneof have the name of a field.
+      const ofOneofs = { ...inner, members: null }
+      for (const oneof of message.oneofs) define(ofOneofs, oneof.name, 'other')
       this.#declareMembers(message, inner)
     }
     for (const type of container.enums) {
       type.fullName = define(scope, type.name, type).fullName
+      type.isOpen = featuresOf(type, type.file).enum_type === 'OPEN'
+      // Unlike protoc, Java lets two enums of one scope have a value with the same name.
+      const ofValues = { ...scope, members: null }
       for (const { name, number } of type.values) {
-        // Enum values are siblings of their enum, as in C++.
-        define(scope, name, 'other')
+        define(ofValues, name, 'other')
         type.numbersByName.set(name, number)
         if (!type.namesByNumber.has(number)) type.namesByNumber.set(number, name)
       }
@@ -93,9 +101,10 @@ export class Linker {
 
   #linkMembers(container: Container, file: ProtoFile): void {
     for (const message of container.messages) {
-      if (findFlag(message.options, 'map_entry') === true) message.mapEntry = 'explicit'
+      markMapEntries(message)
       for (const field of message.fields) {
         this.#linkField(field, message, file)
+        if (message.mapEntry !== null) field.isDelimited = false
         message.fieldsByNumber.set(field.number, field)
         message.fieldsByName.set(field.name, field)
       }
@@ -111,14 +120,24 @@ export class Linker {
   }
 
   #linkField(field: Field, container: Container, file: ProtoFile): void {
-    const { typeName, label, options } = field
+    const { typeName, options } = field
     field.type = isScalarType(typeName) ? typeName : this.#resolve(typeName, container)
     const jsonName = findOption(options, 'json_name')
-    field.jsonName =
-      jsonName?.kind === 'string' ? jsonName.bytes.toString() : defaultJsonName(field.name)
+    if (jsonName?.kind === 'string') field.jsonName = jsonName.bytes.toString()
+    else field.jsonName = jsonName?.kind === 'word' ? jsonName.text : defaultJsonName(field.name)
+    const features = featuresOf(field, file)
+    if (isEdition(file) && field.label !== 'repeated' && field.oneof === null) {
+      field.label = LABELS[features.field_presence]
+    }
+    const [{ label }, message] = [field, messageOf(field)]
     field.hasPresence =
-      label !== 'repeated' && (label !== null || field.oneof !== null || messageOf(field) !== null)
-    field.isPacked = isPackable(field) && (findFlag(options, 'packed') ?? file.syntax === 'proto3')
+      label !== 'repeated' && (label !== null || field.oneof !== null || message !== null)
+    field.isPacked =
+      isPackable(field) &&
+      (findFlag(options, 'packed') ?? features.repeated_field_encoding === 'PACKED')
+    field.isDelimited =
+      field.isGroup || (message?.mapEntry === null && features.message_encoding === 'DELIMITED')
+    field.verifiesUtf8 = features.utf8_validation === 'VERIFY'
   }
 
   #resolveMessage(name: string, container: Container): Message {
@@ -130,20 +149,34 @@ export class Linker {
   #resolve(name: string, container: Container): Message | Enum {
     const parts = name.replace(/^\./, '').split('.')
     const start = name.startsWith('.') ? this.#root : (this.#scopes.get(container) ?? null)
-    let hint = ''
+    let isHidden = false
     for (let scope = start; scope !== null; scope = scope.parent) {
       const type = findType(scope, parts)
       if (type === null) continue
       if (this.#visible.has(type.file)) return type
-      hint = '; import the file that defines it'
+      isHidden = true
+    }
+    const [missing] = [...this.#visible].reverse().flatMap(missingImports)
+    let hint = isHidden ? '; import the file that defines it' : ''
+    if (missing !== undefined) {
+      hint = `. The import ${excerpt(missing)} was not found; add a reference with this name`
     }
     const place = container.fullName === '' ? '' : ` in ${container.fullName}`
     throw new InvalidSchemaError(`Unknown type ${excerpt(name)}${place}${hint}`)
   }
 }
 
+/** A message with the option `map_entry` stays an ordinary one unless it is named after its field. */
+function markMapEntries({ messages, fields }: Message): void {
+  const candidates = messages.filter(({ options }) => findFlag(options, 'map_entry') === true)
+  if (candidates.length === 0) return
+  const names = new Set(fields.map(({ name }) => mapEntryName(name)))
+  for (const entry of candidates) if (names.has(entry.name)) entry.mapEntry = 'explicit'
+}
+
 function define(parent: Scope, name: string, definition: Scope['definition']): Scope {
-  if (!isIdentifier(name)) throw new InvalidSchemaError(`${excerpt(name)} is not a valid name`)
+  const isValid = definition === 'package' ? /^[\w-]+$/.test(name) : isIdentifier(name)
+  if (!isValid) throw new InvalidSchemaError(`${excerpt(name)} is not a valid name`)
   const fullName = parent.fullName === '' ? name : `${parent.fullName}.${name}`
   if (fullName.length > MAX_NAME_LENGTH) {
     const limit = `${MAX_NAME_LENGTH} characters`

@@ -3,9 +3,9 @@ import { isUtf8 } from 'node:buffer'
 
 const ESCAPED = '\u0007\b\f\n\r\t\v\\\'"'
 const ESCAPES = 'abfnrtv\\\'"'
-const ESCAPE = /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([^]?))/g
+const ESCAPE = /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([^]?))/gu
 
-/** Returns null if the text has an invalid escape sequence. */
+/** Returns null for a malformed escape. Like Confluent, it reads an unknown escape `\d` as `d`. */
 export function unescapeBytes(text: string): Buffer | null {
   const parts: Buffer[] = []
   let at = 0
@@ -19,7 +19,7 @@ export function unescapeBytes(text: string): Buffer | null {
       const codePoint = Number.parseInt(short ?? long ?? '', 16)
       if (codePoint > 0x10_ffff) return null
       parts.push(Buffer.from(String.fromCodePoint(codePoint)))
-    } else if (letter === '' || !`${ESCAPES}?`.includes(letter)) return null
+    } else if (/^[xX]?$/.test(letter)) return null
     else parts.push(Buffer.from(ESCAPED[ESCAPES.indexOf(letter)] ?? letter))
   }
   return Buffer.concat([...parts, Buffer.from(text.slice(at))])

@@ -26,6 +26,7 @@ export const MAX_ENUM_NUMBER = 2_147_483_647
 
 export type ScalarType = keyof typeof SCALAR_TYPES
 export type Label = 'optional' | 'required' | 'repeated'
+export type Visibility = 'export' | 'local' | null
 /** Both ends are inclusive. */
 export type Range = readonly [start: number, end: number]
 
@@ -45,7 +46,8 @@ export interface Option {
 export interface Field {
   readonly name: string
   readonly number: number
-  readonly label: Label | null
+  /** In an edition, the linker derives `optional` and `required` from the features. */
+  label: Label | null
   /** As written. A map field names its entry message. */
   readonly typeName: string
   readonly oneof: Oneof | null
@@ -57,6 +59,11 @@ export interface Field {
   /** Whether an unset field can be distinguished from one that has its default value. */
   hasPresence: boolean
   isPacked: boolean
+  /** Whether the field is declared as a group, together with its message. */
+  readonly isGroup: boolean
+  /** Whether a message is written between start and end tags, instead of after its length. */
+  isDelimited: boolean
+  verifiesUtf8: boolean
 }
 
 export interface Oneof {
@@ -97,6 +104,8 @@ export interface Message extends Container {
   readonly extensionRanges: { readonly ranges: readonly Range[]; readonly options: Option[] }[]
   /** `implicit` stands for a `map<K, V>` field, and `explicit` has the option `map_entry`. */
   mapEntry: 'implicit' | 'explicit' | null
+  isGroup: boolean
+  readonly visibility: Visibility
 }
 
 export interface EnumValue {
@@ -110,6 +119,9 @@ export interface Enum {
   readonly name: string
   readonly file: ProtoFile
   fullName: string
+  readonly visibility: Visibility
+  /** Whether a field accepts numbers that the enum does not declare. */
+  isOpen: boolean
   readonly values: EnumValue[]
   readonly numbersByName: Map<string, number>
   /** The first name of each number. */
@@ -138,11 +150,11 @@ export interface Service {
 }
 
 export interface ProtoFile extends Container {
-  /** Null if the file does not declare one, which means proto2. */
-  syntax: 'proto2' | 'proto3' | null
-  readonly imports: { readonly path: string; readonly isPublic: boolean }[]
-  /** The file of each import. */
-  readonly dependencies: ProtoFile[]
+  /** The syntax or edition. Null if the file does not declare one, which means proto2. */
+  syntax: 'proto2' | 'proto3' | '2023' | '2024' | null
+  readonly imports: { readonly path: string; readonly modifier: 'public' | 'option' | null }[]
+  /** The file of each import, or null if there is no reference with its name. */
+  readonly dependencies: (ProtoFile | null)[]
   readonly services: Service[]
 }
 
@@ -167,6 +179,8 @@ export function createMessage(name: string, file: ProtoFile): Message {
     reserved: [],
     extensionRanges: [],
     mapEntry: null,
+    isGroup: false,
+    visibility: null,
   }
 }
 
@@ -177,6 +191,8 @@ export function createEnum(name: string, file: ProtoFile): Enum {
     name,
     file,
     fullName: '',
+    visibility: null,
+    isOpen: false,
     values: [],
     reserved: [],
     options: [],
@@ -185,10 +201,13 @@ export function createEnum(name: string, file: ProtoFile): Enum {
 }
 
 export function createField(
-  declared: Pick<Field, 'name' | 'number' | 'label' | 'typeName' | 'oneof' | 'options'>,
+  declared: Pick<Field, 'name' | 'number' | 'label' | 'typeName' | 'oneof' | 'options'> & {
+    readonly isGroup?: boolean
+  },
 ): Field {
   const linked = { fullName: '', jsonName: '', hasPresence: false, isPacked: false }
-  const field: Field = { ...declared, ...linked, type: 'bytes' }
+  const encoding = { isGroup: false, isDelimited: false, verifiesUtf8: false }
+  const field: Field = { ...encoding, ...declared, ...linked, type: 'bytes' }
   declared.oneof?.fields.push(field)
   return field
 }
@@ -254,13 +273,18 @@ export function allMessages(container: Container, found: Message[] = []): Messag
 
 /** The file itself, its imports, and everything that those import publicly. */
 export function visibleFiles(file: ProtoFile): ReadonlySet<ProtoFile> {
-  const visible = new Set(file.dependencies)
+  const visible = new Set(file.dependencies.filter((dependency) => dependency !== null))
   for (const { dependencies, imports } of visible) {
     for (const [index, dependency] of dependencies.entries()) {
-      if (imports[index]?.isPublic === true) visible.add(dependency)
+      if (dependency !== null && imports[index]?.modifier === 'public') visible.add(dependency)
     }
   }
   return visible.add(file)
+}
+
+/** The paths of the imports that have no reference. */
+export function missingImports({ imports, dependencies }: ProtoFile): readonly string[] {
+  return imports.flatMap(({ path }, index) => (dependencies[index] === null ? [path] : []))
 }
 
 /** Quotes untrusted text for an error message. */

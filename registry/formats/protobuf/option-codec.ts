@@ -83,8 +83,10 @@ export class OptionCodec {
       .flatMap((container) => container.extends)
       .flatMap(({ extendee, fields }) => (extendee?.fullName === base.fullName ? fields : []))
       .map((field) => ({ ...field, name: `(${field.fullName})` }))
-    // The standard options that are messages, such as `features`, belong to editions or to protoc.
-    const standard = base.fields.filter((field) => messageOf(field) === null)
+    // The other standard options that are messages are internal to protoc.
+    const standard = base.fields.filter(
+      (field) => messageOf(field) === null || field.name === 'features',
+    )
     const fieldsByNumber = new Map(
       [...standard, ...extensions].map((field) => [field.number, field]),
     )

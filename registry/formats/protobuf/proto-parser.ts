@@ -1,200 +1,273 @@
-// Parses .proto text with protobufjs, and converts its reflection objects to the model.
-import type * as Protobuf from 'protobufjs'
-import { InvalidSchemaError, MAX_SCHEMA_DEPTH } from '../schema-format.ts'
+// Parses .proto text from the tokens of protobufjs. The library's own parser rejects files that
+// Confluent accepts, and loses parts that a registry must return: it rounds 64-bit values, and
+// drops \u escapes, repeated options and `public`.
+import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
+import { EDITIONS, isEdition, isFeature } from './features.ts'
 import {
   createEnum,
   createField,
   createFile,
   createMessage,
   excerpt,
-  isIdentifier,
   mapEntryName,
+  MAX_ENUM_NUMBER,
+  MAX_FIELD_NUMBER,
   type Container,
   type Enum,
+  type Extend,
   type Field,
+  type Label,
   type Message,
+  type MethodType,
   type Oneof,
   type Option,
   type ProtoFile,
   type Range,
+  type Reserved,
   type Service,
 } from './model.ts'
-import { protobuf, syntaxError } from './option-reader.ts'
-import { ProtoSource, PUBLIC_PREFIX, ParseBudget, type Annotation } from './proto-source.ts'
+import { TokenReader } from './token-reader.ts'
+
+const MAX_STATEMENTS = 25_000
+
+/** Bounds the size of a schema and its imports. */
+export class ParseBudget {
+  #statements = 0
+
+  countStatement(): void {
+    this.#statements += 1
+    if (this.#statements <= MAX_STATEMENTS) return
+    throw new InvalidSchemaError(`The schema has more than ${MAX_STATEMENTS} statements`)
+  }
+}
 
 /** Does not resolve types. Throws `InvalidSchemaError`. */
 export function parseProto(text: string, budget = new ParseBudget()): ProtoFile {
-  const source = new ProtoSource(text, budget)
-  return new ModelBuilder(source).buildFile(parseSource(source))
+  return new ProtoParser(text, budget).parseFile()
 }
 
-function parseSource(source: ProtoSource): Protobuf.IParserResult {
-  const { parse, Root, util } = protobuf()
-  // This root only collects declarations. A regular one also resolves extensions, in cubic time.
-  const root: Protobuf.Root = Object.assign(new Root(), { define: () => root, _handleAdd() {} })
-  const { nestingLimit } = util
-  try {
-    util.nestingLimit = MAX_SCHEMA_DEPTH
-    return parse(source.text, root, { keepCase: true })
-  } catch (error) {
-    throw explain((error as Error).message, source)
-  } finally {
-    util.nestingLimit = nestingLimit
-  }
+/** Map entries and groups come last, as in Confluent's descriptors, so they shift no message index. */
+function moveInlineTypesLast({ messages }: Container): void {
+  const rank = ({ mapEntry, isGroup }: Message): number => Number(mapEntry !== null || isGroup)
+  messages.sort((a, b) => rank(a) - rank(b))
 }
 
-/** Rewords an error of the library, such as `illegal token 'required' (line 3)`. */
-function explain(message: string, { syntax }: ProtoSource): InvalidSchemaError {
-  const match = /^illegal (.+?) '(.*?)'(?:, '(.*)' expected)? \(line (\d+)\)$/.exec(message)
-  if (match === null) {
-    const reason = message
-      .slice(0, 1000)
-      .replace(/^duplicate name '(\w+)' in (?:Root|\w+ (\w+))$/, '$2.$1 is defined twice')
-      .replace(/^id (\S+) is reserved in \w+ (\w+)$/, '$2 uses the reserved number $1')
-    return new InvalidSchemaError(reason.replace(/^\./, ''))
-  }
-  const [, kind, token = '', expected, line] = match
-  const found = token === '"' ? 'a string' : excerpt(token)
-  let reason = `unexpected ${found}`
-  if (expected !== undefined) reason = `expected "${expected}" but found ${found}`
-  else if (token === 'package') reason = 'a file has one package, before its first declaration'
-  else if (token === 'required' && syntax === 'proto3') reason = 'a proto3 field cannot be required'
-  else if (kind === 'type' && isIdentifier(token)) {
-    reason += '; a map key must be an integer, bool or string'
-  } else if (kind === 'token' && syntax !== 'proto3' && /^[\w.]/.test(token)) {
-    reason += '; note that a proto2 field must be optional, required or repeated'
-  }
-  return syntaxError(Number(line), reason)
-}
-
-function fromHex(text: string): string {
-  return Buffer.from(text, 'hex').toString()
-}
-
-class ModelBuilder {
+class ProtoParser {
   readonly #file = createFile()
-  readonly #source: ProtoSource
+  readonly #tokens: TokenReader
+  readonly #budget: ParseBudget
+  #depth = 0
 
-  constructor(source: ProtoSource) {
-    this.#source = source
+  constructor(text: string, budget: ParseBudget) {
+    this.#tokens = new TokenReader(text)
+    this.#budget = budget
   }
 
-  buildFile({ root, imports = [], package: packageName = '' }: Protobuf.IParserResult): ProtoFile {
-    const file = this.#file
-    file.syntax = this.#source.syntax
-    file.fullName = packageName
-    for (const path of imports) {
-      const isPublic = path.startsWith(PUBLIC_PREFIX)
-      file.imports.push({ path: fromHex(path.slice(Number(isPublic))), isPublic })
+  parseFile(): ProtoFile {
+    const [file, tokens] = [this.#file, this.#tokens]
+    let isFirst = true
+    while (tokens.peek() !== null) {
+      if (tokens.accept(';')) continue
+      this.#statement(file.options, () => {
+        if (tokens.peek() === 'syntax' || tokens.peek() === 'edition') this.#syntax(isFirst)
+        else if (tokens.accept('import')) this.#import()
+        else if (tokens.accept('service')) file.services.push(this.#service())
+        else if (tokens.accept('package')) {
+          file.fullName = tokens.dottedName()
+          tokens.expect(';')
+        } else if (!this.#acceptDeclaration(file)) throw tokens.unexpected('a declaration')
+      })
+      isFirst = false
     }
-    this.#addNested(file, root)
+    moveInlineTypesLast(file)
     return file
   }
 
-  #annotations(placeholders: object | undefined): Annotation[] {
-    return Object.keys(placeholders ?? {}).flatMap(
-      (name) => this.#source.annotations[Number(name.slice(1))] ?? [],
-    )
+  /** Adds an option to `options`, or has `readOther` read any other statement. */
+  #statement(options: Option[] | null, readOther: () => void): void {
+    this.#budget.countStatement()
+    if (options === null || !this.#tokens.accept('option')) return readOther()
+    options.push(this.#tokens.option())
+    this.#tokens.expect(';')
   }
 
-  #options(placeholders: object | undefined): Option[] {
-    return this.#annotations(placeholders).flatMap(({ options, ranges }) => (ranges ? [] : options))
-  }
-
-  #addNested(parent: Container, namespace: Protobuf.NamespaceBase): void {
-    const library = protobuf()
-    for (const option of this.#options(namespace.options)) parent.options.push(option)
-    for (const item of namespace.nestedArray) {
-      if (item instanceof library.Type) parent.messages.push(this.#buildMessage(item))
-      else if (item instanceof library.Enum) parent.enums.push(this.#buildEnum(item))
-      else if (item instanceof library.Service) this.#file.services.push(this.#buildService(item))
-      else if (item instanceof library.Field) {
-        if (this.#annotations(item.options)[0]?.startsExtend === true) {
-          parent.extends.push({ typeName: item.extend as string, fields: [], extendee: null })
-        }
-        parent.extends.at(-1)?.fields.push(this.#buildField(item, null))
-      }
+  #block(options: Option[] | null, readOther: () => void): void {
+    this.#tokens.expect('{')
+    while (!this.#tokens.accept('}')) {
+      if (this.#tokens.peek() === null) throw this.#tokens.unexpected('"}"')
+      if (!this.#tokens.accept(';')) this.#statement(options, readOther)
     }
   }
 
-  #buildMessage(type: Protobuf.Type): Message {
-    const message = createMessage(type.name, this.#file)
-    this.#addNested(message, type)
-    this.#addRanges(message, type)
-    const oneofs = new Map<Protobuf.OneOf | null, Oneof>()
-    for (const oneof of type.oneofsArray) {
-      if (oneof.fieldsArray[0]?.getOption('proto3_optional') === true) continue
-      const built = { name: oneof.name, fields: [], options: this.#options(oneof.options) }
-      oneofs.set(oneof, built)
-      message.oneofs.push(built)
-    }
-    for (const field of type.fieldsArray) {
-      message.fields.push(
-        field instanceof protobuf().MapField
-          ? this.#buildMapField(field, message)
-          : this.#buildField(field, oneofs.get(field.partOf) ?? null),
+  #syntax(isFirst: boolean): void {
+    const tokens = this.#tokens
+    const keyword = tokens.next()
+    if (!isFirst) throw tokens.error(`"${keyword}" must come first`)
+    tokens.expect('=')
+    const text = tokens.string().toString()
+    const choices = keyword === 'syntax' ? (['proto2', 'proto3'] as const) : EDITIONS
+    this.#file.syntax = choices.find((choice) => choice === text) ?? null
+    if (this.#file.syntax === null) {
+      throw tokens.error(
+        `expected ${keyword} "${choices.join('" or "')}" but found ${excerpt(text)}`,
       )
     }
+    tokens.expect(';')
+  }
+
+  #import(): void {
+    const tokens = this.#tokens
+    const modifier = tokens.acceptAny('public', 'weak', 'option')
+    if (modifier === 'option' && this.#file.syntax !== '2024') {
+      throw tokens.error('"import option" requires edition 2024')
+    }
+    const path = tokens.string().toString()
+    this.#file.imports.push({ path, modifier: modifier === 'weak' ? null : modifier })
+    tokens.expect(';')
+  }
+
+  /** Reads a message, an enum or an `extend` block, if one follows. */
+  #acceptDeclaration(parent: Container): boolean {
+    const tokens = this.#tokens
+    const visibility = this.#file.syntax === '2024' ? tokens.acceptAny('export', 'local') : null
+    if (tokens.accept('message')) {
+      parent.messages.push({ ...this.#message(tokens.name()), visibility })
+    } else if (tokens.accept('enum')) parent.enums.push({ ...this.#enum(), visibility })
+    else if (visibility !== null) throw tokens.unexpected('"message" or "enum"')
+    else if (tokens.accept('extend')) {
+      const extend: Extend = { typeName: tokens.dottedName(), fields: [], extendee: null }
+      this.#block(null, () => extend.fields.push(this.#field(parent, null)))
+      parent.extends.push(extend)
+    } else return false
+    return true
+  }
+
+  #message(name: string): Message {
+    const tokens = this.#tokens
+    const message = createMessage(name, this.#file)
+    checkSchemaDepth(++this.#depth)
+    this.#block(message.options, () => {
+      if (tokens.accept('reserved')) message.reserved.push(this.#reserved(MAX_FIELD_NUMBER))
+      else if (tokens.accept('extensions')) {
+        const ranges = tokens.separated(() => this.#range(MAX_FIELD_NUMBER))
+        message.extensionRanges.push({ ranges, options: tokens.trailingOptions() })
+        tokens.expect(';')
+      } else if (tokens.accept('oneof')) {
+        const oneof: Oneof = { name: tokens.name(), fields: [], options: [] }
+        this.#block(oneof.options, () => message.fields.push(this.#field(message, oneof)))
+        message.oneofs.push(oneof)
+      } else if (!this.#acceptDeclaration(message)) message.fields.push(this.#field(message, null))
+    })
+    this.#depth -= 1
+    moveInlineTypesLast(message)
     return message
   }
 
-  #buildField(field: Protobuf.FieldBase, oneof: Oneof | null): Field {
-    const {
-      name,
-      id: number,
-      type: typeName,
-      rule,
-    } = field as Protobuf.Field & { rule?: 'required' }
-    const isOptional = oneof === null && (this.#file.syntax !== 'proto3' || field.partOf !== null)
-    const label = rule ?? (isOptional ? 'optional' : null)
-    const options = this.#options(field.options)
-    return createField({ name, number, label, typeName, oneof, options })
+  #field(parent: Container, oneof: Oneof | null): Field {
+    const tokens = this.#tokens
+    const label = tokens.acceptAny('optional', 'required', 'repeated')
+    const typeName = tokens.dottedName()
+    if (typeName === 'map' && tokens.accept('<')) {
+      if (label === null && oneof === null) return this.#mapField(parent)
+      throw tokens.error(`a map field cannot be ${label ?? 'in a oneof'}`)
+    }
+    this.#checkLabel(label, oneof)
+    const declared = { ...this.#numbered(), label, typeName, oneof }
+    if (typeName !== 'group' || tokens.peek() !== '{') {
+      tokens.expect(';')
+      return createField(declared)
+    }
+    if (isEdition(this.#file))
+      throw tokens.error('editions have no groups; use features.message_encoding')
+    parent.messages.push({ ...this.#message(declared.name), isGroup: true })
+    const name = declared.name.toLowerCase()
+    return createField({ ...declared, name, typeName: declared.name, isGroup: true })
   }
 
-  /** Entries come last, as in Confluent's descriptors, so that they shift no message index. */
-  #buildMapField(field: Protobuf.MapField, parent: Message): Field {
-    const entry = createMessage(mapEntryName(field.name), this.#file)
-    const label = this.#file.syntax === 'proto3' ? null : 'optional'
-    const member = (name: string, number: number, typeName: string): Field =>
-      createField({ name, number, label, typeName, oneof: null, options: [] })
-    entry.mapEntry = 'implicit'
-    entry.fields.push(member('key', 1, field.keyType), member('value', 2, field.type))
-    parent.messages.push(entry)
-    return { ...this.#buildField(field, null), label: 'repeated', typeName: entry.name }
-  }
-
-  #addRanges(owner: Message | Enum, type: Protobuf.Type | Protobuf.Enum): void {
-    const reserved = (type.reserved ?? []).values()
-    const extensions = ((type as Protobuf.Type).extensions ?? []).values()
-    for (const { ranges, options } of this.#annotations(type.options)) {
-      if (ranges === undefined) continue
-      const items = Array.from({ length: ranges.count }, () => {
-        const item = (ranges.keyword === 'reserved' ? reserved : extensions).next().value
-        return typeof item === 'string' ? fromHex(item) : (item as unknown as Range)
-      })
-      if (ranges.keyword === 'reserved') owner.reserved.push(items)
-      else (owner as Message).extensionRanges.push({ ranges: items as Range[], options })
+  #checkLabel(label: Label | null, oneof: Oneof | null): void {
+    const tokens = this.#tokens
+    if (oneof !== null) {
+      if (label !== null) throw tokens.error(`a oneof field cannot be ${label}`)
+    } else if (isEdition(this.#file)) {
+      if (label === null || label === 'repeated') return
+      throw tokens.error(`editions have no label "${label}"; use features.field_presence`)
+    } else if (label === null && this.#file.syntax !== 'proto3') {
+      throw tokens.error('a proto2 field must be optional, required or repeated')
     }
   }
 
-  #buildEnum(type: Protobuf.Enum): Enum {
-    const values = Object.entries(type.values).map(([name, number]) => {
-      return { name, number, options: this.#options(type.valuesOptions?.[name]) }
-    })
-    const options = this.#options(type.options)
-    const built = { ...createEnum(type.name, this.#file), values, options }
-    this.#addRanges(built, type)
-    return built
+  #mapField(parent: Container): Field {
+    const tokens = this.#tokens
+    const keyType = tokens.dottedName()
+    tokens.expect(',')
+    const valueType = tokens.dottedName()
+    tokens.expect('>')
+    const declared = this.#numbered()
+    tokens.expect(';')
+    const entry = createMessage(mapEntryName(declared.name), this.#file)
+    const label = this.#file.syntax === 'proto3' ? null : 'optional'
+    const options = declared.options.filter(isFeature)
+    const member = (name: string, number: number, typeName: string): Field =>
+      createField({ name, number, label, typeName, oneof: null, options })
+    entry.mapEntry = 'implicit'
+    entry.fields.push(member('key', 1, keyType), member('value', 2, valueType))
+    parent.messages.push(entry)
+    return createField({ ...declared, label: 'repeated', typeName: entry.name, oneof: null })
   }
 
-  #buildService({ name, options, methodsArray }: Protobuf.Service): Service {
-    const typeOf = (typeName: string, isStream = false) => ({ typeName, isStream, fullName: '' })
-    const methods = methodsArray.map((method) => ({
-      name: method.name,
-      request: typeOf(method.requestType, method.requestStream),
-      response: typeOf(method.responseType, method.responseStream),
-      options: this.#options(method.options),
-    }))
-    return { name, methods, options: this.#options(options) }
+  /** Reads `name = 1 [options]`. */
+  #numbered(): Pick<Field, 'name' | 'number' | 'options'> {
+    const name = this.#tokens.name()
+    this.#tokens.expect('=')
+    return { name, number: this.#tokens.integer(), options: this.#tokens.trailingOptions() }
+  }
+
+  #reserved(max: number): Reserved {
+    const tokens = this.#tokens
+    const items = tokens.separated(() => {
+      if (/^[-\d]/.test(tokens.peek() ?? '')) return this.#range(max)
+      return isEdition(this.#file) ? tokens.name() : tokens.string().toString()
+    })
+    tokens.expect(';')
+    return items
+  }
+
+  #range(max: number): Range {
+    const start = this.#tokens.integer()
+    if (!this.#tokens.accept('to')) return [start, start]
+    return [start, this.#tokens.accept('max') ? max : this.#tokens.integer()]
+  }
+
+  #enum(): Enum {
+    const type = createEnum(this.#tokens.name(), this.#file)
+    this.#block(type.options, () => {
+      if (this.#tokens.accept('reserved')) type.reserved.push(this.#reserved(MAX_ENUM_NUMBER))
+      else {
+        type.values.push(this.#numbered())
+        this.#tokens.expect(';')
+      }
+    })
+    return type
+  }
+
+  #service(): Service {
+    const tokens = this.#tokens
+    const service: Service = { name: tokens.name(), methods: [], options: [] }
+    this.#block(service.options, () => {
+      tokens.expect('rpc')
+      const [name, request] = [tokens.name(), this.#methodType()]
+      tokens.expect('returns')
+      const method = { name, request, response: this.#methodType(), options: [] }
+      if (!tokens.accept(';')) this.#block(method.options, () => tokens.expect('option'))
+      service.methods.push(method)
+    })
+    return service
+  }
+
+  #methodType(): MethodType {
+    this.#tokens.expect('(')
+    const [isStream, typeName] = [this.#tokens.accept('stream'), this.#tokens.dottedName()]
+    this.#tokens.expect(')')
+    return { typeName, isStream, fullName: '' }
   }
 }

@@ -1,9 +1,11 @@
 // Prints .proto text in the layout of Confluent's registry. Messages keep their order, because
 // message indexes refer to it. protobufjs has no printer.
+import { isEdition } from './features.ts'
 import { quote } from './literals.ts'
 import {
   defaultJsonName,
   findOption,
+  isIdentifier,
   mapFieldsOf,
   MAX_ENUM_NUMBER,
   MAX_FIELD_NUMBER,
@@ -23,7 +25,7 @@ import {
   type Service,
 } from './model.ts'
 import { compareText, OptionCodec, type OptionKind } from './option-codec.ts'
-import { parseLiteral, toLiteral } from './scalars.ts'
+import { parseDefault, toLiteral } from './scalars.ts'
 
 export function printProto(file: ProtoFile): string {
   return new ProtoPrinter(null).printFile(file)
@@ -39,6 +41,7 @@ class ProtoPrinter {
   readonly #codec: OptionCodec | null
   readonly #isNormalized: boolean
   #scope = ''
+  #isEdition = false
 
   constructor(codec: OptionCodec | null) {
     this.#codec = codec
@@ -47,17 +50,18 @@ class ProtoPrinter {
 
   printFile(file: ProtoFile): string {
     this.#scope = file.fullName
-    const hasSyntax = this.#isNormalized ? file.syntax === 'proto3' : file.syntax !== null
-    const imports = [false, true].flatMap((isPublic) => {
+    this.#isEdition = isEdition(file)
+    const hasSyntax = file.syntax !== null && !(this.#isNormalized && file.syntax === 'proto2')
+    const imports = [null, 'public', 'option'].flatMap((modifier) => {
       const paths = file.imports
-        .filter((item) => item.isPublic === isPublic)
+        .filter((item) => item.modifier === modifier)
         .map(({ path }) => path)
       return this.#sort([...new Set(paths)], compareText).map(
-        (path) => `import ${isPublic ? 'public ' : ''}${quote(path)};\n`,
+        (path) => `import ${prefix(modifier)}${quote(path)};\n`,
       )
     })
     return (
-      (hasSyntax ? `syntax = "${file.syntax}";\n` : '') +
+      (hasSyntax ? `${this.#isEdition ? 'edition' : 'syntax'} = "${file.syntax}";\n` : '') +
       (file.fullName === '' ? '' : `package ${file.fullName};\n`) +
       section(imports) +
       section(this.#printOptions('File', file.options, '')) +
@@ -77,42 +81,64 @@ class ProtoPrinter {
         .filter(
           ({ mapEntry }) => mapEntry === null || (mapEntry === 'explicit' && !this.#isNormalized),
         )
-        .map((message) => this.#printMessage(message, indent)),
+        .filter(({ isGroup }) => !isGroup)
+        .map((message) =>
+          this.#printMessage(
+            `${prefix(message.visibility)}message ${message.name}`,
+            message,
+            indent,
+          ),
+        ),
       ...enums.map((type) => this.#printEnum(type, indent)),
     ]
   }
 
-  #printMessage(message: Message, indent: string): string {
+  #printMessage(heading: string, message: Message, indent: string): string {
     const outerScope = this.#scope
     this.#scope = message.fullName
     const inner = `${indent}  `
     const lowest = (fields: readonly Field[]): number =>
       fields.reduce((min, { number }) => Math.min(min, number), Infinity)
     const oneofs = this.#sort(message.oneofs, (a, b) => lowest(a.fields) - lowest(b.fields))
+    const fields = message.fields.filter(({ oneof }) => oneof === null)
     const body = [
       this.#printReserved(message.reserved, MAX_FIELD_NUMBER, inner),
       this.#printOptions('Message', message.options, inner),
       this.#printFields(
-        message.fields.filter(({ oneof }) => oneof === null),
+        fields.filter(({ isGroup }) => !isGroup),
         inner,
       ),
-      oneofs.map(({ name, options, fields }) =>
+      oneofs.map(({ name, options, fields: members }) =>
         block(`oneof ${name}`, inner, [
           this.#printOptions('Oneof', options, `${inner}  `),
-          this.#printFields(fields, `${inner}  `),
+          ...[false, true].map((isGroup) =>
+            this.#printFields(
+              members.filter((it) => it.isGroup === isGroup),
+              `${inner}  `,
+            ),
+          ),
         ]),
+      ),
+      this.#printFields(
+        fields.filter(({ isGroup }) => isGroup),
+        inner,
       ),
       this.#printExtensionRanges(message, inner),
       this.#printExtends(message.extends, inner),
       this.#printTypes(message, inner),
     ]
     this.#scope = outerScope
-    return block(`message ${message.name}`, indent, body)
+    return block(heading, indent, body)
   }
 
   #printFields(fields: readonly Field[], indent: string): string[] {
     return this.#sort(fields, (a, b) => a.number - b.number).map((field) => {
       const options = printTrailing(this.#fieldOptions(field), indent)
+      const group = field.isGroup ? messageOf(field) : null
+      if (group !== null) {
+        const heading = `${prefix(field.label)}group ${group.name} = ${field.number}${options}`
+        return this.#printMessage(heading, group, indent)
+      }
       return `${indent}${this.#printLabelAndType(field)} ${field.name} = ${field.number}${options};\n`
     })
   }
@@ -124,7 +150,9 @@ class ProtoPrinter {
     if (map !== null && (this.#isNormalized || messageOf(field)?.mapEntry === 'implicit')) {
       return `map<${typeOf(map[0])}, ${typeOf(map[1])}>`
     }
-    return field.label === null ? typeOf(field) : `${field.label} ${typeOf(field)}`
+    return (
+      prefix(this.#isEdition && field.label !== 'repeated' ? null : field.label) + typeOf(field)
+    )
   }
 
   #fieldOptions({ name, jsonName, type, options }: Field): readonly Option[] {
@@ -137,7 +165,7 @@ class ProtoPrinter {
       ]
     }
     const literal = findOption(options, 'default')
-    const value = literal === null ? null : parseLiteral(type, literal)
+    const value = literal === null ? null : parseDefault(type, literal)
     if (value !== null) ordinary.push({ name: 'default', value: toLiteral(type, value) })
     if (jsonName !== defaultJsonName(name)) {
       ordinary.push({ name: 'json_name', value: toLiteral('string', jsonName) })
@@ -158,7 +186,9 @@ class ProtoPrinter {
     })
     const reserved = this.#printReserved(type.reserved, MAX_ENUM_NUMBER, inner)
     const options = this.#printOptions('Enum', type.options, inner)
-    return block(`enum ${type.name}`, indent, [[...reserved, ...options, ...values]])
+    return block(`${prefix(type.visibility)}enum ${type.name}`, indent, [
+      [...reserved, ...options, ...values],
+    ])
   }
 
   #printReserved(statements: readonly Reserved[], max: number, indent: string): string[] {
@@ -169,7 +199,7 @@ class ProtoPrinter {
         .sort((a, b) => startOf(a) - startOf(b) || compareText(String(a), String(b)))
         .map((item) => [item])
     return (this.#isNormalized ? separate() : statements).map(
-      (items) => `${indent}reserved ${printRanges(items, max)};\n`,
+      (items) => `${indent}reserved ${printRanges(items, max, this.#isEdition)};\n`,
     )
   }
 
@@ -230,6 +260,10 @@ class ProtoPrinter {
   }
 }
 
+function prefix(keyword: string | null): string {
+  return keyword === null ? '' : `${keyword} `
+}
+
 function section(lines: readonly string[]): string {
   return lines.length === 0 ? '' : `\n${lines.join('')}`
 }
@@ -241,9 +275,9 @@ function block(heading: string, indent: string, sections: readonly (readonly str
   return `${indent}${heading} {${body}}\n`
 }
 
-function printRanges(items: Reserved, max: number): string {
+function printRanges(items: Reserved, max: number, hasBareNames = false): string {
   const texts = items.map((item) => {
-    if (typeof item === 'string') return quote(item)
+    if (typeof item === 'string') return hasBareNames && isIdentifier(item) ? item : quote(item)
     const [start, end] = item
     return start === end ? String(start) : `${start} to ${end === max ? 'max' : end}`
   })

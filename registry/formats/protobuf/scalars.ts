@@ -29,8 +29,7 @@ export function toScalar(type: Field['type'], value: unknown): Scalar | null {
     if (type.kind === 'message') return null
     if (typeof value === 'string') return type.numbersByName.get(value) ?? null
     const number = toScalar('int32', value)
-    // Only proto3 enums are open to numbers that they do not declare.
-    return type.file.syntax === 'proto3' || type.namesByNumber.has(number as number) ? number : null
+    return type.isOpen || type.namesByNumber.has(number as number) ? number : null
   }
   const range = RANGES[type]
   if (range !== undefined) {
@@ -67,6 +66,17 @@ export function parseLiteral(type: Field['type'], literal: OptionValue): Scalar 
   )
 }
 
+/** Like `parseLiteral`, but quotes are optional, because Confluent keeps only a default's text. */
+export function parseDefault(type: Field['type'], literal: OptionValue): Scalar | null {
+  if (literal.kind !== 'string' && literal.kind !== 'word') return null
+  const bytes = literal.kind === 'string' ? literal.bytes : Buffer.from(literal.text)
+  const isText = type === 'string' || type === 'bytes'
+  return parseLiteral(
+    type,
+    isText ? { kind: 'string', bytes } : { kind: 'word', text: bytes.toString() },
+  )
+}
+
 export function toLiteral(type: Field['type'], value: Scalar): OptionValue {
   if (typeof value === 'string') return { kind: 'string', bytes: Buffer.from(value) }
   if (typeof value === 'object') return { kind: 'string', bytes: value }
@@ -85,7 +95,7 @@ export function nameOrValue(type: Field['type'], value: Scalar): Scalar {
 /** The value of a scalar or enum field that is not set. */
 export function defaultOf({ type, options, hasPresence }: Field): Scalar {
   const literal = hasPresence ? findOption(options, 'default') : null
-  const declared = literal === null ? null : parseLiteral(type, literal)
+  const declared = literal === null ? null : parseDefault(type, literal)
   if (declared !== null) return declared
   if (typeof type === 'object') return type.kind === 'enum' ? (type.values[0]?.number ?? 0) : 0
   if (type === 'string') return ''

@@ -10,9 +10,8 @@ import { readDescriptor } from './descriptor-reader.ts'
 import { Linker } from './linker.ts'
 import { excerpt, visibleFiles, type ProtoFile } from './model.ts'
 import { OptionCodec } from './option-codec.ts'
-import { parseProto } from './proto-parser.ts'
+import { ParseBudget, parseProto } from './proto-parser.ts'
 import { printProto } from './proto-printer.ts'
-import { ParseBudget } from './proto-source.ts'
 import { validateFile } from './validation.ts'
 
 /** A declaration in .proto text always has a character outside this alphabet. */
@@ -75,7 +74,8 @@ class Loader {
     return file
   }
 
-  #import(path: string, chain: readonly string[]): ProtoFile {
+  /** As in Confluent, a missing import is an error only if the file needs one of its types. */
+  #import(path: string, chain: readonly string[]): ProtoFile | null {
     // Clients also prefer their own copy of these files to a registered one.
     if (BUILTIN_SOURCES.has(path)) return builtinFile(path)
     const known = this.#files.get(path)
@@ -89,11 +89,7 @@ class Loader {
       )
     }
     const text = this.#texts.get(path)
-    if (text === undefined) {
-      throw new InvalidSchemaError(
-        `The import ${excerpt(path)} was not found; add a reference with this name`,
-      )
-    }
+    if (text === undefined) return null
     const file = this.load(text, [...chain, path])
     this.#files.set(path, file)
     return file

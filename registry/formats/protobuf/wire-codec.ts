@@ -22,6 +22,8 @@ const protobuf = lazyPackage<typeof Protobuf>('protobufjs/minimal.js')
 const VARINT = 0
 const FIXED64 = 1
 const DELIMITED = 2
+const START_GROUP = 3
+const END_GROUP = 4
 const FIXED32 = 5
 const WIRE_TYPES: Partial<Record<ScalarType, number>> = {
   double: FIXED64,
@@ -91,7 +93,8 @@ export function decodeMessage(
   }
 }
 
-function wireTypeOf({ type }: Field): number {
+function wireTypeOf({ type, isDelimited }: Field): number {
+  if (isDelimited) return START_GROUP
   if (typeof type === 'string') return WIRE_TYPES[type] ?? VARINT
   return type.kind === 'message' ? DELIMITED : VARINT
 }
@@ -102,7 +105,7 @@ function writeMessage(writer: Protobuf.Writer, message: Message, values: WireMes
     const value = values.get(number) as WireValue
     const tag = number * 8 + wireTypeOf(field)
     if (!Array.isArray(value)) {
-      const isWritten = field.hasPresence || message.mapEntry !== null || !isZero(value)
+      const isWritten = field.hasPresence || message.mapEntry !== null || !isDefault(field, value)
       if (isWritten) writeValue(writer.uint32(tag), field, value)
     } else if (!field.isPacked) {
       for (const item of value) writeValue(writer.uint32(tag), field, item)
@@ -114,15 +117,21 @@ function writeMessage(writer: Protobuf.Writer, message: Message, values: WireMes
   }
 }
 
-function isZero(value: WireValue): boolean {
+function isDefault(field: Field, value: WireValue): boolean {
+  // Readers disagree about the default of an enum that does not start with 0.
+  if (typeof field.type === 'object') return value === 0 && defaultOf(field) === 0
   if (Buffer.isBuffer(value)) return value.length === 0
   return Object.is(value, 0) || value === '' || value === false
 }
 
-function writeValue(writer: Protobuf.Writer, { name, type }: Field, value: WireValue): void {
+function writeValue(writer: Protobuf.Writer, field: Field, value: WireValue): void {
+  const { name, type } = field
   if (typeof type === 'object') {
     if (type.kind === 'enum') writer.int32(value as number)
-    else {
+    else if (field.isDelimited) {
+      writeMessage(writer, type, value as WireMessage)
+      writer.uint32(field.number * 8 + END_GROUP)
+    } else {
       writeMessage(writer.fork(), type, value as WireMessage)
       writer.ldelim()
     }
@@ -148,12 +157,15 @@ class Decoder {
     this.#budget = budget
   }
 
-  readMessage(message: Message, values: WireMessage): WireMessage {
+  /** Reads up to `endTag` for a group, and otherwise to the reader's end. */
+  readMessage(message: Message, values: WireMessage, endTag: number | null = null): WireMessage {
     const reader = this.#reader
     checkValueDepth(this.path.length)
     this.#budget.spend(message.fields.length + 1)
-    while (reader.pos < reader.len) {
+    for (;;) {
+      if (endTag === null && reader.pos >= reader.len) break
       const tag = reader.tag()
+      if (tag === endTag) break
       const field = message.fieldsByNumber.get(tag >>> 3)
       const isPacked = field !== undefined && (tag & 7) === DELIMITED && isPackable(field)
       if (field === undefined || (!isPacked && (tag & 7) !== wireTypeOf(field))) {
@@ -165,7 +177,7 @@ class Decoder {
         continue
       }
       this.path.push(field.name)
-      this.#readField(message, field, values, isPacked)
+      this.#readField(field, values, isPacked)
       this.path.pop()
     }
     for (const { label, number, name } of message.fields) {
@@ -176,7 +188,7 @@ class Decoder {
     return values
   }
 
-  #readField(message: Message, field: Field, values: WireMessage, isPacked: boolean): void {
+  #readField(field: Field, values: WireMessage, isPacked: boolean): void {
     const reader = this.#reader
     const previous = values.get(field.number)
     if (field.label !== 'repeated') {
@@ -184,23 +196,24 @@ class Decoder {
         this.#budget.spend(field.oneof.fields.length)
         for (const member of field.oneof.fields) values.delete(member.number)
       }
-      values.set(field.number, this.#readValue(message, field, previous))
+      values.set(field.number, this.#readValue(field, previous))
       return
     }
     const items = (previous ?? []) as WireValue[]
     values.set(field.number, items)
     if (isPacked) {
       const outerEnd = this.#enterDelimited()
-      while (reader.pos < reader.len) items.push(this.#readValue(message, field))
+      while (reader.pos < reader.len) items.push(this.#readValue(field))
       reader.len = outerEnd
-    } else items.push(this.#readValue(message, field))
+    } else items.push(this.#readValue(field))
   }
 
   /** A message that occurs again is merged into its `previous` value. */
-  #readValue(message: Message, { type }: Field, previous?: WireValue): WireValue {
+  #readValue(field: Field, previous?: WireValue): WireValue {
+    const { type } = field
     const reader = this.#reader
     if (type === 'string') {
-      return message.file.syntax === 'proto3' ? reader.stringVerify() : this.#readUnverifiedString()
+      return field.verifiesUtf8 ? reader.stringVerify() : this.#readUnverifiedString()
     }
     if (type === 'bytes') return reader.bytes() as Buffer
     if (typeof type === 'string') {
@@ -208,8 +221,10 @@ class Decoder {
       return typeof value === 'object' ? toInteger(value) : value
     }
     if (type.kind === 'enum') return reader.int32()
+    const values = (previous ?? new Map()) as WireMessage
+    if (field.isDelimited) return this.readMessage(type, values, field.number * 8 + END_GROUP)
     const outerEnd = this.#enterDelimited()
-    const values = this.readMessage(type, (previous ?? new Map()) as WireMessage)
+    this.readMessage(type, values)
     reader.len = outerEnd
     return values
   }

@@ -1,21 +1,21 @@
-// Reads options exactly as written, from the tokenizer of protobufjs. See proto-source.ts for why.
+// Reads names, literals and options exactly as written, from the tokenizer of protobufjs.
 import type * as Protobuf from 'protobufjs'
 import { lazyPackage } from '../../../src/base/lazy-package.ts'
 import { checkSchemaDepth, InvalidSchemaError } from '../schema-format.ts'
-import { parseFloating, unescapeBytes } from './literals.ts'
+import { parseFloating, parseInteger, unescapeBytes } from './literals.ts'
 import { excerpt, isIdentifier, type Option, type OptionValue } from './model.ts'
 
-export const protobuf = lazyPackage<typeof Protobuf>('protobufjs')
+const protobuf = lazyPackage<typeof Protobuf>('protobufjs')
 
 /** A string is one token: this prefix and its bytes in hexadecimal. */
-export const STRING_PREFIX = '#'
+const STRING_PREFIX = '#'
 const COMMENT_OR_STRING =
   /\/\/[^\n\r]*|\/\*[^]*?(\*\/|$)|"[^"\\\n]*(?:\\.[^"\\\n]*)*("?)|'[^'\\\n]*(?:\\.[^'\\\n]*)*('?)|#/g
 const NAME_PART = String.raw`(?:[A-Za-z_]\w*|\(\.?[A-Za-z_][\w.]*\))`
 const OPTION_NAME = new RegExp(`^${NAME_PART}(?:\\.${NAME_PART})*$`)
-const MEMBER_NAME = /^(?:[A-Za-z_]\w*|\[[\w./]+\])$/
+const MEMBER_NAME = /^(?:[A-Za-z_][\w.]*|\[[\w./]+\])$/
 
-export function syntaxError(line: number, reason: string): InvalidSchemaError {
+function syntaxError(line: number, reason: string): InvalidSchemaError {
   return new InvalidSchemaError(`Syntax error in line ${line}: ${reason}`)
 }
 
@@ -35,15 +35,11 @@ function maskStrings(text: string): string {
 }
 
 /** Every method throws `InvalidSchemaError`. */
-export class OptionReader {
+export class TokenReader {
   readonly #tokens: Protobuf.ITokenizerHandle
 
   constructor(text: string) {
     this.#tokens = protobuf().tokenize(`${maskStrings(text)} `, false)
-  }
-
-  get line(): number {
-    return this.#tokens.line
   }
 
   peek(): string | null {
@@ -59,18 +55,51 @@ export class OptionReader {
     return this.#tokens.skip(token, true)
   }
 
+  acceptAny<Token extends string>(...tokens: Token[]): Token | null {
+    return tokens.find((token) => this.accept(token)) ?? null
+  }
+
   expect(token: string): void {
     if (!this.accept(token)) throw this.unexpected(`"${token}"`)
   }
 
   error(reason: string): InvalidSchemaError {
-    return syntaxError(this.line, reason)
+    return syntaxError(this.#tokens.line, reason)
   }
 
   unexpected(expected: string): InvalidSchemaError {
     const token = this.peek()
     const found = token === null ? 'the end of the file' : excerpt(token)
     return this.error(`expected ${expected} but found ${this.#isString() ? 'a string' : found}`)
+  }
+
+  name(): string {
+    if (!isIdentifier(this.peek() ?? '')) throw this.unexpected('a name')
+    return this.next()
+  }
+
+  /** Reads the name of a type or package, which may have spaces around its dots. */
+  dottedName(): string {
+    const parts: string[] = []
+    do {
+      if (!/^[\w.-]+$/.test(this.peek() ?? '')) throw this.unexpected('a name')
+      parts.push(this.next())
+    } while (parts.at(-1)?.endsWith('.') === true || this.peek()?.startsWith('.') === true)
+    return parts.join('')
+  }
+
+  integer(): number {
+    const number = Number(parseInteger(this.#peekSigned()) ?? NaN)
+    if ((number | 0) !== number) throw this.unexpected('a 32-bit integer')
+    this.next()
+    return number
+  }
+
+  /** Reads one or more items with commas between them. */
+  separated<Item>(readItem: () => Item): Item[] {
+    const items = [readItem()]
+    while (this.accept(',')) items.push(readItem())
+    return items
   }
 
   /** Joins adjacent strings. */
@@ -88,7 +117,14 @@ export class OptionReader {
 
   /** Reads the options in brackets, if there are any. */
   trailingOptions(): Option[] {
-    return this.accept('[') ? this.#list(() => this.option()) : []
+    if (!this.accept('[')) return []
+    const options = this.separated(() => this.option())
+    this.expect(']')
+    return options
+  }
+
+  #peekSigned(): string {
+    return (this.accept('-') ? '-' : '') + (this.peek() ?? '')
   }
 
   #isString(): boolean {
@@ -106,23 +142,20 @@ export class OptionReader {
     return name
   }
 
-  #list<Item>(readItem: () => Item): Item[] {
-    const items = [readItem()]
-    while (this.accept(',')) items.push(readItem())
-    this.expect(']')
-    return items
-  }
-
   #value(depth: number): OptionValue {
     checkSchemaDepth(depth)
     if (this.#isString()) return { kind: 'string', bytes: this.string() }
     if (this.accept('{')) return this.#members('}', depth)
     if (this.accept('<')) return this.#members('>', depth)
     if (this.accept('[')) {
-      const items = this.accept(']') ? [] : this.#list(() => this.#value(depth + 1))
+      const items: OptionValue[] = []
+      while (!this.accept(']')) {
+        items.push(this.#value(depth + 1))
+        if (this.peek() !== ']') this.expect(',')
+      }
       return { kind: 'list', items }
     }
-    const text = (this.accept('-') ? '-' : '') + (this.peek() ?? '')
+    const text = this.#peekSigned()
     if (parseFloating(text) === null && !text.split('.').every(isIdentifier)) {
       throw this.unexpected('a value')
     }
