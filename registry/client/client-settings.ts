@@ -3,6 +3,7 @@ import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import { clientTls } from '../../src/real/tls-settings.ts'
 import type { RegistryClientOptions } from './registry-client.ts'
+import { MOCK_PREFIX } from './registry-types.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -29,7 +30,15 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1
 
 /** Throws `ConfigError`, whose message starts with the name of the setting. */
 export function registryClientOptions(properties: Properties): RegistryClientOptions {
-  const urls = urlsOf(properties)
+  const texts = textOf(properties, URLS)
+    .split(',')
+    .map((text) => text.trim())
+    .filter((text) => text !== '')
+  if (texts.some((text) => text.startsWith(MOCK_PREFIX))) {
+    if (texts.length === 1) return { urls: texts }
+    throw new ConfigError(`${URLS} cannot combine a ${MOCK_PREFIX} URL with other URLs`)
+  }
+  const urls = urlsOf(texts)
   if (textOf(properties, 'proxy.host') !== '') {
     throw new ConfigError('proxy.host is not supported; connect to the schema registry directly')
   }
@@ -45,7 +54,7 @@ export function registryClientOptions(properties: Properties): RegistryClientOpt
 /** Whether `registryClientOptions` uses a setting. The caller should warn about the others. */
 export function isClientSetting(name: string, properties: Properties): boolean {
   if (name.endsWith(USER_INFO) && basicSourceOf(properties) === 'URL') return false
-  if (TLS_SETTING.test(name)) return /\bhttps:/i.test(textOf(properties, URLS))
+  if (TLS_SETTING.test(name)) return /\b(?:https|mock):/i.test(textOf(properties, URLS))
   return NAMES.has(name) || name.startsWith(HEADER_PREFIX)
 }
 
@@ -53,11 +62,7 @@ function textOf(properties: Properties, name: string): string {
   return (properties[name] ?? '').trim()
 }
 
-function urlsOf(properties: Properties): readonly URL[] {
-  const texts = textOf(properties, URLS)
-    .split(',')
-    .map((text) => text.trim())
-    .filter((text) => text !== '')
+function urlsOf(texts: readonly string[]): readonly URL[] {
   if (texts.length === 0)
     throw new ConfigError(`${URLS} is required, for example http://localhost:8081`)
   return texts.map((text, index) => {

@@ -4,6 +4,7 @@ import type { ParsedSchema } from '../formats/schema-format.ts'
 import { ConnectionError, TimeoutError } from '../../src/base/errors.ts'
 import { exchange, type ExchangeOptions, type HttpResponse } from '../../src/real/http-exchange.ts'
 import {
+  MOCK_PREFIX,
   REGISTRY_PEER,
   RegistryError,
   type RegisteredSchema,
@@ -29,12 +30,14 @@ export interface RegistryClientOptions extends Partial<
 export class RegistryClient {
   readonly #options: RegistryClientOptions
   readonly #urls: readonly URL[]
+  readonly #mockUrl: string | undefined
   /** The index of the instance that responded last. */
   #current = 0
 
   constructor(options: RegistryClientOptions) {
     this.#options = options
-    this.#urls = options.urls.map((url) => new URL(url))
+    this.#mockUrl = options.urls.find((url) => url.startsWith(MOCK_PREFIX))
+    this.#urls = this.#mockUrl === undefined ? options.urls.map((url) => new URL(url)) : []
   }
 
   /** Returns the schema's ID. A schema that the subject already has is not added again. */
@@ -71,6 +74,10 @@ export class RegistryClient {
 
   /** Sends any request. `path` starts with a slash and is percent-encoded. */
   async request<Result>(method: string, path: string, body?: unknown): Promise<Result> {
+    if (this.#mockUrl !== undefined) {
+      const { mockRegistryAt } = await import('./mock-registry.ts')
+      return (await mockRegistryAt(this.#mockUrl).request(method, path, body)) as Result
+    }
     const { headers = {}, timeoutMs = DEFAULT_TIMEOUT_MS } = this.#options
     const request = { method, path, headers, body: JSON.stringify(body) }
     const first = this.#current

@@ -5,6 +5,8 @@ import type { SchemaReference, SchemaType } from '../formats/schema-format.ts'
 export const REGISTRY_JSON = 'application/vnd.schemaregistry.v1+json'
 /** The HTTP options that all requests to a registry share. */
 export const REGISTRY_PEER = { server: 'The schema registry', mediaType: REGISTRY_JSON }
+/** Starts the URL of an in-memory registry. */
+export const MOCK_PREFIX = 'mock://'
 
 /** A schema as the REST API represents it. */
 export interface SchemaDefinition {
