@@ -23,7 +23,7 @@ export async function compileKafkette(directory: string): Promise<Application> {
     platform: 'node',
     external: /streams\/index\.ts$/,
     makeAbsoluteExternalsRelative: false,
-    output: { file, paths: () => BUILT_STREAMS.href },
+    output: { file, paths: (id) => (id.startsWith('node:') ? id : BUILT_STREAMS.href) },
   })
   return { name: 'Kafkette', command: [process.execPath, file] }
 }
