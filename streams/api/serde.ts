@@ -1,3 +1,5 @@
+import { notSynchronous } from './errors.ts'
+
 /** How a task uses a serde on one topic. */
 export interface SerdeUse {
   readonly topic: string
@@ -33,8 +35,20 @@ export class SerdeNotReady extends Error {
   }
 }
 
+/** A promise would otherwise pass for the key or value itself. */
+export function rejectPromise<T>(result: T, topic: string): T {
+  if (!(result instanceof Promise)) return result
+  result.catch(() => {})
+  throw notSynchronous(
+    `A serde for topic ${topic} returned a promise`,
+    'Serdes.bytes(), and convert the bytes in mapValuesAsync()',
+  )
+}
+
 export function serializeOrNull<T>(serde: Serde<T>, value: T | null, topic: string): Buffer | null {
-  return value === null || value === undefined ? null : serde.serialize(value, topic)
+  return value === null || value === undefined
+    ? null
+    : rejectPromise(serde.serialize(value, topic), topic)
 }
 
 export function deserializeOrNull<T>(
@@ -42,7 +56,7 @@ export function deserializeOrNull<T>(
   bytes: Buffer | null,
   topic: string,
 ): T | null {
-  return bytes === null ? null : serde.deserialize(bytes, topic)
+  return bytes === null ? null : rejectPromise(serde.deserialize(bytes, topic), topic)
 }
 
 export async function prepareSerdes(

@@ -1,4 +1,4 @@
-import type { Serde } from '../api/serde.ts'
+import { rejectPromise, type Serde } from '../api/serde.ts'
 import type { ValueAndTimestamp } from '../api/stores.ts'
 import { LONG_SERDE, STRING_SERDE } from '../serdes/primitive-serdes.ts'
 import { describeValue } from '../serdes/value-checks.ts'
@@ -30,9 +30,10 @@ function isAscii(text: string, start: number): boolean {
 
 /** Strings and longs, the usual keys and counts, are converted without a Buffer in between. */
 export function storeCodec(serde: Serde<unknown>, topic: string): StoreCodec {
-  const encode = (value: unknown): string => toByteString(serde.serialize(value, topic))
+  const encode = (value: unknown): string =>
+    toByteString(rejectPromise(serde.serialize(value, topic), topic))
   const decode = (bytes: string, start: number): unknown =>
-    serde.deserialize(toBuffer(bytes.slice(start)), topic)
+    rejectPromise(serde.deserialize(toBuffer(bytes.slice(start)), topic), topic)
   if (serde === STRING_SERDE) {
     return {
       encode: (value) =>

@@ -3,7 +3,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { nullHint, RecordError } from '../api/errors.ts'
 import type { TimestampExtractor } from '../api/processor.ts'
 import { describeOrigin, type StreamsRecord } from '../api/record.ts'
-import { SerdeNotReady } from '../api/serde.ts'
+import { rejectPromise, SerdeNotReady } from '../api/serde.ts'
 import type { SourceNode } from '../topology/topology-graph.ts'
 import { findSource, type Subtopology } from '../topology/topology-plan.ts'
 import type { FailureHandling } from './failure-handling.ts'
@@ -95,6 +95,8 @@ export class InputQueue {
       this.#failures.handle('deserialization', error, input, input)
       return null
     }
+    rejectPromise(key, topic)
+    rejectPromise(value, topic)
     const timestampMs = this.#extractTimestamp(input, key, value)
     if (timestampMs >= 0) return { key, value, timestampMs, headers }
     this.#environment.onSkipped({

@@ -259,6 +259,7 @@ export class RunningSink implements TaskNode {
       const action = `${step} in ${this.name}${topic === '' ? '' : ` for topic ${topic}`}`
       const hint = topic === '' ? nullHint(cause, record) : ''
       const error = new RecordError('PRODUCTION', action, current.origin, cause, hint)
+      if (cause instanceof TopologyError && topic !== '') throw error
       failures.handle('production', error, record, current.origin)
       return
     }

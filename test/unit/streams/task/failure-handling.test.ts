@@ -127,6 +127,27 @@ describe('an asynchronous handler', () => {
   })
 })
 
+it.each(['serialize', 'deserialize'])(
+  'never skips a serde whose %s returns a promise',
+  (method) => {
+    const valueSerde = { ...Serdes.string(), [method]: async () => 'v' }
+    const handlers = {
+      deserializationExceptionHandler: skip,
+      processingExceptionHandler: skip,
+      productionExceptionHandler: skip,
+    }
+    for (const { input } of [
+      driveStream((stream) => stream.repartition({ valueSerde }), handlers),
+      driveStream(
+        (stream) => stream.toTable({ materialized: { name: 't', valueSerde } }).toStream(),
+        handlers,
+      ),
+    ]) {
+      expect(() => input.pipeInput('k', 'v')).toThrow(/returned a promise.*mapValuesAsync/)
+    }
+  },
+)
+
 it('explains a TypeError for a tombstone or a null key', async () => {
   const { input } = driveStream((stream) =>
     stream.mapValues((value, key) => value.trim() + key.trim()),
