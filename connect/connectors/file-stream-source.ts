@@ -1,5 +1,6 @@
 import type { FileHandle } from 'node:fs/promises'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
+import { INVALID_UTF8 } from '../../src/base/data-loss.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type {
   AlteredSourceOffset,
@@ -118,12 +119,15 @@ class FileStreamSourceTask implements SourceTask {
 
   #take(records: SourceRecord[], context: SourceTaskContext): void {
     const nowMs = context.nowMs()
+    const source = this.#file ?? 'standard input'
     while (records.length < this.#batchSize) {
-      const isFirstLine = this.#splitter.position === 0
+      const { position } = this.#splitter
       const line = this.#splitter.next()
       if (line === null) return
-      if (isFirstLine && line.startsWith('\uFEFF')) {
-        const source = this.#file ?? 'standard input'
+      if (position === this.#splitter.firstInvalidLine) {
+        context.warn(`In the line at byte ${position} of ${source}, ${INVALID_UTF8}`)
+      }
+      if (position === 0 && line.startsWith('\uFEFF')) {
         context.warn(`${source} starts with a byte order mark, which stays in the first record`)
       }
       records.push({

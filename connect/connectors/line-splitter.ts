@@ -1,3 +1,4 @@
+import { hasReplacedBytes } from '../../src/base/data-loss.ts'
 import { ConnectError } from '../api/errors.ts'
 
 const LF = 0x0a
@@ -10,6 +11,8 @@ const MAX_LINE_BYTES = 256 * 1024 * 1024
  * and so is a line ending in `\r` until the next byte arrives.
  */
 export class LineSplitter {
+  /** The position of the first line that was not valid UTF-8. */
+  firstInvalidLine: number | null = null
   /** The file position of the start of `#bytes`. */
   #start: number
   #bytes: Buffer = EMPTY
@@ -62,6 +65,7 @@ export class LineSplitter {
       return null
     }
     const line = bytes.toString('utf8', this.#at, end)
+    if (hasReplacedBytes(line, bytes, this.#at, end)) this.firstInvalidLine ??= this.position
     const isPair = bytes[end] === CR && bytes[end + 1] === LF
     this.#at = end + (isPair ? 2 : 1)
     this.#searched = this.#at

@@ -249,3 +249,12 @@ it('keeps a byte order mark, as Kafka does, and warns about it', async () => {
   expect(warnings).toEqual([expect.stringContaining('byte order mark')])
   await task.stop()
 })
+
+it('replaces invalid UTF-8, and warns about the first such line', async () => {
+  const file = newFile()
+  writeFileSync(file, 'ok\né\né\n', 'latin1')
+  const { task, warnings } = await new Driver({ file }).start()
+  expect((await task.poll())?.map(({ value }) => value)).toEqual(['ok', '\uFFFD', '\uFFFD'])
+  expect(warnings).toEqual([expect.stringMatching(/at byte 3 .* not valid UTF-8/)])
+  await task.stop()
+})
