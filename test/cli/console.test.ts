@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { startCluster } from '../../fixture/index.ts'
 import type { Client } from '../../src/client/index.ts'
 import type { ProcessResult } from '../../launch/process/launched-process.ts'
 import { kafkette } from '../support/process/cli-process.ts'
@@ -88,6 +89,27 @@ describe('console-producer and console-consumer', () => {
       stdout: 'two\nthree\n',
       stderr: 'Processed a total of 2 messages\n',
     })
+  })
+
+  it('stop on Ctrl-C while the cluster is down, and report the unsent record', async () => {
+    await using k = await startCluster({ topics: { t: {} }, leaks: 'ignore' })
+    const target = ['--bootstrap-server', k.bootstrapServers, '--topic', 't']
+    const patient = ['--message-send-max-retries', '1000000']
+    await using producer = kafkette('console-producer', ...target, ...patient, '--timeout', '0')
+    await using reader = kafkette('console-consumer', ...target, '--group', 'g', '--from-beginning')
+    producer.child.stdin.write('sent\n')
+    await reader.text(/sent\n/)
+    await k.broker(1).kill()
+    producer.child.stdin.write('unsent\n')
+    await producer.text(/cannot be reached/, 'stderr')
+    for (const each of [producer, reader]) each.kill('SIGINT')
+    expect(await producer.end()).toMatchObject({
+      code: 130,
+      stderr: expect.stringContaining(
+        '6 bytes with error: closing the producer: timed out after 5000 ms',
+      ),
+    })
+    expect((await reader.end()).code).toBe(130)
   })
 
   it('send the lines read before Ctrl-C, and report rejected records', async () => {
