@@ -70,6 +70,18 @@ function topicNamePart(value: unknown): string | null {
   return `Invalid value "${String(value)}": it becomes part of topic names, so it must consist of ASCII letters, digits, ".", "_" and "-"`
 }
 
+/** Adds each setting's name to the message of its check, for output that shows only the message. */
+function named<Table extends SettingTable>(table: Table): Table {
+  const entries = Object.entries(table).map(([name, options]) => {
+    const check: SettingOptions['check'] = (value) => {
+      const problem = options.check?.(value) ?? null
+      return problem === null || problem.includes(name) ? problem : `${name}: ${problem}`
+    }
+    return [name, { ...options, check }]
+  })
+  return Object.fromEntries(entries) as Table
+}
+
 const COMMON = {
   enabled: flag(true, 'Whether to replicate from the source to the target.'),
   'source.cluster.alias': {
@@ -249,7 +261,7 @@ const SHARED: Pick<SettingsDefinition<SettingTable>, 'families' | 'ineffective' 
 
 export const sourceSettings = new ConnectorSettings({
   ...SHARED,
-  settings: SOURCE,
+  settings: named(SOURCE),
   warn: (values, properties) =>
     values.enabled ? [...removedNameWarnings(properties), ...namingWarnings(values)] : [],
   check: (values, properties) => {
@@ -271,7 +283,7 @@ export const sourceSettings = new ConnectorSettings({
 
 export const checkpointSettings = new ConnectorSettings({
   ...SHARED,
-  settings: CHECKPOINT,
+  settings: named(CHECKPOINT),
   check: (values, properties) => {
     if (!values.enabled) return []
     const disabled = (['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'] as const)
@@ -283,7 +295,7 @@ export const checkpointSettings = new ConnectorSettings({
 
 export const heartbeatSettings = new ConnectorSettings({
   ...SHARED,
-  settings: HEARTBEAT,
+  settings: named(HEARTBEAT),
   check: (values, properties) => flowProblems(values, properties, ['target']),
 })
 
@@ -329,7 +341,7 @@ function namingWarnings(values: CommonValues): readonly string[] {
       ? `, and skips topics that have "${target}" before their last character`
       : ''
   return [
-    `With an empty ${empty.join(' and ')}, MirrorMaker cannot tell where a topic came from${skipped}. To keep topic names, set only replication.policy.class=${IDENTITY_POLICY}`,
+    `With an empty ${new Intl.ListFormat('en-GB').format(empty)}, MirrorMaker cannot tell where a topic came from${skipped}. To keep topic names, set only replication.policy.class=${IDENTITY_POLICY}`,
   ]
 }
 

@@ -199,6 +199,7 @@ describe('the plan of a flow', () => {
       'Source Checkpoint',
       'Cluster "A" has no address. Set A.bootstrap.servers.',
     ],
+    [{ 'emit.heartbeats.interval.seconds': '0' }, 'Heartbeat', 'emit.heartbeats.interval.seconds'],
     [{ 'A->B.topics': '(' }, 'Source Checkpoint', 'topics'],
     [{ 'A->B.enabled': 'false # passive' }, 'Source Heartbeat Checkpoint', 'enabled'],
     [{ 'sync.group.offsets.enabled': 'true # yes' }, 'Checkpoint', 'sync.group.offsets.enabled'],
