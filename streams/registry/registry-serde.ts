@@ -42,7 +42,8 @@ export function registrySerde<T = unknown>(options: RegistrySerdeOptions<T>): Se
       if (writer === undefined) {
         throw new ConfigError(
           `registrySerde() is not prepared to write to topic ${topic}. In a test, await ` +
-            'driver.prepareSerdes() first; for a topic that the topology does not name, await ' +
+            'driver.prepareSerdes() after creating the input and output topics; ' +
+            'for a topic that the topology does not name, await ' +
             `serde.prepare({ topic: '${topic}', isKey, isWriter: true })`,
         )
       }

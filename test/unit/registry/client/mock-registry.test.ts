@@ -84,10 +84,10 @@ it.each<[SchemaType, string | object, object]>([
           ...settings,
         },
         'value',
-        { warn: expect.fail },
+        { warn: (text) => expect.fail(text) },
       ),
     )
-    const data = await reader!.toConnectData('t', serde.serialize(value, 't') as Buffer)
+    const data = await reader!.toConnectData('t', serde.serialize(value, 't'))
     const written = await writer!.fromConnectData('t', data.schema, data.value)
     expect(serde.deserialize(written!, 't')).toMatchObject(value)
   },
