@@ -4,8 +4,9 @@ import { assertValid, expected, integer, object, plainObject } from '../../simul
 import type { ProduceOptions, RecordToProduce, RecordValue } from '../../fixture/index.ts'
 import { isBase64 } from '../../src/base/base64.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { parseExactJson, rawJson } from '../../src/base/exact-json.ts'
+import { rawJson } from '../../src/base/exact-json.ts'
 import { countJsonValues } from '../../src/base/json-limits.ts'
+import { parseRecordJson } from '../../src/base/record-json.ts'
 import { budget, tooLarge } from '../../src/real/memory-budget.ts'
 import { MAX_RECORDS } from '../limits.ts'
 
@@ -49,19 +50,21 @@ export function readRecordsFile(
 ): readonly RecordToProduce[] {
   const text = readText(path)
   const lines: { readonly line: string; readonly where: string }[] = []
-  let [number, count] = [1, 0]
+  let number = 1
+  // Splitting would create a string for each of millions of lines.
   for (const [run] of text.matchAll(/(?:\r\n?|\n){1,1000}|[^\r\n]+/g)) {
     if (/^[\r\n]/.test(run)) number += run.replaceAll('\r\n', '\n').length
-    else if (run.trim() !== '' && ++count <= MAX_RECORDS)
-      lines.push({ line: run.trim(), where: `${path}:${number}` })
+    else if (run.trim() !== '') lines.push({ line: run.trim(), where: `${path}:${number}` })
+    if (lines.length > MAX_RECORDS) break
   }
-  if (count === 0 || count > MAX_RECORDS) {
-    throw new ConfigError(`${path} has ${count} records; expected 1 to ${MAX_RECORDS}`)
+  if (lines.length === 0 || lines.length > MAX_RECORDS) {
+    const count = lines.length === 0 ? '0 records' : `${lines.length} records or more`
+    throw new ConfigError(`${path} has ${count}; expected 1 to ${MAX_RECORDS}`)
   }
   const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined
   let heldValues = 0
   return lines.map(({ line, where }) => {
-    const values = countJsonValues(Buffer.from(line))
+    const values = countJsonValues(Buffer.from(line), budget.limitBytes / PARSED_VALUE_BYTES)
     if (heldValues * HELD_VALUE_BYTES + values * PARSED_VALUE_BYTES > budget.limitBytes) {
       const purpose = { subject: `${where}: the input`, remedy: 'use fewer JSON values' }
       throw new ConfigError(tooLarge(purpose).message)
@@ -113,7 +116,7 @@ function partOf(fields: Parts, part: Part, hasSchema: boolean): RecordValue {
   const encoded = fields[`${part}Base64`]
   if (encoded === undefined) {
     const value = fields[part] ?? null
-    return hasSchema ? (parseExactJson(JSON.stringify(value)) as RecordValue) : textOf(value)
+    return hasSchema ? parseRecordJson(JSON.stringify(value)) : textOf(value)
   }
   if (part in fields) throw new Error(`"${part}" and "${part}Base64" cannot be combined`)
   if (hasSchema) throw new Error(`"${part}Base64" cannot be combined with a ${part} schema`)

@@ -19,8 +19,10 @@ export interface Observation {
 /** A model, or why the observations do not determine one. */
 export type Lesson = OutputModel | { readonly problem: string }
 
-type Sample = { readonly id: string; readonly outputs: readonly Output[] }
+/** Fields take several times the memory of a record, so `flatten` computes them on demand. */
+type Sample = { readonly id: string; readonly outputs: readonly Item[]; readonly target: Target }
 
+const NO_FIELDS: Fields = new Map()
 const NOT_REPEATABLE = 'the baseline is not repeatable'
 const RESET = 'If the application keeps state between runs, reset it with --setup'
 export const AGGREGATE_HINT =
@@ -84,7 +86,8 @@ function learnOutputs(
         const text = `record ${quote(sample.id)} had ${describeRoute(sample)} in one run, and ${describeRoute(other)} in the next`
         return { problem: `${NOT_REPEATABLE}: ${text}. ${RESET}` }
       }
-      for (const field of differingFields(sample, other)) varying.set(field, sample.id)
+      for (const field of differingFields(flatten(sample), flatten(other)))
+        varying.set(field, sample.id)
     }
   }
   const [unstable] = varying
@@ -94,12 +97,14 @@ function learnOutputs(
   // Without these fields, a duplicate of one output could hide the loss of its sibling.
   const telling = new Set(samples.flatMap(tellingFields).filter((field) => !varying.has(field)))
   const isCompared = (field: string): boolean => values === 'baseline' || telling.has(field)
-  const expected = new Map(
-    [...classes].map(([name, [sample]]) => [
-      name,
-      sample?.outputs.map(({ topic, fields }) => ({ topic, fields: select(fields, isCompared) })),
-    ]),
-  )
+  const firsts = new Map([...classes].map(([name, [sample]]) => [name, sample]))
+  const expected = (id: string): readonly Output[] | undefined => {
+    const sample = firsts.get(classOf(id))
+    if (sample === undefined) return undefined
+    return values === 'baseline' || telling.size > 0
+      ? flatten(sample).map(({ topic, fields }) => ({ topic, fields: select(fields, isCompared) }))
+      : sample.outputs.map(({ topic }) => ({ topic, fields: NO_FIELDS }))
+  }
   const topics = [...new Set(samples.flatMap((each) => each.outputs.map(({ topic }) => topic)))]
   const unmatched = new Set(
     primaryOf(first).flatMap(({ topic }) => (topics.includes(topic) ? [] : quote(topic))),
@@ -107,7 +112,7 @@ function learnOutputs(
   const note = `. The records in ${[...unmatched].join(' and ')} have no input's ID, and are not checked`
   return {
     topics: topics.sort(),
-    expected: (id) => expected.get(classOf(id)),
+    expected,
     isCompared,
     finals: null,
     hasNoValues: lacksValues(primaryOf(first)) && !lacksValues(inputs),
@@ -160,7 +165,7 @@ export function finalsOf(target: Target, outputs: readonly Item[]): ReadonlyMap<
     const key = idOf(item, outputMatch)
     const place = target.isSink ? item.topic : quote(item.topic)
     const name = `${key === null ? 'the records without a key' : `key ${JSON.stringify(key)}`} in ${place}`
-    finals.set(name, { item, fields: fieldsOf(item, null, ignoreFields) })
+    finals.set(name, { item, fields: () => fieldsOf(item, null, ignoreFields) })
   }
   return finals
 }
@@ -188,13 +193,13 @@ function learnFinals([first, ...others]: readonly [Observation, ...Observation[]
   const isCountFixed = others.every((each) => primaryOf(each).length === length)
   for (const other of others.map(({ target, outputs }) => finalsOf(target, outputs))) {
     for (const key of new Set([...finals.keys(), ...other.keys()])) {
-      const [a, b] = [finals.get(key), other.get(key)]
+      const [a, b] = [finals.get(key)?.fields(), other.get(key)?.fields()]
       if (a === undefined || b === undefined) {
         const hint = 'If each output belongs to one input, say where its ID is with --output-match'
         return { problem: `${NOT_REPEATABLE}: only one of two runs wrote ${key}. ${hint}` }
       }
-      const fields = [...a.fields.keys(), ...b.fields.keys()]
-      const varying = new Set(fields.filter((name) => a.fields.get(name) !== b.fields.get(name)))
+      const fields = [...a.keys(), ...b.keys()]
+      const varying = new Set(fields.filter((name) => a.get(name) !== b.get(name)))
       if (varying.size > 0) return { problem: describeVarying([...varying], key) }
     }
   }
@@ -217,11 +222,13 @@ function findObjection(observation: Observation): string | null {
     return 'the outputs have neither a key nor the ID of an input'
   }
   const columnsOf = (items: readonly Item[]): readonly (readonly [string, Set<string>])[] => {
-    const fields = items.flatMap((item) => [...fieldsOf(item, null)])
-    return [...Map.groupBy(fields, ([name]) => name)].map(([name, all]) => [
-      name,
-      new Set(all.map(([, text]) => text.replaceAll('"', ''))),
-    ])
+    const columns = new Map<string, Set<string>>()
+    for (const item of items) {
+      for (const [name, text] of fieldsOf(item, null)) {
+        columns.set(name, (columns.get(name) ?? new Set<string>()).add(text.replaceAll('"', '')))
+      }
+    }
+    return [...columns]
   }
   // If no key repeats, every output is a final value.
   if (finalsOf(target, outputs).size === outputs.length) return null
@@ -243,10 +250,16 @@ function lacksValues(items: readonly Item[]): boolean {
   return items.every(({ bytes }) => bytes === null)
 }
 
-function withoutCopies({ id, outputs }: Sample): Sample {
-  const isFirst = (output: Output, index: number): boolean =>
-    outputs.findIndex((each) => isSameOutput(each, output)) === index
-  return { id, outputs: outputs.filter(isFirst) }
+function flatten({ id, outputs, target }: Sample): readonly Output[] {
+  const { ignoreFields } = target.comparison
+  return outputs.map((item) => ({ topic: item.topic, fields: fieldsOf(item, id, ignoreFields) }))
+}
+
+function withoutCopies(sample: Sample): Sample {
+  const isFirst = flatten(sample).map(
+    (output, index, all) => all.findIndex((each) => isSameOutput(each, output)) === index,
+  )
+  return { ...sample, outputs: sample.outputs.filter((_, index) => isFirst[index]) }
 }
 
 /** Another topic matters only for the inputs that have nothing in the named output. */
@@ -256,11 +269,7 @@ function samplesOf({ target, inputs, outputs }: Observation): readonly Sample[] 
     const id = target.inputId(input) ?? ''
     const all = byId.get(id) ?? []
     const primary = all.filter(({ topic }) => target.isPrimary(topic))
-    const outputs = (primary.length > 0 ? primary : all).map((item) => ({
-      topic: item.topic,
-      fields: fieldsOf(item, id, target.comparison.ignoreFields),
-    }))
-    return { id, outputs }
+    return { id, outputs: primary.length > 0 ? primary : all, target }
   })
 }
 
@@ -281,16 +290,17 @@ function routeOf({ outputs }: Sample): string {
     .join('\n')
 }
 
-function differingFields(a: Sample, b: Sample): readonly string[] {
-  const valuesOf = ({ outputs }: Sample, field: string): string =>
+function differingFields(a: readonly Output[], b: readonly Output[]): readonly string[] {
+  const valuesOf = (outputs: readonly Output[], field: string): string =>
     JSON.stringify(outputs.map(({ topic, fields }) => `${topic} ${fields.get(field)}`).sort())
-  const names = new Set([...a.outputs, ...b.outputs].flatMap(({ fields }) => [...fields.keys()]))
+  const names = new Set([...a, ...b].flatMap(({ fields }) => [...fields.keys()]))
   return [...names].filter((field) => valuesOf(a, field) !== valuesOf(b, field))
 }
 
 /** The fields that tell apart the outputs of one input in one topic. */
-function tellingFields({ outputs }: Sample): readonly string[] {
-  return [...Map.groupBy(outputs, ({ topic }) => topic).values()].flatMap((siblings) =>
+function tellingFields(sample: Sample): readonly string[] {
+  if (sample.outputs.length < 2) return []
+  return [...Map.groupBy(flatten(sample), ({ topic }) => topic).values()].flatMap((siblings) =>
     [...new Set(siblings.flatMap(({ fields }) => [...fields.keys()]))].filter(
       (field) => new Set(siblings.map(({ fields }) => fields.get(field))).size > 1,
     ),

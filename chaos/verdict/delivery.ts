@@ -213,7 +213,7 @@ function compareFinals(target: Target, outputs: readonly Item[]): Delivery['wron
     const [before, now] = [wanted.get(key), found.get(key)]
     let problem = `it is ${now === undefined ? 'missing' : 'not in the baseline'}`
     if (before !== undefined && now !== undefined) {
-      problem = describeDifference(before.fields, now.fields, 'the baseline') ?? ''
+      problem = describeDifference(before.fields(), now.fields(), 'the baseline') ?? ''
     }
     return problem === ''
       ? []

@@ -32,7 +32,7 @@ export interface OutputModel {
 
 export interface Final {
   readonly item: Item
-  readonly fields: Fields
+  readonly fields: () => Fields
 }
 
 export interface TargetOptions {

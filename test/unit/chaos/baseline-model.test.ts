@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { hasMatches, learn, type Observation } from '../../../chaos/verdict/baseline-model.ts'
 import { compareDelivery, definiteViolation } from '../../../chaos/verdict/delivery.ts'
 import type { Comparison } from '../../../chaos/index.ts'
@@ -217,4 +217,14 @@ describe('the order of records whose keys repeat', () => {
   it('matters only within a key', () => {
     expect([swap(1), swap(2)]).toEqual([null, 'reordered'])
   })
+})
+
+it('does not flatten values that it will not compare, which could exhaust the heap', () => {
+  const target = new Target({ output: 'out', guarantee: 'at-least-once', match: 'key' })
+  const items = ['a', 'b'].map((id, at) => externalItem('out', at, { id, value: '{"n":1}' }))
+  using parse = vi.spyOn(JSON, 'parse')
+  expect(learn([{ target, inputs: items, outputs: items }], null)).toMatchObject({
+    topics: ['out'],
+  })
+  expect(parse).not.toHaveBeenCalled()
 })

@@ -78,3 +78,9 @@ it('counts the records and their values before it parses them', () => {
   expect(read(line(1000).repeat(20))).toHaveLength(20)
   expect(() => read(line(1000).repeat(20), { valueSchema: 'latest' })).toThrow('more memory')
 })
+
+it('rejects a decimal that would be rounded for its schema', () => {
+  expect(() => read('{"value":0.1234567890123456789}', { valueSchema: 'latest' })).toThrow(
+    'would be rounded',
+  )
+})
