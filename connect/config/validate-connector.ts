@@ -20,12 +20,13 @@ import { checkSinkTopics } from './sink-topics.ts'
 import type { ValidationContext } from './validation-context.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 
-/** Each alias adds a group of settings, whose validation takes about 10 KiB. */
-const MAX_LIST_ENTRIES = {
-  transforms: 2000,
-  predicates: 2000,
-  'topic.creation.groups': 2000,
-  topics: 1_000_000,
+/** Each alias adds a group of settings, whose validation repeats the alias about 40 times. */
+const ALIAS_LIMITS = { entries: 2000, characters: 250_000 }
+const LIST_LIMITS = {
+  transforms: ALIAS_LIMITS,
+  predicates: ALIAS_LIMITS,
+  'topic.creation.groups': ALIAS_LIMITS,
+  topics: { entries: 1_000_000, characters: Infinity },
 }
 
 /**
@@ -71,10 +72,12 @@ export async function validateConnector(
 }
 
 function checkListSizes(raw: RawConfigValues): void {
-  for (const [name, limit] of Object.entries(MAX_LIST_ENTRIES)) {
-    if ((raw[name] ?? '').split(',', limit + 1).length <= limit) continue
-    const text = `"${name}" has more than ${limit} entries; divide them among several connectors`
-    throw new RequestError(400, text)
+  for (const [name, { entries, characters }] of Object.entries(LIST_LIMITS)) {
+    const list = raw[name] ?? ''
+    const hasTooMany = list.split(',', entries + 1).length > entries
+    if (!hasTooMany && list.length <= characters) continue
+    const limit = hasTooMany ? `${entries} entries` : `${characters} characters`
+    throw new RequestError(413, `"${name}" has more than ${limit}; use several connectors`)
   }
 }
 

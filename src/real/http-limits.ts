@@ -143,7 +143,7 @@ function receive(request: FastifyRequest, { perByte }: Cost): Promise<Buffer> {
 
 /** Estimates the memory for a decoded value. Stops counting above the budget. */
 export function costOf(value: unknown, cost: Cost): number {
-  if (typeof value === 'string' || value instanceof Uint8Array) {
+  if (typeof value === 'string' || Buffer.isBuffer(value)) {
     return cost.perValue + value.length * cost.perByte
   }
   let bytes = cost.perValue

@@ -51,9 +51,9 @@ function shortName(name: string): string {
   return name.endsWith(SUFFIX) && name !== SUFFIX ? name.slice(0, -SUFFIX.length) : name
 }
 
-/** Only this endpoint turns every failure into a 500 that names the Java exception class. */
+/** Only this endpoint turns Kafka's failures into a 500 that names the Java exception class. */
 function wrapped(error: unknown): unknown {
-  if (error instanceof RequestError) {
+  if (error instanceof RequestError && error.status !== 413) {
     const name = 'org.apache.kafka.connect.runtime.rest.errors.BadRequestException'
     return new RequestError(500, `${name}: ${error.message}`)
   }
