@@ -2,7 +2,7 @@ import { Decimal } from '../../../connect/api/data/logical.ts'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import { ChildCalls } from '../../../src/real/child-calls.ts'
 import type { ConnectionValues } from '../connection-settings.ts'
-import type { Parameter, Session } from '../dialect.ts'
+import type { Parameter, Session, WrittenColumn } from '../dialect.ts'
 import type { SqliteTarget } from '../jdbc-url.ts'
 import type { SqliteSessionCalls } from './sqlite-session-process.ts'
 
@@ -27,17 +27,29 @@ export async function connectInChild(
     currentTime: () => call('currentTime'),
     execute: (sql) => call('execute', sql),
     begin: () => call('begin'),
-    write: (statement, rows) =>
-      call(
+    write: ({ kind, table, keys, values: others }, rows) => {
+      const statement = {
+        kind,
+        table,
+        keys: keys.map(plainColumn),
+        values: others.map(plainColumn),
+      }
+      return call(
         'write',
         statement,
         rows.map((row) => row.map(toCloneable)),
-      ),
+      )
+    },
     openCursor: async (sql, batchRows) => ({
       columns: await call('openCursor', sql, batchRows),
       read: () => call('read'),
     }),
   }
+}
+
+/** The sink's columns also hold functions, which cannot be sent. */
+function plainColumn({ name, type, typeName }: WrittenColumn): WrittenColumn {
+  return { name, type, typeName }
 }
 
 function toCloneable(value: Parameter): Parameter {

@@ -138,9 +138,7 @@ export function connectionCases(getDatabase: () => TestDatabase, getFiles: () =>
         await waitUntil(() => proxy.state.unanswered > 0)
         proxy.state.isFrozen = false
       }
-      await waitUntil(
-        async () => (await db.query(`SELECT 1 FROM found WHERE id = ${id}`)).length > 0,
-      )
+      await expect.poll(() => db.query('SELECT DISTINCT id FROM found')).toHaveLength(id + 1)
     }
   })
 

@@ -5,6 +5,7 @@ import { Database } from '../../../../connectors/jdbc/database.ts'
 import type { WriteStatement } from '../../../../connectors/jdbc/dialect.ts'
 import { parseJdbcUrl } from '../../../../connectors/jdbc/jdbc-url.ts'
 import { sourceSettings } from '../../../../connectors/jdbc/source/source-settings.ts'
+import { startCluster } from '../../../../fixture/index.ts'
 import { sqliteFile } from './sqlite-file.ts'
 
 const TABLE = 'CREATE TABLE t (id BIGINT PRIMARY KEY, price NUMERIC(5,1), photo BLOB)'
@@ -60,4 +61,30 @@ it('ends a SQLite query and a write at the timeout, and rolls the write back', a
   await expect(writing).rejects.toSatisfy((error) => database.isTransient(error))
   db.exec('PRAGMA busy_timeout = 30000; BEGIN EXCLUSIVE')
   expect(db.rows('SELECT id FROM t')).toEqual([])
+})
+
+it('copies a SQLite table with a source and a sink that have a timeout', async () => {
+  const from = sqliteFile(`${TABLE}; INSERT INTO t VALUES (1, 1.5, x'00ff')`)
+  const to = sqliteFile('PRAGMA busy_timeout = 30000')
+  const login = (path: string) => ({
+    'connection.url': `jdbc:sqlite:${path}`,
+    'query.timeout.ms': 60_000,
+  })
+  await using k = await startCluster({ connect: {}, topics: { t: {} } })
+  await k.connect.run({
+    name: 'out',
+    'connector.class': 'JdbcSink',
+    ...login(to.path),
+    topics: 't',
+    'auto.create': true,
+  })
+  await k.connect.run({
+    name: 'in',
+    'connector.class': 'JdbcSource',
+    ...login(from.path),
+    mode: 'incrementing',
+    'incrementing.column.name': 'id',
+  })
+  await k.until.offsetsCommitted('connect-out', [{ topic: 't', partition: 0, offset: 1 }])
+  expect(to.rows('SELECT * FROM t')).toEqual(from.rows('SELECT * FROM t'))
 })
