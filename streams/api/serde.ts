@@ -37,7 +37,11 @@ export class SerdeNotReady extends Error {
 
 /** A promise would otherwise pass for the key or value itself. */
 export function rejectPromise<T>(result: T, topic: string): T {
-  if (!(result instanceof Promise)) return result
+  if (typeof result === 'object' && result instanceof Promise) throwForPromise(result, topic)
+  return result
+}
+
+function throwForPromise(result: Promise<unknown>, topic: string): never {
   result.catch(() => {})
   throw notSynchronous(
     `A serde for topic ${topic} returned a promise`,

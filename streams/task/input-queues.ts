@@ -165,7 +165,10 @@ export class InputQueues {
   peek(): InputQueue | null {
     for (let queue = this.#undecoded[0]; queue !== undefined; queue = this.#undecoded[0]) {
       queue.decodeHead()
-      if (queue.head !== null || queue.size === 0) this.#undecoded.shift()
+      if (queue.head === null && queue.size > 0) return null
+      // This runs for every record, and `pop` is much cheaper than `shift`.
+      if (this.#undecoded.length === 1) this.#undecoded.pop()
+      else this.#undecoded.shift()
       if (queue.head !== null) this.#push(queue)
       else if (this.#task.failures.isPending) return null
     }

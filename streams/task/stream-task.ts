@@ -158,7 +158,8 @@ export class StreamTask {
       for (const child of present(this.#childrenOfSources.get(queue.source), 'a source')) {
         child.process(record)
       }
-      this.#stages.endInput(input)
+      if (first.next === null) first.punctuators.run(first.streamTimeMs)
+      else this.#stages.endInput(input)
     } finally {
       state.isActive = false
     }

@@ -123,14 +123,12 @@ export class TaskStages {
     }
   }
 
-  /** Call it when the first stage has processed an input record. */
+  /** Call it when the first of several stages has processed an input record. */
   endInput(input: InputRecord): void {
-    const { first } = this
-    if (first.next === null) return void first.punctuators.run(first.streamTimeMs)
     let bytes = (input.key?.length ?? 0) + (input.value?.length ?? 0)
     for (const { value } of input.headers) bytes += value?.length ?? 0
     this.#inputBytes += bytes
-    this.#endInput(first, bytes)
+    this.#endInput(this.first, bytes)
   }
 
   /** Processes one queued entry, from the last stage that has one ready. Returns false if none has. */

@@ -40,7 +40,7 @@ export function checkCallback(role: string, callback: unknown, alternative?: str
 }
 
 /** Rejects a promise, and converts undefined to null. */
-export function checkResult(role: string, result: unknown, alternative?: string): unknown {
+function checkResult(role: string, result: unknown, alternative?: string): unknown {
   if (typeof result !== 'object' || result === null) return result ?? null
   const { then } = result as Partial<PromiseLike<unknown>>
   if (typeof then !== 'function') return result
