@@ -99,6 +99,10 @@ export const INVARIANTS = {
     'T9',
     'The transaction log goes from decision to markers to completion, and the coordinator state equals its replay.',
   ],
+  'current-producer-not-fenced': [
+    'T10',
+    'A transactional producer is not fenced while its epoch is the current one.',
+  ],
   'single-owner': [
     'G1',
     'A partition has one owner per generation or, under KIP-848, one whose commits are accepted.',

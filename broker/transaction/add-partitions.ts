@@ -2,6 +2,7 @@ import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   canRecord,
+  isInTransition,
   NO_IDENTITY,
   respondWith,
   writeAndRespond,
@@ -25,11 +26,11 @@ export interface AddPartitions extends ProducerIdentity {
 export function decideAddPartitions(
   request: AddPartitions,
   clientVersion: ClientVersion,
-  { transaction, isPending, nowMs, level }: DecisionContext,
+  context: DecisionContext,
 ): Decision {
+  const { transaction, nowMs, level } = context
   if (transaction === null) return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  // Check this first: the pending transition may be the change to the client's producer ID.
-  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  if (isInTransition(context)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   const error = validateProducer(transaction, request)
   if (error !== ErrorCode.NONE) return respondWith(error)
   const { partitions } = request

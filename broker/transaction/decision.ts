@@ -7,12 +7,13 @@ import {
   type ProducerIdentity,
   type Transaction,
 } from './transaction.ts'
+import { isPrepared } from './transaction-state.ts'
 
 /** The inputs to a decision about one request. */
 export interface DecisionContext {
   /** Null if the transactional ID is unused or has expired. */
   readonly transaction: Transaction | null
-  /** True if the latest record is not committed yet (Kafka's pending state). */
+  /** True if the latest record is not committed yet. */
   readonly isPending: boolean
   /** A newly allocated ID, if an earlier attempt returned `needs-producer-id`. */
   readonly newProducerId: ProducerId | null
@@ -42,6 +43,15 @@ export const NO_IDENTITY: ProducerIdentity = {
 
 export function respondWith(error: ErrorCode): Decision {
   return { kind: 'unchanged', error, identity: NO_IDENTITY }
+}
+
+/**
+ * Kafka's pending transition, which lasts until the markers are written. Requests must wait for it
+ * before their producer ID and epoch are checked: EndTxn has already returned the next ones, and
+ * the producer may be using them.
+ */
+export function isInTransition({ transaction, isPending }: DecisionContext): boolean {
+  return isPending || (transaction !== null && isPrepared(transaction.state))
 }
 
 export function identityOf({ producerId, producerEpoch }: ProducerIdentity): ProducerIdentity {

@@ -2,6 +2,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   canRecord,
   identityOf,
+  isInTransition,
   NO_IDENTITY,
   respondWith,
   writeAndRespond,
@@ -35,9 +36,8 @@ export function decideEnd(
   clientVersion: ClientVersion,
   context: DecisionContext,
 ): Decision {
-  const { transaction, isPending } = context
+  const { transaction } = context
   if (transaction === null) return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   return clientVersion === 2
     ? endWithBump(request, transaction, context)
     : endWithoutBump(request, transaction, context)
@@ -66,8 +66,9 @@ export function fenceAndAbort(
 function endWithoutBump(
   request: EndTransaction,
   transaction: Transaction,
-  { nowMs }: DecisionContext,
+  { isPending, nowMs }: DecisionContext,
 ): Decision {
+  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   const { isCommit } = request
   if (transaction.producerId !== request.producerId) {
     return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
@@ -79,8 +80,8 @@ function endWithoutBump(
     const plan = planOf(isCommit, 0, NO_PRODUCER_ID)
     return writeAndRespond(prepareEnd(transaction, plan, nowMs), NO_IDENTITY)
   }
-  if (!hasSameResult(state, isCommit)) return respondWith(ErrorCode.INVALID_TXN_STATE)
-  return respondWith(isPrepared(state) ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
+  if (isPrepared(state)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  return respondWith(hasSameResult(state, isCommit) ? ErrorCode.NONE : ErrorCode.INVALID_TXN_STATE)
 }
 
 /** Transaction version 2 (KIP-890): each end bumps the epoch, so a retry has the previous epoch. */
@@ -89,6 +90,7 @@ function endWithBump(
   transaction: Transaction,
   context: DecisionContext,
 ): Decision {
+  if (isInTransition(context)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   const { isCommit } = request
   const { state } = transaction
   const isRetryOverRotation = retriesOverRotation(request, transaction)
@@ -98,11 +100,6 @@ function endWithBump(
   const isRetryOverBump = transaction.producerEpoch === request.producerEpoch + 1
   const isRetry = isRetryOverBump || isRetryOverRotation
   const isCurrentEpoch = transaction.producerEpoch === request.producerEpoch
-  if (isPrepared(state)) {
-    if (!isRetryOverBump) return respondWith(ErrorCode.PRODUCER_FENCED)
-    const isSame = hasSameResult(state, isCommit)
-    return respondWith(isSame ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.INVALID_TXN_STATE)
-  }
   if (state === 'Ongoing') {
     return isCurrentEpoch
       ? prepareBumped(transaction, isCommit, false, context)
@@ -151,9 +148,6 @@ function retriesOverRotation(request: EndTransaction, transaction: Transaction):
   )
 }
 
-/** True if the state's result, prepared or complete, matches the requested result. */
 function hasSameResult(state: Transaction['state'], isCommit: boolean): boolean {
-  return isCommit
-    ? state === 'PrepareCommit' || state === 'CompleteCommit'
-    : state === 'PrepareAbort' || state === 'CompleteAbort'
+  return state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')
 }

@@ -1,6 +1,7 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   identityOf,
+  isInTransition,
   respondWith,
   writeAndRespond,
   type Decision,
@@ -16,7 +17,6 @@ import {
   type ProducerIdentity,
   type Transaction,
 } from './transaction.ts'
-import { isPrepared } from './transaction-state.ts'
 
 export interface InitProducerId {
   readonly transactionalId: string
@@ -31,8 +31,8 @@ export interface InitProducerId {
  */
 export function decideInitProducerId(request: InitProducerId, context: DecisionContext): Decision {
   const { transactionalId, timeoutMs, expected } = request
-  const { newProducerId, nowMs, isPending } = context
-  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  const { newProducerId, nowMs } = context
+  if (isInTransition(context)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   let { transaction } = context
   if (transaction === null) {
     if (newProducerId === null) return { kind: 'needs-producer-id' }
@@ -41,7 +41,6 @@ export function decideInitProducerId(request: InitProducerId, context: DecisionC
   if (expected !== null && !isKnown(transaction, expected)) {
     return respondWith(ErrorCode.PRODUCER_FENCED)
   }
-  if (isPrepared(transaction.state)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   if (transaction.state === 'Ongoing') {
     return fenceAndAbort(transaction, context, ErrorCode.CONCURRENT_TRANSACTIONS)
   }

@@ -134,7 +134,7 @@ export class TransactionShard implements CoordinatorShard {
     return verifyPartitions(request, this.transaction(request.transactionalId))
   }
 
-  /** True if the latest record is not committed yet (Kafka's pending transition). */
+  /** True if the latest record is not committed yet. */
   isPending(transactionalId: string): boolean {
     const entry = this.#entries.get(transactionalId)
     return entry !== undefined && entry.offset >= this.#options.partition.highWatermark()

@@ -114,6 +114,18 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', 
       ? prepareBumped(transaction, isCommit, false, context)`,
   },
   {
+    name: 'fenced-before-markers',
+    says: 'a producer that aborts before its previous transaction’s markers are written is fenced',
+    invariants: ['current-producer-not-fenced'],
+    file: 'broker/transaction/end-transaction.ts',
+    find: 'if (isInTransition(context)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)',
+    replace: `if (context.isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  if (isInTransition(context)) {
+    const isNext = request.producerEpoch === transaction.producerEpoch
+    return respondWith(isNext ? ErrorCode.PRODUCER_FENCED : ErrorCode.CONCURRENT_TRANSACTIONS)
+  }`,
+  },
+  {
     name: 'late-writes-join-the-open-transaction',
     says: 'a delayed write from an older transaction joins the producer’s open transaction',
     invariants: ['old-producer-epoch-rejected', 'transactions-isolated', 'atomic-transactions'],

@@ -190,6 +190,8 @@ const transactional = object({
   latePermille: permille,
   /** The share that stay open while another producer takes over the ID, and then continue. */
   zombiePermille: permille,
+  /** The share that are followed at once by an aborted transaction, before their markers are written. */
+  earlyAbortPermille: v.optional(permille),
   /** Number of keys to cycle through, for compacted topics. By default records have no key. */
   keys: v.optional(integer(1)),
 })

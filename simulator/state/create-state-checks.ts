@@ -21,6 +21,7 @@ import { MetadataImagesCheck } from './metadata-images.ts'
 import { MetadataSnapshotsCheck } from './metadata-snapshots.ts'
 import { MetadataWatch } from './metadata-watch.ts'
 import { PartitionDecisionsCheck } from './partition-decisions.ts'
+import { ProducerFencingCheck } from './producer-fencing.ts'
 import { ProducerReplayCheck } from './producer-replay.ts'
 import { ProducerSessionsCheck } from './producer-sessions.ts'
 import { QuorumCommitsCheck } from './quorum-commits.ts'
@@ -71,6 +72,7 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
     new CoordinatorReplayCheck(replicas, REPLAYED_GROUPS),
     partitionDecisions,
     coordinatorDecisions,
+    new ProducerFencingCheck(state, report),
     new CoordinatorReplayCheck(replicas, REPLAYED_TRANSACTIONS),
     new CoordinatorReplayCheck(replicas, REPLAYED_SHARES),
     new EqualityCheck(replicas, metadata),

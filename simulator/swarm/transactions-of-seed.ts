@@ -98,6 +98,7 @@ function transactionalOf(
     abortPermille: sampler.pick('aborts', [0, 150, 400]),
     latePermille: sampler.pick('late', [0, 0, 60]),
     zombiePermille: sampler.pick('zombies', [0, 50, 150]),
+    earlyAbortPermille: sampler.pick('early aborts', [0, 0, 150]),
     ...timesOf(sampler),
   }
 }

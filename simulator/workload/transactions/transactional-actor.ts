@@ -170,9 +170,19 @@ class TransactionalIncarnation implements Incarnation {
 
   #onEnded(session: TransactionalSession, ending: Ending): void {
     if (this.#isOver) return
-    if (ending === 'ended') this.#next()
+    if (ending === 'ended') this.#afterEnd(session)
     else if (ending === 'over') this.#replace()
     else session.end(false, (last) => (last === 'ended' ? this.#next() : this.#replace()))
+  }
+
+  #afterEnd(session: TransactionalSession): void {
+    const { earlyAbortPermille = 0, topic } = this.#plan
+    // A plan without early aborts draws no number, so that saved schedules replay unchanged.
+    const mayAbort = earlyAbortPermille > 0 && !this.#isCalm && !this.#isStopped
+    if (!mayAbort || this.#context.random.below(1000) >= earlyAbortPermille) return this.#next()
+    if (!session.beginTransaction()) return this.#replace()
+    for (const record of this.#someRecords()) session.send({ topic, ...record })
+    session.end(false, (ending) => this.#onEnded(session, ending))
   }
 
   /** Starts a new producer with the same transactional ID, without notifying the old one. */

@@ -96,7 +96,7 @@ describe('InitProducerId', () => {
     ['Empty', '7/4', 'PRODUCER_FENCED'],
     ['Empty', '6/3', 'PRODUCER_FENCED'],
     ['Ongoing', '6/3', 'PRODUCER_FENCED'],
-    ['PrepareCommit', '6/3', 'PRODUCER_FENCED'],
+    ['PrepareCommit', '6/3', 'CONCURRENT_TRANSACTIONS'],
   ])('in %s of producer %s', (state, expected, outcome) => {
     expect(decide(transaction(state, { lastProducerEpoch: 2 }), expected)).toBe(outcome)
   })
@@ -175,8 +175,9 @@ describe('AddPartitionsToTxn', () => {
     ['Ongoing', '7/2', 'PRODUCER_FENCED'],
     ['Ongoing', '7/4', 'PRODUCER_FENCED'],
     ['Ongoing', '8/3', 'INVALID_PRODUCER_ID_MAPPING'],
-    ['PrepareCommit', '7/2', 'PRODUCER_FENCED'],
-    ['PrepareCommit', '8/3', 'INVALID_PRODUCER_ID_MAPPING'],
+    ['PrepareCommit', '7/2', 'CONCURRENT_TRANSACTIONS'],
+    // After the last epoch, EndTxn has already returned the next producer ID.
+    ['PrepareCommit', '8/0', 'CONCURRENT_TRANSACTIONS'],
   ])('in %s of producer %s', (state, producer, outcome) => {
     expect(decide(transaction(state), producer)).toBe(outcome)
   })
@@ -220,8 +221,9 @@ describe('EndTxn in transaction versions 0 and 1', () => {
   it.each<[TransactionState, string, string, string]>([
     ['Ongoing', '7/3', 'PrepareCommit 7/3 last -1 -> NONE', 'PrepareAbort 7/3 last -1 -> NONE'],
     ['Empty', '7/3', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE'],
-    ['PrepareCommit', '7/3', 'CONCURRENT_TRANSACTIONS', 'INVALID_TXN_STATE'],
-    ['PrepareAbort', '7/3', 'INVALID_TXN_STATE', 'CONCURRENT_TRANSACTIONS'],
+    ['PrepareCommit', '7/3', 'CONCURRENT_TRANSACTIONS', 'CONCURRENT_TRANSACTIONS'],
+    ['PrepareAbort', '7/3', 'CONCURRENT_TRANSACTIONS', 'CONCURRENT_TRANSACTIONS'],
+    ['PrepareAbort', '7/2', 'PRODUCER_FENCED', 'PRODUCER_FENCED'],
     ['CompleteCommit', '7/3', 'NONE', 'INVALID_TXN_STATE'],
     ['CompleteAbort', '7/3', 'INVALID_TXN_STATE', 'NONE'],
     ['Ongoing', '7/2', 'PRODUCER_FENCED', 'PRODUCER_FENCED'],
@@ -253,10 +255,12 @@ describe('EndTxn in transaction version 2', () => {
     ['CompleteCommit', '7/3', ITS, BUMPED],
     ['CompleteCommit', '7/2', '7/3', ITS],
     ['CompleteCommit', '7/1', PF, PF],
-    ['PrepareCommit', '7/2', AGAIN, ITS],
-    ['PrepareCommit', '7/3', PF, PF],
-    ['PrepareAbort', '7/2', ITS, AGAIN],
-    ['PrepareAbort', '7/3', PF, PF],
+    // Every request waits for the markers, including the end of the next transaction.
+    ['PrepareCommit', '7/2', AGAIN, AGAIN],
+    ['PrepareCommit', '7/3', AGAIN, AGAIN],
+    ['PrepareCommit', '8/0', AGAIN, AGAIN],
+    ['PrepareAbort', '7/2', AGAIN, AGAIN],
+    ['PrepareAbort', '7/3', AGAIN, AGAIN],
     ['Ongoing', '8/3', 'INVALID_PRODUCER_ID_MAPPING', 'INVALID_PRODUCER_ID_MAPPING'],
   ])('in %s of producer %s', (state, producer, commit, abort) => {
     expect([true, false].map((isCommit) => end(state, producer, isCommit, 2))).toEqual([
