@@ -155,6 +155,11 @@ export class PartitionLog {
     return this.#log.producers.entries()
   }
 
+  /** True if the log has a batch or marker of this producer with a higher epoch. */
+  hasNewerEpoch(producerId: ProducerId, epoch: number): boolean {
+    return this.#log.producers.hasNewerEpoch(producerId, epoch)
+  }
+
   /**
    * Starts verifying a transaction and returns the guard to pass to the append. Returns null if the
    * transaction is already open in this log.

@@ -92,6 +92,10 @@ export class ProducerState {
     return producer !== undefined && producer.txnFirstOffset >= 0 && producer.epoch === epoch
   }
 
+  hasNewerEpoch(producerId: ProducerId, epoch: number): boolean {
+    return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)
+  }
+
   /**
    * Returns null if the batch may be appended. The checks run in Kafka's order: duplicate,
    * transaction verification, epoch, sequence.
@@ -113,7 +117,7 @@ export class ProducerState {
     if (header.isControl) {
       return producer === undefined ? null : checkMarker(header, marker, producer, rules)
     }
-    if (producer !== undefined && header.producerEpoch < producer.epoch) {
+    if (producer !== undefined && this.hasNewerEpoch(header.producerId, header.producerEpoch)) {
       return oldEpoch(header, producer)
     }
     const verification = rules.isFromClient ? this.verifications.of(header.producerId) : null

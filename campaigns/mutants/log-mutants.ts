@@ -118,8 +118,8 @@ export const LOG_MUTANTS: readonly Mutant[] = mutantsOf('data', [
     says: 'a producer that was fenced by a newer epoch can still write',
     invariants: ['old-producer-epoch-rejected'],
     file: 'broker/log/producer-state.ts',
-    find: 'if (producer !== undefined && header.producerEpoch < producer.epoch) {',
-    replace: 'if (producer !== undefined && header.isControl) {',
+    find: 'return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)',
+    replace: 'return epoch < 0',
   },
   {
     name: 'duplicate-answered-with-zero',

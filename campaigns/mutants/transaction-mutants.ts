@@ -133,8 +133,8 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', 
     find: 'producer.txnFirstOffset >= 0 && producer.epoch === epoch',
     replace: 'producer.txnFirstOffset >= 0 && producer.epoch >= epoch',
     also: {
-      find: 'if (producer !== undefined && header.producerEpoch < producer.epoch) {',
-      replace: 'if (producer !== undefined && header.producerEpoch < 0) {',
+      find: 'return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)',
+      replace: 'return epoch < 0',
     },
   },
   {

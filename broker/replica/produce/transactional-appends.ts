@@ -153,6 +153,11 @@ export class TransactionalAppends {
         results.errors.set(index, error)
         continue
       }
+      // The coordinator would make a fenced producer retry until the last marker is written.
+      if (found.partition.log.hasNewerEpoch(producerId, producerEpoch)) {
+        results.errors.set(index, ErrorCode.INVALID_PRODUCER_EPOCH)
+        continue
+      }
       const guard = found.partition.beginVerification(request)
       if (guard === null) continue
       results.guards.set(index, guard)

@@ -212,6 +212,26 @@ describe('a transactional Produce', () => {
     expect(world.requested.length).toBeGreaterThan(3)
   })
 
+  it('is rejected without a verification if a marker has fenced its epoch', () => {
+    const world = new World().coordinate()
+    world.outcome({ support: 'implicit' })
+    world.end(true, 1)
+    world.errorOf = () => ErrorCode.CONCURRENT_TRANSACTIONS
+    const late = world.outcome({ support: 'implicit', sequence: 1 })
+    expect(late).toEqual([ErrorCode.INVALID_PRODUCER_EPOCH, null])
+    expect(world.requested).toHaveLength(1)
+  })
+
+  it('rejects a batch that was pipelined behind a rejected one, and accepts both in order', () => {
+    const world = new World().coordinate()
+    const send = (sequence: number) => world.outcome({ support: 'implicit', sequence })[0]
+    world.errorOf = () => ErrorCode.CONCURRENT_TRANSACTIONS
+    expect(send(0)).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
+    world.errorOf = () => ErrorCode.NONE
+    expect(send(1)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+    expect([send(0), send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
+  })
+
   it('is not verified where that is switched off, except when its partition must be added', () => {
     const world = new World({ 'transaction.partition.verification.enable': 'false' }).coordinate()
     expect(world.outcome()).toEqual([ErrorCode.NONE, null])
