@@ -3,6 +3,7 @@ import {
   brokerConfigDef,
   brokerSettings,
   parseBrokerConfig,
+  throttleConfigDef,
   type BrokerConfigSources,
 } from './config.ts'
 import { isClusterWide, isDynamic, isReadAtStartup, lacksListener } from './dynamic-config-rules.ts'
@@ -79,7 +80,8 @@ export class BrokerConfigs implements BrokerConfigSources {
       )
     }
     for (const [name, value] of values) {
-      const problem = brokerSettings.problemWith(name, value)
+      const checks = throttleConfigDef.keys.has(name) ? throttleConfigDef : brokerSettings
+      const problem = checks.problemWith(name, value)
       if (problem !== null) return problem
     }
     const perBrokerOnly = names.filter((name) => isDynamic(name) && !isClusterWide(name))

@@ -6,10 +6,12 @@ import {
   clientMetricsConfigDef,
   groupConfigDef,
   PROVIDED_SETTINGS,
+  throttleConfigDef,
   topicConfigDef,
   type BrokerConfigSources,
 } from './config.ts'
-import { baseSettingOf, isDynamic } from './dynamic-config-rules.ts'
+import { isDynamic } from './dynamic-config-rules.ts'
+import { splitSettingName } from './setting-checks.ts'
 import { brokerSettingOf, brokerSynonymsOf } from './topic-config-synonyms.ts'
 
 /** The source of a value (`configSource` in DescribeConfigs). */
@@ -82,7 +84,7 @@ export function describeTopic(
   })
 }
 
-/** Describes every known broker config, followed by any unknown dynamic configs. */
+/** Describes every known broker config, followed by any other dynamic configs. */
 export function describeBroker(broker: BrokerConfigSources): readonly DescribedConfig[] {
   const provided = broker.staticProperties[PROVIDED_SETTINGS]?.split(',') ?? []
   const known = publicKeys(brokerConfigDef.keys.values()).map((key) => {
@@ -93,8 +95,14 @@ export function describeBroker(broker: BrokerConfigSources): readonly DescribedC
     return { ...config, value: null, isSensitive: true, synonyms: withoutValues(config.synonyms) }
   })
   const dynamicNames = new Set([...broker.perBroker.keys(), ...broker.clusterWide.keys()])
-  const others = [...dynamicNames].filter((name) => !brokerConfigDef.keys.has(name))
-  return [...known, ...others.map((name) => describedOther(name, explicitValues(name, broker)))]
+  const others = [...dynamicNames]
+    .filter((name) => !brokerConfigDef.keys.has(name))
+    .map((name) => {
+      const { base } = splitSettingName(name)
+      const overridden = known.find((each) => each.name === base)?.synonyms ?? []
+      return describedOther(name, [...explicitValues(name, broker), ...overridden])
+    })
+  return [...known, ...others]
 }
 
 /** Describes only the cluster-wide dynamic configs. */
@@ -246,11 +254,14 @@ function described(
   }
 }
 
-/** Describes a per-listener or unknown config. An unknown config is treated as sensitive. */
+/** Describes a throttle, a per-listener config or an unknown config. An unknown config is treated as sensitive. */
 function describedOther(name: string, synonyms: readonly ConfigSynonym[]): DescribedConfig {
-  const key = brokerConfigDef.keys.get(baseSettingOf(name))
+  const throttle = throttleConfigDef.keys.get(name)
+  const key = throttle ?? brokerConfigDef.keys.get(splitSettingName(name).base)
   if (key !== undefined) {
-    return { ...described(key, synonyms[0]?.value ?? null, synonyms, !isDynamic(name)), name }
+    // Kafka reports every name with a listener prefix as read-only, although it can be changed.
+    const readOnly = throttle === undefined
+    return { ...described(key, synonyms[0]?.value ?? null, synonyms, readOnly), name }
   }
   const source = synonyms[0]?.source ?? ConfigSource.DEFAULT
   return {

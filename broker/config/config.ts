@@ -28,6 +28,16 @@ export const brokerConfigDef = new ConfigDef([...BROKER_KEYS, ...OWN_KEYS], 'bro
 
 export const brokerSettings = new SettingChecks(brokerConfigDef)
 
+/** The replication throttles (KIP-73, KIP-113), which exist only as dynamic broker configs. */
+export const throttleConfigDef = new ConfigDef(
+  [
+    'leader.replication.throttled.rate',
+    'follower.replication.throttled.rate',
+    'replica.alter.log.dirs.io.max.bytes.per.second',
+  ].map((name) => setting(name, 'long', Infinity, { importance: 'medium', valid: '[0,...]' })),
+  'broker',
+)
+
 export const topicConfigDef = new ConfigDef(TOPIC_KEYS, 'topic')
 
 /** Every group config of Kafka 4.4 (KIP-848 and later). */

@@ -130,7 +130,7 @@ export function baseSettingOf(name: string): string {
   return LISTENER_PREFIX.exec(name)?.[1] ?? name
 }
 
-/** Whether DescribeConfigs reports the config as writable. */
+/** Whether the config can be changed at run time. */
 export function isDynamic(name: string): boolean {
   const base = baseSettingOf(name)
   return CLUSTER_WIDE.has(base) || PER_BROKER.has(base) || PER_LISTENER.has(base)

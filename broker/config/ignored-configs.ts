@@ -3,7 +3,7 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { brokerSettings, groupConfigDef, topicConfigDef } from './config.ts'
+import { brokerSettings, groupConfigDef, throttleConfigDef, topicConfigDef } from './config.ts'
 import { isReadAtStartup } from './dynamic-config-rules.ts'
 
 const SCOPES: ReadonlyMap<number, 'topic' | 'group' | 'broker'> = new Map([
@@ -60,6 +60,9 @@ export class IgnoredConfigs {
   #brokerReason(name: string, text: string): string | null {
     if (!brokerSettings.isKnown(name)) {
       return `unknown setting "${name}"${brokerSettings.suggestionFor(name)}`
+    }
+    if (throttleConfigDef.keys.has(name) && !(Number(text) > 0)) {
+      return `${name}=${text} throttles nothing. Set a positive number of bytes per second.`
     }
     const warning = brokerSettings.warningFor(name, text, this.#properties)
     if (warning !== null || !isReadAtStartup(name)) return warning

@@ -83,19 +83,57 @@ describe('the configs of a running broker', () => {
     ])
   })
 
+  it.each([
+    'leader.replication.throttled.rate',
+    'follower.replication.throttled.rate',
+    'replica.alter.log.dirs.io.max.bytes.per.second',
+  ])('show %s while it is set, and reject an invalid rate', (name) => {
+    const bench = new Bench()
+    const writable = { name, isSensitive: false, readOnly: false, configType: 5 }
+    bench.set('', name, '456')
+    bench.set('1', name, '123')
+    expect(bench.described(name)).toMatchObject({ ...writable, value: '123', configSource: 2 })
+    expect(describeClusterDefault(bench.configs)).toMatchObject([{ ...writable, value: '456' }])
+    for (const resource of ['', '1']) bench.set(resource, name, null)
+    expect(bench.described(name)).toBeUndefined()
+    const validate = (value: string) => bench.configs.validate(new Map([[name, value]]), false)
+    expect(['0', '-1', '1MB'].map(validate)).toEqual([
+      null,
+      `Invalid value -1 for configuration ${name}: Value must be at least 0`,
+      `Invalid value 1MB for configuration ${name}: Not a number of type LONG`,
+    ])
+  })
+
+  it.each([
+    ['listener.name.x.', 'max.connections', '2147483647'],
+    ['listener.name.x.plain.', 'connections.max.reauth.ms', '0'],
+  ])('show %s%s with the config that it overrides', (prefix, base, fallback) => {
+    const bench = new Bench()
+    const name = prefix + base
+    bench.set('1', name, '50')
+    expect(bench.described(name)).toMatchObject({
+      value: '50',
+      readOnly: true,
+      synonyms: [
+        { name, value: '50', source: 2 },
+        { name: base, value: fallback, source: 5 },
+      ],
+    })
+  })
+
   it('never reveal a password or an unknown config', () => {
     const bench = new Bench()
     bench.set('1', 'listener.name.x.ssl.keystore.password', 'secret')
     bench.set('1', 'foo.bar', 'secret')
-    for (const [name, readOnly, configType] of [
-      ['listener.name.x.ssl.keystore.password', false, 9],
-      ['foo.bar', true, 0],
+    for (const [name, configType] of [
+      ['listener.name.x.ssl.keystore.password', 9],
+      ['foo.bar', 0],
     ] as const) {
       expect(bench.described(name)).toMatchObject({
         value: null,
         isSensitive: true,
         configSource: 2,
-        readOnly,
+        readOnly: true,
         configType,
         synonyms: [{ name, value: null, source: 2 }],
       })
