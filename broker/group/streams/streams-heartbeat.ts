@@ -218,8 +218,11 @@ export class HeartbeatStep {
     const hasChanged =
       request.memberEpoch === JOIN_EPOCH || !isSameTasks(before.assigned, member.assigned)
     // Kafka sends each assignment only once, so a member that lost the response never gets it.
+    // A member that sends an epoch from the latest step has received the response of that step.
     const isOutdated =
-      owned !== null && !isSameSet(new Set(owned.keys()), new Set(member.assigned.keys()))
+      request.memberEpoch === before.previousMemberEpoch &&
+      owned !== null &&
+      !isSameSet(new Set(owned.keys()), new Set(member.assigned.keys()))
     if (hasChanged && member.userEndpoint !== null) group.endpointEpoch += 1
     const hasEndpoints = request.endpointInformationEpoch !== group.endpointEpoch
     // Replay creates a new group again, with epoch 0.

@@ -52,6 +52,29 @@ describe('reconciliation', () => {
     expect(world.beat(a, { memberEpoch: 1 }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
   })
 
+  it('does not repeat an assignment whose epoch the member has acknowledged', () => {
+    const world = new StreamsWorld()
+    const [a, b] = [thread('a'), thread('b')]
+    world.settle(a, b)
+    // As in Kafka's testDynamicGroupConfig, which takes the next assignment for the new one.
+    const beat = () => world.beat(a, { activeTasks: [] })
+    expect(beat()).toMatchObject({ activeTasks: null, standbyTasks: null })
+    world.overrides.set('g', new Map([['streams.num.standby.replicas', '1']]))
+    expect(beat().standbyTasks).toMatchObject([{ partitions: [2, 3] }])
+  })
+
+  it('repeats a lost assignment that did not change the epoch', () => {
+    const world = new StreamsWorld()
+    const [a, b] = [thread('a'), thread('b')]
+    for (const member of [a, b]) world.beat(member)
+    for (const member of [a, b]) {
+      expect(world.send(member.nextRequest()).memberEpoch).toBe(member.epoch)
+      world.beat(member)
+      expect(member.active).toHaveLength(2)
+      world.beat(member)
+    }
+  })
+
   it('revokes all tasks while a topic is missing, and assigns new partitions', () => {
     const world = new StreamsWorld()
     const a = thread('a', { topology: topologyOf({ sourceTopics: ['foo'] }) })
