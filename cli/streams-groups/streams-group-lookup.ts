@@ -5,7 +5,13 @@ import type { ToolIo } from '../kafka-tool.ts'
 import { withCallName } from '../tool-errors.ts'
 
 const INTERNAL_SUFFIX =
-  /-(?:changelog|repartition|subscription-(?:registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
+  /(?:-(?:changelog|repartition|subscription-(?:registration|response)-topic)|(?:^|-)KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
+
+/** Whether Kafka Streams could have generated this name for an internal topic of the application. */
+export function hasInternalName(topic: string, applicationId: string): boolean {
+  const prefix = `${applicationId}-`
+  return topic.startsWith(prefix) && INTERNAL_SUFFIX.test(topic.slice(prefix.length))
+}
 
 export function describeStreamsGroup(
   admin: Admin,
@@ -38,7 +44,7 @@ export function internalTopicsOf(group: StreamsGroupDescription): readonly strin
 export function deletableTopicsOf(group: StreamsGroupDescription, io: ToolIo): readonly string[] {
   const { groupId } = group
   return internalTopicsOf(group).filter((topic) => {
-    if (topic.startsWith(`${groupId}-`) && INTERNAL_SUFFIX.test(topic)) return true
+    if (hasInternalName(topic, groupId)) return true
     const problem = `The internal topic '${topic}' is not inferred as internal and thus will not be deleted with the group '${groupId}'.`
     printGroupError(problem, io)
     return false

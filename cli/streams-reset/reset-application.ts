@@ -1,7 +1,7 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { partitionsInHashOrder } from '../../src/base/java-hash-map.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Admin } from '../../src/client/index.ts'
+import type { Admin, StreamsGroupDescription } from '../../src/client/index.ts'
 import { javaList } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { latestOffsets } from '../offsets/log-offsets.ts'
@@ -9,9 +9,7 @@ import type { NewOffset } from '../offsets/new-offsets.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 import { offsetIn, planInputOffsets } from './input-offsets.ts'
-
-const INTERNAL_SUFFIX =
-  /-(?:changelog|repartition|subscription-(?:registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
+import { selectInternalTopics } from './internal-topics.ts'
 
 /** The partition count of each topic in the cluster. */
 type Topics = ReadonlyMap<string, number>
@@ -24,8 +22,9 @@ export async function resetApplication(
 ): Promise<number> {
   const described = (await admin.describeAllTopics()).filter(({ isInternal }) => !isInternal)
   const topics = new Map(described.map(({ name, partitions }) => [name, partitions.length]))
+  const streamsGroup = await findEmptyStreamsGroup(admin, options.value('application-id') ?? '')
   // Kafka's tool checks these names last, when it has already changed the offsets.
-  const internal = internalTopics(topics, options)
+  const internal = await selectInternalTopics(admin, [...topics.keys()], streamsGroup, options, io)
   await requireEmptyGroup(admin, options, io)
   if (options.has('dry-run')) {
     io.out(
@@ -42,18 +41,22 @@ export async function resetApplication(
   return areAllFound ? 0 : 1
 }
 
-function internalTopics(topics: Topics, options: ParsedOptions): readonly string[] {
-  const prefix = `${options.value('application-id')}-`
-  const own = new Set([...options.values('input-topics'), ...options.values('intermediate-topics')])
-  const inferred = [...topics.keys()].filter(
-    (name) => name.startsWith(prefix) && INTERNAL_SUFFIX.test(name) && !own.has(name),
-  )
-  if (!options.has('internal-topics')) return inferred
-  const specified = options.values('internal-topics')
-  if (specified.every((name) => inferred.includes(name))) return specified
+/** Returns null unless the application uses `group.protocol=streams`. Throws if it is running. */
+async function findEmptyStreamsGroup(
+  admin: Admin,
+  groupId: string,
+): Promise<StreamsGroupDescription | null> {
+  const group = await admin.streamsGroups.describe(groupId).catch((error: unknown) => {
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND') || hasErrorCode(error, 'UNSUPPORTED_VERSION'))
+      return null
+    throw error
+  })
+  if (group === null || group.members.length === 0) return group
+  const memberIds = group.members.map(({ memberId }) => memberId)
   throw new ToolError(
-    'Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. ' +
-      'Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
+    `Streams group '${groupId}' is still active and has following members: ${javaList(memberIds)}. ` +
+      "Stop every instance first. '--force' cannot remove them; a crashed member leaves after its session timeout.",
+    'java.lang.IllegalStateException',
   )
 }
 

@@ -2,6 +2,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { streamsApplicationResetTool } from '../../cli/commands/streams-application-reset.ts'
+import {
+  countingTopology as countingSubtopologies,
+  StreamsThread,
+} from '../support/broker/streams-thread.ts'
+import { sendHeartbeat, untilActive } from '../support/client/streams-heartbeats.ts'
 import { runPlainLine } from '../support/process/tool-run.ts'
 import { countingTopology, TestApplication } from '../support/streams/test-application.ts'
 
@@ -43,6 +48,35 @@ describe.concurrent('streams-application-reset', () => {
 
     await app.start(countingTopology())
     expect(await app.output(4)).toEqual(['a1', 'a2', 'a1', 'a2'])
+  })
+
+  it('keeps the topics of an application whose ID extends its own', async () => {
+    const others = ['app-two-counts-changelog', 'app-two-words-repartition']
+    const responses = 'app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic'
+    const names = [responses, 'app-two-changelog', 'app-twofold-a-changelog', ...others]
+    const topics = Object.fromEntries(names.map((name) => [name, {}]))
+    await using app = await TestApplication.create(1, { topics })
+    await app.k.admin.groups.alterOffsets('app-two', [{ topic: 'in', partition: 0, offset: 0 }])
+    const { code, err } = await reset(app, '--input-topics in')
+    expect([code, await topicsOf(app)]).toEqual([0, [...others, 'in', 'out']])
+    expect(err).toContain(`[${others.join(', ')}], which may belong to the application 'app-two'`)
+    await reset(app, `--internal-topics ${others[0]}`)
+    expect(await topicsOf(app)).toEqual([others[1], 'in', 'out'])
+  })
+
+  it('rejects an active streams group, and trusts the topology of an empty one', async () => {
+    await using app = await TestApplication.create()
+    const { admin } = app.k
+    const topology = countingSubtopologies('app-two', 'in')
+    const thread = new StreamsThread('m', { groupId: 'app', topology })
+    await untilActive(admin, thread, 2)
+    await admin.groups.alterOffsets('app-two', [{ topic: 'in', partition: 0, offset: 0 }])
+    const active = await reset(app, '--force')
+    expect(active.err).toContain("Streams group 'app' is still active")
+    expect([active.code, (await topicsOf(app)).length]).toEqual([1, 4])
+    await sendHeartbeat(admin, thread, { memberEpoch: -1 })
+    expect(await reset(app, '--input-topics in')).toMatchObject({ code: 0, err: '' })
+    expect(await topicsOf(app)).toEqual(['in', 'out'])
   })
 
   it('removes the member of a crashed instance with --force, but not in a dry run', async () => {
