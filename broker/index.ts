@@ -10,6 +10,7 @@ export type { BrokerNode, NodeOptions, ShutdownKind } from './node/node.ts'
 export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
   return new BrokerNode(options, ports)
 }
+export type { AwaitedMember } from './group/awaited-members.ts'
 export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
 export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './inspect/live-node-view.ts'
 export { liveStateOf, rebuiltStateOf } from './log/log-state.ts'

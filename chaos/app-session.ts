@@ -1,4 +1,5 @@
 // The application's part of a run: its processes, its inputs and its outputs.
+import { describeRebalances } from '../fixture/internal.ts'
 import { KafketteError } from '../src/base/errors.ts'
 import type { Baseline } from './verdict/baseline.ts'
 import { CatchUp } from './watch/catch-up.ts'
@@ -213,6 +214,7 @@ export class AppSession {
       supervisor,
       silenceMs: scenario.timeout === undefined ? SILENCE_MS : timeoutMs,
       lastFetchMs: () => traffic.lastFetchMs,
+      rebalances: () => describeRebalances(environment.cluster.brokers),
     })
     return { source, watch, catchUp }
   }

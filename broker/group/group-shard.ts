@@ -15,11 +15,12 @@ import {
   type ReplayedRecord,
   type ShardPorts,
 } from '../coordinator/shard.ts'
+import { findAwaitedMembers, type AwaitedMember } from './awaited-members.ts'
 import { ClassicGroup } from './classic-group.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { ConsumerGroups } from './consumer/consumer-groups.ts'
 import type { CoordinatorContext, Group, GroupKind, ShardContext } from './group.ts'
-import type { GroupConfig } from './group-config.ts'
+import type { GroupConfig, GroupSetting } from './group-config.ts'
 import { JoinHandler, type Join } from './join.ts'
 import { MembershipHandler } from './membership.ts'
 import { ModernGroup } from './modern/modern-group.ts'
@@ -61,6 +62,7 @@ export class GroupShard implements CoordinatorShard {
   readonly #membership: MembershipHandler
   readonly #ports: ShardPorts
   readonly #config: GroupConfig
+  readonly #settingOf: GroupSetting
   readonly #rebalance: Rebalance
   readonly #joins: JoinHandler
   readonly #kinds: readonly GroupKind[]
@@ -75,6 +77,7 @@ export class GroupShard implements CoordinatorShard {
     const findGroup = (groupId: string): ClassicGroup | null => this.classicGroup(groupId)
     this.#ports = ports
     this.#config = config
+    this.#settingOf = shared.settingOf
     this.#rebalance = new Rebalance({ config, clock, events, timers, findGroup })
     const rebalance = this.#rebalance
     this.#joins = new JoinHandler({ config, clock, random, rebalance, findGroup })
@@ -100,6 +103,10 @@ export class GroupShard implements CoordinatorShard {
   classicGroup(groupId: string): ClassicGroup | null {
     const group = this.groups.get(groupId)
     return group instanceof ClassicGroup ? group : null
+  }
+
+  awaitedMembers(group: Group): readonly AwaitedMember[] {
+    return findAwaitedMembers(group, this.#settingOf)
   }
 
   replay(replayed: ReplayedRecord): void {

@@ -208,6 +208,7 @@ function groupViews(shard: GroupShard): readonly GroupView[] {
     members: [...group.memberIds],
     offsets: committedOffsets(shard, group.groupId),
     isSubscribedTo: (topic) => group.isSubscribedTo(topic),
+    awaitedMembers: () => shard.awaitedMembers(group),
   }))
 }
 

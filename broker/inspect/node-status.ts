@@ -1,4 +1,5 @@
 import type { RoleKind } from '../controller/quorum/quorum-state.ts'
+import type { AwaitedMember } from '../group/awaited-members.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import type { Partition } from '../replica/partition.ts'
@@ -68,6 +69,7 @@ export interface GroupStatus {
   readonly state: string
   readonly generation: number
   readonly members: number
+  readonly awaited: readonly AwaitedMember[]
   readonly offsets: readonly (readonly [topicPartition: string, committed: number])[]
 }
 
@@ -88,13 +90,14 @@ export function readNodeStatus(view: NodeView): NodeStatus {
 export function readGroups(view: NodeView): readonly GroupStatus[] {
   return [...view.groupShards()]
     .flatMap((shard) => (shard.isActive ? [...shard.groups()] : []))
-    .map(({ groupId, type, state, generation, members, offsets }) => ({
-      groupId,
-      type,
-      state,
-      generation,
-      members: members.length,
-      offsets: [...offsets],
+    .map((group) => ({
+      groupId: group.groupId,
+      type: group.type,
+      state: group.state,
+      generation: group.generation,
+      members: group.members.length,
+      awaited: group.awaitedMembers(),
+      offsets: [...group.offsets],
     }))
 }
 

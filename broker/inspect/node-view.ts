@@ -1,3 +1,4 @@
+import type { AwaitedMember } from '../group/awaited-members.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RoleKind } from '../controller/quorum/quorum-state.ts'
@@ -87,4 +88,5 @@ export interface GroupView {
   readonly members: readonly string[]
   readonly offsets: ReadonlyMap<string, number>
   isSubscribedTo(topic: string): boolean
+  awaitedMembers(): readonly AwaitedMember[]
 }

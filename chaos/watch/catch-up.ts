@@ -27,6 +27,8 @@ export interface CatchUpOptions {
   /** Replaces `timeoutMs` if a consumer has also stopped sending requests. */
   readonly silenceMs: number
   readonly lastFetchMs: () => number
+  /** Names the members that rebalances are waiting for. */
+  readonly rebalances: () => Promise<readonly string[]>
   readonly onWaiting: (text: string) => void
 }
 
@@ -136,14 +138,14 @@ export class CatchUp {
     return supervisor.instances.find((each) => each.memberIds.size > 0 && each.lastSeenMs < limitMs)
   }
 
-  #describe(silent: Instance | undefined): Stall {
-    const { supervisor, timeoutMs, silenceMs } = this.#options
+  async #describe(silent: Instance | undefined): Promise<Stall> {
+    const { supervisor, timeoutMs, silenceMs, rebalances } = this.#options
     const text =
       silent === undefined
         ? describeStall(timeoutMs)
         : `${supervisor.nameOf(silent)} is still running, but has stopped consuming: it made no progress for ${formatMs(silenceMs)}, and sends no heartbeats`
     return {
-      text: supervisor.withOutput(text, silent),
+      text: supervisor.withOutput([text, ...(await rebalances())].join('\n'), silent),
       quietMs: silent === undefined ? timeoutMs : silenceMs,
       silent,
     }

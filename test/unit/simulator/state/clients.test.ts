@@ -167,6 +167,7 @@ describe('producer sessions', () => {
 function shard(change: Partial<GroupView>, dump = ''): GroupShardView {
   const group: GroupView = {
     isSubscribedTo: () => false,
+    awaitedMembers: () => [],
     groupId: 'g',
     type: 'classic',
     state: 'Stable',
