@@ -1,7 +1,13 @@
 import { flushCompileCache } from 'node:module'
 import { saveCodeCache } from '../src/real/code-cache.ts'
 
-/** Unlike heap sizes, these flags can be set at run time. See `docs/reference/benchmarks.md`. */
+/**
+ * Node warns that a flag set after start-up may crash the process or do nothing, so the flags are set
+ * only on the major versions on which they were tested.
+ */
+const TESTED_NODE = /^(22|24|26)\./
+
+/** See `docs/reference/benchmarks.md`. */
 const FLAGS = {
   broker: [
     // Replication keeps requests alive long enough for the young generation to grow to 128 MiB.
@@ -23,6 +29,7 @@ const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/
 
 /** Trades CPU time for lower memory use, unless the user has sized the young generation. */
 export function keepHeapSmall(role: keyof typeof FLAGS): void {
+  if (!TESTED_NODE.test(process.versions.node)) return
   if (OWN_CHOICE.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '))) return
   // Save the caches first: the next start would reject code cached under different flags.
   saveCodeCache()
