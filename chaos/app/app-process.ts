@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { LaunchedProcess, type Command } from '../../launch/process/launched-process.ts'
+import { guardGroup, signalProcess } from '../../src/real/process-tree.ts'
 import { commandSpawner, killWindowsTree } from '../../src/real/user-command.ts'
 import type { HookCommand } from '../external/external-types.ts'
 
@@ -28,15 +29,10 @@ export class AppProcess extends LaunchedProcess {
     })
     const { pid } = this.child
     if (pid === undefined || !HAS_GROUPS) return
-    // The guard's input closes when this process ends, even if SIGKILL leaves no time to clean up.
-    const guard = spawn('/bin/sh', ['-c', `read _; kill -s KILL -- -${pid}`], {
-      stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true,
-    })
-    guard.once('error', () => undefined).unref()
+    const dismissGuard = guardGroup(pid)
     void this.exited.then(() => {
-      guard.kill('SIGKILL')
-      signalGroup(pid, 'SIGKILL')
+      dismissGuard()
+      signalProcess(-pid, 'SIGKILL')
     })
   }
 
@@ -44,7 +40,7 @@ export class AppProcess extends LaunchedProcess {
   override kill(signal: NodeJS.Signals = 'SIGKILL'): void {
     const { pid } = this.child
     if (pid === undefined || this.isClosed) return
-    if (HAS_GROUPS) signalGroup(pid, signal)
+    if (HAS_GROUPS) signalProcess(-pid, signal)
     else if (this.isRunning) killWindowsTree(this.child)
     if (signal !== 'SIGKILL') return
     // A descendant in another group may hold the pipes, which would keep `exited` pending.
@@ -59,12 +55,4 @@ export function directoryOf(cwd: HookCommand['cwd']): string | undefined {
 
 function spawnInShell(line: string, _: readonly string[], options: SpawnOptions): ChildProcess {
   return spawn(line, { ...options, shell: true })
-}
-
-function signalGroup(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-pid, signal)
-  } catch {
-    // The group has no processes left.
-  }
 }

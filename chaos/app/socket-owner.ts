@@ -1,5 +1,5 @@
 import { LaunchedProcess } from '../../launch/process/launched-process.ts'
-import { findGroupMembers, findSocketInodes, hasSocket } from '../external/linux-processes.ts'
+import { findGroupMembers, findSocketInodes, hasSocket } from '../../src/real/linux-processes.ts'
 
 const LSOF_TIMEOUT_MS = 2000
 

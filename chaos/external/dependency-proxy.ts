@@ -9,7 +9,7 @@ import { within } from '../../src/real/until.ts'
 import { formatMs } from '../run-clock.ts'
 import { ActiveEffects, type ActiveEffect } from './active-effects.ts'
 import { splitAddress } from './dependency-address.ts'
-import { findSocketInodes } from './linux-processes.ts'
+import { findSocketInodes } from '../../src/real/linux-processes.ts'
 
 export type { ActiveEffect }
 

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { Cluster } from '../../fixture/index.ts'
+import { findGroupMembers } from '../../src/real/linux-processes.ts'
+import { signalProcess } from '../../src/real/process-tree.ts'
 import { clearTimeout, setImmediate, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { AppProcess, directoryOf } from '../app/app-process.ts'
@@ -7,7 +9,6 @@ import { formatMs } from '../run-clock.ts'
 import type { RunContext } from '../scenario.ts'
 import type { HookCommand } from './external-types.ts'
 import { hookError, type LineParser } from './hook-output.ts'
-import { findGroupMembers } from './linux-processes.ts'
 
 /** How long a command's background processes may keep its output open after it has exited. */
 const LINGER_MS = 1000
@@ -82,13 +83,7 @@ export class HookProcess extends AppProcess {
     const { pid } = this.child
     const members = pid === undefined || this.isClosed ? [] : findGroupMembers([pid])
     super.kill(signal)
-    for (const member of members) {
-      try {
-        process.kill(member.pid, signal ?? 'SIGKILL')
-      } catch {
-        // The process has already exited.
-      }
-    }
+    for (const member of members) signalProcess(member.pid, signal ?? 'SIGKILL')
   }
 
   /** Adds the end of the command's diagnostic output. */

@@ -15,7 +15,7 @@ import {
 } from '../start/cluster-flags.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
-import { listenForShutdown, type StopRequest } from '../shutdown.ts'
+import { listenForShutdown, REPEAT_GRACE_MS, type StopRequest } from '../shutdown.ts'
 import { startApplication } from './start-application.ts'
 
 const PORT = 9092
@@ -125,7 +125,9 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
   if (flags.containerPort !== undefined && flags.containerHost === undefined) {
     throw new ConfigError('--container-port requires --container-host')
   }
-  const stop = listenForShutdown({ stopsOnStdinEnd: isJson })
+  // An immediate exit would kill the command while it is shutting down.
+  const repeatGraceMs = command.length > 0 ? REPEAT_GRACE_MS : 0
+  const stop = listenForShutdown({ stopsOnStdinEnd: isJson, repeatGraceMs })
   try {
     const port = flags.port ?? (command.length > 0 ? 0 : PORT)
     const started = await startUnlessAborted({ ...flags, port }, command.length > 0, stop)

@@ -1,9 +1,12 @@
 // Programs find the cluster through the environment of a wrapped command, or through --json.
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { startApplication } from '../../cli/commands/start-application.ts'
+import { findGroupMembers } from '../../src/real/linux-processes.ts'
 import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
+import { eventually } from '../support/eventually.ts'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 
 describe('kafkette start -- command', () => {
@@ -25,6 +28,38 @@ describe('kafkette start -- command', () => {
     cli.kill('SIGTERM')
     expect(await cli.end()).toMatchObject({ code: 143 })
     expect(isAlive(Number(pid))).toBe(false)
+  })
+
+  it.each(['SIGTERM', 'SIGKILL'] as const)(
+    'stops the children of a shell on %s',
+    async (signal) => {
+      await using cli = kafkette(
+        'start',
+        '--',
+        'sh',
+        '-c',
+        '(sleep 600 & echo $!); sleep 600 & echo $!; wait',
+      )
+      const pids = (await cli.text(/^(\d+)\n(\d+)\n/)).slice(1).map(Number)
+      expect(findGroupMembers(pids)).toHaveLength(2)
+      cli.kill(signal)
+      await expect.poll(() => findGroupMembers(pids), { timeout: 9000 }).toEqual([])
+      await cli.end()
+    },
+  )
+
+  it('kills a descendant that has left the group and ignores SIGTERM', async () => {
+    const directory = temporaryDirectory()
+    onTestFinished(() => removeDirectory(directory))
+    const file = join(directory, 'pid')
+    const stubborn = `trap "" TERM; echo $$ > "$FILE"; exec sleep 600`
+    const requested = eventually(() => expect(readFileSync(file, 'utf8')).toMatch(/\n/)).then(
+      () => 'SIGTERM',
+    )
+    const stop = { requested, signal: new AbortController().signal, release: () => undefined }
+    const command = ['sh', '-c', `setsid sh -c '${stubborn}' & wait`]
+    expect(await startApplication(command, { FILE: file }, stop, 100)).toBe(143)
+    await expect.poll(() => findGroupMembers([Number(readFileSync(file, 'utf8'))])).toEqual([])
   })
 
   it('reports when there is no such command', async () => {

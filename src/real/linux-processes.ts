@@ -10,7 +10,10 @@ export interface GroupMember {
   readonly groupId: number
 }
 
-/** Includes descendants in other groups, if they kept the leader's session or their parent. */
+/**
+ * Finds the processes with these process, group or session IDs, and their descendants. Zombies are
+ * omitted, because a container may have no init process that reaps them.
+ */
 export function findGroupMembers(groupIds: readonly number[]): readonly GroupMember[] {
   const pids = orElse([], () => readdirSync('/proc')).filter((name) => /^\d+$/.test(name))
   const members = new Map<number, number>()
@@ -19,8 +22,9 @@ export function findGroupMembers(groupIds: readonly number[]): readonly GroupMem
     const stat = orElse('', () => readFileSync(`/proc/${pid}/stat`, 'latin1'))
     // The fields follow the program's name, which may contain spaces and parentheses.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 4)
+    if (stat === '' || fields[0] === 'Z') continue
     const [, parent = 0, group, session] = fields.map(Number)
-    const groupId = groupIds.find((id) => id === group || id === session)
+    const groupId = groupIds.find((id) => id === pid || id === group || id === session)
     if (groupId === undefined) others.push({ pid, parent })
     else members.set(pid, groupId)
   }
