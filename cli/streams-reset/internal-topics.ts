@@ -18,10 +18,11 @@ export async function selectInternalTopics(
   io: ToolIo,
 ): Promise<readonly string[]> {
   const applicationId = options.value('application-id') ?? ''
-  const inputs = [...options.values('input-topics'), ...options.values('intermediate-topics')]
-  const inferred = names.filter(
-    (name) => hasInternalName(name, applicationId) && !inputs.includes(name),
-  )
+  const inputs = new Set([
+    ...options.values('input-topics'),
+    ...options.values('intermediate-topics'),
+  ])
+  const inferred = names.filter((name) => hasInternalName(name, applicationId) && !inputs.has(name))
   if (options.has('internal-topics')) return specifiedTopics(inferred, options)
   const listed = streamsGroup === null ? [] : internalTopicsOf(streamsGroup)
   const longerIds = (await admin.groups.list())

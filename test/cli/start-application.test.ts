@@ -53,12 +53,13 @@ describe('kafkette start -- command', () => {
     onTestFinished(() => removeDirectory(directory))
     const file = join(directory, 'pid')
     const stubborn = `trap "" TERM; echo $$ > "$FILE"; exec sleep 600`
-    const requested = eventually(() => expect(readFileSync(file, 'utf8')).toMatch(/\n/)).then(
-      () => 'SIGTERM',
-    )
+    const { promise: requested, resolve } = Promise.withResolvers<string>()
     const stop = { requested, signal: new AbortController().signal, release: () => undefined }
     const command = ['sh', '-c', `setsid sh -c '${stubborn}' & wait`]
-    expect(await startApplication(command, { FILE: file }, stop, 100)).toBe(143)
+    const exitCode = startApplication(command, { FILE: file }, stop, 100)
+    await eventually(() => expect(readFileSync(file, 'utf8')).toContain('\n'))
+    resolve('SIGTERM')
+    expect(await exitCode).toBe(143)
     await expect.poll(() => findGroupMembers([Number(readFileSync(file, 'utf8'))])).toEqual([])
   })
 
