@@ -180,8 +180,9 @@ export class TransactionManager implements ProducerIds {
       })
     }
     if (this.#isProtocol2) return commit()
+    const pending = this.#pending
     this.#whenAdded(() => {
-      if (this.#pending === null) return
+      if (this.#pending !== pending) return
       this.#requests.addOffsets(id, group.groupId, (error, _, severity) => {
         if (error === null) commit()
         else this.#settle(error, severity)
@@ -330,9 +331,17 @@ export class TransactionManager implements ProducerIds {
     }
     const { cluster } = this.#options
     cluster.emit('client.transaction-failed', { severity, why: error.message })
+    this.#abandonOffsets()
     const isCall = this.#pending !== null && this.#pending.name !== 'abortTransaction'
     if (severity === 'fatal' || isCall) this.#finish(error)
     if (severity === 'fatal') this.#options.failAll(error)
+  }
+
+  /** An error ends `sendOffsets`, so a later result of its request would complete another call. */
+  #abandonOffsets(): void {
+    const wasInFlight = this.#requests.abandonOffsets()
+    // With protocol 1, only a new epoch keeps that request out of the next transaction.
+    if (wasInFlight && !this.#isProtocol2) this.#needsEpochBump = true
   }
 
   #transitionTo(to: TransactionState): void {

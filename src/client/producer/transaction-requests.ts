@@ -59,7 +59,7 @@ export class TransactionRequests {
   readonly #options: TransactionRequestsOptions
   readonly #coordinator: Coordinator
   readonly #groups = new Map<string, Coordinator>()
-  readonly #inFlight = new Set<Cancellable>()
+  readonly #inFlight = new Map<Cancellable, Operation>()
 
   constructor(options: TransactionRequestsOptions) {
     this.#options = options
@@ -184,9 +184,19 @@ export class TransactionRequests {
     )
   }
 
+  /** Abandons the AddOffsetsToTxn or TxnOffsetCommit in flight. Returns false if there is none. */
+  abandonOffsets(): boolean {
+    for (const [request, operation] of this.#inFlight) {
+      if (operation !== 'add-offsets' && operation !== 'commit-offsets') continue
+      request.abandon()
+      return this.#inFlight.delete(request)
+    }
+    return false
+  }
+
   /** Abandons all requests without calling their callbacks. */
   close(): void {
-    for (const each of this.#inFlight) each.abandon()
+    for (const each of this.#inFlight.keys()) each.abandon()
     this.#inFlight.clear()
   }
 
@@ -229,7 +239,7 @@ export class TransactionRequests {
         else done(normalizeFencedError(error), null, severityOf(operation, error))
       },
     })
-    this.#inFlight.add(running)
+    this.#inFlight.set(running, operation)
   }
 
   /** Returns the most severe partition error. */

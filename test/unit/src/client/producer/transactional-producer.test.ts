@@ -74,7 +74,12 @@ function setUp(level: 0 | 2, properties: Properties = {}) {
       expect(isTransactional && body.transactionalId === 'copy').toBe(true)
       return [producerEpoch, baseSequence]
     })
-  return { scripted, broker, world, producer, run, send, begun, log, stamps }
+  const rejectNextBatch = (errorCode: ErrorCode) => {
+    const topicId = scripted.topics.get('t')!.id
+    const responses = [{ name: 't', topicId, partitionResponses: [{ index: 0, errorCode }] }]
+    broker.next(produceApi, (_request, reply) => reply({ responses }))
+  }
+  return { scripted, broker, world, producer, run, send, begun, log, stamps, rejectNextBatch }
 }
 
 function refused(errorCode: ErrorCode) {
@@ -127,19 +132,9 @@ describe('a transaction of protocol 1', () => {
   })
 
   it('has a new epoch after one in which a batch was lost', async () => {
-    const { producer, broker, run, send, begun, log, stamps, scripted } = setUp(0)
+    const { producer, run, send, begun, log, stamps, rejectNextBatch } = setUp(0)
     await begun()
-    broker.next(produceApi, (_request, reply) =>
-      reply({
-        responses: [
-          {
-            name: 't',
-            topicId: scripted.topics.get('t')!.id,
-            partitionResponses: [{ index: 0, errorCode: ErrorCode.INVALID_TXN_STATE }],
-          },
-        ],
-      }),
-    )
+    rejectNextBatch(ErrorCode.INVALID_TXN_STATE)
     await expect(run(send('a'))).rejects.toMatchObject({ code: 'INVALID_TXN_STATE' })
     await expect(run(send('b'))).rejects.toMatchObject({ code: 'ABORTABLE_TRANSACTION' })
     await expect(run(producer.commitTransaction())).rejects.toMatchObject({
@@ -310,6 +305,37 @@ describe('errors', () => {
     await run(producer.abortTransaction())
     expect(producer.transactions!.state).toBe('READY')
   })
+
+  it.each([
+    [2, 'TxnOffsetCommit', ErrorCode.NONE],
+    [2, 'TxnOffsetCommit', ErrorCode.INVALID_PRODUCER_EPOCH],
+    [0, 'TxnOffsetCommit', ErrorCode.NONE],
+    [0, 'AddOffsetsToTxn', ErrorCode.NONE],
+  ] as const)(
+    'of a batch at level %i stop the retries of %s, whose result (%i) would end the next commit',
+    async (level, api, lateError) => {
+      const { producer, broker, run, send, begun, rejectNextBatch } = setUp(level)
+      let errorCode: ErrorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+      if (api === 'AddOffsetsToTxn')
+        broker.on(addOffsetsToTxnApi, (_, reply) => reply({ errorCode }))
+      broker.on(txnOffsetCommitApi, (_request, reply) =>
+        reply({ topics: [{ name: 'in', partitions: [{ partitionIndex: 1, errorCode }] }] }),
+      )
+      await begun()
+      const offsets = producer.sendOffsetsToTransaction(OFFSETS, GROUP).catch((error) => error.code)
+      rejectNextBatch(ErrorCode.INVALID_RECORD)
+      await expect(run(send('a'))).rejects.toMatchObject({ code: 'INVALID_RECORD' })
+      expect(await offsets).toBe('INVALID_RECORD')
+      await run(producer.abortTransaction())
+
+      producer.beginTransaction()
+      await run(send('b'))
+      errorCode = lateError
+      broker.on(endTxnApi, refused(ErrorCode.CONCURRENT_TRANSACTIONS))
+      await expect(run(producer.commitTransaction())).rejects.toThrow('timed out')
+      expect(producer.transactions!.state).toBe('COMMITTING_TRANSACTION')
+    },
+  )
 
   it('from AddPartitionsToTxn are abortable, and the abort fails the unsent records', async () => {
     const { producer, broker, run, send, begun, log } = setUp(0)
