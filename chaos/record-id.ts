@@ -1,7 +1,10 @@
 import { isUtf8 } from 'node:buffer'
+import { types } from 'node:util'
 import type { ReadRecord } from '../fixture/index.ts'
 import { tolerateLoss } from '../src/base/data-loss.ts'
+import { rawJson } from '../src/base/exact-json.ts'
 import { fitsDouble } from '../src/base/record-json.ts'
+import type { ProducerHeader } from '../src/client/index.ts'
 import type { RecordPosition } from './report.ts'
 import type { RecordMatch } from './scenario.ts'
 
@@ -31,16 +34,12 @@ export function externalItem(
 /** Replaces a key or a value that has a registered schema by its JSON. */
 export function decodeItem(record: ReadRecord): Item {
   const { topic, partition, offset, rawHeaders } = record
-  const headers = Object.fromEntries(
-    rawHeaders.map(({ key, value }) => [key, value?.toString() ?? null]),
-  )
+  const headers = headerTexts(rawHeaders)
   const decode = (bytes: Buffer | null, part: 'decoded' | 'decodedKey'): Buffer | null => {
     if (bytes?.[0] !== SCHEMA_MAGIC_BYTE) return bytes
     try {
       const value = tolerateLoss(() => record[part])
-      const replacer = (_: string, each: unknown): unknown =>
-        typeof each === 'bigint' ? `${each}` : each
-      return Buffer.from(typeof value === 'string' ? value : JSON.stringify(value, replacer))
+      return Buffer.from(typeof value === 'string' ? value : (comparableJson(value) ?? ''))
     } catch {
       // Other binary data can start with the same byte.
       return bytes
@@ -80,10 +79,26 @@ export function textOf(bytes: Buffer | null): string | null {
   return isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`
 }
 
+export function headerTexts(headers: readonly ProducerHeader[]): RecordContent['headers'] {
+  return Object.fromEntries(
+    headers.map(({ key, value }) => [key, typeof value === 'string' ? value : textOf(value)]),
+  )
+}
+
+/** Like `JSON.stringify`, which would give every `Set` or `Map`, and NaN and null, the same text. */
+export function comparableJson(value: unknown): string | undefined {
+  return JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part === 'bigint') return rawJson(String(part))
+    if (typeof part === 'number' && !Number.isFinite(part)) return String(part)
+    return types.isSet(part) || types.isMap(part) ? [...part] : part
+  })
+}
+
 /** Returns null if the bytes are not JSON. */
 export function parseJson(bytes: Buffer | null): unknown {
+  if (bytes === null || !isUtf8(bytes)) return null
   try {
-    return JSON.parse(bytes?.toString() ?? 'null', keepLongNumbers)
+    return JSON.parse(bytes.toString(), keepLongNumbers)
   } catch {
     return null
   }

@@ -1,8 +1,7 @@
 // The limits on the output of a sink or a workload, and the line format of their commands.
 import { isUtf8 } from 'node:buffer'
 import { KafketteError } from '../../src/base/errors.ts'
-import { rawJson } from '../../src/base/exact-json.ts'
-import { quote, textOf } from '../record-id.ts'
+import { comparableJson, quote, textOf } from '../record-id.ts'
 
 export const MIB = 1024 * 1024
 const MAX_ID_BYTES = 1024
@@ -41,9 +40,7 @@ export function toText(value: unknown): string | null {
   if (ArrayBuffer.isView(value)) {
     return textOf(Buffer.from(value.buffer, value.byteOffset, value.byteLength))
   }
-  const keepDigits = (_: string, inner: unknown): unknown =>
-    typeof inner === 'bigint' ? rawJson(String(inner)) : inner
-  return JSON.stringify(value, keepDigits) ?? null
+  return comparableJson(value) ?? null
 }
 
 /** Checks the rows of one result. Its errors name the hook and the current row. */

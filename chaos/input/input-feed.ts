@@ -5,7 +5,7 @@ import { Producer } from '../../src/client/index.ts'
 import { describePosition } from '../verdict/delivery.ts'
 import { InputRecords, isUndecodable, type InputPlan, type InputRecord } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
-import type { Item } from '../record-id.ts'
+import { headerTexts, type Item } from '../record-id.ts'
 import type { RecordPosition } from '../report.ts'
 import type { RunClock } from '../run-clock.ts'
 import type { Input } from '../scenario.ts'
@@ -201,12 +201,8 @@ export class InputFeed implements Source {
       data === undefined || data === null ? null : Buffer.from(data)
     return producerRecords(this.#options.input.topic, records).map((record, at) => {
       const { topic, partition, offset } = positions[at] as RecordPosition
-      const headers = (record.headers ?? []).map(({ key, value }) => [
-        key,
-        bytesOf(value)?.toString() ?? null,
-      ])
       const content = { keyBytes: bytesOf(record.key), bytes: bytesOf(record.value) }
-      return { topic, partition, offset, ...content, headers: Object.fromEntries(headers) as {} }
+      return { topic, partition, offset, ...content, headers: headerTexts(record.headers ?? []) }
     })
   }
 

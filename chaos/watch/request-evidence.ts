@@ -14,6 +14,7 @@ import type { ShareFetchResponse } from '../../src/wire/messages/78-share-fetch.
 import type { ShareAcknowledgeRequest } from '../../src/wire/messages/79-share-acknowledge.ts'
 import { forEachBatch, readBatchHeader, readRecords } from '../../src/wire/record-batch.ts'
 import type { CommitEntry, Evidence, FetchEntry, ProduceEntry, RequestEntry } from './evidence.ts'
+import { headerTexts } from '../record-id.ts'
 
 export const EVIDENCE_APIS = [
   'Produce',
@@ -201,9 +202,7 @@ function decodeBatch(
     const records = readRecords(bytes, 0).map(({ key, value, headers }) => ({
       keyBytes: key,
       bytes: value,
-      headers: Object.fromEntries(
-        headers.map((each) => [each.key, each.value?.toString() ?? null]),
-      ),
+      headers: headerTexts(headers),
     }))
     return { producerId, isTransactional, records }
   } catch (error) {
