@@ -92,7 +92,7 @@ export function parseRecordJson(source: string): Json {
 
 /**
  * Like `JSON.stringify`, but writes a `bigint` and -0, and throws `UnsupportedValueError` for a part
- * that would be lost. `replace` sees at least the unsafe integers and the results of `toJSON`.
+ * that would be lost. `replace` sees at least the parts for which `isPlainJson` is false.
  */
 export function printRecordJson(
   value: unknown,
@@ -106,7 +106,7 @@ export function printRecordJson(
     if (isProperty && isOmitted(this, item)) return undefined
     parents.push({ key, item })
     const original = this[key]
-    if (typeof item === 'bigint') return rawJson(String(item))
+    if (typeof item === 'bigint') return replace(rawJson(String(item)), original)
     if (Object.is(item, -0)) return rawJson('-0')
     if (item === null ? tagOf(original) !== 'Date' : hasJsonForm(item))
       return replace(item, original)

@@ -17,13 +17,17 @@ const TIMESTAMP_EXTENSION = 0xff
 const MAX_SHORT_STRING_BYTES = 64
 const NANOS_PER_MS = 1_000_000
 
+/** Sees each bigint, and each instance of a class other than an array, a date or bytes. */
+type PartListener = (part: unknown, path: readonly string[]) => void
+
 /** Copies a value into types that msgpackr writes exactly. Throws `UnsupportedValueError`. */
-export function toPackable(value: unknown, path: string[] = []): unknown {
+export function toPackable(value: unknown, onPart: PartListener, path: string[] = []): unknown {
   if (typeof value === 'string' && !canEncode(value)) throw unpairedSurrogate(MSGPACK)
   if (Object.is(value, -0)) warnOfLoss(`${MSGPACK} wrote -0 as 0`)
   const isTooLarge = typeof value === 'bigint' && (value < -(2n ** 63n) || value >= 2n ** 64n)
   if (isTooLarge || typeof value === 'function' || typeof value === 'symbol')
     throw new UnsupportedValueError(value, path)
+  if (typeof value === 'bigint') onPart(value, path)
   if (typeof value !== 'object' || value === null) return value
   if (path.length > MAX_JSON_DEPTH) {
     throw new TypeError(
@@ -37,22 +41,36 @@ export function toPackable(value: unknown, path: string[] = []): unknown {
     if (Number.isNaN(value.getTime())) throw new UnsupportedValueError(value, path)
     return new Date(value.getTime())
   }
-  if (Array.isArray(value))
-    return Array.from(value, (item, at) => packMember(String(at), item, path))
+  return Array.isArray(value) ? packItems(value, onPart, path) : packObject(value, onPart, path)
+}
+
+function packItems(items: Iterable<unknown>, onPart: PartListener, path: string[]): unknown {
+  return Array.from(items, (item, at) => packMember(String(at), item, onPart, path))
+}
+
+function packObject(value: object, onPart: PartListener, path: string[]): unknown {
   const { toJSON } = value as { toJSON?: unknown }
   const json: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value
-  if (json !== value) return packMember('toJSON()', json, path)
-  if (!isDataObject(value)) throw new UnsupportedValueError(value, path)
+  const isPlain = value.constructor === Object
+  const isCollection = !isPlain && (types.isMap(value) || types.isSet(value))
+  if (json === value && !isCollection && !isDataObject(value))
+    throw new UnsupportedValueError(value, path)
+  if (!isPlain) onPart(value, path)
+  if (json !== value) return packMember('toJSON()', json, onPart, path)
+  if (isCollection && types.isSet(value)) return packItems(value, onPart, path)
   const members = new Map<unknown, unknown>()
-  for (const [key, item] of Object.entries(value)) {
-    members.set(toPackable(key, path), isOmitted(value, item) ? null : packMember(key, item, path))
+  for (const [key, item] of isCollection
+    ? (value as Map<unknown, unknown>)
+    : Object.entries(value)) {
+    const packable = isOmitted(value, item) ? null : packMember(String(key), item, onPart, path)
+    members.set(toPackable(key, onPart, path), packable)
   }
   return members
 }
 
-function packMember(key: string, item: unknown, path: string[]): unknown {
+function packMember(key: string, item: unknown, onPart: PartListener, path: string[]): unknown {
   path.push(key)
-  const packable = toPackable(item, path)
+  const packable = toPackable(item, onPart, path)
   path.pop()
   return packable
 }

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import type * as Msgpackr from 'msgpackr'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { rawJson } from '../../src/base/exact-json.ts'
@@ -6,7 +7,6 @@ import { checkOptionNames } from '../../src/base/option-checks.ts'
 import {
   parseRecordJson,
   printRecordJson,
-  tagOf,
   UnsupportedValueError,
 } from '../../src/base/record-json.ts'
 import { warnOfLoss } from '../../src/real/loss-warning.ts'
@@ -75,13 +75,28 @@ function markLargeDouble(item: unknown): unknown {
   return isLarge ? rawJson(item.toExponential()) : item
 }
 
-/** The topology reads its internal topics itself, and expects the type that it wrote. */
-function warnOfChangedType(original: unknown, topic: string): void {
-  if (!INTERNAL_TOPIC.test(topic) || !['Date', 'Uint8Array'].includes(tagOf(original))) return
+/** Whether the topology reads this topic itself, and has no `parse` option to restore types. */
+function isReadBack(topic: string, parse: Parser<unknown>): boolean {
+  return parse === UNCHECKED && INTERNAL_TOPIC.test(topic)
+}
+
+/** Warns of a part that is read back as another type: a small bigint, or an instance of a class. */
+function warnOfChangedType(serde: string, part: unknown, topic: string): void {
+  const isSmallBigint = typeof part === 'bigint' && Number.isSafeInteger(Number(part))
+  if (!isSmallBigint && !isClassInstance(part)) return
+  const [written, read] = isSmallBigint
+    ? ['a bigint', 'a number']
+    : [describeValue(part), 'plain data']
   warnOfLoss(
-    `${JSON_SERDE} wrote ${describeValue(original)} to ${topic}, and will read it back as plain JSON; ` +
-      `restore it with the "parse" option, or use ${MSGPACK}`,
+    `${serde} wrote ${written} to ${topic}, and will read it back as ${read}; restore it with the "parse" option`,
   )
+}
+
+/** Also correct for a plain object from another realm, such as a jest test. */
+function isClassInstance(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
+  const prototype: unknown = Object.getPrototypeOf(value)
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null
 }
 
 function parseValue<T>(serde: string, parse: Parser<T>, value: unknown): T {
@@ -99,7 +114,7 @@ function createJsonSerde<T>(parse: Parser<T>): Serde<T> {
     serialize(value, topic) {
       try {
         const text = printRecordJson(value, (item, original) => {
-          if (item !== original && parse === UNCHECKED) warnOfChangedType(original, topic)
+          if (isReadBack(topic, parse)) warnOfChangedType(JSON_SERDE, original, topic)
           return markLargeDouble(item)
         })
         if (text === 'null') throw new UnsupportedValueError(value, [])
@@ -132,9 +147,20 @@ function createMsgpackSerde<T>(parse: Parser<T>): Serde<T> {
     mapsAsObjects: false,
   })
   return {
-    serialize(value) {
+    serialize(value, topic) {
+      const onPart = (part: unknown, path: readonly string[]): void => {
+        if (!types.isSet(part) && !types.isMap(part)) {
+          if (isReadBack(topic, parse)) warnOfChangedType(MSGPACK, part, topic)
+        } else if (path.length === 0 || isReadBack(topic, parse)) {
+          throw new UnsupportedValueError(part, path)
+        } else if (parse === UNCHECKED) {
+          warnOfLoss(
+            `${MSGPACK} wrote ${describeValue(part)} to ${topic}, which readers get as plain data`,
+          )
+        }
+      }
       try {
-        return packr.pack(toPackable(value))
+        return packr.pack(toPackable(value, onPart))
       } catch (error) {
         throw explain(error, MSGPACK, 'plain data')
       }

@@ -1,5 +1,6 @@
 import { inspect, types } from 'node:util'
 import { acceptLoss, hasReplacedBytes, INVALID_UTF8 } from '../../src/base/data-loss.ts'
+import type { Header } from '../api/record.ts'
 
 /** `the number 5` or `an instance of Map`, for error messages. */
 export function describeValue(value: unknown): string {
@@ -47,4 +48,20 @@ export function decodeText(serde: string, bytes: Buffer): string {
   const text = bytes.toString()
   if (!hasReplacedBytes(text, bytes) || acceptLoss(INVALID_UTF8)) return text
   throw lossyBytes(serde, 'bytes that are not valid UTF-8')
+}
+
+/** Throws `TypeError` for a header that the producer would change or could not write. */
+export function checkHeader({ key, value }: Header): void {
+  const data: unknown = value
+  if (
+    typeof key !== 'string' ||
+    !(data === null || typeof data === 'string' || types.isUint8Array(data))
+  ) {
+    throw new TypeError(
+      `a header needs a string as its key and a Buffer or null as its value, not ${describeValue(key)} and ${describeValue(data)}`,
+    )
+  }
+  if (!key.isWellFormed() || (typeof data === 'string' && !data.isWellFormed())) {
+    throw unpairedSurrogate('The sink')
+  }
 }

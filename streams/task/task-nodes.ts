@@ -26,6 +26,7 @@ import {
 } from '../api/record.ts'
 import { serializeOrNull } from '../api/serde.ts'
 import type { CacheListener, StoreBuilder } from '../api/store-builder.ts'
+import { checkHeader } from '../serdes/value-checks.ts'
 import { checkName, type ProcessorNode, type SinkNode } from '../topology/topology-graph.ts'
 import { isPromise } from './failure-handling.ts'
 import type { PunctuationQueue } from './punctuation-queue.ts'
@@ -255,6 +256,8 @@ export class RunningSink implements TaskNode {
       key = serializeOrNull(node.keySerde, record.key, topic)
       step = 'serialize the value'
       value = serializeOrNull(node.valueSerde, record.value, topic)
+      step = 'serialize the headers'
+      for (const header of record.headers) checkHeader(header)
     } catch (cause) {
       const action = `${step} in ${this.name}${topic === '' ? '' : ` for topic ${topic}`}`
       const hint = topic === '' ? nullHint(cause, record) : ''

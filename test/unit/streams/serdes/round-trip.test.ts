@@ -19,11 +19,13 @@ import {
   unsafeInt64,
   validText,
 } from '../../../support/record-data.ts'
+import { driveStream } from '../../../support/streams/drive-stream.ts'
 
 const copy = (serde: Serde<unknown>, bytes: Buffer) =>
   serde.serialize(serde.deserialize(bytes, 't'), 't')
 const store = (serde: Serde<unknown>, value: unknown) =>
   serde.deserialize(serde.serialize(value, 't'), 't')
+const CHANGELOG = 'app-store-changelog'
 const scalar = fc.oneof(
   validText,
   unsafeInt64,
@@ -98,8 +100,32 @@ describe.each(['json', 'msgpack'] as const)('%s', (name) => {
       ...values,
       ...(name === 'json' ? [NaN, Infinity, [undefined]] : [2n ** 64n]),
     ]) {
-      expect(() => store(serde, { a: {}, b: [1, { seen }] })).toThrow('at "b.1.seen')
+      const write = () => serde.serialize({ a: {}, b: [1, { seen }] }, CHANGELOG)
+      expect(write).toThrow('at "b.1.seen')
     }
+  })
+
+  it('warns about a changed type only where the topology reads it back', () => {
+    class Tally {
+      #count = 1
+      get count(): number {
+        return this.#count
+      }
+    }
+    const withParse = Serdes[name]({ parse: (value) => value })
+    const write = (value: unknown, topic = CHANGELOG, writer = serde) =>
+      collectLosses(() => writer.serialize({ a: [value] }, topic)).losses
+    for (const value of [1n, new Tally(), new URL('http://shop/')]) {
+      expect(write(value)).toContain('will read it back as')
+      expect(write(value, 'out') + write(value, CHANGELOG, withParse)).toBe('')
+    }
+    const kept = [
+      2n ** 60n,
+      runInNewContext('({ a: [] })'),
+      Object.create(null),
+      { constructor: 1 },
+    ]
+    expect(write(kept)).toBe('')
   })
 
   it('writes class instances and honours toJSON', () => {
@@ -137,6 +163,11 @@ describe('json', () => {
     expect(copyText('\uFEFF[0.10000000000000001]')).toBe('[0.1]')
   })
 
+  it('rejects a Set or a Map in any topic', () => {
+    for (const seen of [new Set(), new Map()])
+      expect(() => store(Serdes.json(), { seen })).toThrow('at "seen"')
+  })
+
   it('rejects invalid UTF-8 in a string', () => {
     expect(() => copy(Serdes.json(), Buffer.from('"é"', 'latin1'))).toThrow('not valid UTF-8')
   })
@@ -144,7 +175,7 @@ describe('json', () => {
   it('warns about a Date only where the topology reads it back', () => {
     const write = (topic: string) =>
       collectLosses(() => Serdes.json().serialize([new Date(0)], topic)).losses
-    expect(write('app-store-changelog')).toContain('an instance of Date')
+    expect(write(CHANGELOG)).toContain('an instance of Date')
     expect(write('out')).toBe('')
   })
 })
@@ -158,6 +189,33 @@ it.each([
   expect(collectLosses(() => copy(Serdes.msgpack(), Buffer.from(hex, 'hex'))).losses).toContain(
     loss,
   )
+})
+
+it('msgpack writes a nested Set or Map for other readers, or for its parse option', () => {
+  const value = { s: new Set([1]), m: new Map([[2, 3]]) }
+  const write = (serde: Serde<unknown>, topic: string) =>
+    collectLosses(() => serde.serialize(value, topic).toString('hex'))
+  const result = '82a1739101a16d810203'
+  expect(write(Serdes.msgpack(), 'out')).toEqual({ result, losses: expect.stringContaining('Set') })
+  expect(write(Serdes.msgpack({ parse: (data) => data }), CHANGELOG)).toEqual({
+    result,
+    losses: '',
+  })
+})
+
+it.each([
+  ['h', 5, 'a Buffer or null'],
+  ['h', undefined, 'a Buffer or null'],
+  ['h', '\ud800', 'unpaired surrogate'],
+  ['\ud800', null, 'unpaired surrogate'],
+])('a sink rejects the header %j: %j', (key, value, message) => {
+  const headers = [{ key, value: value as never }]
+  const { input } = driveStream((stream) =>
+    stream.process(() => ({
+      process: (record, context) => context.forward({ ...record, headers }),
+    })),
+  )
+  expect(() => input.pipeInput('v')).toThrow(message)
 })
 
 it('msgpack warns about the byte order mark that its JavaScript decoder drops', () => {
