@@ -1,3 +1,4 @@
+import { reportLoss, ROUNDED_TIMESTAMP } from '../../src/base/data-loss.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import type { ConsumerRecord, Properties } from '../../src/client/index.ts'
 import { coordinatorFormatter } from '../dump-log/coordinator-formatter.ts'
@@ -112,9 +113,10 @@ interface Column {
 const COLUMNS: readonly Column[] = [
   {
     name: 'print.timestamp',
-    show: ({ timestampType, timestampMs }) => [
-      Buffer.from(timestampMs < 0 ? 'NO_TIMESTAMP' : `${timestampType}:${timestampMs}`),
-    ],
+    show: ({ timestampType, timestampMs }) => {
+      if (timestampMs > Number.MAX_SAFE_INTEGER) reportLoss(ROUNDED_TIMESTAMP)
+      return [Buffer.from(timestampMs < 0 ? 'NO_TIMESTAMP' : `${timestampType}:${timestampMs}`)]
+    },
   },
   { name: 'print.partition', show: ({ partition }) => [Buffer.from(`Partition:${partition}`)] },
   { name: 'print.offset', show: ({ offset }) => [Buffer.from(`Offset:${offset}`)] },

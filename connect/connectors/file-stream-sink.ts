@@ -3,11 +3,10 @@ import { EOL } from 'node:os'
 import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties, SinkConnectorPlugin, SinkRecord, SinkTask } from '../api/plugin-types.ts'
-import { formattingSchema } from '../api/data/float-hints.ts'
-import { javaText } from '../api/data/java-text.ts'
 import { ConnectError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { openOwned } from './owned-file.ts'
+import { valueText } from './sink-text.ts'
 
 /** The approximate size of one write. */
 const CHUNK_CHARS = 1_048_576
@@ -62,9 +61,10 @@ class FileStreamSinkTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
+    const place = `the output of FileStreamSink (${this.#path})`
     let text = ''
     for (const record of records) {
-      text += `${javaText(record.value, formattingSchema(record, 'value'))}${EOL}`
+      text += valueText(record, place) + EOL
       if (text.length < CHUNK_CHARS) continue
       await this.#write(text)
       text = ''

@@ -8,12 +8,12 @@ import type {
 } from '../api/plugin-types.ts'
 import { JsonWriter } from '../converters/json-writer.ts'
 import { formattingSchema } from '../api/data/float-hints.ts'
-import { javaText } from '../api/data/java-text.ts'
 import { ConnectError, DataError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { HttpSinkClient, RejectedRequestError } from './http-sink-client.ts'
 import { HTTP_SINK_CONFIG } from './http-sink-config.ts'
 import { expandUrl } from './http-sink-url.ts'
+import { valueText } from './sink-text.ts'
 
 /**
  * Sends records to an HTTP server, at least once and in order within each partition. A rejected
@@ -141,9 +141,9 @@ class BatchSender {
   #serialize(record: SinkRecord): Buffer | null {
     const { value } = record
     if (value === null) return null
-    const schema = formattingSchema(record, 'value')
-    if (this.#isJson) return Buffer.from(this.#writer.value(schema, value))
-    return Buffer.isBuffer(value) ? value : Buffer.from(javaText(value, schema))
+    if (this.#isJson)
+      return Buffer.from(this.#writer.value(formattingSchema(record, 'value'), value))
+    return Buffer.isBuffer(value) ? value : Buffer.from(valueText(record, 'a request of HttpSink'))
   }
 
   #join(batch: readonly Entry[]): Buffer<ArrayBuffer> {

@@ -57,7 +57,9 @@ export class StringConverter implements Converter, HeaderConverter {
 
   fromConnectData(_topic: string, schema: Schema | null, value: Value): Buffer | null {
     if (Buffer.isBuffer(value))
-      reportLoss('a byte array was written without its content; use ByteArrayConverter')
+      reportLoss(
+        'a byte array was written as text, and Kafka would write only its address; use ByteArrayConverter',
+      )
     return value === null ? null : encodeText(javaText(value, schema), this.#encoding)
   }
 

@@ -1,3 +1,5 @@
+import { decodeLeniently } from '../../src/base/data-loss.ts'
+import { warnIfLossy } from '../../src/real/loss-warning.ts'
 import type { ConsumerRecord } from '../../src/client/index.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 import type { AnyPlugin, Properties, SourceMap } from '../api/plugin-types.ts'
@@ -413,8 +415,12 @@ export class TestConnector implements AsyncDisposable {
         return bytes
       }
     }
-    const headers = Object.fromEntries(
-      record.headers.map(({ key, value }) => [key, value?.toString() ?? null]),
+    const headers = warnIfLossy(
+      () =>
+        Object.fromEntries(
+          record.headers.map(({ key, value }) => [key, value && decodeLeniently(value)]),
+        ),
+      (loss) => `In a header of topic "${topic}", ${loss}`,
     )
     const rest = { topic, partition, offset, timestampMs, headers }
     const key = read(keyConverter, record.key)

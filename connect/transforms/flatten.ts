@@ -1,3 +1,4 @@
+import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
@@ -112,6 +113,7 @@ class Flatten implements Transform {
           `Flatten transformation does not support STRUCT for record without schemas (for field ${name}).`,
         )
       }
+      if (flat.has(name)) reportLoss('a field replaced another one with the same flattened name')
       flat.set(name, value)
       copyFloatHint(map, key, flat, name)
     }

@@ -1,3 +1,4 @@
+import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
@@ -73,6 +74,7 @@ class ReplaceField implements Transform {
         const text = javaText(name)
         if (!this.#isKept(text)) continue
         const renamed = this.#renamed(text)
+        if (map.has(renamed)) reportLoss('a field replaced another one with the same name')
         map.set(renamed, item)
         copyFloatHint(source, name, map, renamed)
       }

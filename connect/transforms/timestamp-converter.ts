@@ -1,3 +1,4 @@
+import { reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
@@ -172,7 +173,9 @@ class TimestampConverter implements Transform {
 /** Saturates at the int64 limits, as Java's TimeUnit does. */
 function convertUnit(time: number | bigint, fromNanos: bigint, toNanos: bigint): number | bigint {
   const converted = (BigInt(time) * fromNanos) / toNanos
-  return isInt64(converted) ? plainInteger(converted) : toBigInt64(time > 0 ? Infinity : -Infinity)
+  if (isInt64(converted)) return plainInteger(converted)
+  reportLoss('a time was out of range for int64')
+  return toBigInt64(time > 0 ? Infinity : -Infinity)
 }
 
 function patternOf(text: string, target: TimestampType): DatePattern | null {

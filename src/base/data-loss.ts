@@ -8,6 +8,7 @@ export type LossListener = (loss: string) => void
 export const INVALID_UTF8 = 'bytes that are not valid UTF-8 were replaced with U+FFFD'
 export const UNPAIRED_SURROGATE = 'an unpaired surrogate in a string was replaced'
 export const ROUNDED_NUMBER = 'a number was rounded to fit a floating-point type'
+export const ROUNDED_TIMESTAMP = 'a record timestamp of 2^53 or more was rounded'
 
 interface Scope {
   readonly listener: LossListener
@@ -85,6 +86,13 @@ export function decodeLeniently(bytes: Buffer): string {
 /** Whether the text can be written as UTF-8: it has no unpaired surrogate, or the loss is tolerated. */
 export function canEncode(text: string): boolean {
   return text.isWellFormed() || acceptLoss(UNPAIRED_SURROGATE)
+}
+
+/** Reports a bigint that changes when it is converted to a 32-bit or 64-bit float. */
+export function reportRoundedInteger(value: unknown, type: 'float' | 'double'): void {
+  if (typeof value !== 'bigint') return
+  const number = type === 'float' ? Math.fround(Number(value)) : Number(value)
+  if (!Number.isFinite(number) || BigInt(number) !== value) reportLoss(ROUNDED_NUMBER)
 }
 
 /** Whether a finite number becomes infinite or zero as a 32-bit float. */

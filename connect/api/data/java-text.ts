@@ -1,3 +1,4 @@
+import { decodeLeniently } from '../../../src/base/data-loss.ts'
 import { formatDateStrings } from '../../../src/base/dates/calendar.ts'
 import { getFloatHint } from './float-hints.ts'
 import { Decimal, exactMsOf, Instant } from './logical.ts'
@@ -14,7 +15,7 @@ const FLOATS = new Set(['FLOAT32', 'FLOAT64'])
 export function javaText(value: Value, schema: Schema | null = null): string {
   if (value === null) return 'null'
   if (typeof value === 'string') return value
-  if (Buffer.isBuffer(value)) return value.toString('utf8')
+  if (Buffer.isBuffer(value)) return decodeLeniently(value)
   if (typeof value === 'number') return numberText(value, schema)
   if (typeof value !== 'object') return String(value)
   if (value instanceof Instant) return formatDateStrings(exactMsOf(value)).javaDate

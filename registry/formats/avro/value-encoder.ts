@@ -1,7 +1,7 @@
 // avsc's encoders are not used. They cannot choose between two records or two number types in an
 // unwrapped union, reject union defaults that Java accepts, round longs in JSON, and quote values in
 // their errors. Converting a value to the form that they need would take as much code as writing it.
-import { reportLoss } from '../../../src/base/data-loss.ts'
+import { reportLoss, reportRoundedInteger } from '../../../src/base/data-loss.ts'
 import { ExactNumber, type Json } from '../../../src/base/exact-json.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
 import { InvalidDataError, MAX_VALUE_DEPTH } from '../schema-format.ts'
@@ -76,6 +76,7 @@ class ValueEncoder {
         return this.writer.long(toInteger(type, value))
       case 'float':
       case 'double':
+        reportRoundedInteger(value, type.type)
         return this.writer[type.type](floatingValue(value) ?? NaN)
       case 'string':
         return this.writer.string(value as string)

@@ -1,6 +1,12 @@
 // Converts between messages and plain JavaScript values. The converters of protobufjs are
 // generated code, and coerce invalid values instead of rejecting them.
 import { types } from 'node:util'
+import {
+  exceedsFloat,
+  reportLoss,
+  reportRoundedInteger,
+  ROUNDED_NUMBER,
+} from '../../../src/base/data-loss.ts'
 import { InvalidDataError } from '../schema-format.ts'
 import { excerpt, mapFieldsOf, messageOf, type Field, type Message, type Oneof } from './model.ts'
 import { nameOrValue, toScalar, type Scalar } from './scalars.ts'
@@ -23,6 +29,9 @@ function describe(value: unknown): string {
 /** Throws `InvalidDataError` unless the value fits a scalar or enum field. */
 export function requireScalar({ type }: Field, value: unknown, path: string): Scalar {
   const scalar = toScalar(type, value)
+  if (type === 'float' || type === 'double') reportRoundedInteger(value, type)
+  if (type === 'float' && typeof scalar === 'number' && exceedsFloat(scalar))
+    reportLoss(ROUNDED_NUMBER)
   if (scalar !== null) return scalar
   throw invalidValue(path, typeof type === 'string' ? type : `a value of ${type.fullName}`, value)
 }

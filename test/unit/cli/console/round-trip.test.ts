@@ -52,3 +52,10 @@ it('keeps any long and double', () => {
     }),
   )
 })
+
+it('reports a timestamp that it rounds', () => {
+  const format = defaultFormatter({ 'print.timestamp': 'true' }, () => undefined)
+  const print = (timestampMs: number) =>
+    collectLosses(() => format({ value: null, timestampMs } as ConsumerRecord)).losses
+  expect([print(2 ** 53 - 1), print(2 ** 53)]).toEqual(['', expect.stringContaining('rounded')])
+})
