@@ -1,14 +1,22 @@
 import { readFileSync } from 'node:fs'
 import { isProviderSetting } from '../src/base/config-references.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
-import { parsePropertiesText, decodeConfigText } from '../src/base/properties-text.ts'
+import {
+  parsePropertiesText,
+  decodeConfigText,
+  parsePropertyEntries,
+} from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
 import { resolveSettings } from '../src/real/config-providers.ts'
 import { option, type OptionSpec, type ParsedOptions } from './options/option-parser.ts'
 import { printWarning } from './print-problem.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
-import { findUnusedClientSecurity } from '../src/base/restrictions.ts'
+import {
+  CLIENT_RESTRICTIONS,
+  findUnusedClientSecurity,
+  mergeSettings,
+} from '../src/base/restrictions.ts'
 
 /** The options that `brokersOf` reads, as most of Kafka's tools word them. */
 export const BROKER_OPTIONS: readonly OptionSpec[] = [
@@ -19,14 +27,15 @@ export const BROKER_OPTIONS: readonly OptionSpec[] = [
 /** Reads a client's properties and resolves its config provider references. Throws `ToolError`. */
 export function readProperties(path: string): Properties {
   try {
-    return withProviders(readLiteralProperties(path))
+    return parseClientFile(readToolFile(path))
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new ToolError(error.message, 'org.apache.kafka.common.config.ConfigException')
   }
 }
 
-function withProviders(literal: Properties): Properties {
+function parseClientFile(text: string): Properties {
+  const literal = mergeSettings(parsePropertyEntries(text), CLIENT_RESTRICTIONS, printWarning)
   const { properties, warnings } = resolveSettings(literal)
   for (const warning of warnings.concat(findUnusedClientSecurity(properties) ?? []))
     printWarning(warning)
@@ -35,9 +44,12 @@ function withProviders(literal: Properties): Properties {
 
 /** Throws a `ToolError` that mirrors Java's exception if the file cannot be read. */
 export function readLiteralProperties(path: string): Properties {
-  let text: string
+  return parsePropertiesText(readToolFile(path))
+}
+
+function readToolFile(path: string): string {
   try {
-    text = decodeConfigText(readFileSync(path))
+    return decodeConfigText(readFileSync(path))
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'ENOENT') throw new ToolError(path, 'java.nio.file.NoSuchFileException')
@@ -45,7 +57,6 @@ export function readLiteralProperties(path: string): Properties {
     if (code === 'EISDIR') throw new ToolError('Is a directory', 'java.io.IOException')
     throw new ToolError(messageOf(error), 'java.io.IOException')
   }
-  return parsePropertiesText(text)
 }
 
 /** Reads `--bootstrap-server` and a properties file, by default that of `--command-config`. */
@@ -71,7 +82,7 @@ export function nodesOf(options: ParsedOptions): Connection {
 export function readCommandConfig(path: string | undefined): Properties {
   if (path === undefined) return {}
   try {
-    return withProviders(parsePropertiesText(readTextFile(path)))
+    return parseClientFile(readTextFile(path))
   } catch (error) {
     if (!(error instanceof ToolError)) throw error
     throw new ConfigError(`cannot read --command-config: ${messageOf(error.cause)}`)

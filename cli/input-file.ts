@@ -26,3 +26,13 @@ export function readInputFile(flag: string, path: string): string {
   if (length > MAX_FILE_BYTES) throw new ConfigError(`${flag} ${path} is larger than 1 MiB`)
   return decodeConfigText(bytes.subarray(0, length))
 }
+
+/** Parses a flag whose file would be dropped silently if the flag were repeated. */
+export function singleFile(flag: string): (path: string, earlier?: string) => string {
+  return (path, earlier = path) => {
+    if (earlier === path) return path
+    throw new ConfigError(
+      `${flag} is given more than once; merge ${earlier} and ${path} into one file`,
+    )
+  }
+}

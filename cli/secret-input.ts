@@ -4,8 +4,9 @@ import { Option } from 'commander'
 import { distance } from 'fastest-levenshtein'
 import { checkToken, TOKEN_VARIABLE } from '../src/base/http-options.ts'
 import { ConfigError } from '../src/base/errors.ts'
-import { readInputFile } from './input-file.ts'
+import { readInputFile, singleFile } from './input-file.ts'
 import { printWarning } from './print-problem.ts'
+import { warnOfUnreadVariables } from './unread-variables.ts'
 import { weakenedSecurity } from '../src/base/restrictions.ts'
 
 type Entries = Readonly<Record<string, string>>
@@ -52,14 +53,14 @@ export function userFileOption(): Option {
   return new Option(
     '--user-file <file>',
     `like --user, with one user per line; also $${USERS_VARIABLE}`,
-  )
+  ).argParser(singleFile('--user-file'))
 }
 
 export function setFileOption(): Option {
   return new Option(
     '--set-file <file>',
     `like --set, with one config per line; also $${SETTINGS_VARIABLE}`,
-  )
+  ).argParser(singleFile('--set-file'))
 }
 
 /** The file takes precedence over the variable. Throws `ConfigError`, also for an empty token. */
@@ -83,6 +84,7 @@ export function readUsers(
   env: NodeJS.ProcessEnv = process.env,
 ): Entries {
   if ((user ?? userFile) === undefined) rejectMisspelled(USERS_VARIABLE, env, ['USER_FILE'])
+  warnOfUnreadVariables(env, printWarning, [USERS_VARIABLE, SETTINGS_VARIABLE, TOKEN_VARIABLE])
   const variable = env[USERS_VARIABLE]
   // An empty source would start a cluster without authentication.
   const parse = (source: string, lines: readonly Line[]): Entries => {

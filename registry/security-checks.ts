@@ -12,18 +12,22 @@ import type { Properties } from '../src/client/index.ts'
 
 const CLIENT_PREFIX = 'kafkastore.'
 const CLIENT_AUTH_NAMES = ['ssl.client.authentication', 'ssl.client.auth']
-const RESTRICTIONS: readonly Restriction[] = [
+/** No client of the registry has these. */
+export const SERVER_RESTRICTIONS: readonly Restriction[] = [
   { ...CLIENT_AUTH, name: 'ssl.client.authentication' },
   { name: 'authentication.method', variants: /^auth(entication)?(method|type)$|^authentication$/ },
   { name: 'authentication.roles', variants: /^authroles$/ },
   LISTENERS,
+]
+export const REGISTRY_RESTRICTIONS: readonly Restriction[] = [
+  ...SERVER_RESTRICTIONS,
   ...CLIENT_RESTRICTIONS,
 ]
 
 /** Throws `ConfigError` if an unknown setting is a misspelled or misplaced restriction. */
 export function checkUnknownSetting(unknown: string, properties: Properties): void {
   if (/^(confluent|advertised)\./.test(unknown)) return
-  rejectIgnoredRestriction(unknown, properties, RESTRICTIONS, ({ prefix, name }) => {
+  rejectIgnoredRestriction(unknown, properties, REGISTRY_RESTRICTIONS, ({ prefix, name }) => {
     const isOfClient = CLIENT_RESTRICTIONS.some((each) => each.name === name)
     return name === 'security.protocol' || (isOfClient && prefix.startsWith('kafka'))
       ? CLIENT_PREFIX

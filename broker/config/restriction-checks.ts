@@ -9,6 +9,7 @@ import {
   type Restriction,
   type RestrictionMatch,
 } from '../../src/base/restrictions.ts'
+import { listenerPrefix } from '../../src/base/with-prefix.ts'
 import { brokerSettings } from './config.ts'
 import {
   isPerListener,
@@ -73,6 +74,7 @@ export function checkBrokerRestriction(name: string, node: Properties): void {
   }
   const { listener, base } = splitSettingName(name)
   const text = node[name] ?? ''
+  if (name === CLIENT_AUTH.name && text.toLowerCase() === 'required') return checkSaslSsl(node)
   if (listener === null || matchRestriction(base, text, ALL)?.name !== base) return
   if (!isPerListener(base)) return rejectIgnoredRestriction(name, node, ALL, () => '')
   const protocols = listenerProtocols(node)
@@ -87,6 +89,23 @@ export function checkBrokerRestriction(name: string, node: Properties): void {
     (base === CLIENT_AUTH.name && text === 'required' && protocol.endsWith('PLAINTEXT')) ||
     (base === 'sasl.enabled.mechanisms' && ['PLAINTEXT', 'SSL'].includes(protocol))
   if (isUnused) throw weakenedSecurity(`${name} has no effect on a ${protocol} listener`)
+}
+
+/** Only SSL listeners use `ssl.client.auth` without a listener prefix (KIP-684). */
+function checkSaslSsl(node: Properties): void {
+  const protocols = [...listenerProtocols(node)]
+  const isForSsl =
+    protocols.some(([, protocol]) => protocol === 'SSL') ||
+    [...mappedProtocols(node)].some(
+      ([each, protocol]) => protocol === 'SSL' && isOfOtherNode(each, node),
+    )
+  const own = protocols
+    .filter(([, protocol]) => protocol === 'SASL_SSL')
+    .map(([listener]) => listenerPrefix(listener) + CLIENT_AUTH.name)
+  if (isForSsl || own.length === 0 || own.some((name) => name in node)) return
+  throw weakenedSecurity(
+    `${CLIENT_AUTH.name} has no effect on a SASL_SSL listener (did you mean "${own[0]}"?)`,
+  )
 }
 
 function placeOf({ prefix, name }: RestrictionMatch, node: Properties): string | null {

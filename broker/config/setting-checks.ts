@@ -9,6 +9,9 @@ type Properties = Readonly<Record<string, string>>
 /** `listener.name.LISTENER.` and a SASL mechanism, both optional (KIP-103, KIP-86). */
 const LISTENER_SETTING =
   /^((?:listener\.name\.([^.]+)\.)?(?:(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\.(?=sasl\.|connections\.max\.reauth\.ms$))?)(.+)$/
+/** Matches the protocol layer without which a listener is open, although it has this setting. */
+const NEEDS_LAYER =
+  /^(ssl(?=\.(client\.auth|keystore\.(location|key))$)|sasl(?=\.(enabled\.mechanisms|jaas\.config)$))/
 const PER_LISTENER =
   /^(ssl\.|sasl\.|security\.providers$|principal\.builder\.class$|connections\.max\.reauth\.ms$|max\.connections$|max\.connection\.creation\.rate$|num\.network\.threads$)/
 const TIERED_STORAGE_PLUGIN = /^(rsm|rlmm)\.config\./
@@ -123,10 +126,12 @@ function missingFor(name: string, text: string, properties: Properties): string 
   if (isDenying || name === 'super.users') {
     return properties['authorizer.class.name'] ? null : 'authorizer.class.name'
   }
-  const layer = /^(ssl(?=\.client\.auth$)|sasl(?=\.enabled\.mechanisms$))/
-    .exec(name)?.[0]
-    .toUpperCase()
+  const { listener, base } = splitSettingName(name)
+  const layer = NEEDS_LAYER.exec(base)?.[0].toUpperCase()
   if (layer === undefined) return null
-  const isUsed = [...listenerProtocols(properties).values()].some((each) => each.includes(layer))
-  return isUsed ? null : `a listener that uses ${layer}`
+  const isUsed = [...listenerProtocols(properties)].some(
+    ([each, protocol]) => each === (listener ?? each) && protocol.includes(layer),
+  )
+  if (isUsed) return null
+  return listener === null ? `a listener that uses ${layer}` : `${layer} on that listener`
 }

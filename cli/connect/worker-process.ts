@@ -2,15 +2,19 @@ import { colors } from '../../src/real/colors.ts'
 import { keepHeapSmall } from '../small-heap.ts'
 import { inspect } from 'node:util'
 import { AssertionError } from '../../src/base/assert.ts'
-import { printError } from '../print-problem.ts'
+import { printError, printWarning } from '../print-problem.ts'
 import { Redactor } from '../../src/base/redaction.ts'
-import { readPropertiesFile, type Metric, type Properties } from '../../connect/index.ts'
+import type { Metric, Properties } from '../../connect/index.ts'
 import { KafketteError } from '../../src/base/errors.ts'
+import { CLIENT_RESTRICTIONS, REST_RESTRICTIONS } from '../../src/base/restrictions.ts'
+import { readSettingsFile } from '../../src/real/properties-file.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
 import { listenForShutdown } from '../shutdown.ts'
+import { rejectImageVariables, warnOfUnreadVariables } from '../unread-variables.ts'
 import { WorkerMetricsServer } from './worker-metrics.ts'
 
 const FAILED = 1
+const RESTRICTIONS = [...REST_RESTRICTIONS, ...CLIENT_RESTRICTIONS]
 
 export interface StartedWorker {
   readonly worker: { stop(): Promise<void> }
@@ -41,7 +45,9 @@ export async function runWorker(
   let started: StartedWorker | null = null
   void stop.requested.then(() => (started === null && exitsOnSignal() ? process.exit() : undefined))
   try {
-    const properties = readPropertiesFile(file)
+    const properties = readSettingsFile(file, RESTRICTIONS, printWarning)
+    if (role === 'worker') rejectImageVariables(process.env, 'CONNECT_', properties, RESTRICTIONS)
+    warnOfUnreadVariables(process.env, printWarning)
     await metrics.listen(flags)
     started = await start(properties, redactor)
   } catch (error) {

@@ -4,6 +4,8 @@ import { readCommandConfig } from '../command-config.ts'
 import { warnUnknownSettings } from '../console/client-settings.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { toolPorts } from '../tool-ports.ts'
+import { warnOfUnreadVariables } from '../unread-variables.ts'
+import { printWarning } from '../print-problem.ts'
 
 /** Durations are in milliseconds. */
 export interface LagMonitorFlags {
@@ -28,6 +30,7 @@ export interface LagMonitorFlags {
 /** Runs the monitor and its HTTP server until shutdown is requested. */
 export async function runMonitor(flags: LagMonitorFlags): Promise<void> {
   const err = (line: string): void => void process.stderr.write(`${line}\n`)
+  warnOfUnreadVariables(process.env, printWarning)
   const properties = {
     ...readCommandConfig(flags.commandConfig),
     'bootstrap.servers': flags.bootstrapServer,

@@ -2,13 +2,15 @@ import { registryLog } from '../../registry/registry-node.ts'
 import { parseRegistryConfig } from '../../registry/registry-config.ts'
 import { BasicAuth } from '../../registry/rest/basic-auth.ts'
 import { RegistryServer } from '../../registry/rest/registry-server.ts'
+import { REGISTRY_RESTRICTIONS, SERVER_RESTRICTIONS } from '../../registry/security-checks.ts'
 import { colors } from '../../src/real/colors.ts'
 import { resolveSettings } from '../../src/real/config-providers.ts'
-import { readPropertiesFile } from '../../src/real/properties-file.ts'
+import { readSettingsFile } from '../../src/real/properties-file.ts'
 import { unreachableBrokerWarnings } from '../connection-warnings.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { toolPorts } from '../tool-ports.ts'
+import { rejectImageVariables, warnOfUnreadVariables } from '../unread-variables.ts'
 
 export interface RegistryFlags extends LogFlags {
   readonly json?: true
@@ -19,7 +21,10 @@ export async function runRegistry(file: string, flags: RegistryFlags): Promise<v
   const { json = false, logLevel = 'info', logFormat = 'text' } = flags
   const log = registryLog('schema-registry', logLevel, logFormat)
   const warn = (message: string): void => log('warn', message)
-  const { properties, warnings } = resolveSettings(readPropertiesFile(file))
+  const given = readSettingsFile(file, REGISTRY_RESTRICTIONS, warn)
+  rejectImageVariables(process.env, 'SCHEMA_REGISTRY_', given, SERVER_RESTRICTIONS)
+  warnOfUnreadVariables(process.env, warn)
+  const { properties, warnings } = resolveSettings(given)
   for (const message of warnings) warn(message)
   const config = parseRegistryConfig(properties, warn)
   const auth = config.login === null ? null : BasicAuth.ofLoginConfig(config.login, process.env)

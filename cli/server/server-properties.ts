@@ -2,11 +2,15 @@ import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import {
+  BROKER_RESTRICTIONS,
   rejectZooKeeperMode,
   resolveBrokerSettings,
   settingWarnings,
 } from '../../fixture/internal.ts'
-import { readPropertiesFile } from '../../src/real/properties-file.ts'
+import { parsePropertyEntries, type PropertyEntry } from '../../src/base/properties-text.ts'
+import { LISTENERS, mergeSettings, TLS_RESTRICTIONS } from '../../src/base/restrictions.ts'
+import { readConfigText } from '../../src/real/properties-file.ts'
+import { warnOfUnreadVariables } from '../unread-variables.ts'
 import {
   settingsFromVariables,
   type Environment,
@@ -21,6 +25,7 @@ export interface PropertySources {
   readonly overrides: readonly string[]
 }
 
+const RESTRICTIONS = [...BROKER_RESTRICTIONS, ...TLS_RESTRICTIONS, LISTENERS]
 const SECRETS_DIRECTORY = '/etc/kafka/secrets'
 
 /**
@@ -31,18 +36,21 @@ export function loadServerProperties(
   { file, env, overrides }: PropertySources,
   warn: Warn,
 ): Readonly<Record<string, string>> {
-  const properties: Record<string, string> = file === null ? {} : { ...readPropertiesFile(file) }
   const variables = settingsFromVariables(env)
     .filter(({ name, value }) => value !== '' || !name.endsWith('listeners'))
     .map(resolveSecret)
-  for (const { name, value } of variables) properties[name] = value
+  const entries = [
+    ...parsePropertyEntries(file === null ? '' : readConfigText(file)),
+    ...variables.map(({ name, value }): PropertyEntry => [name, value]),
+    ...overrides.map((entry): PropertyEntry => {
+      const at = entry.indexOf('=')
+      return [entry.slice(0, at).trim(), entry.slice(at + 1).trim()]
+    }),
+  ]
+  const properties = { ...mergeSettings(entries, RESTRICTIONS, warn) }
   const advertised = variables.find(({ name }) => name === 'advertised.listeners')
   if (advertised !== undefined) {
     properties['listeners'] ??= advertised.value.replaceAll(/\/\/[^,]*:/g, '//0.0.0.0:')
-  }
-  for (const entry of overrides) {
-    const at = entry.indexOf('=')
-    properties[entry.slice(0, at).trim()] = entry.slice(at + 1).trim()
   }
   rejectZooKeeperMode(properties)
   const resolved = resolveBrokerSettings(properties, warn)
@@ -54,6 +62,7 @@ export function loadServerProperties(
         'set listener.name.<listener>.<mechanism>.sasl.jaas.config instead',
     )
   }
+  warnOfUnreadVariables(env, warn)
   return resolved
 }
 

@@ -3,6 +3,7 @@ import { Option } from 'commander'
 import { checkApiVersion } from '../../registry/rest/api-version.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { parsePort } from '../http-flags.ts'
+import { singleFile } from '../input-file.ts'
 import { userFileOption, type UserFlags } from '../secret-input.ts'
 
 export interface ClusterFlags extends UserFlags {
@@ -49,7 +50,9 @@ export function securityOptions(loginHelp: string): readonly Option[] {
       `require a SASL login; may be repeated. ${loginHelp}`,
     ).argParser(addUser),
     userFileOption(),
-    new Option('--acls <file>', 'enable the authorizer with the ACLs in this JSON file'),
+    new Option('--acls <file>', 'enable the authorizer with the ACLs in this JSON file').argParser(
+      singleFile('--acls'),
+    ),
   ]
 }
 

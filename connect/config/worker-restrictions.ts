@@ -49,9 +49,17 @@ export function findUnusedRestrictions(properties: Properties): readonly string[
     'admin.listeners.https.': admin,
   }
   const warnings = Object.entries(urlsByPrefix).flatMap(([prefix, urls]) => {
-    const name = prefix + CLIENT_AUTH.name
-    const isUnused = (properties[name] ?? 'none') !== 'none' && (urls === '' || /http:/i.test(urls))
-    return isUnused ? `${name} has no effect on an HTTP listener; use https:// in its URL` : []
+    // A key store without a prefix may be for the Kafka clients.
+    const names = [
+      ...(urls === '' || /http:/i.test(urls) ? [CLIENT_AUTH.name] : []),
+      ...(prefix === '' || /https:/i.test(urls)
+        ? []
+        : ['ssl.keystore.location', 'ssl.keystore.key']),
+    ]
+    return names
+      .map((name) => prefix + name)
+      .filter((name) => (properties[name] ?? 'none') !== 'none')
+      .map((name) => `${name} has no effect on an HTTP listener; use https:// in its URL`)
   })
   if (admin !== '' && properties['rest.extension.classes']) {
     warnings.push('rest.extension.classes has no effect on admin.listeners, which need no login')

@@ -2,11 +2,16 @@ import { parseLines } from 'dot-properties'
 
 /** Parses the text of a Java properties file. If a key is repeated, the last value wins. */
 export function parsePropertiesText(text: string): Readonly<Record<string, string>> {
-  const settings = new Map<string, string>()
-  for (const line of parseLines(text)) {
-    if (Array.isArray(line)) settings.set(line[0] ?? '', line[1] ?? '')
-  }
-  return Object.fromEntries(settings)
+  return Object.fromEntries(parsePropertyEntries(text))
+}
+
+export type PropertyEntry = readonly [name: string, value: string]
+
+/** The entries of a Java properties file in order, including repeated keys. */
+export function parsePropertyEntries(text: string): readonly PropertyEntry[] {
+  return parseLines(text)
+    .filter((line) => Array.isArray(line))
+    .map(([name = '', value = '']) => [name, value])
 }
 
 /**

@@ -3,6 +3,7 @@
 // setting without which a check stays off.
 import { distance } from 'fastest-levenshtein'
 import { ConfigError } from './errors.ts'
+import type { PropertyEntry } from './properties-text.ts'
 
 type Properties = Readonly<Record<string, string>>
 
@@ -19,6 +20,11 @@ const SECURED_PROTOCOL = /ssl|sasl|https/i
 const MAX_EDITS = 2
 /** More than any restriction has. It bounds the work for a long name. */
 const MAX_SEGMENTS = 8
+/** Java reads such a line as a setting, but its author has turned it off. */
+const COMMENTED_OUT = /^(;|\/\/)/
+const PROPERTY_NAME = /^(?![^a-z]*$)[\w.>-]+$/
+/** Also as in a shell, YAML or JSON. The lookbehind and the limit keep a search linear. */
+const ASSIGNMENT = /(?<![\w.-])([\w.-]+)["'”’]?\s*([=:＝：])(?=\s*["'“‘]?([^\s"'”’]{0,200}))/g
 
 export const CLIENT_AUTH: Restriction = {
   name: 'ssl.client.auth',
@@ -62,8 +68,8 @@ export function matchRestriction(
   text: string,
   restrictions: readonly Restriction[],
 ): RestrictionMatch | null {
-  const value = text.trim()
-  const candidates = restrictions.filter(({ values }) => values?.test(value) ?? !OFF.test(value))
+  if (COMMENTED_OUT.test(name)) return null
+  const candidates = restrictions.filter((each) => restricts(each, text))
   // The shortest suffix comes first, because a listener may be named SSL.
   const starts = [0, ...[...name.matchAll(/\./g)].map(({ index }) => index + 1)]
   const suffixes = starts.slice(-MAX_SEGMENTS).reverse()
@@ -103,6 +109,55 @@ export function rejectIgnoredRestriction(
   throw weakenedSecurity(`${name} has no effect (did you mean "${intended}"?)`)
 }
 
+/**
+ * Merges the entries of a properties file and of the sources that override it; the last value wins.
+ * Warns if that turns a restriction off. Throws `ConfigError` for a restriction that is not read as
+ * a setting, such as `export KAFKA_SSL_CLIENT_AUTH=required` or a line after a stray backslash.
+ */
+export function mergeSettings(
+  entries: readonly PropertyEntry[],
+  restrictions: readonly Restriction[],
+  warn: (message: string) => void,
+): Properties {
+  const merged = Object.fromEntries(entries)
+  for (const [name, text] of entries) {
+    const hidden = findHiddenRestriction(name, text, restrictions)
+    if (hidden !== null && merged[hidden.name]?.trim() !== hidden.value) {
+      throw weakenedSecurity(
+        `${hidden.name} is read as part of the setting "${name}" (write ${hidden.name}=VALUE on a line of its own)`,
+      )
+    }
+    const last = merged[name] ?? ''
+    if (last === text || matchRestriction(name, text, restrictions) === null) continue
+    const isWeaker = /^required/i.test(text) && /^requested/i.test(last)
+    if (isWeaker || matchRestriction(name, last, restrictions) === null) {
+      warn(`${name} is set more than once, and its last value turns the check off`)
+    }
+  }
+  return merged
+}
+
+function findHiddenRestriction(
+  name: string,
+  text: string,
+  restrictions: readonly Restriction[],
+): { readonly name: string; readonly value: string } | null {
+  // The options of a login module may have the names of TLS settings.
+  if (COMMENTED_OUT.test(name) || name.endsWith('jaas.config')) return null
+  const line = PROPERTY_NAME.test(name) ? text : `${name} = ${text}`
+  for (const [, given = '', separator, value = ''] of line.matchAll(ASSIGNMENT)) {
+    const found = restrictions.find(
+      (each) =>
+        squash(given).endsWith(squash(each.name)) &&
+        restricts(each, value) &&
+        // A protocol map may have an entry such as ALL_LISTENERS:SSL.
+        (each !== LISTENERS || separator === '='),
+    )
+    if (found !== undefined) return { name: found.name, value }
+  }
+  return null
+}
+
 export function weakenedSecurity(problem: string): ConfigError {
   return new ConfigError(`${problem}, and ignoring it would weaken security`)
 }
@@ -118,6 +173,11 @@ export function findUnusedClientSecurity(properties: Properties, prefix = ''): s
   if (unused === undefined) return null
   const needed = unused.startsWith('ssl.') ? 'SSL' : 'SASL_PLAINTEXT'
   return `${prefix}${unused} has no effect unless ${prefix}security.protocol is ${needed} or SASL_SSL`
+}
+
+function restricts({ values }: Restriction, text: string): boolean {
+  const value = text.trim().replaceAll(/^["'“‘]|["'”’]$/g, '')
+  return values?.test(value) ?? !OFF.test(value)
 }
 
 function isReordered(squashed: string, name: string): boolean {

@@ -3,16 +3,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { startCommand } from '../../../cli/commands/start.ts'
 import { readToken, readUsers } from '../../../cli/secret-input.ts'
 import { loadServerProperties } from '../../../cli/server/server-properties.ts'
 import { readStartVariables } from '../../../cli/start/start-variables.ts'
+import { rejectImageVariables } from '../../../cli/unread-variables.ts'
 import { parseRestConfig } from '../../../connect/config/worker-config.ts'
 import { findUnusedRestrictions } from '../../../connect/config/worker-restrictions.ts'
 import { BasicAuth } from '../../../connect/rest/basic-auth.ts'
 import { clientSettings } from '../../../mirror/client-settings.ts'
 import { findUnusedSettings } from '../../../mirror/maker/unused-settings.ts'
 import { parseRegistryConfig } from '../../../registry/registry-config.ts'
-import { parsePropertiesText } from '../../../src/base/properties-text.ts'
+import { parsePropertiesText, parsePropertyEntries } from '../../../src/base/properties-text.ts'
+import { mergeSettings, REST_RESTRICTIONS } from '../../../src/base/restrictions.ts'
 import { parseClientConfig } from '../../../src/client/index.ts'
 
 type Warn = (message: string) => void
@@ -40,6 +43,9 @@ const SOURCES: Record<string, Source> = {
       listener.name.p.ssl.client.auth=required
       listener.name.c.plain.ssl.client.auth=required
       listener.name.c.client.auth=required
+      listeners=SASL_SSL://:1 listener.security.protocol.map=SASL_SSL:SASL_SSL,SSL:SSL ssl.client.auth=required
+      "ssl.client.auth"="required"
+      KAFKA_SSL_CLIENT_AUTH=required
       listener.c.ssl.client.auth=required
       ssl.client.authentication=required
       SSL_CLIENT_AUTH=required
@@ -70,8 +76,19 @@ const SOURCES: Record<string, Source> = {
       super.users=User:a
       allow.everyone.if.no.acl.found=false
       sasl.enabled.mechanisms=PLAIN
-      listeners=P://:2 ssl.client.auth=required`,
-    accepted: 'listener.name.c.ssl.client.auth=required',
+      listeners=P://:2 ssl.client.auth=required
+      listeners=P://:2 ssl.keystore.location=key.pem
+      listener.name.p.ssl.keystore.location=key.pem
+      listener.name.c.plain.sasl.jaas.config=x
+      ;ssl.client.auth=required
+      ssl.client.auth=required ssl.client.auth=none
+      ssl.client.auth=required ssl.client.auth=requested
+      authorizer.class.name=a.B authorizer.class.name=`,
+    accepted: `
+      listener.name.c.ssl.client.auth=required
+      listeners=C://:1,SASL_SSL://:2 ssl.client.auth=required
+      ssl.client.auth=none ssl.client.auth=required
+      listener.security.protocol.map=C:SSL,ALL_LISTENERS:SSL`,
   },
   'the variables of server': {
     load: (text, warn) =>
@@ -79,7 +96,11 @@ const SOURCES: Record<string, Source> = {
     rejected: `
       KAFKA_LISTENER_NAME_MY_SSL_SSL_CLIENT_AUTH=required
       KAFKA_CFG_AUTHORIZER_CLASS_NAME=a.B`,
-    accepted: 'KAFKA_LISTENER_NAME_MY__SSL_SSL_CLIENT_AUTH=required',
+    warned: `
+      KAFKETTE_USERS=a:b
+      KAFKETTE_CONTROL_TOKEN=t
+      KAFKETTE_TLS=true`,
+    accepted: 'KAFKETTE_TLS=false KAFKA_LISTENER_NAME_MY__SSL_SSL_CLIENT_AUTH=required',
   },
   'the variables of start': {
     load: (text, warn) => [
@@ -106,6 +127,14 @@ const SOURCES: Record<string, Source> = {
     rejected: 'KAFKA_AUTHORIZER_CLASS_NAME=a.B',
     warned: 'KAFKA_SSL_CLIENT_AUTH=required',
     accepted: 'KAFKA_SECURITY_PROTOCOL=SSL KAFKA_SSL_REJECT_UNAUTHORIZED=true',
+  },
+  "the variables of Confluent's Connect image": {
+    load: (text) =>
+      rejectImageVariables(parse(text), 'CONNECT_', { listeners: 'https://:1' }, REST_RESTRICTIONS),
+    rejected: `
+      CONNECT_REST_EXTENSION_CLASSES=a.B
+      CONNECT_LISTENERS_HTTPS_SSL_CLIENT_AUTH=required`,
+    accepted: 'CONNECT_LISTENERS=https://:1 CONNECT_SSL_CLIENT_AUTH=none CONNECT_TIMEOUT=5',
   },
   'a client': {
     load: (text) => parseClientConfig('admin', parse(`bootstrap.servers=a:1 ${text}`)),
@@ -134,6 +163,7 @@ const SOURCES: Record<string, Source> = {
     warned: `
       listeners.https.ssl.client.auth=required
       listeners=https://:1,http://:2 ssl.client.auth=required
+      listeners.https.ssl.keystore.location=key.pem
       producer.sasl.jaas.config=x`,
     accepted: `
       listeners=https://:1 rest.advertised.listener=https listeners.https.ssl.client.auth=required
@@ -220,6 +250,37 @@ describe.each(Object.entries(SOURCES))('%s', (_, { load, rejected, warned = '', 
   it.each(casesOf(accepted))('accepts %s', (settings) => {
     expect(warningsOf(settings)).toEqual([])
   })
+})
+
+describe('a properties file', () => {
+  const read = (text: string) =>
+    mergeSettings(parsePropertyEntries(text), REST_RESTRICTIONS, expect.unreachable)
+
+  it.each([
+    'export CONNECT_SSL_CLIENT_AUTH=required',
+    '- ssl.client.auth=required',
+    'CONNECT_SSL_CLIENT_AUTH: "required"',
+    '“ssl.client.auth” = “required”',
+    'ssl.client.auth＝required',
+    'client.id=a ssl.client.auth=required',
+    'plugin.path=C:\\plugins\\\nssl.client.auth=required',
+    'client.id=a\\\nlisteners=https://:8443',
+  ])('must not hide a restriction in %j', (text) => {
+    expect(() => read(text)).toThrow('on a line of its own')
+  })
+
+  it.each([
+    '// ssl.client.auth=required',
+    'client.id=a ssl.client.auth=none',
+    'ssl.client.auth=required\nexport CONNECT_SSL_CLIENT_AUTH=required',
+    'sasl.jaas.config=Module required ssl.client.auth="required";',
+  ])('may have %j', (text) => {
+    expect(read(text)).toEqual(parsePropertiesText(text))
+  })
+})
+
+it.each(['--acls', '--user-file', '--set-file'])('start rejects a second %s', (flag) => {
+  expect(() => startCommand().parseOptions([flag, 'a', flag, 'b'])).toThrow('more than once')
 })
 
 it("rejects Connect's empty password file, and skips one that is commented out", () => {
