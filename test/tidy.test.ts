@@ -156,7 +156,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
-  'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],
+  'connect/testing': [
+    ...CONNECT,
+    'src/real/loss-warning.ts',
+    'src/real/system-timers.ts',
+    'src/sim',
+  ],
   registry: [...CORE, 'src/client', 'src/real'],
   'registry/formats': ['src/base'],
   'registry/client': ['src/base', 'src/real', 'registry/formats'],

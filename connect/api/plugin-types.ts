@@ -76,6 +76,8 @@ export interface TaskContext {
   /** Resolves after `ms` milliseconds on the worker's clock, or earlier if `signal` is aborted. */
   sleep(ms: number): Promise<void>
   warn(message: string): void
+  /** @internal Logs a `record.altered` warning, once for each message. */
+  readonly reportLoss?: (message: string) => void
   /** @internal See `ConnectorContext.ports`. */
   readonly ports?: ClientPorts
 }

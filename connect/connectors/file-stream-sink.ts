@@ -2,7 +2,13 @@ import type { FileHandle } from 'node:fs/promises'
 import { EOL } from 'node:os'
 import { ConfigDef, setting } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type { Properties, SinkConnectorPlugin, SinkRecord, SinkTask } from '../api/plugin-types.ts'
+import type {
+  Properties,
+  SinkConnectorPlugin,
+  SinkRecord,
+  SinkTask,
+  SinkTaskContext,
+} from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
 import { openOwned } from './owned-file.ts'
@@ -43,11 +49,13 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
 class FileStreamSinkTask implements SinkTask {
   /** Null when writing to standard output. */
   #handle: FileHandle | null = null
+  #context!: SinkTaskContext
   #path = 'standard output'
   /** Whether something was written since the last flush. */
   #isDirty = false
 
-  async start(properties: Properties): Promise<void> {
+  async start(properties: Properties, context: SinkTaskContext): Promise<void> {
+    this.#context = context
     const file = fileStreamSinkPlugin.config.parse(properties).nullableString('file') ?? ''
     if (file === '') return
     this.#path = file
@@ -61,10 +69,9 @@ class FileStreamSinkTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    const place = `the output of FileStreamSink (${this.#path})`
     let text = ''
     for (const record of records) {
-      text += valueText(record, place) + EOL
+      text += valueText(record, this.#context) + EOL
       if (text.length < CHUNK_CHARS) continue
       await this.#write(text)
       text = ''

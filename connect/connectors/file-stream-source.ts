@@ -125,7 +125,7 @@ class FileStreamSourceTask implements SourceTask {
       const line = this.#splitter.next()
       if (line === null) return
       if (position === this.#splitter.firstInvalidLine) {
-        context.warn(`In the line at byte ${position} of ${source}, ${INVALID_UTF8}`)
+        context.reportLoss?.(`In the line at byte ${position} of ${source}, ${INVALID_UTF8}`)
       }
       if (position === 0 && line.startsWith('\uFEFF')) {
         context.warn(`${source} starts with a byte order mark, which stays in the first record`)

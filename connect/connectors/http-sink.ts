@@ -143,7 +143,7 @@ class BatchSender {
     if (value === null) return null
     if (this.#isJson)
       return Buffer.from(this.#writer.value(formattingSchema(record, 'value'), value))
-    return Buffer.isBuffer(value) ? value : Buffer.from(valueText(record, 'a request of HttpSink'))
+    return Buffer.isBuffer(value) ? value : Buffer.from(valueText(record, this.#context))
   }
 
   #join(batch: readonly Entry[]): Buffer<ArrayBuffer> {

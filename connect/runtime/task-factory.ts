@@ -1,3 +1,4 @@
+import { oncePerLoss } from '../../src/base/data-loss.ts'
 import { createWorkerLogger } from '../common/worker-event.ts'
 import { createTaskPlugins } from './task-plugins.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
@@ -14,12 +15,13 @@ export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedT
   const log = createWorkerLogger(emit, id.connector, id.task, logger)
   const warn = (message: string): void => log.emit('setting.ignored', 'warn', message)
   const transformContext = { warn: (message: string): void => log.emit('warning', 'warn', message) }
-  const onLoss = (message: string): void => log.emit('record.altered', 'warn', message)
+  const reportLoss = oncePerLoss((message) => log.emit('record.altered', 'warn', message))
   const options: Omit<TaskOptions, 'deadLetters'> = {
     id,
     className: plugin.className,
     properties,
-    ...createTaskPlugins(worker, config, plugins, { warn }, transformContext, onLoss),
+    ...createTaskPlugins(worker, config, plugins, { warn }, transformContext, reportLoss),
+    reportLoss,
     errors: config.errors,
     commitIntervalMs: worker.config.long('offset.flush.interval.ms'),
     commitTimeoutMs: worker.config.long('offset.flush.timeout.ms'),

@@ -30,6 +30,8 @@ export interface TaskOptions {
   readonly headerConverter: NamedPlugin<HeaderConverter>
   readonly transforms: readonly NamedPlugin<Transform>[]
   readonly errors: ErrorSettings
+  /** Logs a `record.altered` warning, once for each message. */
+  readonly reportLoss: (message: string) => void
   /** Set only for a sink with a dead letter queue. */
   readonly deadLetters: DeadLetterQueue | null
   /** `offset.flush.interval.ms` */

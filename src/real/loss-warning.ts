@@ -1,5 +1,5 @@
 import { setBounded } from '../base/bounded-map.ts'
-import { acceptLoss, tolerateLoss, UNPAIRED_SURROGATE } from '../base/data-loss.ts'
+import { acceptLoss, tolerateLoss } from '../base/data-loss.ts'
 
 const MAX_REMEMBERED = 1000
 const warned = new Map<string, true>()
@@ -17,9 +17,4 @@ export function warnIfLossy<T>(convert: () => T, describe: (loss: string) => str
   const result = tolerateLoss(convert, (loss) => losses.add(loss))
   for (const loss of losses) warnOfLoss(describe(loss))
   return result
-}
-
-/** For text that a sink is about to write as UTF-8. `place` names the destination, such as `a file`. */
-export function warnOfSurrogate(text: string, place: string): void {
-  if (!text.isWellFormed()) warnOfLoss(`In ${place}, ${UNPAIRED_SURROGATE}`)
 }

@@ -1,5 +1,3 @@
-import { ROUNDED_TIMESTAMP } from '../../../src/base/data-loss.ts'
-import { warnOfLoss } from '../../../src/real/loss-warning.ts'
 import type { ConsumerRecord } from '../../../src/client/index.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
 import { copyFloatHint, inheritFloatHints } from '../../api/data/float-hints.ts'
@@ -101,9 +99,6 @@ export function sinkStages(
 }
 
 function assemble({ raw, key, value, headers }: SinkWork): SinkRecord {
-  if (raw.timestampMs > Number.MAX_SAFE_INTEGER) {
-    warnOfLoss(`In a sink of topic "${raw.topic}", ${ROUNDED_TIMESTAMP}`)
-  }
   const record: SinkRecord = {
     topic: raw.topic,
     kafkaPartition: raw.partition,

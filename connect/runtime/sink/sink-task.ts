@@ -1,3 +1,4 @@
+import { ROUNDED_TIMESTAMP } from '../../../src/base/data-loss.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { isRetriableError, type ConsumerRecord } from '../../../src/client/index.ts'
@@ -150,11 +151,13 @@ export class RunningSinkTask implements RunningTask {
   }
 
   async #convert(records: readonly ConsumerRecord[]): Promise<readonly SinkRecord[]> {
-    const { operator, onTopicUsed, metrics } = this.#options
+    const { operator, onTopicUsed, metrics, reportLoss } = this.#options
     const batch: SinkRecord[] = []
     const topics = new Set<string>()
     let lastTopic: string | null = null
     for (const raw of records) {
+      if (raw.timestampMs > Number.MAX_SAFE_INTEGER)
+        reportLoss(`In topic "${raw.topic}", ${ROUNDED_TIMESTAMP}`)
       const work = sinkWork(raw)
       const outcome = operator.run(this.#stages, work, sinkDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
@@ -277,6 +280,7 @@ export class RunningSinkTask implements RunningTask {
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
       warn: (message) => log.emit('warning', 'warn', message),
+      reportLoss: this.#options.reportLoss,
       assignment: () => this.#offsets.partitions,
       rewind: (offsets) => {
         this.#rewinds = [...this.#rewinds, ...offsets]

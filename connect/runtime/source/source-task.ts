@@ -177,6 +177,7 @@ export class RunningSourceTask implements RunningTask {
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
       warn: (message) => this.#warn(message),
+      reportLoss: this.#options.reportLoss,
       offset: (partition) => {
         const own = delivery.offset(partition)
         return own === undefined ? offsets.read(id.connector, partition) : own

@@ -9,7 +9,6 @@ import {
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import { warnOfSurrogate } from '../../../src/real/loss-warning.ts'
 import type { Database } from '../database.ts'
 import type { NewColumn, Parameter, ValueType } from '../dialect.ts'
 import {
@@ -127,14 +126,6 @@ export class FieldEncoders {
       throw new DataError(
         `The field ${name} has the type ${schema.type}, which no column can hold. Use a transform such as ${transform}, or fields.whitelist.`,
       )
-    }
-    if (schema.type === 'STRING') {
-      const place = `the column ${name} of a JDBC sink`
-      const encode = (value: Value): Parameter => {
-        warnOfSurrogate(value as string, place)
-        return value as string
-      }
-      return { type: 'STRING', encode }
     }
     return {
       type: schema.name === DECIMAL_NAME ? 'DECIMAL' : schema.type,

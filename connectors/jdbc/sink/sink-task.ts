@@ -1,3 +1,4 @@
+import { UNPAIRED_SURROGATE } from '../../../src/base/data-loss.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../../connect/api/errors.ts'
 import type {
   Properties,
@@ -100,8 +101,11 @@ export class JdbcSinkTask implements SinkTask {
     for (const record of records) {
       try {
         const plan = this.#planner.cached(record) ?? (await this.#plan(record, session))
-        if (plan !== null)
-          writes.push({ record, statement: plan.statement, row: plan.rowOf(record) })
+        if (plan === null) continue
+        const row = plan.rowOf(record)
+        if (row.some(hasSurrogate))
+          this.#context.reportLoss?.(`In a row for topic "${record.topic}", ${UNPAIRED_SURROGATE}`)
+        writes.push({ record, statement: plan.statement, row })
       } catch (error) {
         if (!(error instanceof DataError)) throw error
         rejections.push(this.#reject(record, error))
@@ -194,4 +198,9 @@ export class JdbcSinkTask implements SinkTask {
     this.#context.timeout(this.#values['retry.backoff.ms'])
     return new RetriableConnectError(message)
   }
+}
+
+function hasSurrogate(parameter: unknown): boolean {
+  if (typeof parameter === 'string') return !parameter.isWellFormed()
+  return Array.isArray(parameter) && parameter.some(hasSurrogate)
 }

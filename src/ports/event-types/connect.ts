@@ -23,7 +23,7 @@ export interface ConnectEvents {
   'task.abandoned': Entry
   /** A record could not be processed while `errors.log.enable` was set. */
   'record.failed': Entry
-  /** A converter or transform lost data. A task reports each kind of loss once. */
+  /** A converter, transform or connector lost data. A task reports each kind of loss once. */
   'record.altered': Entry
   /** A source task aborted a transaction at its connector's request. */
   'transaction.aborted': Entry

@@ -41,6 +41,7 @@ it('resolves files, directories and variables, once', () => {
     `ssl.keystore.password=\${file:${secrets}:odd}`,
     'num.partitions=${env:PARTITIONS}',
     'listeners=SASL://:9092',
+    'listener.security.protocol.map=SASL:SASL_SSL',
   ])
   expect(properties).toMatchObject({
     [JAAS]: 'M required user_a="hunter2";',

@@ -62,7 +62,8 @@ it.each([
 ])('accepts %s=%s without a warning', (name, value) => {
   expect(brokerSettings.isKnown(name)).toBe(true)
   expect(brokerSettings.problemWith(name, value)).toBeNull()
-  expect(brokerSettings.warningFor(name, value, NODE)).toBeNull()
+  const node = { ...NODE, 'listener.security.protocol.map': 'CONTROLLER:SASL_SSL' }
+  expect(brokerSettings.warningFor(name, value, node)).toBeNull()
 })
 
 it.each([

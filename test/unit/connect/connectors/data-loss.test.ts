@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { startConnector } from '../../../../connectors/testing.ts'
-import { recordWarnings } from '../../../support/process/process-warnings.ts'
 
 type Settings = Record<string, string>
 
@@ -26,7 +25,6 @@ async function reportsOf(
   value: string | Buffer,
   settingsIn: (path: string) => Settings,
 ): Promise<readonly string[]> {
-  const warnings = recordWarnings()
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const sink = await startConnector({
@@ -36,7 +34,7 @@ async function reportsOf(
   await sink.processed()
   await sink.stop()
   const altered = sink.events.filter(({ kind }) => kind === 'record.altered')
-  return [...warnings, ...altered.map(({ message }) => message)]
+  return altered.map(({ message }) => message)
 }
 
 it.each<[string | null, string | Buffer, Settings]>([
@@ -67,5 +65,5 @@ it('a JDBC sink reports an unpaired surrogate', async () => {
     'auto.create': 'true',
     'value.converter': 'JsonConverter',
   }))
-  expect(reports).toContainEqual(expect.stringContaining('column a of a JDBC sink, an unpaired'))
+  expect(reports).toContainEqual(expect.stringContaining('an unpaired surrogate'))
 })

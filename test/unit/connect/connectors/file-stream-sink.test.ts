@@ -11,7 +11,7 @@ import type { Value } from '../../../../connect/api/data/value.ts'
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-file-sink-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
-/** The sink never uses its context. */
+/** The sink uses its context only to report a loss. */
 const NO_CONTEXT = null as unknown as SinkTaskContext
 
 function record(value: Value): SinkRecord {

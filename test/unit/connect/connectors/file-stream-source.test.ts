@@ -44,6 +44,7 @@ class Driver {
         return Promise.resolve()
       },
       warn: (message) => this.warnings.push(message),
+      reportLoss: (message) => this.warnings.push(message),
       offset: () => this.#offset,
       transactions: null,
     })
