@@ -1,5 +1,6 @@
 import { ConfigError } from './errors.ts'
 import { didYouMean } from './nearest-name.ts'
+import { tagOf } from './tag-of.ts'
 
 /** Throws `ConfigError` for the first unknown option, suggesting the closest known name. */
 export function checkOptionNames(where: string, input: object, known: readonly string[]): void {
@@ -11,14 +12,9 @@ export function checkOptionNames(where: string, input: object, known: readonly s
   }
 }
 
-/** The built-in type of a value, such as `Object`, `Map` or `Null`, also in another realm. */
-function typeNameOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1)
-}
-
 /** Throws `ConfigError` for a value that would be read as an empty object, although it is not. */
 export function rejectHiddenEntries(subject: string, value: unknown): void {
-  const type = typeNameOf(value)
+  const type = tagOf(value)
   if (type !== 'Map' && type !== 'Promise') return
   const fix = type === 'Map' ? 'use Object.fromEntries' : 'await it'
   throw new ConfigError(`${subject} must be a plain object, not a ${type}; ${fix}`)
@@ -26,7 +22,7 @@ export function rejectHiddenEntries(subject: string, value: unknown): void {
 
 /** Throws a `ConfigError` that does not quote the value, which may be a secret. */
 export function checkObjectOption(name: string, value: unknown, example: string): void {
-  const type = typeNameOf(value)
+  const type = tagOf(value)
   if (type === 'Object' || type === 'Module') return
   throw new ConfigError(
     `Option "${name}" must be an object such as ${example}, not a value of type ${type}`,

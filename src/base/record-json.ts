@@ -2,6 +2,7 @@
 import { acceptLoss, ROUNDED_NUMBER } from './data-loss.ts'
 import { parseExactJson, rawJson, type Json } from './exact-json.ts'
 import { findJsonLimitViolation } from './json-limits.ts'
+import { tagOf } from './tag-of.ts'
 
 /** Any number of 16 digits has 8 in a row on one side of its point. V8 finds these quickly. */
 const DIGIT_RUN = new RegExp(`${'\\d'.repeat(8)}|\\d[eE][+-]?\\d\\d\\d`)
@@ -27,11 +28,6 @@ export class UnsupportedValueError extends TypeError {
     this.value = value
     this.path = path.join('.')
   }
-}
-
-/** Unlike `instanceof`, this recognizes values from another realm, such as a jest test. */
-export function tagOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice(8, -1)
 }
 
 /**
