@@ -117,6 +117,7 @@ class Fixture {
       lifecycle: this.lifecycle,
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
+      reportLoss: () => undefined,
     }
     this.task = new RunningSinkTask({
       ...options,

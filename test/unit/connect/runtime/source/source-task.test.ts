@@ -160,6 +160,7 @@ class Fixture {
       lifecycle,
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
+      reportLoss: () => undefined,
     }
     const operator = createErrorOperator(options, metrics, [])
     const shared = { task: script, output, offsets, operator, metrics }
