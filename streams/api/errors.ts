@@ -1,3 +1,4 @@
+import { inspect } from 'node:util'
 import { isError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { describeOrigin, positionOf, type Header, type RecordMetadata } from './record.ts'
 
@@ -28,7 +29,7 @@ export class RecordError extends StreamsError {
     hint = '',
   ) {
     const where = origin === null ? 'in a punctuator' : `input record ${describeOrigin(origin)}`
-    super(code, `Failed to ${action} (${where}): ${messageOf(cause)}${hint}`, { cause })
+    super(code, `Failed to ${action} (${where}): ${describeCause(cause)}${hint}`, { cause })
     this.record = positionOf(origin)
   }
 }
@@ -103,12 +104,24 @@ export interface SkippedRecord {
   readonly error: RecordError | null
 }
 
+/** The message of whatever a callback threw. `fetch` gives the reason only in the error's cause. */
+export function describeCause(thrown: unknown): string {
+  if (!isError(thrown)) {
+    return typeof thrown === 'string' ? thrown : inspect(thrown, { breakLength: Infinity })
+  }
+  const message = messageOf(thrown)
+  const isExplained = thrown instanceof KafketteError || !isError(thrown.cause)
+  const reason = isExplained ? '' : messageOf(thrown.cause)
+  return message.includes(reason) ? message : `${message} (${reason})`
+}
+
 /** Explains a `TypeError` from a callback that was given a null value or key. */
 export function nullHint(
   cause: unknown,
   { key, value }: Pick<FailedRecord, 'key' | 'value'>,
 ): string {
-  if (!isError(cause) || cause.name !== 'TypeError') return ''
+  // A failed `fetch` is a `TypeError` too, but has a cause.
+  if (!isError(cause) || cause.name !== 'TypeError' || cause.cause !== undefined) return ''
   if (value === null) {
     return (
       ". The record's value is null (a tombstone). Handle null, or drop tombstones with " +

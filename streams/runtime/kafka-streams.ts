@@ -214,7 +214,7 @@ export class KafkaStreams {
   #queryableLoop(storeName: string): StreamLoop {
     const loop = this.#loop
     const isDraining =
-      !this.#hasEnded && loop?.manager.isDraining === true && loop.manager.isAllRunning
+      !this.#hasEnded && loop?.manager.hasAsyncWork === true && loop.manager.isAllRunning
     if (loop !== null && (this.#state === 'RUNNING' || isDraining)) return loop
     const message = `Store "${storeName}" can be queried only in the state RUNNING, not ${this.#state}`
     throw new StreamsError('STORE_UNAVAILABLE', message)

@@ -27,8 +27,6 @@ export class TaskManager {
   readonly restorer: StateRestorer
   readonly idleDirectories: IdleDirectories
   collector: RecordCollector
-  /** Whether a commit is waiting for asynchronous work. */
-  isDraining = false
   readonly #budget: TransactionBudget
   readonly #context: InstanceContext
   readonly #environment: TaskEnvironment
@@ -65,6 +63,13 @@ export class TaskManager {
 
   get isAllRunning(): boolean {
     return !this.isOpening && this.#tasks.every(({ isRunning }) => isRunning)
+  }
+
+  /** Whether a call or an exception handler may be running, or may start in the next commit. */
+  get hasAsyncWork(): boolean {
+    return this.#tasks.some(
+      ({ task, needsCommit }) => task.hasUnfinishedWork || (task.hasAsyncOperators && needsCommit),
+    )
   }
 
   get isCommitRequested(): boolean {
@@ -211,7 +216,6 @@ export class TaskManager {
   async #drain(tasks: readonly ActiveTask[]): Promise<void> {
     const context = this.#context
     const startedAtMs = monotonicMs()
-    this.isDraining = true
     try {
       for (let rest = tasks; rest.length > 0;) {
         const hasAdvanced = this.#advance(monotonicMs() + SLICE_MS)
@@ -221,7 +225,6 @@ export class TaskManager {
         rest = rest.filter(({ task }) => !task.flush())
       }
     } finally {
-      this.isDraining = false
       this.#budget.onWaited(monotonicMs() - startedAtMs)
       // The sleeps have used up wake-ups that were meant for the main loop.
       context.wake()

@@ -1,7 +1,12 @@
 // The records of a dead letter queue (KIP-1034).
-import { isError, messageOf } from '../../src/base/errors.ts'
+import { isError } from '../../src/base/errors.ts'
 import { checkIntegerOption, checkOptionNames } from '../../src/base/option-checks.ts'
-import type { DeadLetterRecord, FailedRecord, RecordError } from '../api/errors.ts'
+import {
+  describeCause,
+  type DeadLetterRecord,
+  type FailedRecord,
+  type RecordError,
+} from '../api/errors.ts'
 import type { RecordMetadata } from '../api/record.ts'
 import { describeValue } from '../serdes/value-checks.ts'
 import { checkName } from '../topology/topology-graph.ts'
@@ -18,8 +23,8 @@ export function defaultDeadLetter(
 ): DeadLetterRecord {
   const details = {
     exception: isError(cause) ? cause.constructor.name : typeof cause,
-    message: messageOf(cause),
-    stacktrace: (isError(cause) ? cause.stack : undefined) ?? messageOf(cause),
+    message: describeCause(cause),
+    stacktrace: (isError(cause) ? cause.stack : undefined) ?? describeCause(cause),
     topic: origin?.topic,
     partition: String(origin?.partition ?? -1),
     offset: String(origin?.offset ?? -1),

@@ -219,10 +219,13 @@ export class RunningProcessor implements TaskNode, OperatorContext {
   }
 
   #handleFailure(action: string, cause: unknown, record: AnyRecord, hint = ''): void {
+    // A call cannot reach the task, so its failure is its own, even that of a store query.
+    const call = this.#node.asyncCall && this.#task.finishedCall
+    const isRejection = call?.state === 'rejected'
     // A downstream node has already called the handler.
-    if (cause instanceof RecordError) throw cause
+    if (cause instanceof RecordError && !isRejection) throw cause
     const error = new RecordError('PROCESSING', action, this.current.origin, cause, hint)
-    if (cause instanceof StreamsError) throw error
+    if (cause instanceof StreamsError && !isRejection) throw error
     this.#task.failures.handle('processing', error, record, this.current.origin)
   }
 }

@@ -33,6 +33,8 @@ interface QueuedRecord {
 interface EndOfInput {
   readonly streamTimeMs: number
   readonly target: null
+  /** The test driver flushes the caches after the punctuators of all stages have run. */
+  readonly action: 'punctuate' | 'flush'
   readonly inputBytes: number
   readonly call: null
 }
@@ -128,7 +130,8 @@ export class TaskStages {
     let bytes = (input.key?.length ?? 0) + (input.value?.length ?? 0)
     for (const { value } of input.headers) bytes += value?.length ?? 0
     this.#inputBytes += bytes
-    this.#endInput(this.first, bytes)
+    this.#endInput(this.first, 'punctuate', bytes)
+    if (this.#state.environment.flushesEachRecord === true) this.#endInput(this.first, 'flush', 0)
   }
 
   /** Processes one queued entry, from the last stage that has one ready. Returns false if none has. */
@@ -140,7 +143,7 @@ export class TaskStages {
     if (stage === undefined || entry === undefined) return false
     this.queuedEntries -= 1
     stage.streamTimeMs = entry.streamTimeMs
-    if (entry.target === null) this.#endInput(stage, entry.inputBytes)
+    if (entry.target === null) this.#endInput(stage, entry.action, entry.inputBytes)
     else this.#process(entry)
     return true
   }
@@ -180,12 +183,12 @@ export class TaskStages {
     else call?.operator.release(call)
   }
 
-  #endInput(stage: Stage, inputBytes: number): void {
+  #endInput(stage: Stage, action: EndOfInput['action'], inputBytes: number): void {
     const { next, streamTimeMs } = stage
-    stage.punctuators.run(streamTimeMs)
-    if (this.#state.environment.flushesEachRecord === true) this.#flush(stage)
+    if (action === 'flush') this.#flush(stage)
+    else stage.punctuators.run(streamTimeMs)
     if (next === null) this.#inputBytes -= inputBytes
-    else this.#enqueue(next, { streamTimeMs, target: null, inputBytes, call: null })
+    else this.#enqueue(next, { streamTimeMs, target: null, action, inputBytes, call: null })
   }
 
   #flush({ storeNames }: Stage): void {

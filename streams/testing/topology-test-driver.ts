@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -40,6 +41,7 @@ import {
   type PlannedStore,
 } from '../topology/topology-plan.ts'
 import { graphOf, type Topology } from '../topology/topology.ts'
+import { racesWithInput } from './feedback.ts'
 import {
   checkMs,
   TestInputTopic,
@@ -89,6 +91,8 @@ const OPTIONS = [
   'applicationServer',
 ]
 const DEFAULT_CACHE_BYTES = 10 * 1024 * 1024
+/** The driver whose topology is running. Its calls and handlers may query the stores at any time. */
+const CALLER = new AsyncLocalStorage<TopologyTestDriver>()
 
 /**
  * Runs a topology synchronously, without a broker. As in Java, every topic has one partition, one
@@ -101,6 +105,7 @@ export class TopologyTestDriver implements Disposable {
   readonly #steps = new Fifo<Step>()
   readonly #task: StreamTask
   readonly #globalTask: StreamTask
+  readonly #mayOverlap: boolean
   readonly #storage: TaskStorage
   readonly #directory: string | null = null
   readonly #inputs: TestInputTopic<unknown, unknown>[] = []
@@ -172,6 +177,9 @@ export class TopologyTestDriver implements Disposable {
         ...shared,
         subtopology: mergeSubtopologies(plan.subtopologies),
       })
+      this.#mayOverlap =
+        !this.#task.hasAsyncOperators ||
+        !racesWithInput(this.#task.subtopology, plan.repartitionTopics)
       this.#globalTask.initialize()
       this.#task.initialize()
       this.#isUnsettled = this.#isBusy
@@ -391,9 +399,11 @@ export class TopologyTestDriver implements Disposable {
   /** Processes everything that does not have to wait. */
   #processAll(first?: Step): void {
     try {
-      if (first !== undefined) this.#start(first)
-      do this.#captureOutput()
-      while (this.#processNext())
+      CALLER.run(this, () => {
+        if (first !== undefined) this.#start(first)
+        do this.#captureOutput()
+        while (this.#processNext())
+      })
     } catch (error) {
       if (this.#sent.some(({ isDeadLetter }) => isDeadLetter === true)) this.#captureOutput()
       throw error
@@ -415,7 +425,8 @@ export class TopologyTestDriver implements Disposable {
     if (this.#sent.length > 0) return true
     // Only the records of one topic overlap, so a later table update cannot overtake a record.
     const step = this.#steps.first
-    const overlaps = step?.topic !== null && step?.topic === this.#lastTopic && !task.isFull
+    const overlaps =
+      this.#mayOverlap && step?.topic !== null && step?.topic === this.#lastTopic && !task.isFull
     if (step === undefined || (task.hasUnfinishedWork && !overlaps)) return false
     this.#steps.shift()
     this.#start(step)
@@ -489,7 +500,7 @@ export class TopologyTestDriver implements Disposable {
   }
 
   #checkSettled(): void {
-    if (!this.#isUnsettled) return
+    if (!this.#isUnsettled || CALLER.getStore() === this) return
     throw new StreamsError(
       'ILLEGAL_STATE',
       'The test driver has unfinished asynchronous work; call "await driver.settle()" after piping input or advancing time',

@@ -3,6 +3,7 @@ import type { Subtopology } from './topology-plan.ts'
 /**
  * Asynchronous operators divide a sub-topology into stages. A later stage lags behind the earlier
  * ones, so nodes that share a store must be in the same stage to see it at the same point in time.
+ * So must the sinks of one topic, or a branch without calls would overtake records of the same key.
  */
 export interface StagePlan {
   readonly stageCount: number
@@ -37,6 +38,13 @@ function assignStages(nodes: Subtopology['nodes'], known: StagePlan['storeStages
       for (const store of node.stores) storeStages.set(store, stage)
     }
     nodeStages.set(node.name, stage)
+  }
+  const sinks = nodes.filter((node) => node.kind === 'sink')
+  // The sinks that choose a topic for each record form one group.
+  const byTopic = Map.groupBy(sinks, ({ topic }) => (typeof topic === 'string' ? topic : null))
+  for (const group of byTopic.values()) {
+    const stage = Math.max(...group.map(({ name }) => nodeStages.get(name) ?? 0))
+    for (const { name } of group) nodeStages.set(name, stage)
   }
   const stageCount = Math.max(0, ...nodeStages.values()) + 1
   return { stageCount, nodeStages, storeStages, isSerial: false }

@@ -41,7 +41,8 @@ export interface ProcessorNode {
   readonly kind: 'processor'
   readonly name: string
   readonly parents: readonly string[]
-  readonly supplier: ProcessorSupplier
+  /** `isBuiltIn` marks an operator of the DSL, which never reads the task's stream time. */
+  readonly supplier: ProcessorSupplier & { readonly isBuiltIn?: true }
   readonly stores: Set<string>
   readonly asyncCall?: AsyncCallSpec
 }

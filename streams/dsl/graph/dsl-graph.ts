@@ -131,12 +131,13 @@ export class DslGraph {
 }
 
 export function supplierOf<V>(operator: Operator<V>): () => Processor {
-  return () => ({
+  const supplier = (): Processor => ({
     init(context) {
       this.process = operator(context as OperatorContext)
     },
     process() {},
   })
+  return Object.assign(supplier, { isBuiltIn: true })
 }
 
 /** Keeps the repartitions upstream of `node` from dropping records with a null key. */

@@ -67,6 +67,22 @@ const SHAPES: Record<string, Shape> = {
     enrich(even(input)).outerJoin(odd(input), pair, JoinWindows.of({ timeDifferenceMs: 5 })),
   'a punctuator upstream': (input, enrich) => enrich(input.process(punctuating)),
   'a punctuator downstream': (input, enrich) => enrich(even(input)).process(punctuating),
+  'a punctuator after a cache': (input, enrich) => enrich(counts(input)).process(punctuating),
+  'two branches that write one topic': (input, enrich) => {
+    odd(input).to('out')
+    return enrich(even(input))
+  },
+  'windows after a repartition': (input, enrich) => finalCounts(enrich(input).repartition()),
+  'a punctuator after a repartition': (input, enrich) =>
+    enrich(input).repartition().process(punctuating),
+  'a join after a repartition': (input, enrich) =>
+    enrich(input)
+      .repartition()
+      .join(input, pair, JoinWindows.of({ timeDifferenceMs: 5 })),
+  'a retry through the input topic': (input, enrich) => {
+    enrich(even(input)).to('in')
+    return input
+  },
   'a store on both sides': (input, enrich) => {
     const table = odd(input).toTable()
     return enrich(even(input).leftJoin(table, pair)).leftJoin(table, pair)
@@ -235,6 +251,37 @@ describe('the test driver', () => {
     for (const topic of ['in', 'table', 'in']) driver.createInputTopic(topic).pipeInput('k', topic)
     await driver.settle()
     expect(driver.createOutputTopic('out').readValuesToList()).toEqual(['in+null', 'in+table'])
+  })
+
+  it('overlaps the calls before a repartition that only an aggregation follows', async () => {
+    const calls = new HeldCalls()
+    const { driver, input } = driveStream((stream) =>
+      counts(stream.mapValuesAsync(calls.call).repartition()),
+    )
+    for (const key of 'abc') input.pipeInput(key, key)
+    const settled = driver.settle()
+    await nextTurn()
+    expect(calls.started).toEqual(['a', 'b', 'c'])
+    calls.releaseAll()
+    await settled
+  })
+
+  it('lets a call query the stores', async () => {
+    const builder = new StreamsBuilder()
+    builder.globalTable('table', { materialized: 't' })
+    builder
+      .stream('in')
+      .mapValuesAsync(async (value): Promise<string> => {
+        await nextTurn()
+        const { activeHost } = driver.queryMetadataForKey('t', value)
+        return pair(activeHost.host, driver.getKeyValueStore('t').get(value))
+      })
+      .to('out')
+    using driver = new TopologyTestDriver(builder.build(), { applicationServer: 'here:80' })
+    driver.createInputTopic('table').pipeInput('a', 'A')
+    driver.createInputTopic('in').pipeInput('k', 'a')
+    await driver.settle()
+    expect(driver.createOutputTopic('out').readValuesToList()).toEqual(['here+A'])
   })
 
   it('locates every key on itself', () => {

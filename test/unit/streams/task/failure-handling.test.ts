@@ -3,6 +3,7 @@ import { nextTurn } from '../../../../src/real/system-timers.ts'
 import {
   Serdes,
   StreamsBuilder,
+  StreamsError,
   TopologyTestDriver,
   type ExceptionHandler,
   type KStream,
@@ -147,6 +148,23 @@ it.each(['serialize', 'deserialize'])(
     }
   },
 )
+
+it.each<[unknown, string]>([
+  [new TypeError('fetch failed', { cause: new Error('ECONNRESET') }), 'fetch failed (ECONNRESET)'],
+  [{ status: 503 }, '{ status: 503 }'],
+  [Object.create(null), '[Object: null prototype] {}'],
+  [new StreamsError('STORE_UNAVAILABLE', 'Rebalancing'), 'Rebalancing'],
+])('passes rejection %# to the handler, and describes it', async (rejection, text) => {
+  const { driver, input } = driveStream(
+    (stream) => stream.mapValuesAsync(() => Promise.reject(rejection)),
+    { processingExceptionHandler: () => 'continue', deadLetterQueueTopic: 'dlq' },
+  )
+  input.pipeInput('k', null)
+  await driver.settle()
+  expect(driver.skippedRecords[0]?.message.split('offset 0): ')[1]).toBe(text)
+  const { headers } = driver.createOutputTopic('dlq').readRecord()
+  expect(String(headers.find(({ key }) => key.endsWith('.message'))?.value)).toBe(text)
+})
 
 it('explains a TypeError for a tombstone or a null key', async () => {
   const { input } = driveStream((stream) =>
