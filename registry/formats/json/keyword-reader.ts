@@ -14,7 +14,8 @@ type ReadChild = (source: JsonValue, path: string) => SchemaNode
 
 const TYPES: readonly JsonValue[] = 'null boolean integer number string array object'.split(' ')
 /** Valid Java syntax that only our engine lacks. Such a pattern fails when it is used. */
-const UNSUPPORTED_PATTERN = /^(?!The character property \\p\{(?!In|Is|java|bl)).* not supported/
+const UNSUPPORTED_PATTERN =
+  /^(?!The character property \\p\{(?!In|Is|java|bl|LD|L1|all)).* not supported/
 
 const isNumber = (value: JsonValue): value is ExactNumber => value instanceof ExactNumber
 const isSchema = (value: JsonValue): boolean => isObject(value) || typeof value === 'boolean'
