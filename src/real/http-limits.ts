@@ -156,6 +156,11 @@ export function costOf(value: unknown, cost: Cost): number {
   return bytes
 }
 
+/** Whether a value could be serialized at all. A few bytes of Avro can decode to gigabytes of JSON. */
+export function fitsResponse(value: unknown): boolean {
+  return costOf(value, RESPONSE_COST) <= budget.limitBytes
+}
+
 /** Call it before serializing a response. Only a GET is rejected, because it has had no effect. */
 export async function admitResponse(request: FastifyRequest, value: unknown): Promise<void> {
   if (request.method !== 'GET' && request.method !== 'HEAD') return

@@ -1,0 +1,17 @@
+import { monotonicMs, nextTurn } from './system-timers.ts'
+
+const SLICE_MS = 20
+
+/** Lets a long loop share the event loop: `if (slices.isOver) await slices.next()`. */
+export class TimeSlices {
+  #endMs = monotonicMs() + SLICE_MS
+
+  get isOver(): boolean {
+    return monotonicMs() >= this.#endMs
+  }
+
+  async next(): Promise<void> {
+    await nextTurn()
+    this.#endMs = monotonicMs() + SLICE_MS
+  }
+}
