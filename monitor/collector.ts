@@ -103,7 +103,13 @@ export class Collector {
       this.#store.clearGroups()
     }
     if (topic === null) return
-    this.#reader ??= new OffsetsReader(topic, this.#properties, this.cluster, this.#store)
+    this.#reader ??= new OffsetsReader(
+      topic,
+      this.#properties,
+      this.cluster,
+      this.#store,
+      this.#rejection.resolve,
+    )
     this.#reader.resume()
   }
 

@@ -38,7 +38,10 @@ export class LagMonitor {
     return this.#collector.isReady
   }
 
-  /** Resolves with the error if TLS or SASL fails before the monitor has ever reached the cluster. */
+  /**
+   * Resolves with the error if TLS or SASL fails before the monitor has ever reached the cluster,
+   * or if the commits exceed `maxStateBytes`.
+   */
   get rejected(): Promise<Error> {
     return this.#collector.rejected
   }

@@ -1,4 +1,4 @@
-import { ConfigError } from '../src/base/errors.ts'
+import { ConfigError, KafketteError } from '../src/base/errors.ts'
 import type { Offset, TimestampMs } from '../src/base/ids.ts'
 import { cacheByName } from '../src/base/patterns/java-pattern.ts'
 import { PatternError } from '../src/base/patterns/pattern-error.ts'
@@ -9,6 +9,13 @@ import type { Clock } from '../src/ports/clock.ts'
 import type { Commit, PartitionWindow } from './evaluator.ts'
 import { GroupMembers } from './group-members.ts'
 import type { Settings } from './settings.ts'
+
+// Estimates of the heap that a group, a partition's window and a commit take.
+const GROUP_BYTES = 1024
+const WINDOW_BYTES = 240
+const COMMIT_BYTES = 96
+/** A count that comes this close to the limit fails too, or every commit would cause another. */
+const MAX_STATE_SHARE = 0.95
 
 /** A group and the partition of `__consumer_offsets` that holds its records. */
 export interface GroupSource {
@@ -59,6 +66,8 @@ export class OffsetStore {
   readonly #groups = new Map<string, Group>()
   #topics: ReadonlyMap<string, Topic> = new Map()
   #topicNames: ReadonlyMap<Uuid, string> = new Map()
+  /** Includes whatever has been removed since the last count. */
+  #stateBytes = 0
 
   /** Throws `ConfigError` if the group allowlist or denylist is invalid. */
   constructor(settings: Settings, clock: Pick<Clock, 'wallMs'>) {
@@ -86,7 +95,7 @@ export class OffsetStore {
     if (window !== undefined) this.#append(window, offset)
   }
 
-  /** Commits must be added in log order. */
+  /** Commits must be added in log order. Throws `KafketteError` MEMORY_LIMIT. */
   addCommit(source: GroupSource, commit: NewCommit): void {
     const { topic, partition, offset, timestampMs } = commit
     const group = this.#isExpired(timestampMs) ? null : this.#open(source)
@@ -96,6 +105,8 @@ export class OffsetStore {
     const end = commit.isBackfill ? undefined : endOffsets?.at(-1)
     const partitions = group.commits.get(topic) ?? new Map<number, Commit[]>()
     const window = partitions.get(partition) ?? []
+    if (window.length < this.#settings.intervals)
+      this.#charge(COMMIT_BYTES + (window.length === 0 ? WINDOW_BYTES : 0))
     group.commits.set(topic, partitions.set(partition, window))
     group.lastCommitMs = Math.max(group.lastCommitMs, timestampMs)
     const distanceMs = Math.abs(timestampMs - (window.at(-1)?.timestamp ?? Infinity))
@@ -184,10 +195,31 @@ export class OffsetStore {
   #open({ group: name, offsetsPartition }: GroupSource): Group | null {
     const known = this.#groups.get(name)
     if (known !== undefined || !this.#isMonitored(name)) return known ?? null
+    this.#charge(GROUP_BYTES)
     const members = new GroupMembers()
     const group: Group = { offsetsPartition, commits: new Map(), members, lastCommitMs: -Infinity }
     this.#groups.set(name, group)
     return group
+  }
+
+  /** Dropping commits instead would report stale groups as stalled, or miss a lagging one. */
+  #charge(bytes: number): void {
+    const { maxStateBytes } = this.#settings
+    this.#stateBytes += bytes
+    if (this.#stateBytes <= maxStateBytes) return
+    this.#stateBytes = bytes + this.#groups.size * GROUP_BYTES
+    for (const { commits } of this.#groups.values()) {
+      for (const partitions of commits.values()) {
+        for (const { length } of partitions.values())
+          this.#stateBytes += WINDOW_BYTES + length * COMMIT_BYTES
+      }
+    }
+    if (this.#stateBytes <= maxStateBytes * MAX_STATE_SHARE) return
+    throw new KafketteError(
+      'MEMORY_LIMIT',
+      `The commits of ${this.#groups.size} groups need more than ${Math.round(maxStateBytes / 2 ** 20)} MiB; ` +
+        'select groups with --group-allowlist, lower --intervals, or raise --max-old-space-size',
+    )
   }
 
   #isExpired(timestampMs: TimestampMs): boolean {

@@ -35,13 +35,21 @@ export class OffsetsReader {
   readonly #cluster: Cluster
   readonly #store: OffsetStore
   readonly #consumer: Consumer
+  readonly #onFatal: (error: Error) => void
   /** The end offset of each partition when it was assigned. Earlier records are backfill. */
   readonly #backfillEnds = new Map<number, Offset>()
   #isReading = false
   #isClosed = false
   #isTruncated = false
 
-  constructor(topic: TopicMetadata, properties: Properties, cluster: Cluster, store: OffsetStore) {
+  constructor(
+    topic: TopicMetadata,
+    properties: Properties,
+    cluster: Cluster,
+    store: OffsetStore,
+    onFatal: (error: Error) => void,
+  ) {
+    this.#onFatal = onFatal
     this.#topic = topic
     this.#cluster = cluster
     this.#store = store
@@ -94,6 +102,7 @@ export class OffsetsReader {
       }
     } catch (error) {
       if (this.#isClosed) return
+      if (hasErrorCode(error, 'MEMORY_LIMIT')) return this.#onFatal(error as Error)
       this.#isTruncated = hasErrorCode(error, 'OFFSET_OUT_OF_RANGE')
       this.#cluster.emit('client.retrying', {
         what: `read ${OFFSETS_TOPIC}`,

@@ -22,6 +22,8 @@ export interface LagMonitorOptions {
   readonly groupAllowlist?: string | null
   /** An unanchored RE2 pattern. Matching groups are not monitored. Default: none. */
   readonly groupDenylist?: string | null
+  /** The monitor fails if the groups and their commits take more memory. Default: no limit. */
+  readonly maxStateBytes?: number
 }
 
 export type Settings = Required<LagMonitorOptions>
@@ -39,6 +41,7 @@ export const DEFAULT_SETTINGS: Settings = {
   minimumComplete: 0,
   groupAllowlist: null,
   groupDenylist: null,
+  maxStateBytes: Infinity,
 }
 
 const RANGES = [

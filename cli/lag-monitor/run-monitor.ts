@@ -1,11 +1,15 @@
 import { serveMonitor } from '../../monitor/http/server.ts'
 import { LagMonitor, type LagMonitorOptions } from '../../monitor/index.ts'
+import { budget } from '../../src/real/memory-budget.ts'
 import { readCommandConfig } from '../command-config.ts'
 import { warnUnknownSettings } from '../console/client-settings.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { toolPorts } from '../tool-ports.ts'
 import { warnOfUnreadVariables } from '../unread-variables.ts'
 import { printWarning } from '../print-problem.ts'
+
+/** The rest of the heap is for requests and for the garbage collector. */
+const STATE_HEAP_SHARE = 0.8
 
 /** Durations are in milliseconds. */
 export interface LagMonitorFlags {
@@ -70,5 +74,6 @@ function optionsOf(flags: LagMonitorFlags): LagMonitorOptions {
     minimumComplete: flags.minimumComplete,
     groupAllowlist: flags.groupAllowlist ?? null,
     groupDenylist: flags.groupDenylist ?? null,
+    maxStateBytes: budget.heapBytes * STATE_HEAP_SHARE,
   }
 }

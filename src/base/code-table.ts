@@ -133,7 +133,7 @@ export const ERROR_CODES = {
     INCOMPATIBLE_GROUP: ["Other clients, such as consumers or Java Streams instances, use the application's group.", 'Stop them, or use another `applicationId`.'],
     INTERNAL_TOPIC: ['A repartition or changelog topic cannot be created.', "Read the broker's error in `cause`; check the replication factor and the ACLs."],
     INVALID_STATE_STORE: ["The store is closed, or is internal to an operator.", 'Get the store again after a rebalance, and query only materialized stores.'],
-    MEMORY_LIMIT: ['An in-memory store, a suppression buffer or the output of one record does not fit in memory.', 'Use LMDB stores, emit fewer records per input record, or raise `--max-old-space-size`.'],
+    MEMORY_LIMIT: ["An in-memory store, a suppression buffer, the output of one record or the lag monitor's commits do not fit in memory.", 'Use LMDB stores, emit fewer records per input record, monitor fewer groups, or raise `--max-old-space-size`.'],
     MISSING_SOURCE_TOPIC: ['A source topic does not exist.', 'Create it before starting the application.'],
     OFFSET_OUT_OF_RANGE: ['An offset is outside the log, and the reset policy is `none` or the topic is global.', 'Set a reset policy. Restart the instance to rebuild its global stores.'],
     PROCESSING: ['A processor, a DSL callback or a punctuator threw an error.', 'Fix the error in `cause`, or skip such records with `processingExceptionHandler`.'],

@@ -17,7 +17,7 @@ const SINGLE_BROKER = {
 }
 
 /** A broker with ten records in topic `t`, and a monitor that has not been started. */
-async function setUp() {
+async function setUp(options: LagMonitorOptions = {}) {
   const cluster = new SimCluster({ seed: 1, brokers: 1, properties: SINGLE_BROKER })
   const { world } = cluster
   cluster.waitReady()
@@ -29,7 +29,7 @@ async function setUp() {
   )
   const { ports } = world.node('monitor')
   const { clock, pending } = trackTimers(ports.clock)
-  const monitor = new LagMonitor(SERVERS, { ...ports, clock }, { offsetRefreshMs: 500 })
+  const monitor = new LagMonitor(SERVERS, { ...ports, clock }, { offsetRefreshMs: 500, ...options })
   const admin = client.admin()
   return {
     cluster,
@@ -54,6 +54,19 @@ describe('LagMonitor', () => {
     await run()
     expect(partition()).toMatchObject({ current_lag: 6 })
     expect(await done(admin.groups.list())).toMatchObject([{ groupId: 'g' }])
+  })
+
+  it('fails when the commits that it still holds exceed the memory limit', async () => {
+    const { monitor, commit, run, done, partition } = await setUp({ maxStateBytes: 1600 })
+    monitor.start()
+    for (const offset of [1, 2, 3, 4, 5]) {
+      monitor.store.removeCommits('g')
+      await commit(offset)
+      await run()
+      expect(partition()).toMatchObject({ current_lag: 10 - offset })
+    }
+    for (const offset of [6, 7, 8, 9]) await commit(offset)
+    expect(await done(monitor.rejected)).toMatchObject({ code: 'MEMORY_LIMIT' })
   })
 
   it('backfills commits without a lag, and is ready afterwards', async () => {
