@@ -13,10 +13,13 @@ import { StreamsError } from '../api/errors.ts'
 import { positionOf, type Origin, type StreamsRecord } from '../api/record.ts'
 import type { AsyncCallSpec } from '../topology/topology-graph.ts'
 import { Fifo } from './fifo.ts'
+import { estimateBytes } from './value-size.ts'
 
 export const DEFAULT_ASYNC_TIMEOUT_MS = 30_000
 /** How many records may wait behind a slow call, as a multiple of the concurrency. */
 const RECORDS_PER_SLOT = 10
+/** The values and results that an operator may hold. The tasks of an instance get equal shares. */
+const MAX_HELD_BYTES = 64 * 1024 * 1024
 /** A commit waits for the queued calls of a key, which run one after another. */
 const MAX_KEY_BACKLOG_MS = 1000
 const INITIAL_CALL_MS = 100
@@ -31,6 +34,8 @@ export interface AsyncCall {
   nextOfKey: AsyncCall | null
   state: 'pending' | 'fulfilled' | 'rejected'
   outcome: unknown
+  /** The estimated size of the record's value and of the outcome. */
+  heldBytes: number
 }
 
 /** The unfinished calls of one key, as a linked list. */
@@ -73,6 +78,7 @@ export class OperatorCalls {
   #hottest: KeyQueue | null = null
   #waitingForSlot = 0
   #unreleased = 0
+  #heldBytes = 0
   #isClosed = false
 
   constructor(spec: AsyncCallSpec, scheduler: AsyncScheduler) {
@@ -90,11 +96,12 @@ export class OperatorCalls {
     return (
       this.#waitingForSlot > 0 ||
       this.#unreleased >= RECORDS_PER_SLOT * this.#spec.concurrency ||
+      this.#heldBytes * this.#scheduler.tasks.size >= MAX_HELD_BYTES ||
       ((this.#hottest?.size ?? 0) - 1) * this.#slots.meanCallMs >= MAX_KEY_BACKLOG_MS
     )
   }
 
-  add(record: AsyncCall['record'], origin: Origin | null): AsyncCall {
+  add(record: AsyncCall['record'], origin: Origin | null, valueBytes: number): AsyncCall {
     const keyQueue = this.#queueOf(record.key)
     const call: AsyncCall = {
       operator: this,
@@ -104,9 +111,11 @@ export class OperatorCalls {
       nextOfKey: null,
       state: 'pending',
       outcome: null,
+      heldBytes: valueBytes,
     }
     const previous = keyQueue?.last ?? null
     this.#unreleased += 1
+    this.#heldBytes += valueBytes
     if (keyQueue !== null) {
       keyQueue.last = call
       keyQueue.size += 1
@@ -120,6 +129,7 @@ export class OperatorCalls {
   /** Call it once the outcome is forwarded or skipped. A failed call holds back its key until then. */
   release(call: AsyncCall): void {
     this.#unreleased -= 1
+    this.#heldBytes -= call.heldBytes
     if (call.state === 'rejected') this.#startNextOfKey(call)
   }
 
@@ -202,6 +212,9 @@ export class OperatorCalls {
     const slots = this.#slots
     slots.free += 1
     if (this.#isClosed) return
+    const outcomeBytes = estimateBytes(call.outcome)
+    call.heldBytes += outcomeBytes
+    this.#heldBytes += outcomeBytes
     slots.meanCallMs += NEW_SAMPLE_WEIGHT * (elapsedMs - slots.meanCallMs)
     if (call.state === 'fulfilled') this.#startNextOfKey(call)
     this.#fillSlots()

@@ -10,12 +10,13 @@ import { PunctuationQueue } from './punctuation-queue.ts'
 import type { InputRecord } from './task-environment.ts'
 import type { StreamClock, TaskNode } from './task-nodes.ts'
 import type { TaskState } from './task-state.ts'
+import { estimateBytes } from './value-size.ts'
 
 // The input that an instance may have between its first and last stages. Its tasks get equal shares.
 const MAX_QUEUED_ENTRIES = 50_000
 const MAX_QUEUED_INPUT_BYTES = 32 * 1024 * 1024
-/** An estimate that only decides how often the heap is checked. */
-const QUEUED_VALUE_BYTES = 16_384
+/** Allows for parts that the estimate misses. It only decides how often the heap is checked. */
+const QUEUED_ENTRY_BYTES = 4096
 const GUARD = new HeapGuard(
   'the queue of an asynchronous operator',
   'emit fewer records per input record or punctuation',
@@ -115,11 +116,12 @@ export class TaskStages {
     return {
       name: node.name,
       process: ({ key, value, timestampMs, headers }) => {
-        GUARD.onAdded(typeof value === 'string' ? value.length : QUEUED_VALUE_BYTES)
+        const valueBytes = estimateBytes(value)
+        GUARD.onAdded(QUEUED_ENTRY_BYTES + valueBytes)
         const { origin } = current
         // The parent may reuse the record, and another branch may add to its headers.
         const record = { key, value, timestampMs, headers: [...headers] }
-        const call = operator?.add(record, origin) ?? null
+        const call = operator?.add(record, origin, valueBytes) ?? null
         this.#enqueue(to, { streamTimeMs: from.streamTimeMs, target, record, origin, call })
       },
     }

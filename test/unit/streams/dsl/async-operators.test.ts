@@ -189,6 +189,26 @@ describe('the calls', () => {
     await settled
   })
 
+  it('pause the input sooner if the results are large', async () => {
+    const calls = new HeldCalls()
+    const result = { rows: [{ text: 'x'.repeat(16 * 2 ** 20) }] }
+    const { driver, input } = driveStream((stream) =>
+      stream
+        .mapValuesAsync(async (...args) => calls.call(...args).then(() => result), {
+          concurrency: 2,
+        })
+        .mapValues(() => ''),
+    )
+    input.pipeValueList(Array.from({ length: 20 }, (_, index) => `${index}`))
+    const settled = driver.settle()
+    calls.releaseAll('0')
+    await nextTurn()
+    expect(calls.started.length).toBeLessThan(8)
+    calls.releaseAll()
+    await settled
+    expect(calls.started).toHaveLength(20)
+  })
+
   it('do not continue with a key after it has timed out and stopped the application', async () => {
     const { calls, settled, input } = await hold(['a', 'a'], { timeoutMs: 50 })
     await expect(settled).rejects.toMatchObject({
