@@ -418,7 +418,8 @@ export class TopologyTestDriver implements Disposable {
     while (this.#processOne(this.#globalTask)) this.#globalTask.flush()
     if (this.#globalTask.hasUnfinishedWork) return false
     const canFlush = this.#needsFlush && !task.hasUnfinishedWork
-    if (canFlush || task.advance() || this.#processOne(task)) {
+    const mayTakeInput = this.#mayOverlap || !task.hasUnfinishedWork
+    if (canFlush || task.advance() || (mayTakeInput && this.#processOne(task))) {
       this.#needsFlush = !task.flush()
       return true
     }
