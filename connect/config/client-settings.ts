@@ -89,7 +89,7 @@ export function consumerSettings(
   task: number | null,
 ): Properties {
   const suffix = task === null ? '' : `-${task}`
-  return withoutSerdes({
+  const settings = withoutSerdes({
     'bootstrap.servers': bootstrapOf(worker),
     'client.id': `connector-consumer-${connector.name}${suffix}`,
     'group.id': `connect-${connector.name}`,
@@ -98,6 +98,8 @@ export function consumerSettings(
     ...withPrefix(worker.properties, 'consumer.'),
     ...overrides(worker, connector, 'consumer.override.'),
   })
+  const isClassic = settings['group.protocol']?.trim().toLowerCase() !== 'consumer'
+  return isClassic ? { ...worker.classicConsumerDefaults, ...settings } : settings
 }
 
 /** A connector's admin client also inherits the worker's unprefixed client settings. */

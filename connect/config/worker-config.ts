@@ -36,6 +36,8 @@ export interface WorkerConfig {
   readonly properties: Properties
   /** See `withConverterDefaults`. */
   readonly converterDefaults?: Properties
+  /** Consumer settings of the lowest precedence, which the consumer protocol would reject. */
+  readonly classicConsumerDefaults?: Properties
 }
 
 /** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */

@@ -155,6 +155,7 @@ class TaskThread {
       id,
       workerProperties: worker.properties,
       converterDefaults: worker.converterDefaults ?? {},
+      classicConsumerDefaults: worker.classicConsumerDefaults,
       connectorProperties,
       taskProperties,
       secrets: this.#task.redactor.secrets,

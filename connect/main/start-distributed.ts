@@ -38,6 +38,8 @@ export interface StartDistributedOptions {
   readonly bundled?: LoadedPlugins
   /** Settings for key and value converters that define `schema.registry.url` and have none. */
   readonly converterDefaults?: Properties
+  /** See `WorkerConfig`. */
+  readonly classicConsumerDefaults?: Properties
   /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
   readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
@@ -91,9 +93,13 @@ async function startWorker(
   )
   const { loaded, plugins, resolved } = await prepareWorker(options, emit, redactor)
   const log = createWorkerLogger(emit, null)
-  const { converterDefaults = {} } = options
+  const { converterDefaults = {}, classicConsumerDefaults } = options
   redactor.addSettings(converterDefaults)
-  const worker = { ...parseDistributedConfig(resolved, log), converterDefaults }
+  const worker = {
+    ...parseDistributedConfig(resolved, log),
+    converterDefaults,
+    classicConsumerDefaults,
+  }
   checkConverters(worker, plugins)
   client.configure?.(worker.properties)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit, redactor)

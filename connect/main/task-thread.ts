@@ -91,7 +91,11 @@ async function create(): Promise<CreatedTask> {
     ...(await loadThreadPlugins(data.modules, className)),
   ])
   const parse = data.isDistributed ? parseDistributedConfig : parseStandaloneConfig
-  const worker = { ...parse(workerProperties, quiet), converterDefaults: data.converterDefaults }
+  const worker = {
+    ...parse(workerProperties, quiet),
+    converterDefaults: data.converterDefaults,
+    classicConsumerDefaults: data.classicConsumerDefaults,
+  }
   const emit: WorkerEventListener = (event) => post({ kind: 'event', event })
   const warn = (message: string): void =>
     createWorkerLogger(emit, id.connector).emit('warning', 'warn', message)

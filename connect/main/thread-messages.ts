@@ -10,6 +10,7 @@ export interface ThreadData {
   readonly id: TaskId
   readonly workerProperties: Properties
   readonly converterDefaults: Properties
+  readonly classicConsumerDefaults: Properties | undefined
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
   /** The `secrets` of the worker's redactor, for the headers of dead letters. */
