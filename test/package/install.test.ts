@@ -138,7 +138,7 @@ describe('the tarball', () => {
     },
   )
 
-  it('loads no optional dependency to start a cluster, produce and read', async () => {
+  it('loads neither Streams nor an optional dependency to start a cluster, produce and read', async () => {
     const project = await UserProject.shared()
     project.write(
       'start.mjs',
@@ -153,6 +153,7 @@ describe('the tarball', () => {
     const loaded = (await project.run('node start.mjs')).split('\n')
     const dependencies = Object.keys(manifest.dependencies).filter((name) => loaded.includes(name))
     expect(dependencies).toEqual(['@node-rs/crc32'])
+    expect(loaded.filter((name) => name.includes('/streams-'))).toEqual([])
   })
 
   it('starts with a corrupt code cache, and repairs it', async () => {

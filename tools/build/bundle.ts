@@ -119,12 +119,11 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
         )
       }
       assign(CLIENT_CHUNK.chunk, staticImports(CLIENT_CHUNK.entry))
-      assign(
-        STREAMS_CHUNK.chunk,
-        [...staticImports(STREAMS_CHUNK.entry)].filter((id) =>
-          sourcePath(id).startsWith('streams/'),
-        ),
-      )
+      // A chunk also takes the unassigned imports of its modules, so assign all of them.
+      for (const id of staticImports(STREAMS_CHUNK.entry)) {
+        const { chunk } = sourcePath(id).startsWith('streams/') ? STREAMS_CHUNK : CLIENT_CHUNK
+        assign(chunk, [id])
+      }
     },
   }
 }
