@@ -93,7 +93,8 @@ export class ProducerState {
   }
 
   hasNewerEpoch(producerId: ProducerId, epoch: number): boolean {
-    return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)
+    const producer = this.#producers.get(producerId)
+    return producer !== undefined && isOldEpoch(epoch, producer)
   }
 
   /**
@@ -117,7 +118,7 @@ export class ProducerState {
     if (header.isControl) {
       return producer === undefined ? null : checkMarker(header, marker, producer, rules)
     }
-    if (producer !== undefined && this.hasNewerEpoch(header.producerId, header.producerEpoch)) {
+    if (producer !== undefined && isOldEpoch(header.producerEpoch, producer)) {
       return oldEpoch(header, producer)
     }
     const verification = rules.isFromClient ? this.verifications.of(header.producerId) : null
@@ -313,6 +314,10 @@ function checkMarker(
   if (marker === null || marker.coordinatorEpoch >= producer.coordinatorEpoch) return null
   const message = `Coordinator epoch ${marker.coordinatorEpoch} for producer ${header.producerId} is older than ${producer.coordinatorEpoch}`
   return { kind: 'rejected', error: ErrorCode.TRANSACTION_COORDINATOR_FENCED, message }
+}
+
+function isOldEpoch(epoch: number, producer: Producer): boolean {
+  return epoch < producer.epoch
 }
 
 function oldEpoch(header: BatchHeader, producer: Producer): ProducerCheckResult {

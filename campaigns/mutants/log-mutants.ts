@@ -118,7 +118,7 @@ export const LOG_MUTANTS: readonly Mutant[] = mutantsOf('data', [
     says: 'a producer that was fenced by a newer epoch can still write',
     invariants: ['old-producer-epoch-rejected'],
     file: 'broker/log/producer-state.ts',
-    find: 'return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)',
+    find: 'return epoch < producer.epoch',
     replace: 'return epoch < 0',
   },
   {

@@ -133,7 +133,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = mutantsOf('transactions', 
     find: 'producer.txnFirstOffset >= 0 && producer.epoch === epoch',
     replace: 'producer.txnFirstOffset >= 0 && producer.epoch >= epoch',
     also: {
-      find: 'return epoch < (this.#producers.get(producerId)?.epoch ?? epoch)',
+      find: 'return epoch < producer.epoch',
       replace: 'return epoch < 0',
     },
   },
