@@ -12,7 +12,14 @@ import {
 import { warnOfLoss } from '../../src/real/loss-warning.ts'
 import type { Serde } from '../api/serde.ts'
 import { checkPacked, fromUnpacked, MSGPACK, toPackable } from './msgpack-values.ts'
-import { decodeText, describeValue, lossyBytes, wrongBytes, wrongType } from './value-checks.ts'
+import {
+  decodeText,
+  describeValue,
+  isClassInstance,
+  lossyBytes,
+  wrongBytes,
+  wrongType,
+} from './value-checks.ts'
 
 const msgpackr = lazyPackage<typeof Msgpackr>('msgpackr')
 
@@ -90,13 +97,6 @@ function warnOfChangedType(serde: string, part: unknown, topic: string): void {
   warnOfLoss(
     `${serde} wrote ${written} to ${topic}, and will read it back as ${read}; restore it with the "parse" option`,
   )
-}
-
-/** Also correct for a plain object from another realm, such as a jest test. */
-function isClassInstance(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
-  const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype !== null && Object.getPrototypeOf(prototype) !== null
 }
 
 function parseValue<T>(serde: string, parse: Parser<T>, value: unknown): T {

@@ -2,6 +2,13 @@ import { inspect, types } from 'node:util'
 import { acceptLoss, hasReplacedBytes, INVALID_UTF8 } from '../../src/base/data-loss.ts'
 import type { Header } from '../api/record.ts'
 
+/** False for an array and for a plain object, also one from another realm, such as a jest test. */
+export function isClassInstance(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
+  const prototype: unknown = Object.getPrototypeOf(value)
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null
+}
+
 /** `the number 5` or `an instance of Map`, for error messages. */
 export function describeValue(value: unknown): string {
   if (value === null || value === undefined) return String(value)

@@ -1,3 +1,5 @@
+import { isClassInstance } from '../serdes/value-checks.ts'
+
 const VALUE_BYTES = 32
 // These bound the time for a large value, which many records may share.
 const SAMPLED_MEMBERS = 32
@@ -13,7 +15,8 @@ export function estimateBytes(value: unknown, seen?: Set<object>): number {
   const visited = seen ?? new Set()
   if (visited.size >= MAX_OBJECTS || visited.has(value)) return VALUE_BYTES
   visited.add(value)
-  const keys = Array.isArray(value) ? null : keysOf(value)
+  if (isClassInstance(value)) return VALUE_BYTES
+  const keys = Array.isArray(value) ? null : Object.keys(value)
   const count = (keys ?? (value as readonly unknown[])).length
   const step = Math.ceil(count / SAMPLED_MEMBERS)
   let bytes = VALUE_BYTES
@@ -23,10 +26,4 @@ export function estimateBytes(value: unknown, seen?: Set<object>): number {
     bytes += Math.min(step, count - at) * estimateBytes(member, visited)
   }
   return Math.min(bytes, MAX_BYTES)
-}
-
-function keysOf(value: object): readonly string[] {
-  const prototype: unknown = Object.getPrototypeOf(value)
-  // A plain object from another realm, such as a jest test, has another `Object.prototype`.
-  return prototype === null || Object.getPrototypeOf(prototype) === null ? Object.keys(value) : []
 }
