@@ -66,7 +66,12 @@ async function startMysqlFamily(
   run: Command,
 ): Promise<ExternalServer> {
   const directory = createServerDirectory(name.toLowerCase())
-  const data = [`--datadir=${join(directory, 'data')}`, `--user=${userInfo().username}`]
+  const data = [
+    `--datadir=${join(directory, 'data')}`,
+    // A starting server deletes the temporary tables in this directory, even another server's.
+    `--tmpdir=${directory}`,
+    `--user=${userInfo().username}`,
+  ]
   await new LaunchedProcess([...initialize, ...data], { name }).succeeded()
   const script = join(directory, 'user.sql')
   writeFileSync(script, ['SET sql_log_bin = 0;', ...CREATE_USER].join('\n'))
