@@ -42,6 +42,11 @@ describe('kafkette start -- command', () => {
       )
       const pids = (await cli.text(/^(\d+)\n(\d+)\n/)).slice(1).map(Number)
       expect(findGroupMembers(pids)).toHaveLength(2)
+      // The guard starts after the command, which may have printed its output by then.
+      const commandOf = ({ pid }: { pid: number }) => readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+      await eventually(() =>
+        expect(findGroupMembers([cli.pid]).map(commandOf).join()).toContain('kill -s KILL'),
+      )
       cli.kill(signal)
       await expect.poll(() => findGroupMembers(pids), { timeout: 9000 }).toEqual([])
       await cli.end()
