@@ -9,7 +9,7 @@ import type {
 import { messageOf } from '../../../src/base/errors.ts'
 import { isUnknownHost } from '../../common/driver-errors.ts'
 import { ChangeEmitter } from './change-emitter.ts'
-import type { SharedValues } from './shared-settings.ts'
+import type { CaptureValues } from './shared-settings.ts'
 
 /** One attempt to read a database, from connecting until a failure or the end of the task. */
 export interface CaptureSession {
@@ -32,9 +32,9 @@ export interface CaptureSession {
 
 /** The database-specific part of a task. */
 export interface Capture {
-  /** `postgresql` or `mysql`. */
+  /** `postgresql`, `mysql` or `mongodb`. */
   readonly connector: string
-  readonly values: SharedValues
+  readonly values: CaptureValues
   createSession(emitter: ChangeEmitter): CaptureSession
   /** Whether reconnecting may help. */
   isRetriable(error: unknown): boolean

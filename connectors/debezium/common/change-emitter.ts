@@ -13,7 +13,7 @@ import type { CapturedTable, Row } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'
 import { heartbeatTopic, transactionTopic } from './names.ts'
 import { RecordQueue } from './record-queue.ts'
-import type { SharedValues } from './shared-settings.ts'
+import type { CaptureValues } from './shared-settings.ts'
 
 export type Operation = 'r' | 'c' | 'u' | 'd' | 't'
 
@@ -91,7 +91,7 @@ export class ChangeEmitter {
    * transaction metadata, but nothing is queued.
    */
   isReplaying = false
-  readonly #values: SharedValues
+  readonly #values: CaptureValues
   readonly #context: SourceTaskContext
   readonly #skipped: ReadonlySet<string>
   #offset: SourceMap | null
@@ -100,13 +100,13 @@ export class ChangeEmitter {
   #nowMs = 0
   #nowNanos = 0n
 
-  /** `connector` is `postgresql` or `mysql`. */
-  constructor(connector: string, values: SharedValues, context: SourceTaskContext) {
+  /** `connector` is `postgresql`, `mysql` or `mongodb`. */
+  constructor(connector: string, values: CaptureValues, context: SourceTaskContext) {
     this.#values = values
     this.#context = context
     this.#skipped = new Set(values['skipped.operations'].map((op) => op.toLowerCase()))
     this.queue = new RecordQueue(values)
-    this.partition = { server: values['topic.prefix'] }
+    this.partition = { [connector === 'mongodb' ? 'server_id' : 'server']: values['topic.prefix'] }
     this.#offset = context.offset(this.partition)
     this.#partial = this.#offset?.[PARTIAL]?.toString() ?? null
     const entries = Object.entries({
@@ -144,15 +144,24 @@ export class ChangeEmitter {
     try {
       messages = this.#messagesOf(change)
     } catch (error) {
-      const mode = this.#values['event.processing.failure.handling.mode']
-      if (mode === 'fail' || !(error instanceof DataError)) throw error
-      if (mode === 'warn') this.#context.warn(`Skipped a change. ${error.message}`)
+      this.skipOrThrow(error)
     }
+    const bytes = sizeOf(change.before) + sizeOf(change.after)
+    this.sendAll(messages, change.offset, bytes, change.id)
+  }
+
+  /** Applies `event.processing.failure.handling.mode` to the failure to convert a change. */
+  skipOrThrow(error: unknown): void {
+    const mode = this.#values['event.processing.failure.handling.mode']
+    if (mode === 'fail' || !(error instanceof DataError)) throw error
+    if (mode === 'warn') this.#context.warn(`Skipped a change. ${error.message}`)
+  }
+
+  /** Queues the records of one change. `offset` and `id` are as in `Change`. */
+  sendAll(messages: readonly Message[], offset: SourceMap, bytes: number, id?: string): void {
     if (this.isReplaying) return
-    const { offset, before, after } = change
     const previous = this.#offset ?? offset
-    const bytes = sizeOf(before) + sizeOf(after)
-    const identity = messages.length > 1 ? (change.id ?? Object.values(offset).join()) : ''
+    const identity = messages.length > 1 ? (id ?? Object.values(offset).join()) : ''
     let index = 0
     if (identity !== '' && this.#partial?.slice(2) === identity) index = Number(this.#partial[0])
     for (let message = messages[index]; message !== undefined; message = messages[index]) {

@@ -11,6 +11,7 @@ import { semanticSchema } from './semantic-types.ts'
 
 /** The Debezium release whose records the connectors reproduce. */
 const DEBEZIUM_VERSION = '3.7.1.Final'
+const MONGODB_VERSION = '3.6.1.Final'
 
 export type SnapshotMarker =
   | 'true'
@@ -51,13 +52,16 @@ export function envelopeSchema(name: string, row: Schema, source: Schema): Schem
 /** Builds the `source` field of a connector's events. */
 export class SourceBlock {
   readonly schema: Schema
+  readonly #version: string
   readonly #connector: string
   readonly #serverName: string
   #lastMicros = 0
   #lastNanos = 0n
 
-  /** `connector` is `postgresql` or `mysql`. `fields` follow the fields common to all connectors. */
+  /** `fields` follow the fields common to all connectors. */
   constructor(connector: string, serverName: string, fields: Readonly<Record<string, Schema>>) {
+    const isMongo = connector === 'mongodb'
+    this.#version = isMongo ? MONGODB_VERSION : DEBEZIUM_VERSION
     this.#connector = connector
     this.#serverName = serverName
     this.schema = structSchema(
@@ -73,7 +77,7 @@ export class SourceBlock {
         ts_ns: optionalSchema('INT64'),
         ...fields,
       },
-      { name: `io.debezium.connector.${connector}.Source`, version: 1 },
+      { name: `io.debezium.connector.${isMongo ? 'mongo' : connector}.Source`, version: 1 },
     )
   }
 
@@ -88,7 +92,7 @@ export class SourceBlock {
     if (epochMicros !== this.#lastMicros) this.#lastNanos = BigInt(epochMicros) * 1000n
     this.#lastMicros = epochMicros
     return structOf(this.schema, [
-      DEBEZIUM_VERSION,
+      this.#version,
       this.#connector,
       this.#serverName,
       Math.floor(epochMicros / 1000),

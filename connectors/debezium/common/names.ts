@@ -1,24 +1,24 @@
 import * as avroNames from './avro-names.ts'
-import type { SharedValues } from './shared-settings.ts'
+import type { CaptureValues, SharedValues } from './shared-settings.ts'
 
 const MAX_TOPIC_LENGTH = 249
 
-/** `namespace` is the schema in PostgreSQL and the database in MySQL. */
-export function tableTopic(values: SharedValues, namespace: string, table: string): string {
+/** `namespace` is the schema in PostgreSQL and the database in MySQL and MongoDB. */
+export function tableTopic(values: CaptureValues, namespace: string, table: string): string {
   const name = [values['topic.prefix'], namespace, table].join(values['topic.delimiter'])
   return name.replaceAll(/[^\w.-]/g, '_').slice(0, MAX_TOPIC_LENGTH)
 }
 
-export function heartbeatTopic(values: SharedValues): string {
+export function heartbeatTopic(values: CaptureValues): string {
   const parts = [values['topic.heartbeat.prefix'], values['topic.prefix']]
   return values['topic.heartbeat.name'] || parts.join(values['topic.delimiter'])
 }
 
-export function transactionTopic(values: SharedValues): string {
+export function transactionTopic(values: CaptureValues): string {
   return [values['topic.prefix'], values['topic.transaction']].join(values['topic.delimiter'])
 }
 
-export function adjustSchemaName(values: SharedValues, name: string): string {
+export function adjustSchemaName(values: CaptureValues, name: string): string {
   return avroNames.adjustSchemaName(name, values['schema.name.adjustment.mode'])
 }
 

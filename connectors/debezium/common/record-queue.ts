@@ -1,5 +1,5 @@
 import type { SourceRecord } from '../../../connect/api/plugin-types.ts'
-import type { SharedValues } from './shared-settings.ts'
+import type { CaptureValues } from './shared-settings.ts'
 
 const DEFAULT_MAX_BYTES = 16 * 1024 * 1024
 
@@ -19,7 +19,7 @@ export class RecordQueue {
   #space: PromiseWithResolvers<void> | null = null
   #wake: (() => void) | null = null
 
-  constructor(values: SharedValues) {
+  constructor(values: CaptureValues) {
     this.#batchSize = values['max.batch.size']
     this.#maxRecords = values['max.queue.size']
     this.#maxBytes = values['max.queue.size.in.bytes'] || DEFAULT_MAX_BYTES

@@ -265,6 +265,18 @@ export const SHARED_SETTINGS = {
 
 export type SharedValues = ValuesOf<typeof SHARED_SETTINGS>
 
+/** The values that a task needs even if its database has no tables. */
+export type CaptureValues = Omit<
+  SharedValues,
+  | `${'database' | 'table' | 'column' | 'datatype' | 'snapshot'}.${string}`
+  | `${'decimal' | 'binary' | 'event.converting.failure'}.handling.mode`
+  | 'message.key.columns'
+  | 'field.name.adjustment.mode'
+  | 'sanitize.field.names'
+  | 'include.schema.comments'
+  | 'unavailable.value.placeholder'
+>
+
 export const SHARED_FAMILIES = [...COLUMN_RULE_FAMILIES, 'snapshot.select.statement.overrides.*']
 
 export const SHARED_RENAMED = {
