@@ -30,7 +30,6 @@ export type { LogLevel } from './common/loggers.ts'
 export type { Metric } from './api/metric.ts'
 export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
-export { readConnectorFile } from './main/properties-file.ts'
 export type { ConnectorStatus } from './main/connector-status.ts'
 export {
   startDistributed,

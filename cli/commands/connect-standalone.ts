@@ -1,8 +1,12 @@
 import { Command } from 'commander'
-import { readConnectorFile, startStandalone, type StartPhase } from '../../connect/index.ts'
+import { startStandalone, type StartPhase } from '../../connect/index.ts'
 import { RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connectors/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import {
+  readConnectorFile,
+  type ConnectorDefinition,
+} from '../../src/real/connector-files/index.ts'
 import { runWorker } from '../connect/worker-process.ts'
 import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
@@ -19,7 +23,10 @@ const USAGE_TEXT =
 export function connectStandaloneCommand(): Command {
   const command = new Command('connect-standalone')
     .description('Run a Kafka Connect worker and its connectors in standalone mode.')
-    .argument('[files...]', 'worker.properties, then one properties or JSON file per connector')
+    .argument(
+      '[files...]',
+      'worker.properties, then connector files: properties, JSON or Strimzi YAML',
+    )
   return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
@@ -44,18 +51,11 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
     exitsOnSignal: () => phase === 'worker',
     start: async (workerProperties, redactor) => {
       phase = 'connectors'
-      const files = connectorFiles.map((path) => {
-        const file = readConnectorFile(path)
-        // Later errors identify the connector by its name.
-        if ((file.properties.name ?? '').trim() !== '') return file
-        throw new ConfigError(`${path}: Connector config lacks "name", which has no default`)
-      })
+      const connectors = await readConnectors(connectorFiles)
       const worker = await startStandalone({
         workerProperties,
-        connectors: files.map(({ properties }) => properties),
-        initialStates: new Map(
-          files.map(({ properties, target }) => [properties.name ?? '', target]),
-        ),
+        connectors: connectors.map(({ config }) => config),
+        initialStates: new Map(connectors.map(({ name, target }) => [name, target])),
         ports: workerPorts(flags),
         rest: new RestServer(),
         bundled: bundle,
@@ -68,4 +68,13 @@ async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Pr
       return { worker, metricSource: worker, readyText: `REST API at ${worker.url ?? ''}  ` }
     },
   })
+}
+
+async function readConnectors(paths: readonly string[]): Promise<readonly ConnectorDefinition[]> {
+  const connectors: ConnectorDefinition[] = []
+  for (const path of paths) connectors.push(...(await readConnectorFile(path)))
+  // Later errors identify the connector by its name.
+  const unnamed = connectors.find(({ name }) => name.trim() === '')
+  if (unnamed === undefined) return connectors
+  throw new ConfigError(`${unnamed.path}: Connector config lacks "name", which has no default`)
 }

@@ -1,7 +1,8 @@
 // Reads YAML and JSON files that users write. The library parses them; this file sets the limits.
 import { Composer, type CST, isAlias, isMap, isScalar, Lexer, type ParsedNode, Parser } from 'yaml'
-import type { YAMLMap } from 'yaml'
+import type { Scalar, YAMLMap } from 'yaml'
 import { ConfigError } from '../base/errors.ts'
+import { indexLines, type KeyLines } from '../base/line-index.ts'
 import { readLimitedText } from './input-file.ts'
 
 const MAX_DEPTH = 64
@@ -29,13 +30,35 @@ export function readYamlFile(path: string): unknown {
 
 /** Like `readYamlFile`, but returns every document that is not empty. */
 export function readYamlDocuments(path: string, tags: YamlTags = {}): unknown[] {
-  return new YamlReader(path, tags).read().filter((document) => document !== null)
+  const reader = new YamlReader(path, readLimitedText(path), tags, (scalar) => scalar.value)
+  return reader.read().filter((document) => document !== null)
+}
+
+/** Like `readYamlDocuments`, for the text of a Kubernetes manifest, with the line of every key. */
+export function parseManifests(
+  path: string,
+  text: string,
+): { readonly documents: readonly unknown[]; readonly lines: KeyLines } {
+  const reader = new YamlReader(path, text, {}, kubernetesScalar)
+  return { documents: reader.read().filter((document) => document !== null), lines: reader.lines }
+}
+
+/** Kubernetes has the booleans and integers of YAML 1.1, such as `yes`, `010` and `1_000`. */
+function kubernetesScalar({ type, tag, source, value }: Scalar.Parsed): unknown {
+  if (type !== 'PLAIN' || tag !== undefined) return value
+  if (/^(?:[yY]|[yY]es|YES|[oO]n|ON)$/.test(source)) return true
+  if (/^(?:[nN]|[nN]o|NO|[oO]ff|OFF)$/.test(source)) return false
+  if (!/^\d[\d_]*$/.test(source)) return value
+  return BigInt(source.replaceAll('_', '').replace(/^0(?=[0-7]+$)/, '0o'))
 }
 
 class YamlReader {
+  readonly lines: KeyLines = new WeakMap()
   readonly #path: string
   readonly #tags: YamlTags
   readonly #text: string
+  readonly #lineAt: (offset: number) => number
+  readonly #valueOf: (scalar: Scalar.Parsed) => unknown
   readonly #anchors = new Map<string, ParsedNode>()
   /** An alias keeps the target that it had where it is written, even if the name is reused. */
   readonly #targets = new Map<ParsedNode, ParsedNode>()
@@ -44,10 +67,17 @@ class YamlReader {
   #values = 0
   #characters = 0
 
-  constructor(path: string, tags: YamlTags) {
+  constructor(
+    path: string,
+    text: string,
+    tags: YamlTags,
+    valueOf: (scalar: Scalar.Parsed) => unknown,
+  ) {
     this.#path = path
     this.#tags = tags
-    this.#text = readLimitedText(path).replaceAll(/\r\n?/g, '\n')
+    this.#text = text.replaceAll(/\r\n?/g, '\n')
+    this.#lineAt = indexLines(this.#text)
+    this.#valueOf = valueOf
   }
 
   read(): unknown[] {
@@ -90,7 +120,8 @@ class YamlReader {
     this.#seen.add(node)
     let value: unknown
     if (isScalar(node)) {
-      value = typeof node.value === 'bigint' ? exactInteger(node.value) : node.value
+      value = this.#valueOf(node)
+      if (typeof value === 'bigint') value = exactInteger(value)
     } else {
       if (this.#parents.size >= MAX_DEPTH) throw this.#tooDeep(offset)
       this.#parents.add(node)
@@ -115,6 +146,7 @@ class YamlReader {
   #mapping(node: YAMLMap.Parsed): Record<string, unknown> {
     const own = new Map<string, unknown>()
     const merged = new Map<string, unknown>()
+    const lines = new Map<string, number>()
     for (const pair of node.items) {
       const key = this.#convert(pair.key)
       const value = this.#convert(pair.value)
@@ -127,14 +159,19 @@ class YamlReader {
         for (const source of [value].flat()) {
           if (!isYamlMapping(source)) throw this.#error(offset, '"<<" can merge only mappings')
           for (const [k, v] of Object.entries(source)) if (!merged.has(k)) merged.set(k, v)
+          for (const [k, line] of this.lines.get(source) ?? [])
+            if (!lines.has(k)) lines.set(k, line)
         }
       } else if (own.has(name) && own.get(name) !== value) {
         throw this.#error(offset, `The key ${JSON.stringify(name)} is defined twice`)
       } else {
         own.set(name, value)
+        lines.set(name, this.#lineAt(offset))
       }
     }
-    return Object.fromEntries([...merged, ...own])
+    const mapping = Object.fromEntries([...merged, ...own])
+    this.lines.set(mapping, lines)
+    return mapping
   }
 
   #tooDeep(offset: number): ConfigError {
@@ -142,8 +179,7 @@ class YamlReader {
   }
 
   #error(offset: number, message: string): ConfigError {
-    const line = this.#text.slice(0, offset).split('\n').length
-    return new ConfigError(`${this.#path}:${line}: ${message}`)
+    return new ConfigError(`${this.#path}:${this.#lineAt(offset)}: ${message}`)
   }
 }
 

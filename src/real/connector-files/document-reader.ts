@@ -1,0 +1,227 @@
+// Finds the connectors in parsed JSON or YAML: REST request bodies and Strimzi resources.
+import { ConfigError } from '../../base/errors.ts'
+import { didYouMean } from '../../base/nearest-name.ts'
+import type {
+  ConnectorDefinition,
+  ConnectorFile,
+  FileProblem,
+  LocatedSettings,
+} from './definitions.ts'
+import type { ParsedDocuments } from './json-documents.ts'
+
+type Mapping = Readonly<Record<string, unknown>>
+
+const STATES = new Map<string, ConnectorDefinition['target']>([
+  ['RUNNING', 'STARTED'],
+  ['PAUSED', 'PAUSED'],
+  ['STOPPED', 'STOPPED'],
+])
+const REQUEST_FIELDS = ['name', 'config', 'initial_state']
+const RESOURCE_FIELDS = ['apiVersion', 'kind', 'metadata', 'spec', 'status']
+const SPEC_FIELDS =
+  'class tasksMax version config state pause autoRestart listOffsets alterOffsets'.split(' ')
+/** Strimzi takes these settings from other fields, and ignores them in `spec.config`. */
+const SET_BY_STRIMZI = {
+  name: 'metadata.name',
+  'connector.class': 'spec.class',
+  'tasks.max': 'spec.tasksMax',
+}
+const CLUSTER_LABEL = 'strimzi.io/cluster'
+const KUBERNETES_NAME = /^[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/
+
+/** Throws `ConfigError` for a document that is neither a connector nor a Kubernetes resource. */
+export function readDocuments(path: string, parsed: ParsedDocuments): ConnectorFile {
+  const connectors: ConnectorDefinition[] = []
+  const workers: LocatedSettings[] = []
+  let otherResources = 0
+  for (const document of parsed.documents.flatMap(itemsOf)) {
+    if (!isMapping(document)) {
+      throw new ConfigError(`${path}: expected the configuration of a connector, or a list of them`)
+    }
+    const entry = new Entry(path, document, parsed)
+    if (!isResource(document)) connectors.push(readRequest(entry, document))
+    else if (document.kind === 'KafkaConnect') workers.push(readWorker(entry, document))
+    else if (isConnectorResource(document)) connectors.push(readResource(entry, document))
+    else otherResources += 1
+  }
+  return { connectors, workers, otherResources }
+}
+
+/** `kubectl get` wraps several resources in a `List`. */
+function itemsOf(document: unknown): readonly unknown[] {
+  if (Array.isArray(document)) return document
+  const isList = isMapping(document) && isResource(document) && Array.isArray(document.items)
+  return isList ? (document.items as readonly unknown[]) : [document]
+}
+
+function isResource(document: Mapping): boolean {
+  if ('connector.class' in document) return false
+  return 'apiVersion' in document || ('kind' in document && !('config' in document))
+}
+
+/** Includes a resource whose kind is misspelled, which must not be skipped silently. */
+function isConnectorResource({ kind, apiVersion, spec }: Mapping): boolean {
+  if (typeof kind === 'string' && kind.toLowerCase() === 'kafkaconnector') return true
+  return String(apiVersion).includes('strimzi') && 'class' in mappingOf(spec)
+}
+
+/** The body of `POST /connectors`, or of `PUT /connectors/NAME/config`. */
+function readRequest(entry: Entry, body: Mapping): ConnectorDefinition {
+  const { name, config, initial_state: state } = body
+  if (!isMapping(config)) {
+    entry.addSettings(body)
+    return { ...entry.settings(), target: 'STARTED' }
+  }
+  entry.addSettings(config)
+  entry.checkFields(body, REQUEST_FIELDS, 'POST /connectors rejects the field ')
+  const inner = entry.settings().config.name
+  if (typeof name !== 'string')
+    entry.reject(body, 'name', '"name" is required when "config" is present')
+  else if ((inner ?? name) === name) entry.set('name', body, 'name')
+  else entry.reject(config, 'name', `"name" is "${name}", but its config has the name "${inner}"`)
+  const target = STATES.get(typeof state === 'string' ? state.toUpperCase() : 'RUNNING')
+  if (target === undefined) {
+    const message = `initial_state is "${String(state)}", expected RUNNING, PAUSED or STOPPED`
+    entry.reject(body, 'initial_state', message)
+  }
+  return { ...entry.settings(), target: target ?? 'STARTED' }
+}
+
+function readResource(entry: Entry, resource: Mapping): ConnectorDefinition {
+  const [metadata, spec] = [mappingOf(resource.metadata), mappingOf(resource.spec)]
+  if (resource.kind !== 'KafkaConnector')
+    entry.reject(resource, 'kind', 'kind must be KafkaConnector')
+  if (!/^kafka\.strimzi\.io\/v\w+$/.test(String(resource.apiVersion))) {
+    entry.reject(resource, 'apiVersion', 'apiVersion must be kafka.strimzi.io/VERSION')
+  }
+  entry.checkFields(resource, RESOURCE_FIELDS, 'KafkaConnector has no field ')
+  entry.checkFields(spec, SPEC_FIELDS, 'The spec of a KafkaConnector has no field ')
+  const config = configOf(entry, spec)
+  entry.addSettings(config, Object.keys(SET_BY_STRIMZI))
+  entry.set('name', metadata, 'name')
+  entry.set('connector.class', spec, 'class')
+  entry.set('tasks.max', spec, 'tasksMax')
+  entry.set('connector.plugin.version', spec, 'version')
+  const { name, config: used } = entry.settings()
+  for (const [setting, field] of Object.entries(SET_BY_STRIMZI)) {
+    if (!(setting in config) || String(config[setting]) === used[setting]) continue
+    entry.ignore(config, setting, `Strimzi ignores ${setting} in spec.config; set ${field} instead`)
+  }
+  if (!KUBERNETES_NAME.test(name)) {
+    const message = 'metadata.name must consist of lowercase letters, digits, "-" and "."'
+    entry.reject(metadata, 'name', message)
+  }
+  const cluster = mappingOf(metadata.labels)[CLUSTER_LABEL]
+  if (typeof cluster !== 'string') {
+    entry.ignore(
+      resource,
+      'metadata',
+      `Strimzi needs the label ${CLUSTER_LABEL} to run a connector`,
+    )
+  }
+  const { state = spec.pause === true ? 'paused' : 'running' } = spec
+  const [, target] = [...STATES].find(([each]) => each.toLowerCase() === state) ?? []
+  if (target === undefined)
+    entry.reject(spec, 'state', 'spec.state must be running, paused or stopped')
+  return {
+    ...entry.settings(),
+    target: target ?? 'STARTED',
+    ...(typeof cluster === 'string' && { cluster }),
+  }
+}
+
+function readWorker(entry: Entry, resource: Mapping): LocatedSettings {
+  entry.addSettings(configOf(entry, mappingOf(resource.spec)))
+  const { name } = mappingOf(resource.metadata)
+  return { ...entry.settings(), name: typeof name === 'string' ? name : '' }
+}
+
+function configOf(entry: Entry, spec: Mapping): Mapping {
+  const config = spec.config ?? {}
+  if (!isMapping(config)) entry.reject(spec, 'config', 'spec.config must be a mapping of settings')
+  return mappingOf(config)
+}
+
+/** Collects the settings and problems of one document. */
+class Entry {
+  readonly #path: string
+  readonly #parsed: ParsedDocuments
+  readonly #line: number
+  readonly #config = new Map<string, string>()
+  readonly #lines = new Map<string, number>()
+  readonly #problems: FileProblem[] = []
+
+  constructor(path: string, document: Mapping, parsed: ParsedDocuments) {
+    this.#path = path
+    this.#parsed = parsed
+    this.#line = parsed.lines.get(document)?.values().next().value ?? 1
+  }
+
+  settings(): LocatedSettings {
+    return {
+      name: this.#config.get('name') ?? '',
+      config: Object.fromEntries(this.#config),
+      path: this.#path,
+      line: this.#line,
+      lines: this.#lines,
+      problems: this.#problems,
+    }
+  }
+
+  addSettings(from: Mapping, except: readonly string[] = []): void {
+    for (const name of Object.keys(from)) if (!except.includes(name)) this.set(name, from, name)
+    for (const [name, line] of this.#parsed.overridden?.get(from) ?? []) {
+      this.#problems.push(overriddenProblem(name, line, this.#lineOf(from, name)))
+    }
+  }
+
+  /** Takes a setting from a field, if the field is present. */
+  set(setting: string, from: Mapping, field: string): void {
+    const value = from[field]
+    if (value === undefined) return
+    if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') {
+      this.#config.set(setting, String(value))
+      this.#lines.set(setting, this.#lineOf(from, field))
+      return
+    }
+    const found = value === null ? 'null' : Array.isArray(value) ? 'a list' : 'an object'
+    const message = `the setting "${field}" is ${found}, expected a string`
+    this.#problems.push({ line: this.#lineOf(from, field), message, setting, isFatal: true })
+  }
+
+  checkFields(from: Mapping, known: readonly string[], text: string): void {
+    for (const field of Object.keys(from).filter((each) => !known.includes(each))) {
+      this.ignore(from, field, `${text}"${field}"${didYouMean(field, known)}`)
+    }
+  }
+
+  reject(from: Mapping, field: string, message: string): void {
+    this.#problems.push({ line: this.#lineOf(from, field), message, isFatal: true })
+  }
+
+  ignore(from: Mapping, field: string, message: string): void {
+    this.#problems.push({
+      line: this.#lineOf(from, field),
+      message,
+      setting: field,
+      isFatal: false,
+    })
+  }
+
+  #lineOf(from: Mapping, field: string): number {
+    return this.#parsed.lines.get(from)?.get(field) ?? this.#line
+  }
+}
+
+export function overriddenProblem(setting: string, line: number, laterLine: number): FileProblem {
+  const message = `${setting} is set again on line ${laterLine}, which overrides this value`
+  return { line, message, setting, isFatal: false }
+}
+
+function isMapping(value: unknown): value is Mapping {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function mappingOf(value: unknown): Mapping {
+  return isMapping(value) ? value : {}
+}

@@ -1,0 +1,83 @@
+// Reads connector files: properties, JSON request bodies, and Strimzi resources in YAML or JSON.
+import { Pair, parseLines } from 'dot-properties'
+import { ConfigError } from '../../base/errors.ts'
+import { indexLines } from '../../base/line-index.ts'
+import { readLimitedText } from '../input-file.ts'
+import { readConfigText } from '../properties-file.ts'
+import type { ConnectorDefinition, ConnectorFile, FileProblem } from './definitions.ts'
+import { overriddenProblem, readDocuments } from './document-reader.ts'
+import { parseJsonDocument } from './json-documents.ts'
+
+export type { ConnectorDefinition, ConnectorFile, LocatedSettings } from './definitions.ts'
+
+/**
+ * Returns the connectors in a file, of which there is at least one. Rejects with a `ConfigError`
+ * that names the file if one of them cannot be created.
+ */
+export async function readConnectorFile(path: string): Promise<readonly ConnectorDefinition[]> {
+  const { connectors } = await parse(path, readConfigText(path), normalizeNumber)
+  if (connectors.length === 0) throw new ConfigError(`${path}: the file defines no connector`)
+  const fatal = connectors.flatMap(({ problems }) => problems).find(({ isFatal }) => isFatal)
+  if (fatal !== undefined) throw new ConfigError(`${path}:${fatal.line}: ${fatal.message}`)
+  return connectors
+}
+
+/**
+ * Returns everything in a file of at most 1 MiB, including connectors that have fatal problems.
+ * JSON numbers stay as they are written, as in the REST API. Rejects with `ConfigError`.
+ */
+export async function inspectConnectorFile(path: string): Promise<ConnectorFile> {
+  return await parse(path, readLimitedText(path), (source) => source)
+}
+
+async function parse(
+  path: string,
+  text: string,
+  numberText: (source: string) => string,
+): Promise<ConnectorFile> {
+  if (!/^\s*[{[]/.test(text) && isYaml(path, text)) {
+    const { parseManifests } = await import('../yaml-file.ts')
+    return readDocuments(path, parseManifests(path, text))
+  }
+  const connector = text.trimStart().startsWith('{') ? null : parseProperties(path, text)
+  if (connector === null || looksLikeJson(connector)) {
+    return readDocuments(path, parseJsonDocument(path, text, numberText))
+  }
+  return { connectors: [connector], workers: [], otherResources: 0 }
+}
+
+function isYaml(path: string, text: string): boolean {
+  if (/^connector\.class[ \t]*=/m.test(text)) return false
+  return /\.ya?ml$/i.test(path) || /^[ \t-]*["']?apiVersion["']?[ \t]*:/m.test(text)
+}
+
+/** Almost any text parses as properties, which would hide a JSON syntax error. */
+function looksLikeJson({ path, config }: ConnectorDefinition): boolean {
+  if ('connector.class' in config) return false
+  return /\.json$/i.test(path) || Object.keys(config).some((name) => /^[{[]/.test(name))
+}
+
+function parseProperties(path: string, text: string): ConnectorDefinition {
+  const lineAt = indexLines(text)
+  const values = new Map<string, string>()
+  const lines = new Map<string, number>()
+  const problems: FileProblem[] = []
+  for (const node of parseLines(text, true)) {
+    if (!(node instanceof Pair)) continue
+    const { key, value, range } = node
+    const [line, earlier] = [lineAt(range?.[0] ?? 0), lines.get(key)]
+    if (earlier !== undefined && values.get(key) !== value) {
+      problems.push(overriddenProblem(key, earlier, line))
+    }
+    values.set(key, value)
+    lines.set(key, line)
+  }
+  const [name, line] = [values.get('name') ?? '', lines.values().next().value ?? 1]
+  const config = Object.fromEntries(values)
+  return { name, config, path, line, lines, problems, target: 'STARTED' }
+}
+
+/** Releases have accepted `1.0` and `1e3` for integer settings. A long must keep all its digits. */
+function normalizeNumber(source: string): string {
+  return Number.isSafeInteger(Number(source)) ? String(Number(source)) : source
+}
