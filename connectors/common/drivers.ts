@@ -11,6 +11,7 @@ import { hasDriverCode } from './driver-errors.ts'
 export const DRIVER_VERSIONS = {
   '@aws-sdk/client-s3': '3.1194.0',
   'hyparquet-writer': '0.17.0',
+  mongodb: '7.10.1',
   mysql2: '3.27.0',
   oracledb: '26.0.0',
   pg: '8.23.1',

@@ -87,6 +87,49 @@ async function startMysqlFamily(
   })
 }
 
+/** The connection string of a server from `startMongo`, or of a proxy in front of it. */
+export function mongoUri(port: number): string {
+  return `mongodb://${USER}:${PASSWORD}@127.0.0.1:${port}/?directConnection=true`
+}
+
+/** Starts the replica set `rs0` with one member. `options` are command-line options. */
+export async function startMongo(options: readonly string[] = []): Promise<ExternalServer> {
+  const directory = createServerDirectory('mongodb')
+  const keyFile = join(directory, 'key')
+  writeFileSync(keyFile, 'dummysecret', { mode: 0o600 })
+  const port = await findFreePort()
+  const address = ['--bind_ip=127.0.0.1', `--port=${port}`, '--nounixsocket']
+  const own = [`--dbpath=${directory}`, '--replSet=rs0', `--keyFile=${keyFile}`]
+  const small = [
+    '--wiredTigerCacheSizeGB=0.5',
+    '--setParameter=diagnosticDataCollectionEnabled=false',
+  ]
+  let isInitiated = false
+  return await ExternalServer.start({
+    name: 'MongoDB',
+    port,
+    directory,
+    command: [await condaProgram('mongod'), ...address, ...own, ...small, ...options],
+    isReady: async () => {
+      const { MongoClient } = await import('mongodb')
+      // Until the first user exists, MongoDB lets a local client initiate the set and create one.
+      const probe = { directConnection: true, serverSelectionTimeoutMS: 500 }
+      await using client = new MongoClient(`mongodb://127.0.0.1:${port}`, probe)
+      const admin = client.db('admin')
+      const hello = await admin.command({ hello: 1 }).catch(() => null)
+      if (hello === null) return false
+      if (!isInitiated && hello.setName === undefined) {
+        const members = [{ _id: 0, host: `127.0.0.1:${port}` }]
+        await admin.command({ replSetInitiate: { _id: 'rs0', members } })
+      }
+      if (hello.isWritablePrimary !== true) return false
+      if (!isInitiated) await admin.command({ createUser: USER, pwd: PASSWORD, roles: ['root'] })
+      isInitiated = true
+      return true
+    },
+  })
+}
+
 /** PostgreSQL refuses to run as root. */
 function withoutRoot(program: string, args: readonly string[]): Command {
   if (process.getuid?.() !== 0) return [program, ...args]

@@ -9,7 +9,10 @@ import { installNpmPackages, NODE_MODULES } from '../npm-packages.ts'
 import { LaunchedProcess, type Command } from '../process/launched-process.ts'
 import type { Properties } from '../process/properties.ts'
 
-const CONDA_PACKAGES = ['minio-server=2025.01.20', 'mysql-server=9.6.0']
+const CONDA_PACKAGES = {
+  'MySQL and MinIO': ['minio-server=2025.01.20', 'mysql-server=9.6.0'],
+  MongoDB: ['mongodb=8.3.7'],
+} as const
 const JAR_TITLES = { opensearch: 'OpenSearch', hdfs: 'HDFS', debezium: 'Debezium' } as const
 
 export function serverFile(name: string): string {
@@ -30,11 +33,13 @@ export async function debeziumPluginSettings(directory: string): Promise<Propert
 }
 
 /** Returns the path of a program from conda-forge. */
-export async function condaProgram(name: 'minio' | 'mysqld'): Promise<string> {
-  const prefix = await installOnce('MySQL and MinIO', CONDA_PACKAGES.join(), (directory) => {
-    requireProgram('micromamba', 'Install micromamba, which downloads MySQL and MinIO.')
+export async function condaProgram(name: 'minio' | 'mysqld' | 'mongod'): Promise<string> {
+  const title = name === 'mongod' ? 'MongoDB' : 'MySQL and MinIO'
+  const packages = CONDA_PACKAGES[title]
+  const prefix = await installOnce(title, packages.join(), (directory) => {
+    requireProgram('micromamba', `Install micromamba, which downloads ${title}.`)
     const options = ['--yes', '--quiet', '--prefix', directory, '--channel', 'conda-forge']
-    return [['micromamba', 'create', ...options, ...CONDA_PACKAGES]]
+    return [['micromamba', 'create', ...options, ...packages]]
   })
   return join(prefix, 'bin', name)
 }
@@ -80,7 +85,7 @@ export async function installServers(): Promise<void> {
     for (const name of ['opensearch', 'hdfs', 'debezium'] as const) await serverJars(name)
   }
   await Promise.all([
-    condaProgram('minio'),
+    condaProgram('minio').then(() => condaProgram('mongod')),
     pythonProgram('python'),
     installSnowflakeDriver(),
     downloadAllJars(),
