@@ -4,7 +4,13 @@ import { startDistributed, type DistributedPhase } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { bundle } from '../../connectors/index.ts'
 import { runWorker } from '../connect/worker-process.ts'
-import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'
+import {
+  addWorkerOptions,
+  rejectUsage,
+  strictOption,
+  unknownOptionMessage,
+  type StrictFlags,
+} from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
@@ -27,6 +33,7 @@ export function connectDistributedCommand(): Command {
       "worker.properties; default: the variables of Confluent's or Debezium's image",
     )
     .addOption(readyFileOption())
+    .addOption(strictOption())
   return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
@@ -42,7 +49,7 @@ Exit codes: 0 clean shutdown, 1 usage error or unusable internal topics, 2 worke
 
 async function run(
   files: readonly string[],
-  flags: LogFlags & MetricsFlags & ReadyFlags,
+  flags: LogFlags & MetricsFlags & StrictFlags & ReadyFlags,
 ): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile = null] = files
@@ -50,7 +57,9 @@ async function run(
     const problem =
       option === undefined
         ? null
-        : unknownOptionMessage('connect-distributed', option, { options: ['--ready-file'] })
+        : unknownOptionMessage('connect-distributed', option, {
+            options: ['--ready-file', '--strict'],
+          })
     return rejectUsage(problem, USAGE_TEXT)
   }
   let phase: DistributedPhase = 'worker'

@@ -8,7 +8,13 @@ import {
   type ConnectorDefinition,
 } from '../../src/real/connector-files/index.ts'
 import { runWorker } from '../connect/worker-process.ts'
-import { addWorkerOptions, rejectUsage, unknownOptionMessage } from '../connect/worker-options.ts'
+import {
+  addWorkerOptions,
+  rejectUsage,
+  strictOption,
+  unknownOptionMessage,
+  type StrictFlags,
+} from '../connect/worker-options.ts'
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
@@ -27,6 +33,7 @@ export function connectStandaloneCommand(): Command {
       '[files...]',
       'worker.properties, then connector files: properties, JSON or Strimzi YAML',
     )
+    .addOption(strictOption())
   return addWorkerOptions(command).addHelpText('after', EXAMPLES).action(run)
 }
 
@@ -36,11 +43,17 @@ Example:
 
 Exit codes: 0 clean shutdown, 1 usage error, 2 worker failed to start, 3 connector failed to start.`
 
-async function run(files: readonly string[], flags: LogFlags & MetricsFlags): Promise<void> {
+async function run(
+  files: readonly string[],
+  flags: LogFlags & MetricsFlags & StrictFlags,
+): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile, ...connectorFiles] = files
   if (option !== undefined || workerFile === undefined) {
-    const problem = option === undefined ? null : unknownOptionMessage('connect-standalone', option)
+    const problem =
+      option === undefined
+        ? null
+        : unknownOptionMessage('connect-standalone', option, { options: ['--strict'] })
     return rejectUsage(problem, USAGE_TEXT)
   }
   let phase: StartPhase = 'worker'

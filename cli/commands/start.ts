@@ -83,6 +83,10 @@ function addNetworkOptions(command: Command): Command {
       "first of the Connect workers' consecutive REST ports (default: any free port)",
       parseUnsigned,
     )
+    .option(
+      '--connect-strict',
+      'make bundled plugins ignore, reject or fail on whatever their Java originals do',
+    )
     .addOption(registryPortOption())
     .addOption(registryVersionOption())
     .option(

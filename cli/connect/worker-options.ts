@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import { logFormatOption, logLevelOption } from '../log-flags.ts'
 import { addMetricsOptions } from './worker-metrics.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
@@ -9,6 +9,17 @@ import { printError } from '../print-problem.ts'
 export function addWorkerOptions(command: Command): Command {
   command.addOption(logLevelOption('info')).addOption(logFormatOption()).allowUnknownOption()
   return addMetricsOptions(command)
+}
+
+export interface StrictFlags {
+  readonly strict?: boolean
+}
+
+export function strictOption(): Option {
+  return new Option(
+    '--strict',
+    'make bundled plugins ignore, reject or fail on whatever their Java originals do',
+  )
 }
 
 const OPTIONS = ['--log-level', '--log-format', '--help']

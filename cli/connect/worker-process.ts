@@ -19,6 +19,7 @@ import {
 import { listenForShutdown } from '../shutdown.ts'
 import { rejectImageVariables, warnOfUnreadVariables } from '../unread-variables.ts'
 import { WorkerMetricsServer } from './worker-metrics.ts'
+import type { StrictFlags } from './worker-options.ts'
 
 const FAILED = 1
 
@@ -43,7 +44,7 @@ export interface WorkerCommand {
 /** Runs a worker, from a file or else from variables, until it is stopped, or prints the error. */
 export async function runWorker(
   file: string | null,
-  flags: MetricsFlags & ReadyFlags,
+  flags: MetricsFlags & ReadyFlags & StrictFlags,
   { role, start, failureCode, exitsOnSignal = () => true }: WorkerCommand,
 ): Promise<void> {
   const createReadyFile = prepareReadyFile(flags.readyFile)
@@ -57,7 +58,10 @@ export async function runWorker(
     const properties = file === null ? fromVariables() : fromFile(file, role)
     warnOfUnreadVariables(process.env, printWarning)
     await metrics.listen(flags)
-    started = await start(properties, redactor)
+    started = await start(
+      { ...properties, ...(flags.strict && { 'kafkette.strict': 'true' }) },
+      redactor,
+    )
   } catch (error) {
     await metrics.close()
     if (!(error instanceof KafketteError)) throw error

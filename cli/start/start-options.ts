@@ -16,6 +16,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, ClusterF
   readonly allowedHost?: readonly string[]
   readonly connect?: number
   readonly connectPort?: number
+  readonly connectStrict?: boolean
   readonly controlPort?: number
   readonly dashboard?: boolean
   readonly dashboardPort?: number
@@ -46,8 +47,8 @@ export function startOptions(
 }
 
 function optionsOf(flags: StartFlags): StartClusterOptions {
-  const { connect: workers, connectPort, metricsPort } = flags
-  const connect = serverOptions(flags, workers !== undefined, connectPort)
+  const { connect: workers, connectPort, connectStrict: strict, metricsPort } = flags
+  const connect = serverOptions(flags, (workers ?? strict) !== undefined, connectPort)
   return {
     ...sharedClusterOptions(flags),
     firstBrokerId: flags.firstBrokerId,
@@ -56,7 +57,7 @@ function optionsOf(flags: StartFlags): StartClusterOptions {
     properties: flags.set,
     containerHost: flags.containerHost,
     containerPort: flags.containerPort,
-    connect: connect === false ? undefined : { workers, ...connect },
+    connect: connect === false ? undefined : { workers, strict, ...connect },
     isolation: flags.isolation,
     dashboard: serverOptions(flags, flags.dashboard, flags.dashboardPort),
     metrics: serverOptions(flags, false, metricsPort),

@@ -4,7 +4,7 @@ import {
   type SettingOptions,
   type ValuesOf,
 } from './defined-config.ts'
-import type { Properties } from './plugin-types.ts'
+import type { PluginMode, Properties, SettingNotice } from './plugin-types.ts'
 import type { ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 
@@ -27,36 +27,55 @@ export interface MissingSettings {
 }
 
 export interface SettingsDefinition<Table extends SettingTable> {
+  /** The name and pinned version of the Java original, as in "Debezium 3.7.1". */
+  readonly original?: string
   readonly settings: Table
   /** Implemented settings whose names have a variable part, written with `*`. */
   readonly families?: readonly string[]
   /** The current name of each older spelling. If both are set, the current one wins. */
   readonly renamed?: Readonly<Record<string, keyof Table & string>>
+  /**
+   * The replacement of each setting that the original no longer reads. Strict mode ignores these
+   * too. Otherwise one applies with a warning: as itself if it is in `settings`, or else as an older
+   * spelling of its replacement.
+   */
+  readonly removed?: Readonly<Record<string, string>>
   /** These affect neither the data nor security, and cause a warning. */
   readonly ineffective?: readonly MissingSettings[]
   /** Ignoring these would change the data or weaken security, so they fail validation. */
   readonly unsupported?: readonly MissingSettings[]
   /** Checks combinations of settings that are each valid. `properties` has the current names. */
-  check?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
+  check?(
+    values: ValuesOf<Table>,
+    properties: Properties,
+    mode: PluginMode,
+  ): readonly SettingProblem[]
   /** Describes valid settings that are probably a mistake. */
-  warn?(values: ValuesOf<Table>, properties: Properties): readonly string[]
+  warn?(values: ValuesOf<Table>, properties: Properties, mode: PluginMode): readonly string[]
 }
 
 /** A connector's settings, including those of the original that are renamed or not implemented. */
 export class ConnectorSettings<const Table extends SettingTable> {
   readonly definition: SettingsDefinition<Table>
-  #strict: DefinedConfig<Table> | null = null
+  #current: DefinedConfig<Table> | null = null
   #config: ConfigDef | null = null
 
   constructor(definition: SettingsDefinition<Table>) {
     this.definition = definition
   }
 
+  /** The current name of each older spelling, whether or not the original still reads it. */
+  get olderNames(): Readonly<Record<string, string>> {
+    const { settings, renamed, removed = {} } = this.definition
+    const spellings = Object.entries(removed).filter(([old]) => !Object.hasOwn(settings, old))
+    return { ...renamed, ...Object.fromEntries(spellings) }
+  }
+
   /** For the worker. A required setting that has an older spelling is enforced by `problems`. */
   get config(): ConfigDef {
     if (this.#config !== null) return this.#config
     const table: Record<string, SettingOptions> = { ...this.definition.settings }
-    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
+    for (const [old, name] of Object.entries(this.olderNames)) {
       const options = table[name]
       if (options === undefined) continue
       table[name] = { default: null, ...options }
@@ -76,32 +95,45 @@ export class ConnectorSettings<const Table extends SettingTable> {
   /** Replaces older spellings by the current names. */
   withCurrentNames(properties: Properties): Properties {
     const current = { ...properties }
-    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
+    for (const [old, name] of Object.entries(this.olderNames)) {
       const value = properties[old]
       if (value !== undefined) current[name] ??= value
     }
     return current
   }
 
+  /** In strict mode, drops the settings that the original no longer reads. */
+  effective(properties: Properties, mode: PluginMode): Properties {
+    const { removed } = this.definition
+    if (mode.strict !== true || removed === undefined) return properties
+    return Object.fromEntries(
+      Object.entries(properties).filter(([name]) => !Object.hasOwn(removed, name)),
+    )
+  }
+
   /** Throws `ConfigError` for the first problem. */
-  read(properties: Properties): ValuesOf<Table> {
-    const values = this.#parse(properties)
-    const [problem] = this.problems(properties)
+  read(properties: Properties, mode: PluginMode = {}): ValuesOf<Table> {
+    const values = this.#parse(this.effective(properties, mode))
+    const [problem] = this.problems(properties, mode)
     if (problem !== undefined) throw new ConfigError(problem.message)
     return values
   }
 
   /** The problems that the worker cannot find with `config`. */
-  problems(properties: Properties): readonly SettingProblem[] {
-    const { unsupported, renamed = {} } = this.definition
+  problems(given: Properties, mode: PluginMode = {}): readonly SettingProblem[] {
+    const { unsupported } = this.definition
+    const properties = this.effective(given, mode)
     const current = this.withCurrentNames(properties)
     const problems = this.#find(properties, unsupported, 'is not supported')
-    for (const name of new Set(Object.values(renamed))) {
+    for (const name of new Set(Object.values(this.olderNames))) {
       const message = name in properties ? null : this.#problemWith(name, current[name])
       if (message !== null) problems.push({ name, message })
     }
     try {
-      return [...problems, ...(this.definition.check?.(this.#parse(properties), current) ?? [])]
+      return [
+        ...problems,
+        ...(this.definition.check?.(this.#parse(properties), current, mode) ?? []),
+      ]
     } catch (error) {
       // An invalid value has been reported above, or by the worker.
       if (error instanceof ConfigError && this.#hasInvalidValue(properties)) return problems
@@ -109,24 +141,41 @@ export class ConnectorSettings<const Table extends SettingTable> {
     }
   }
 
-  /** Names the settings that have no effect or are probably a mistake. */
-  warnings(properties: Properties): readonly string[] {
-    const { ineffective, renamed = {} } = this.definition
-    const current = this.withCurrentNames(properties)
-    const overridden = Object.entries(renamed)
-      .filter(([old, name]) => old in properties && properties[old] !== current[name])
-      .map(([old, name]) => `${old} has no effect, because ${name} replaces it`)
-    const missing = this.#find(properties, ineffective, 'has no effect')
-    const doubtful = this.definition.warn?.(this.#parse(properties), current) ?? []
-    return [...overridden, ...missing.map(({ message }) => message), ...doubtful]
+  /** Names the settings that are removed, have no effect or are probably a mistake. */
+  warnings(properties: Properties, mode: PluginMode = {}): readonly string[] {
+    return this.notices(properties, mode).map(({ message }) => message)
   }
 
-  get #strictConfig(): DefinedConfig<Table> {
-    return (this.#strict ??= defineConfig(this.definition.settings))
+  /** Like `warnings`. The settings must be valid. */
+  notices(given: Properties, mode: PluginMode = {}): readonly SettingNotice[] {
+    const { original = 'The Java original', removed = {}, ineffective } = this.definition
+    const properties = this.effective(given, mode)
+    const current = this.withCurrentNames(properties)
+    const overridden = Object.entries(this.olderNames)
+      .filter(([old, name]) => old in properties && properties[old] !== current[name])
+      .map(([name, by]) => ({ name, message: `${name} has no effect, because ${by} replaces it` }))
+    const outcome = mode.strict === true ? 'has no effect' : 'applies here, but not in production'
+    const outdated = Object.entries(removed)
+      .filter(([old]) => old in given && !overridden.some(({ name }) => name === old))
+      .map(([name, by]) => ({
+        name,
+        message: `${name} ${outcome}. ${original} ignores this removed setting; use ${by}`,
+      }))
+    const missing = this.#find(properties, ineffective, 'has no effect')
+    const doubtful = this.definition.warn?.(this.#parse(properties), current, mode) ?? []
+    return [
+      ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
+      ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
+      ...doubtful.map((message) => ({ kind: 'doubtful' as const, name: null, message })),
+    ]
+  }
+
+  get #currentConfig(): DefinedConfig<Table> {
+    return (this.#current ??= defineConfig(this.definition.settings))
   }
 
   #parse(properties: Properties): ValuesOf<Table> {
-    return this.#strictConfig.read(this.withCurrentNames(properties))
+    return this.#currentConfig.read(this.withCurrentNames(properties))
   }
 
   #hasInvalidValue(properties: Properties): boolean {
@@ -137,7 +186,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
   }
 
   #problemWith(name: string, text: string | undefined): string | null {
-    if (text !== undefined) return this.#strictConfig.problemWith(name, text)
+    if (text !== undefined) return this.#currentConfig.problemWith(name, text)
     if (this.definition.settings[name]?.default !== undefined) return null
     return `Missing required configuration "${name}" which has no default value.`
   }

@@ -1,4 +1,5 @@
 import { CONNECT_VERSION } from './connect-version.ts'
+import { warnOnce } from './differences.ts'
 import type {
   ConnectorContext,
   Properties,
@@ -81,7 +82,12 @@ export function lazySourcePlugin<Table extends SettingTable>(
     createTask: () => {
       const task = new LazyInstance<SourceTask, SourceTaskContext>()
       return {
-        start: (properties, context) => task.start(() => plugin.loadTask(), properties, context),
+        start: (properties, context) =>
+          task.start(
+            () => plugin.loadTask(),
+            plugin.settings.effective(properties, context),
+            context,
+          ),
         poll: () => task.current?.poll() ?? null,
         commit: () => task.current?.commit?.(),
         metrics: () => task.current?.metrics?.() ?? [],
@@ -106,7 +112,12 @@ export function lazySinkPlugin<Table extends SettingTable>(
     createTask: () => {
       const task = new LazyInstance<SinkTask, SinkTaskContext>()
       return {
-        start: (properties, context) => task.start(() => plugin.loadTask(), properties, context),
+        start: (properties, context) =>
+          task.start(
+            () => plugin.loadTask(),
+            plugin.settings.effective(properties, context),
+            context,
+          ),
         open: (partitions) => task.current?.open?.(partitions),
         put: (records) => task.current?.put(records),
         preCommit: async (offsets) => {
@@ -130,10 +141,15 @@ function describe<Table extends SettingTable>({
   settings,
 }: LazyPlugin<Table, unknown>): Pick<
   SinkConnectorPlugin,
-  'className' | 'taskClassName' | 'version' | 'knowsSetting'
+  'className' | 'taskClassName' | 'version' | 'knowsSetting' | 'notices'
 > {
-  const knowsSetting = (name: string): boolean => settings.knows(name)
-  return { className, taskClassName, version: CONNECT_VERSION, knowsSetting }
+  return {
+    className,
+    taskClassName,
+    version: CONNECT_VERSION,
+    knowsSetting: (name) => settings.knows(name),
+    notices: (properties, mode) => settings.notices(properties, mode),
+  }
 }
 
 function createConnector<Table extends SettingTable>({
@@ -143,13 +159,14 @@ function createConnector<Table extends SettingTable>({
   let configured: Properties = {}
   const planner = new LazyInstance<TaskPlanner, ConnectorContext>()
   return {
-    validate: (properties): readonly SettingReport[] =>
-      settings.problems(properties).map(({ name, message }) => ({ name, errors: [message] })),
+    validate: (properties, mode): readonly SettingReport[] =>
+      settings.problems(properties, mode).map(({ name, message }) => ({ name, errors: [message] })),
     start: async (properties: Properties, context: ConnectorContext) => {
-      settings.read(properties)
-      for (const warning of settings.warnings(properties)) context.warn(warning)
+      settings.read(properties, context)
+      for (const warning of settings.warnings(properties, context)) warnOnce(context, warning)
       configured = properties
-      if (typeof tasks === 'function') await planner.start(tasks, properties, context)
+      if (typeof tasks !== 'function') return
+      await planner.start(tasks, settings.effective(properties, context), context)
     },
     taskConfigs: (maxTasks) =>
       planner.current?.taskConfigs(maxTasks) ??

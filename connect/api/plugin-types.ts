@@ -64,8 +64,23 @@ export interface TopicOffset extends TopicPartition {
   readonly offset: number
 }
 
+export interface PluginMode {
+  /**
+   * Whether the worker is in strict mode (`kafkette.strict`), in which a reimplementation of a Java
+   * plugin must not be more lenient than the original.
+   */
+  readonly strict?: boolean
+}
+
+/** What the contexts of connectors, tasks, converters and transforms have in common. */
+export interface PluginContext extends PluginMode {
+  warn(message: string): void
+  /** @internal Logs a `plugin.differs` warning. See `followsOriginal`. */
+  readonly reportDifference?: (message: string) => void
+}
+
 /** The services that the worker provides to every task. */
-export interface TaskContext {
+export interface TaskContext extends PluginContext {
   readonly connector: string
   /** The zero-based number of the task within its connector. */
   readonly task: number
@@ -75,7 +90,6 @@ export interface TaskContext {
   nowMs(): number
   /** Resolves after `ms` milliseconds on the worker's clock, or earlier if `signal` is aborted. */
   sleep(ms: number): Promise<void>
-  warn(message: string): void
   /** @internal Logs a `record.altered` warning, once for each message. */
   readonly reportLoss?: (message: string) => void
   /** @internal See `ConnectorContext.ports`. */
@@ -189,13 +203,12 @@ export interface SinkTask extends Instance {
   stop(): void | Promise<void>
 }
 
-export interface ConnectorContext {
+export interface ConnectorContext extends PluginContext {
   readonly connector: string
   /** Makes the worker call `taskConfigs` again, for example after a new table has appeared. */
   requestTaskReconfiguration(): void
   /** Moves the connector to the FAILED state. */
   raiseError(error: Error): void
-  warn(message: string): void
   /** @internal For a plugin's own Kafka clients, which then pause and die with the worker. */
   readonly ports?: ClientPorts
 }
@@ -207,6 +220,15 @@ export interface SettingReport {
   readonly recommendedValues?: readonly string[]
   /** Whether a configuration form should show the setting. Default: true. */
   readonly isVisible?: boolean
+}
+
+/** A valid setting that does not do what the user may expect. */
+export interface SettingNotice {
+  /** `removed`: the original no longer reads it. `ineffective`: it has no effect here. */
+  readonly kind: 'removed' | 'ineffective' | 'doubtful'
+  /** Null if the notice is about several settings. */
+  readonly name: string | null
+  readonly message: string
 }
 
 /** Splits the work into tasks, which may run on other workers than the connector. */
@@ -223,7 +245,10 @@ interface Connector extends Instance {
    * Checks settings beyond the plugin's `config` definition. Called without `start`, for `PUT
    * /connector-plugins/NAME/config/validate` and before a connector is created.
    */
-  validate?(properties: Properties): readonly SettingReport[] | Promise<readonly SettingReport[]>
+  validate?(
+    properties: Properties,
+    mode?: PluginMode,
+  ): readonly SettingReport[] | Promise<readonly SettingReport[]>
 }
 
 /** A source offset submitted through the REST API. A null `offset` resets the partition. */
@@ -325,6 +350,8 @@ interface PluginBase {
   readonly className: string
   readonly version: string
   readonly config: ConfigDef
+  /** @internal The warnings that valid settings cause at the start, without starting anything. */
+  notices?(properties: Properties, mode: PluginMode): readonly SettingNotice[]
 }
 
 interface ConnectorPluginBase extends PluginBase {
@@ -363,7 +390,7 @@ export interface ConverterPlugin extends PluginBase {
   create(properties: Properties, use: ConverterUse): Converter & HeaderConverter
 }
 
-export interface ConverterContext {
+export interface ConverterContext extends PluginContext {
   /** Reports a setting that has no effect. */
   warn(message: string): void
 }
@@ -375,7 +402,10 @@ export interface AsyncConverterPlugin extends PluginBase {
   /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
   create(properties: Properties, use: 'key' | 'value', context: ConverterContext): AsyncConverter
   /** Checks settings that are valid according to `config`, when a connector is validated. */
-  validate?(properties: Properties): readonly Pick<SettingReport, 'name' | 'errors'>[]
+  validate?(
+    properties: Properties,
+    mode?: PluginMode,
+  ): readonly Pick<SettingReport, 'name' | 'errors'>[]
 }
 
 export interface HeaderConverterPlugin extends PluginBase {
@@ -383,7 +413,7 @@ export interface HeaderConverterPlugin extends PluginBase {
   create(properties: Properties): HeaderConverter
 }
 
-export interface TransformContext {
+export interface TransformContext extends PluginContext {
   /** Logs a warning for the task. During `create`, it reports a setting that has no effect. */
   warn(message: string): void
 }

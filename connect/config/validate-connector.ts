@@ -17,6 +17,7 @@ import { withoutNulls } from './null-values.ts'
 import { checkClientOverrides } from './override-validation.ts'
 import { classNamed, missingConnector, versionProblem } from './plugin-settings.ts'
 import { checkSinkTopics } from './sink-topics.ts'
+import { pluginMode } from './worker-config.ts'
 import type { ValidationContext } from './validation-context.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
 
@@ -138,14 +139,14 @@ function rejectNulls(results: Map<string, ValidatedConfigValue>, raw: RawConfigV
 async function validatePluginSettings(
   plugin: ConnectorPlugin,
   raw: RawConfigValues,
-  { plugins, create }: ValidationContext,
+  { worker, plugins, create }: ValidationContext,
 ): Promise<readonly ValidatedConfigValue[]> {
   const results = validateConfigs(plugin.config.keys.values(), raw, (name) =>
     classNamed(plugins, name),
   )
   const properties = withoutNulls(raw)
   const connector = create?.(plugin, properties) ?? plugin.create()
-  const reports = (await connector.validate?.(properties)) ?? []
+  const reports = (await connector.validate?.(properties, pluginMode(worker))) ?? []
   for (const { name, errors = [], recommendedValues, isVisible } of reports) {
     const found = results.get(name)
     results.set(name, {

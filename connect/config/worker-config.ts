@@ -4,7 +4,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { findUnsupported, listedNames, settingRowOf } from '../../src/base/setting-support.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
-import type { Properties } from '../api/plugin-types.ts'
+import type { PluginContext, PluginMode, Properties } from '../api/plugin-types.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
@@ -38,6 +38,19 @@ export interface WorkerConfig {
   readonly converterDefaults?: Properties
   /** Consumer settings of the lowest precedence, which the consumer protocol would reject. */
   readonly classicConsumerDefaults?: Properties
+}
+
+export function pluginMode({ config }: WorkerConfig): Required<PluginMode> {
+  return { strict: config.boolean('kafkette.strict') }
+}
+
+/** The context of a plugin that logs to `log`. */
+export function pluginContext(worker: WorkerConfig, log: WorkerLogger): PluginContext {
+  return {
+    ...pluginMode(worker),
+    warn: (message) => log.emit('warning', 'warn', message),
+    reportDifference: (message) => log.emit('plugin.differs', 'warn', message),
+  }
 }
 
 /** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */

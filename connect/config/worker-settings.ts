@@ -68,6 +68,11 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
     documentation:
       "Whether tasks run on the worker's event loop (`inline`) or each in its own `thread`, where blocking does not affect other tasks. A connector can override this. Specific to Kafkette.",
   }),
+  setting('kafkette.strict', 'boolean', false, {
+    importance: 'low',
+    documentation:
+      'Whether bundled plugins ignore, reject or fail on everything that their Java originals do. Otherwise each such case causes a warning. Specific to Kafkette.',
+  }),
   setting('plugin.discovery', 'string', 'hybrid_warn', {
     importance: 'low',
     valid: '(case insensitive) [ONLY_SCAN, SERVICE_LOAD, HYBRID_WARN, HYBRID_FAIL]',

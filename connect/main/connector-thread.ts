@@ -25,6 +25,7 @@ const context: ConnectorContext = {
   requestTaskReconfiguration: () => post({ kind: 'reconfiguration' }),
   raiseError: (error) => post({ kind: 'failure', error: serializeError(error) }),
   warn: (message) => post({ kind: 'warning', message }),
+  reportDifference: (message) => post({ kind: 'difference', message }),
 }
 
 port.on('message', (message: ToConnector) => void respond(message))
@@ -42,7 +43,7 @@ async function respond({ number, call }: ToConnector): Promise<void> {
 async function invoke(call: ConnectorCall): Promise<ConnectorResult> {
   switch (call.kind) {
     case 'start':
-      await instance.start?.(call.properties, context)
+      await instance.start?.(call.properties, { ...context, strict: call.strict })
       return null
     case 'taskConfigs':
       return await instance.taskConfigs(call.maxTasks)
@@ -50,7 +51,7 @@ async function invoke(call: ConnectorCall): Promise<ConnectorResult> {
       await instance.stop?.()
       return null
     case 'validate':
-      return (await instance.validate?.(call.properties)) ?? []
+      return (await instance.validate?.(call.properties, { strict: call.strict })) ?? []
     case 'alterOffsets':
       return (await alterOffsets?.call(instance, call.properties, call.offsets)) ?? false
   }

@@ -3,6 +3,7 @@ import type {
   AlteredSinkOffset,
   AlteredSourceOffset,
   ConnectorContext,
+  PluginMode,
   Properties,
   SettingReport,
 } from '../api/plugin-types.ts'
@@ -20,7 +21,11 @@ export interface ConnectorThreadData {
 }
 
 export type ConnectorCall =
-  | { readonly kind: 'start' | 'validate'; readonly properties: Properties }
+  | {
+      readonly kind: 'start' | 'validate'
+      readonly properties: Properties
+      readonly strict?: boolean
+    }
   | { readonly kind: 'taskConfigs'; readonly maxTasks: number }
   | {
       readonly kind: 'alterOffsets'
@@ -50,7 +55,7 @@ export type FromConnector =
   | { readonly kind: 'error'; readonly number: number; readonly error: SerializedError }
   | { readonly kind: 'reconfiguration' }
   | { readonly kind: 'failure'; readonly error: SerializedError }
-  | { readonly kind: 'warning'; readonly message: string }
+  | { readonly kind: 'warning' | 'difference'; readonly message: string }
 
 interface Waiter {
   readonly resolve: (result: ConnectorResult) => void
@@ -77,7 +82,7 @@ export class ThreadConnector implements RunnableConnector {
     this.#startThread(context)
     this.#isStarting = true
     try {
-      await this.#call({ kind: 'start', properties })
+      await this.#call({ kind: 'start', properties, strict: context.strict })
     } finally {
       this.#isStarting = false
     }
@@ -96,8 +101,8 @@ export class ThreadConnector implements RunnableConnector {
     }
   }
 
-  validate(properties: Properties): Promise<readonly SettingReport[]> {
-    return this.#callOnce({ kind: 'validate', properties })
+  validate(properties: Properties, mode?: PluginMode): Promise<readonly SettingReport[]> {
+    return this.#callOnce({ kind: 'validate', properties, strict: mode?.strict })
   }
 
   alterOffsets(
@@ -172,6 +177,8 @@ export class ThreadConnector implements RunnableConnector {
         return context?.raiseError(deserializeError(message.error))
       case 'warning':
         return context?.warn(message.message)
+      case 'difference':
+        return context?.reportDifference?.(message.message)
       case 'response':
       case 'error': {
         const waiter = this.#waiters.get(message.number)

@@ -2,7 +2,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { budget } from '../../src/real/memory-budget.ts'
-import type { Properties } from '../api/plugin-types.ts'
+import type { PluginContext, Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { ConnectError, TooManyTasksError } from '../api/errors.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
@@ -29,6 +29,7 @@ export interface RunningConnectorOptions {
   readonly clock: Clock
   readonly ports?: ClientPorts
   readonly log: WorkerLogger
+  readonly context: PluginContext
   readonly traceOf: TraceOf
   readonly onState: (state: RunState, trace: string | null) => void
   readonly onReconfiguration: () => void
@@ -145,14 +146,14 @@ export class RunningConnector {
       this.#fail(error)
       throw error
     }
-    const { log, onReconfiguration, name } = this.#options
+    const { context, onReconfiguration, name } = this.#options
     try {
       await this.#connector.start?.(this.#config.properties, {
         connector: name,
         ports: this.#options.ports,
         requestTaskReconfiguration: onReconfiguration,
         raiseError: (error) => this.#fail(error),
-        warn: (message) => log.emit('warning', 'warn', message),
+        ...context,
       })
     } catch (error) {
       this.#fail(error)

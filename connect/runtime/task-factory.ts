@@ -1,5 +1,6 @@
 import { oncePerLoss } from '../../src/base/data-loss.ts'
 import { createWorkerLogger } from '../common/worker-event.ts'
+import { pluginContext } from '../config/worker-config.ts'
 import { createTaskPlugins } from './task-plugins.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
 import { createSourceTask } from './source/source-factory.ts'
@@ -14,13 +15,14 @@ export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedT
   const logger = `org.apache.kafka.connect.runtime.Worker${plugin.kind === 'sink' ? 'Sink' : 'Source'}Task`
   const log = createWorkerLogger(emit, id.connector, id.task, logger)
   const warn = (message: string): void => log.emit('setting.ignored', 'warn', message)
-  const transformContext = { warn: (message: string): void => log.emit('warning', 'warn', message) }
+  const context = pluginContext(worker, log)
   const reportLoss = oncePerLoss((message) => log.emit('record.altered', 'warn', message))
   const options: Omit<TaskOptions, 'deadLetters'> = {
     id,
     className: plugin.className,
     properties,
-    ...createTaskPlugins(worker, config, plugins, { warn }, transformContext, reportLoss),
+    ...createTaskPlugins(worker, config, plugins, { ...context, warn }, context, reportLoss),
+    context,
     reportLoss,
     errors: config.errors,
     commitIntervalMs: worker.config.long('offset.flush.interval.ms'),

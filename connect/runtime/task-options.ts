@@ -1,6 +1,12 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Random } from '../../src/ports/random.ts'
-import type { AsyncConverter, HeaderConverter, Properties, Transform } from '../api/plugin-types.ts'
+import type {
+  AsyncConverter,
+  HeaderConverter,
+  PluginContext,
+  Properties,
+  Transform,
+} from '../api/plugin-types.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
@@ -30,6 +36,7 @@ export interface TaskOptions {
   readonly headerConverter: NamedPlugin<HeaderConverter>
   readonly transforms: readonly NamedPlugin<Transform>[]
   readonly errors: ErrorSettings
+  readonly context: PluginContext
   /** Logs a `record.altered` warning, once for each message. */
   readonly reportLoss: (message: string) => void
   /** Set only for a sink with a dead letter queue. */

@@ -6,18 +6,20 @@ import type {
   ConverterContext,
   HeaderConverter,
   AnyPlugin,
+  PluginContext,
   Predicate,
   Properties,
   Transform,
   TransformContext,
 } from '../api/plugin-types.ts'
+import { warnOnce } from '../api/differences.ts'
 import { copiesBytes, type ConnectorConfig } from '../config/connector-config.ts'
 import { withConverterDefaults } from '../config/converter-defaults.ts'
 import { convertsHeaders, noHeadersMessage, versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { watchConverter, watchHeaderConverter, watchTransform } from './loss-reporting.ts'
 import type { NamedPlugin } from './task-options.ts'
-import type { WorkerConfig } from '../config/worker-config.ts'
+import { pluginMode, type WorkerConfig } from '../config/worker-config.ts'
 
 type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
@@ -52,7 +54,7 @@ export function createTaskPlugins(
     transforms: aliasesOf(connector, 'transforms').map((alias) =>
       watchTransform(
         alias,
-        transformOf(alias, connector, plugins, context, transformContext),
+        transformOf(alias, worker, connector, plugins, context, transformContext),
         onLoss,
       ),
     ),
@@ -109,10 +111,10 @@ function converterOf(
   checkVersion(plugin, settings, name)
   const use = name === 'key.converter' ? 'key' : 'value'
   const complete = withConverterDefaults(worker, plugin, settings)
-  const warn = (message: string): void => context.warn(`${name}: ${message}`)
+  const own = prefixedContext(worker, name, () => context)
   return {
     className: plugin.className,
-    instance: withErrorPrefix(name, () => plugin.create(complete, use, { warn })),
+    instance: withErrorPrefix(name, () => plugin.create(complete, use, own)),
   }
 }
 
@@ -159,6 +161,7 @@ function aliasesOf(
 
 function transformOf(
   alias: string,
+  worker: WorkerConfig,
   connector: ConnectorConfig,
   plugins: Plugins,
   whileCreated: ConverterContext,
@@ -171,8 +174,8 @@ function transformOf(
   }
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
   let context = whileCreated
-  const warn = (message: string): void => context.warn(`transform "${alias}": ${message}`)
-  const transform = withErrorPrefix(alias, () => plugin.create(settings, { warn }))
+  const own = prefixedContext(worker, `transform "${alias}"`, () => context)
+  const transform = withErrorPrefix(alias, () => plugin.create(settings, own))
   context = whileRunning
   if (predicate === undefined) {
     if (negate === undefined) return { className: plugin.className, instance: transform }
@@ -233,6 +236,19 @@ class PredicatedTransform implements Transform {
   close(): void {
     this.#transform.close?.()
     this.#predicate.close?.()
+  }
+}
+
+/** The context of a converter or transform, whose warnings start with its `name`. */
+function prefixedContext(
+  worker: WorkerConfig,
+  name: string,
+  parent: () => PluginContext,
+): PluginContext {
+  return {
+    ...pluginMode(worker),
+    warn: (message) => parent().warn(`${name}: ${message}`),
+    reportDifference: (message) => warnOnce(parent(), `${name}: ${message}`),
   }
 }
 

@@ -1,5 +1,6 @@
 import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
+import { pluginContext } from '../config/worker-config.ts'
 import { checkOverrides } from '../config/client-settings.ts'
 import { collectSecrets } from '../config/connector-secrets.ts'
 import { warnAboutIgnoredSettings } from '../config/ignored-settings.ts'
@@ -128,6 +129,7 @@ export class Worker {
       clock,
       ports: this.#options.clients.ports,
       log,
+      context: pluginContext(worker, log),
       traceOf,
       onState: (state, trace) => {
         if (!isCounted) this.#metrics.started('connector', state !== 'FAILED')

@@ -54,6 +54,8 @@ export interface TestConnectorOptions {
    * Worker settings. Defaults: schemaless JSON keys and values, `offset.flush.interval.ms=1000`.
    */
   readonly worker?: TestSettings
+  /** Like the option `connect.strict` of `startCluster`. Default: false. */
+  readonly strict?: boolean
   /** The initial virtual time, in milliseconds since the epoch. Default: 2024-01-01T00:00Z. */
   readonly startTimeMs?: number
 }
@@ -126,7 +128,8 @@ export class TestConnector implements AsyncDisposable {
     const own = (options.plugins ?? []).map((plugin) => paceConverter(plugin, this.#time))
     this.#plugins = new Plugins([...builtinPlugins, ...own])
     const log = createWorkerLogger((event) => this.events.push(event), null)
-    this.#worker = parseStandaloneConfig({ ...WORKER, ...toProperties(options.worker ?? {}) }, log)
+    const worker = toProperties({ 'kafkette.strict': options.strict ?? false, ...options.worker })
+    this.#worker = parseStandaloneConfig({ ...WORKER, ...worker }, log)
     const quiet = createWorkerLogger(() => undefined, null)
     const config = parseConnectorConfig(this.#properties, this.#plugins, quiet)
     this.#taskPlugins = createTaskPlugins(this.#worker, config, this.#plugins)

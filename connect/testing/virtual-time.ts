@@ -131,7 +131,7 @@ export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
   return {
     ...{ kind, className, version, config },
     convertsHeaders: false,
-    validate: (properties) => plugin.validate?.(properties) ?? [],
+    validate: (properties, mode) => plugin.validate?.(properties, mode) ?? [],
     create: (properties, use, context) => {
       const converter = plugin.create(properties, use, context)
       const closed = new AbortController()

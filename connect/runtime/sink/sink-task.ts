@@ -269,7 +269,7 @@ export class RunningSinkTask implements RunningTask {
   }
 
   #context(): SinkTaskContext {
-    const { id, clock, log, consumer, lifecycle } = this.#options
+    const { id, clock, consumer, lifecycle } = this.#options
     const { signal } = lifecycle
     const keys = (partitions: readonly TopicPartition[]): readonly string[] =>
       partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition))
@@ -279,7 +279,7 @@ export class RunningSinkTask implements RunningTask {
       signal,
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
-      warn: (message) => log.emit('warning', 'warn', message),
+      ...this.#options.context,
       reportLoss: this.#options.reportLoss,
       assignment: () => this.#offsets.partitions,
       rewind: (offsets) => {

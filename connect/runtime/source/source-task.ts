@@ -176,7 +176,7 @@ export class RunningSourceTask implements RunningTask {
       ports: this.#options.ports,
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
-      warn: (message) => this.#warn(message),
+      ...this.#options.context,
       reportLoss: this.#options.reportLoss,
       offset: (partition) => {
         const own = delivery.offset(partition)

@@ -25,10 +25,11 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
       return settings.config
     },
     knowsSetting: (setting) => settings.knows(setting),
+    notices: (properties, mode) => settings.notices(properties, mode),
     create: (properties, context = QUIET) => {
-      const values = settings.read(properties)
-      for (const warning of settings.warnings(properties)) context.warn(warning)
-      return create(values, context, properties)
+      const values = settings.read(properties, context)
+      for (const warning of settings.warnings(properties, context)) context.warn(warning)
+      return create(values, context, settings.effective(properties, context))
     },
   }
 }

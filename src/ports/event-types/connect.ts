@@ -25,6 +25,8 @@ export interface ConnectEvents {
   'record.failed': Entry
   /** A converter, transform or connector lost data. A task reports each kind of loss once. */
   'record.altered': Entry
+  /** A bundled plugin met a setting or a record that its Java original handles differently. */
+  'plugin.differs': Entry
   /** A source task aborted a transaction at its connector's request. */
   'transaction.aborted': Entry
   /** The REST API served a request. */

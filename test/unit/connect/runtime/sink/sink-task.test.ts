@@ -118,6 +118,7 @@ class Fixture {
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
       reportLoss: () => undefined,
+      context: { warn: () => undefined },
     }
     this.task = new RunningSinkTask({
       ...options,

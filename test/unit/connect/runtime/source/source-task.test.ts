@@ -161,6 +161,7 @@ class Fixture {
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
       reportLoss: () => undefined,
+      context: { warn: () => undefined },
     }
     const operator = createErrorOperator(options, metrics, [])
     const shared = { task: script, output, offsets, operator, metrics }

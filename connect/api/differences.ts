@@ -1,0 +1,39 @@
+// A bundled plugin calls these where it behaves differently from its Java original.
+import { ConnectError } from './errors.ts'
+import type { PluginContext } from './plugin-types.ts'
+
+/** A message may name a table or a column, so a task can have any number of them. */
+const MAX_REPORTED = 1000
+
+const reported = new WeakMap<PluginContext, Set<string>>()
+
+/**
+ * Returns true in strict mode, where the caller must do what the original does. Otherwise it warns
+ * once with `message`, which says what happens here and what the original does.
+ */
+export function followsOriginal(context: PluginContext, message: string): boolean {
+  if (context.strict === true) return true
+  warnOnce(context, message)
+  return false
+}
+
+/**
+ * Like `followsOriginal`, for a case that the original fails on, or whose result is not imitated.
+ * Throws `ConnectError` in strict mode.
+ */
+export function rejectDifference(context: PluginContext, message: string): void {
+  if (followsOriginal(context, message)) throw new ConnectError(strictModeProblem(message))
+}
+
+export function strictModeProblem(message: string): string {
+  return `Strict mode rejects a difference from the Java original: ${message}`
+}
+
+/** Logs a `plugin.differs` warning, which a fixture shows at any log level. */
+export function warnOnce(context: PluginContext, message: string): void {
+  const seen = reported.get(context) ?? new Set()
+  if (seen.has(message) || seen.size >= MAX_REPORTED) return
+  reported.set(context, seen.add(message))
+  if (context.reportDifference === undefined) context.warn(message)
+  else context.reportDifference(message)
+}
