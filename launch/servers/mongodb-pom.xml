@@ -1,0 +1,16 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- MongoDB's Java connectors, which ours are compared with. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>kafkette</groupId>
+  <artifactId>mongodb</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>
+    <dependency>
+      <groupId>org.mongodb.kafka</groupId>
+      <artifactId>mongo-kafka-connect</artifactId>
+      <version>2.0.1</version>
+    </dependency>
+  </dependencies>
+</project>
