@@ -17,7 +17,8 @@ const LAYERS = [
   ['mirror', 'streams'],
   ['connectors'],
   ['observer'],
-  ['simulator'],
+  ['simulator', 'launch/process'],
+  ['launch/apache-kafka'],
   ['fixture'],
   ['launch', 'dashboard'],
   ['chaos', 'campaigns', 'compose'],
@@ -235,6 +236,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'registry',
     'mirror',
     'connectors',
+    'launch/process',
+    'launch/apache-kafka',
     ...CONNECT_ENTRIES,
   ],
   // The browser shares only these files with the server.

@@ -7,6 +7,7 @@ import { singleFile } from '../input-file.ts'
 import { addSetting } from '../option-values.ts'
 import {
   advertisedHostOption,
+  javaPluginPathOption,
   registryOption,
   registryPortOption,
   registryVersionOption,
@@ -43,6 +44,7 @@ export function startCommand(): Command {
       parseUnsigned,
     )
     .option('--connect <workers>', 'number of Kafka Connect workers', parseUnsigned)
+    .addOption(javaPluginPathOption())
     .addOption(registryOption())
     .option('-d, --data-dir <path>', 'data directory (default: a temporary directory)')
     .addOption(
@@ -115,6 +117,7 @@ Examples:
   kafkette start --set num.partitions=6 --set log.retention.hours=1
   kafkette start --brokers 3 --port 0 --json --control-port 0
   kafkette start --container-host host.docker.internal --connect-port 8083
+  kafkette start --java-plugin-path target/my-connector.jar --connect-port 8083
   kafkette start --registry-port 8081
   kafkette start --detach --topic orders:3 --protocol 3.7
   kafkette start --config kafkette.yaml -- npm test`

@@ -21,6 +21,14 @@ export function advertisedHostOption(): Option {
   return new Option('--advertised-host <name>', 'advertise this name, and listen on all interfaces')
 }
 
+/** Sets `javaPluginPath` to a list. */
+export function javaPluginPathOption(): Option {
+  return new Option(
+    '--java-plugin-path <path>',
+    "run Apache Kafka's Connect worker with this jar, folder of jars or plugins, or classes directory; may be repeated",
+  ).argParser((path, earlier: readonly string[] | undefined) => [...(earlier ?? []), path])
+}
+
 export function registryOption(): Option {
   return new Option('--registry', 'start a schema registry')
 }

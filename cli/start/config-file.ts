@@ -44,7 +44,7 @@ const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
 
 /**
  * Reads the options of `startCluster` from JSON, YAML or the default export of a module. A relative
- * `dataDir` starts at the file's directory. Throws `ConfigError`.
+ * `dataDir` or path in `connect.java` starts at the file's directory. Throws `ConfigError`.
  */
 export async function readConfigFile(path: string): Promise<StartClusterOptions> {
   const content = MODULE.test(path) ? await importDefault(path) : await readData(path)
@@ -66,9 +66,27 @@ export async function readConfigFile(path: string): Promise<StartClusterOptions>
     if (typeof value === 'object') fail(`"${name}" must be a string, a number or a boolean`)
   }
   if (options.keepAlive === false) printWarning(`"keepAlive" in ${path} has no effect on a command`)
-  return options.dataDir
-    ? { ...options, dataDir: resolve(dirname(path), options.dataDir) }
-    : options
+  return withAbsolutePaths(options, dirname(path))
+}
+
+/** Leaves an invalid value unchanged, for `startCluster` to reject. */
+function withAbsolutePaths(options: StartClusterOptions, directory: string): StartClusterOptions {
+  const absolute = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(absolute)
+    return typeof value === 'string' && value !== '' ? resolve(directory, value) : value
+  }
+  const resolveIn = <T extends object>(object: T, names: readonly string[]): T => {
+    const paths = Object.entries(object).filter(([name]) => names.includes(name))
+    return {
+      ...object,
+      ...Object.fromEntries(paths.map(([name, value]) => [name, absolute(value)])),
+    }
+  }
+  const { connect } = options
+  if (connect?.java === undefined || tagOf(connect.java) !== 'Object')
+    return resolveIn(options, ['dataDir'])
+  const java = resolveIn(connect.java, ['pluginPath', 'classPath', 'kafkaHome'])
+  return { ...resolveIn(options, ['dataDir']), connect: { ...connect, java } }
 }
 
 async function readData(path: string): Promise<unknown> {

@@ -75,11 +75,10 @@ export async function launch(
     ...(topics && { topics: { ...topics, ...options.topics } }),
     dashboard,
     metrics,
-    // The dashboard has a button that advances the clock.
-    clock: options.clock ?? (dashboard ? 'virtual' : 'real'),
+    clock: impliesVirtualClock(options) ? 'virtual' : options.clock,
     properties: {
       ...KAFKA_DEFAULTS,
-      ...(options.clock === undefined && dashboard && IMPLIED_CLOCK_DEFAULTS),
+      ...(impliesVirtualClock(options) && IMPLIED_CLOCK_DEFAULTS),
       ...properties,
       ...logging.properties,
       ...options.properties,
@@ -108,6 +107,11 @@ export async function launch(
     await cluster.stop()
     throw error
   }
+}
+
+/** The dashboard has a button that advances the clock, which a Java worker cannot follow. */
+function impliesVirtualClock({ clock, dashboard, connect }: StartClusterOptions): boolean {
+  return clock === undefined && Boolean(dashboard) && connect?.java === undefined
 }
 
 function checkFlags(flags: StartFlags, { security }: StartClusterOptions): void {

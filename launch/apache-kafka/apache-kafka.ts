@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { delimiter, resolve } from 'node:path'
 import type { Distribution, ToolName } from '../process/distribution.ts'
 import type { Command } from '../process/launched-process.ts'
-import { jarsDirectory, kafkaVersion } from './jars.ts'
+import { connectJarsDirectory, jarsDirectory, kafkaVersion } from './jars.ts'
 import { findJava, MissingRequirementError } from './requirements.ts'
 
 const MAIN_CLASSES: Readonly<Record<ToolName, string>> = {
@@ -28,12 +28,14 @@ const PRODUCTION_JVM = [
 /** A Java runtime and the jars of Apache Kafka. */
 export class ApacheKafka implements Distribution {
   readonly name: string
+  readonly version: string
   readonly java: string
   /** The directory that contains the jars. */
   readonly jars: string
 
   private constructor(java: string, jars: string, version = kafkaVersion()) {
     this.name = `Apache Kafka ${version}`
+    this.version = version
     this.java = java
     this.jars = jars
   }
@@ -41,9 +43,14 @@ export class ApacheKafka implements Distribution {
   /** Downloads the jars on first use. Throws `MissingRequirementError` without Java or Maven. */
   static async find(
     env: NodeJS.ProcessEnv = process.env,
-    onNotice: (text: string) => void = (text) => process.stderr.write(`${text}\n`),
+    onNotice: (text: string) => void = printNotice,
   ): Promise<ApacheKafka> {
     return new ApacheKafka(findJava(env), await jarsDirectory(env, onNotice))
+  }
+
+  /** Like `find`, but downloads only the jars of a Connect worker. */
+  static async findConnect(env: NodeJS.ProcessEnv = process.env): Promise<ApacheKafka> {
+    return new ApacheKafka(findJava(env), await connectJarsDirectory(env, printNotice))
   }
 
   /** Uses an unpacked release. Throws `MissingRequirementError` without Java or the jars. */
@@ -70,6 +77,13 @@ export class ApacheKafka implements Distribution {
     return [this.java, ...flags, logging, '-cp', `${this.jars}/*`, main]
   }
 
+  /** Adds JVM flags, which override the defaults, and class path entries after Kafka's jars. */
+  withJvm(flags: readonly string[], classPath: readonly string[]): Distribution {
+    const path = [`${this.jars}/*`, ...classPath].join(delimiter)
+    const jvm: Command = [this.java, ...SMALL_JVM, ...flags, '-cp', path]
+    return { name: this.name, command: (tool) => [...jvm, MAIN_CLASSES[tool]] }
+  }
+
   /** Uses the JVM flags and heap sizes of Kafka's own scripts, for a fair benchmark. */
   withProductionFlags(): Distribution {
     const command = (tool: ToolName): Command => {
@@ -78,4 +92,8 @@ export class ApacheKafka implements Distribution {
     }
     return { name: this.name, command }
   }
+}
+
+function printNotice(text: string): void {
+  process.stderr.write(`${text}\n`)
 }

@@ -1,6 +1,14 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { KafketteError } from '../../src/base/errors.ts'
 import { cacheDirectory } from '../../src/real/data-directory.ts'
@@ -8,6 +16,7 @@ import { LaunchedProcess } from '../process/launched-process.ts'
 import { findMaven } from './requirements.ts'
 
 const POM = fileURLToPath(new URL('pom.xml', import.meta.url))
+const CONNECT_POM = fileURLToPath(new URL('connect-pom.xml', import.meta.url))
 
 /** Reads the version of Apache Kafka from pom.xml, which is the only place that sets it. */
 export function kafkaVersion(): string {
@@ -28,23 +37,36 @@ export async function jarsDirectory(
   return downloadJars(POM, `Apache Kafka ${kafkaVersion()}`, env, onNotice)
 }
 
+/** Like `jarsDirectory`, with only the jars of a Connect worker. */
+export async function connectJarsDirectory(
+  env: NodeJS.ProcessEnv,
+  onNotice: (text: string) => void,
+): Promise<string> {
+  const version = kafkaVersion()
+  const flags = [`-Dkafka.version=${version}`]
+  return downloadJars(CONNECT_POM, `Apache Kafka Connect ${version}`, env, onNotice, flags)
+}
+
 /** Like `jarsDirectory`, for the dependencies of any POM. `title` names the cached directory. */
 export async function downloadJars(
   pom: string,
   title: string,
   env: NodeJS.ProcessEnv,
   onNotice: (text: string) => void,
+  mavenFlags: readonly string[] = [],
 ): Promise<string> {
   const directory = cachedDirectory(title, readFileSync(pom, 'utf8'), env)
   if (existsSync(directory)) return directory
   const maven = findMaven(env)
   onNotice(`Downloading ${title} to ${directory} (first run only)`)
   // The directory is renamed at the end, so that an interrupted download never looks complete.
-  const partial = `${directory}.${process.pid}`
-  mkdirSync(partial, { recursive: true })
+  mkdirSync(dirname(directory), { recursive: true })
+  const partial = mkdtempSync(`${directory}.`)
+  // Other users may share the cache.
+  chmodSync(partial, 0o755)
   try {
     const options = ['--batch-mode', '--quiet', '--file', pom, '-DincludeScope=runtime']
-    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`]
+    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`, ...mavenFlags]
     await new LaunchedProcess([maven, ...options, ...goal], { name: 'Maven', env }).succeeded()
     if (!existsSync(directory)) renameSync(partial, directory)
   } finally {

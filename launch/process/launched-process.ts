@@ -1,9 +1,15 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import type { Socket } from 'node:net'
 import { KafketteError, TimeoutError } from '../../src/base/errors.ts'
 import { poll } from '../../src/real/until.ts'
 
 const DEFAULT_OUTPUT_CHARS = 8192
 const OUTPUT_POLL_MS = 5
+/**
+ * Runs the arguments beside a guard that kills their process group when standard input closes, which
+ * happens when the program or its parent exits. This also ends a program that is suspended.
+ */
+const GUARD = 'exec 3<&0; (read _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-'
 
 export type Command = readonly [program: string, ...args: string[]]
 
@@ -14,6 +20,11 @@ export interface LaunchOptions {
   readonly env?: NodeJS.ProcessEnv
   /** Starts a new process group, so that Ctrl-C in the terminal does not reach the child. */
   readonly detached?: boolean
+  /**
+   * Kills the child when this process ends, even by SIGKILL, but not on a signal that this process
+   * handles. The child is detached and has no standard input.
+   */
+  readonly guarded?: boolean
   /** Only the most recent output is kept. Defaults to 8192. */
   readonly maxOutputChars?: number
   /** Replaces Node's `spawn`. */
@@ -43,8 +54,13 @@ export class LaunchedProcess implements AsyncDisposable {
   readonly #name: string
   #isClosed = false
 
-  constructor([program, ...args]: Command, options: LaunchOptions = {}) {
-    const { name = program, maxOutputChars = DEFAULT_OUTPUT_CHARS, cwd, env, detached } = options
+  constructor(command: Command, options: LaunchOptions = {}) {
+    const { name = command[0], maxOutputChars = DEFAULT_OUTPUT_CHARS, cwd, env } = options
+    const { guarded = false } = options
+    // On Windows, Node ends the children that are not detached together with their parent.
+    const hasGuard = guarded && process.platform !== 'win32'
+    const [program, ...args] = hasGuard ? ['/bin/sh', '-c', GUARD, 'sh', ...command] : command
+    const detached = guarded ? hasGuard : options.detached
     const append = (stream: 'stdout' | 'stderr', text: string): void => {
       this[stream] = (this[stream] + text).slice(-maxOutputChars)
       this.output = (this.output + text).slice(-maxOutputChars)
@@ -52,7 +68,7 @@ export class LaunchedProcess implements AsyncDisposable {
     const child = (options.spawn ?? spawn)(program, args, { cwd, env, detached })
     this.#name = name
     this.child = child
-    track(this)
+    if (!guarded) track(this)
     child.on('error', (error) => append('stderr', error.message))
     // A child may exit without reading its input.
     child.stdin.on('error', () => undefined)
@@ -82,6 +98,13 @@ export class LaunchedProcess implements AsyncDisposable {
   /** Whether the process has exited and all of its output has been read. */
   get isClosed(): boolean {
     return this.#isClosed
+  }
+
+  /** Lets this process exit while the child is running. */
+  unref(): void {
+    const { child } = this
+    child.unref()
+    for (const pipe of [child.stdin, child.stdout, child.stderr]) (pipe as Socket).unref()
   }
 
   /** Sends a signal, unless the process has exited. */

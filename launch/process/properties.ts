@@ -59,6 +59,13 @@ export function serverProperties(node: NodeSpec, cluster: ClusterSpec): Properti
   }
 }
 
+/** Escapes a name or a value, so that Java's `Properties.load` returns it unchanged. */
+export function escapeProperty(text: string): string {
+  const escape = (character: string): string =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return text.replaceAll(/[^\w.,/@{}$-]/g, escape)
+}
+
 /** Writes the values without escaping them, and returns `path`. */
 export function writeProperties(path: string, properties: Properties): string {
   const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)

@@ -39,7 +39,7 @@ export const ERROR_CODES = {
     REAL_CLOCK: ['The clock cannot be advanced, because it is the real clock.', "Use `startCluster({ clock: 'virtual' })`."],
     STOPPED: ['The cluster, link or scenario run has already stopped.', 'Await every operation before the test ends or `stop()` is called.'],
     TOPIC_ALREADY_EXISTS: ['A broker rejected a duplicate topic, or a client kept recreating a topic during `k.reset()`.', 'Use another name, or disconnect that client before the reset.'],
-    UNSUPPORTED: ['A broker process cannot be paused on Windows, or a method of `kafkette/testcontainers` needs a real container.', "Use `isolation: 'inline'` to pause a broker, and `startCluster` or a container for the method."],
+    UNSUPPORTED: ['A broker process or a Java worker cannot be paused on Windows, a Java worker has no `metrics()`, or a method of `kafkette/testcontainers` needs a real container.', "Use `isolation: 'inline'` to pause a broker, JMX for the metrics, and `startCluster` or a container for the method."],
   },
   'Faults and checks': {
     CHECK_FAILED: ['A `k.check` method did not pass.', 'Read the message, which describes the problem and how to rerun the test.'],

@@ -12,7 +12,11 @@ import { writeLibraries } from './libraries.ts'
 import { DIST, ROOT } from './manifest.ts'
 
 /** Files that the sources read at run time. */
-const DATA_FILES = ['broker/config/config-documentation.json', 'launch/apache-kafka/pom.xml']
+const DATA_FILES = [
+  'broker/config/config-documentation.json',
+  'launch/apache-kafka/pom.xml',
+  'launch/apache-kafka/connect-pom.xml',
+]
 
 if (!argv.includes('--if-stale') || !isBuildCurrent()) await build()
 // Only an installed package needs declarations. `npm ci` in another project may be installing one.
