@@ -3,6 +3,7 @@ import { mirrorPlugins } from '../mirror/plugins.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
 import {
+  debeziumMongodbPlugin,
   debeziumMysqlPlugin,
   debeziumPostgresPlugin,
   debeziumTransformPlugins,
@@ -18,6 +19,7 @@ import { jdbcSinkPlugin, jdbcSourcePlugin } from './jdbc/jdbc-plugins.ts'
 export const bundledPlugins: readonly AnyPlugin[] = [
   ...registryConverterPlugins,
   datagenSourcePlugin,
+  debeziumMongodbPlugin,
   debeziumMysqlPlugin,
   debeziumPostgresPlugin,
   ...debeziumTransformPlugins,

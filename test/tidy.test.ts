@@ -180,6 +180,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/api',
     'connect/converters',
     'connect/connectors',
+    'connect/transforms/flatten.ts',
     'registry/client',
     'registry/formats',
   ],

@@ -1,5 +1,8 @@
 import type { SourceConnectorPlugin, TransformPlugin } from '../../connect/api/plugin-types.ts'
 import { lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { MONGODB_SETTINGS } from './mongodb/mongodb-settings.ts'
+import { extractNewDocumentStatePlugin } from './mongodb/transforms/extract-new-document-state.ts'
+import { mongoEventRouterPlugin } from './mongodb/transforms/mongo-event-router.ts'
 import { mysqlSettings } from './mysql/mysql-settings.ts'
 import { readOffset } from './mysql/offsets.ts'
 import { checkAlteredOffsets } from './postgres/offsets.ts'
@@ -7,6 +10,15 @@ import { POSTGRES_SETTINGS } from './postgres/postgres-settings.ts'
 import { eventRouterPlugin } from './transforms/event-router.ts'
 import { extractNewRecordStatePlugin } from './transforms/extract-new-record-state.ts'
 import { logicalTopicRouterPlugins } from './transforms/logical-topic-router.ts'
+
+export const debeziumMongodbPlugin: SourceConnectorPlugin = lazySourcePlugin({
+  className: 'io.debezium.connector.mongodb.MongoDbConnector',
+  taskClassName: 'io.debezium.connector.mongodb.MongoDbConnectorTask',
+  settings: MONGODB_SETTINGS,
+  tasks: 'one',
+  loadTask: async () => (await import('./mongodb/mongodb-task.ts')).createMongoTask(),
+  exactlyOnceSupport: () => 'supported',
+})
 
 export const debeziumMysqlPlugin: SourceConnectorPlugin = lazySourcePlugin({
   className: 'io.debezium.connector.mysql.MySqlConnector',
@@ -38,4 +50,6 @@ export const debeziumTransformPlugins: readonly TransformPlugin[] = [
   extractNewRecordStatePlugin,
   eventRouterPlugin,
   ...logicalTopicRouterPlugins,
+  extractNewDocumentStatePlugin,
+  mongoEventRouterPlugin,
 ]

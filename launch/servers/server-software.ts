@@ -13,7 +13,12 @@ const CONDA_PACKAGES = {
   'MySQL and MinIO': ['minio-server=2025.01.20', 'mysql-server=9.6.0'],
   MongoDB: ['mongodb=8.3.7'],
 } as const
-const JAR_TITLES = { opensearch: 'OpenSearch', hdfs: 'HDFS', debezium: 'Debezium' } as const
+const JAR_TITLES = {
+  opensearch: 'OpenSearch',
+  hdfs: 'HDFS',
+  debezium: 'Debezium',
+  'debezium-mongodb': 'Debezium MongoDB',
+} as const
 
 export function serverFile(name: string): string {
   return fileURLToPath(new URL(name, import.meta.url))
@@ -25,10 +30,13 @@ export async function serverJars(name: keyof typeof JAR_TITLES): Promise<string>
 }
 
 /** Returns the settings that give a Java Connect worker the Debezium connectors and transforms. */
-export async function debeziumPluginSettings(directory: string): Promise<Properties> {
+export async function debeziumPluginSettings(
+  directory: string,
+  jars: 'debezium' | 'debezium-mongodb' = 'debezium',
+): Promise<Properties> {
   const plugins = join(directory, 'plugins')
   mkdirSync(plugins, { recursive: true })
-  symlinkSync(await serverJars('debezium'), join(plugins, 'debezium'))
+  symlinkSync(await serverJars(jars), join(plugins, 'debezium'))
   return { 'plugin.path': plugins, 'plugin.discovery': 'service_load' }
 }
 
@@ -82,7 +90,8 @@ export async function installServers(): Promise<void> {
   mariadbProgram('mariadbd')
   const downloadAllJars = async (): Promise<void> => {
     // Maven's local repository is not safe for concurrent use.
-    for (const name of ['opensearch', 'hdfs', 'debezium'] as const) await serverJars(name)
+    for (const name of ['opensearch', 'hdfs', 'debezium', 'debezium-mongodb'] as const)
+      await serverJars(name)
   }
   await Promise.all([
     condaProgram('minio').then(() => condaProgram('mongod')),

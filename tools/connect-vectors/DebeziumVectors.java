@@ -10,12 +10,18 @@ import org.apache.kafka.connect.transforms.Transformation;
 /** Runs the cases of debezium.txt for the Debezium release that is on the class path. */
 public final class DebeziumVectors {
     private final Encoder encoder = new Encoder();
-    private final Map<String, SourceRecord> records = ChangeEvents.all();
+    private final Map<String, SourceRecord> records;
+    private final String prefix;
     private final ObjectNode inputs = Encoder.JSON.objectNode();
+
+    private DebeziumVectors(boolean isMongo) throws Exception {
+        records = isMongo ? DocumentEvents.all() : ChangeEvents.all();
+        prefix = isMongo ? "io.debezium.connector.mongodb.transforms." : "io.debezium.transforms.";
+    }
 
     /** The arguments are the release and the output directory. */
     public static void main(String[] parameters) throws Exception {
-        DebeziumVectors vectors = new DebeziumVectors();
+        DebeziumVectors vectors = new DebeziumVectors(parameters[0].equals("3.6.1"));
         ArrayNode cases = Encoder.JSON.arrayNode();
         String[] section = null;
         for (String line : Files.readAllLines(Path.of("debezium.txt"))) {
@@ -31,7 +37,7 @@ public final class DebeziumVectors {
     }
 
     private ObjectNode run(String name, String recordPattern, Map<String, String> settings) throws Exception {
-        String className = "io.debezium.transforms." + name;
+        String className = prefix + name;
         ObjectNode node = Encoder.JSON.objectNode().put("className", className);
         settings.forEach(node.putObject("config")::put);
         try {

@@ -27,9 +27,10 @@ try {
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
   ]
   run(java, [...settings, '-cp', `${classes}:${join(jars, '*')}`, 'Main', '.', OUT])
-  for (const version of ['3.7.1', ...OLDER_DEBEZIUM]) {
+  for (const version of ['3.7.1', '3.6.1', ...OLDER_DEBEZIUM]) {
     const isOlder = OLDER_DEBEZIUM.includes(version)
-    const debezium = await (isOlder ? downloadOlderDebezium(version) : serverJars('debezium'))
+    const current = version === '3.6.1' ? 'debezium-mongodb' : 'debezium'
+    const debezium = await (isOlder ? downloadOlderDebezium(version) : serverJars(current))
     const path = [classes, join(jars, '*'), join(debezium, '*')].join(':')
     const quiet = '-Dorg.slf4j.simpleLogger.log.io.debezium=off'
     run(java, [...settings, quiet, '-cp', path, 'DebeziumVectors', version, OUT])

@@ -11,7 +11,7 @@ import type { ConnectorSettings, SettingTable } from '../../../connect/api/conne
 
 const QUIET: TransformContext = { warn: () => undefined }
 
-/** `name` is relative to the package `io.debezium.transforms`. */
+/** `name` is relative to the package `io.debezium.transforms`, unless it starts with `io.`. */
 export function debeziumTransformPlugin<Table extends SettingTable>(
   name: string,
   settings: ConnectorSettings<Table>,
@@ -19,7 +19,7 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
 ): TransformPlugin {
   return {
     kind: 'transform',
-    className: `io.debezium.transforms.${name}`,
+    className: name.startsWith('io.') ? name : `io.debezium.transforms.${name}`,
     version: CONNECT_VERSION,
     get config() {
       return settings.config

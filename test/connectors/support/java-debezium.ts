@@ -138,14 +138,14 @@ export class WorkerPair {
     this.#resources = resources
   }
 
-  static async start(): Promise<WorkerPair> {
+  static async start(jars?: 'debezium-mongodb'): Promise<WorkerPair> {
     await using resources = new AsyncDisposableStack()
     const directory = createServerDirectory('debezium')
     resources.defer(() => rmSync(directory, { recursive: true, force: true }))
     const options = { properties: BROKER_PROPERTIES, requestLog: false, leaks: 'ignore' } as const
     const ours = resources.adopt(await startCluster({ ...options, connect: {} }), (k) => k.stop())
     const java = resources.adopt(await startCluster(options), (k) => k.stop())
-    const worker = await startJavaWorker(java, directory)
+    const worker = await startJavaWorker(java, directory, jars)
     resources.defer(() => worker.stop('SIGKILL'))
     return new WorkerPair(
       new Side('java', java, worker.url),
@@ -178,7 +178,11 @@ export class WorkerPair {
   }
 }
 
-async function startJavaWorker(cluster: Cluster, directory: string): Promise<ConnectWorker> {
+async function startJavaWorker(
+  cluster: Cluster,
+  directory: string,
+  jars?: 'debezium-mongodb',
+): Promise<ConnectWorker> {
   const converter = 'org.apache.kafka.connect.json.JsonConverter'
   const storage = ['config', 'offset', 'status'].flatMap((kind): [string, string][] => [
     [`${kind}.storage.topic`, `connect-${kind}`],
@@ -194,7 +198,7 @@ async function startJavaWorker(cluster: Cluster, directory: string): Promise<Con
     'status.storage.partitions': '1',
     'offset.flush.interval.ms': '1000',
     'scheduled.rebalance.max.delay.ms': '0',
-    ...(await debeziumPluginSettings(directory)),
+    ...(await debeziumPluginSettings(directory, jars)),
   }
   const options = { directory, properties, port: await findFreePort() }
   return await ConnectWorker.start(await ApacheKafka.find(), { ...options, kind: 'distributed' })

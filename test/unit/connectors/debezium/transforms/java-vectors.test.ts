@@ -25,7 +25,7 @@ interface Vectors {
   readonly schemas: ConstructorParameters<typeof VectorReader>[0]
 }
 
-describe.each(['3.7.1', '3.1.3', '1.9.7', '1.1.2'])('Debezium %s', (release) => {
+describe.each(['3.7.1', '3.6.1', '3.1.3', '1.9.7', '1.1.2'])('Debezium %s', (release) => {
   const { records, cases, schemas } = readVectors<Vectors>(`transforms/debezium-${release}`)
   const reader = new VectorReader(schemas)
   const titled = cases.map((each) => [each.className, JSON.stringify(each.config), each] as const)
