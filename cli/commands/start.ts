@@ -89,6 +89,7 @@ function addNetworkOptions(command: Command): Command {
       '--connect-strict',
       'make bundled plugins ignore, reject or fail on whatever their Java originals do',
     )
+    .option('--connect-allow-aws', 'let the S3 sink contact Amazon')
     .addOption(registryPortOption())
     .addOption(registryVersionOption())
     .option(

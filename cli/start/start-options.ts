@@ -17,6 +17,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, ClusterF
   readonly connect?: number
   readonly connectPort?: number
   readonly connectStrict?: boolean
+  readonly connectAllowAws?: boolean
   readonly javaPluginPath?: readonly string[]
   readonly controlPort?: number
   readonly dashboard?: boolean
@@ -48,9 +49,14 @@ export function startOptions(
 }
 
 function optionsOf(flags: StartFlags): StartClusterOptions {
-  const { connect: workers, connectPort, connectStrict: strict, metricsPort } = flags
+  const { connect: workers, connectPort, metricsPort } = flags
+  const { connectStrict: strict, connectAllowAws: allowAws } = flags
   const java = flags.javaPluginPath && { pluginPath: flags.javaPluginPath }
-  const connect = serverOptions(flags, (workers ?? strict ?? java) !== undefined, connectPort)
+  const connect = serverOptions(
+    flags,
+    (workers ?? strict ?? allowAws ?? java) !== undefined,
+    connectPort,
+  )
   return {
     ...sharedClusterOptions(flags),
     firstBrokerId: flags.firstBrokerId,
@@ -59,7 +65,7 @@ function optionsOf(flags: StartFlags): StartClusterOptions {
     properties: flags.set,
     containerHost: flags.containerHost,
     containerPort: flags.containerPort,
-    connect: connect === false ? undefined : { workers, strict, java, ...connect },
+    connect: connect === false ? undefined : { workers, strict, allowAws, java, ...connect },
     isolation: flags.isolation,
     dashboard: serverOptions(flags, flags.dashboard, flags.dashboardPort),
     metrics: serverOptions(flags, false, metricsPort),

@@ -70,6 +70,8 @@ export interface PluginMode {
    * plugin must not be more lenient than the original.
    */
   readonly strict?: boolean
+  /** Whether the plugin may contact Amazon Web Services (`kafkette.allow.aws`). */
+  readonly allowsAws?: boolean
 }
 
 /** What the contexts of connectors, tasks, converters and transforms have in common. */
@@ -387,7 +389,11 @@ export type ConverterUse = 'key' | 'value' | 'header'
 export interface ConverterPlugin extends PluginBase {
   readonly kind: 'converter'
   /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
-  create(properties: Properties, use: ConverterUse): Converter & HeaderConverter
+  create(
+    properties: Properties,
+    use: ConverterUse,
+    context?: ConverterContext,
+  ): Converter & HeaderConverter
 }
 
 export interface ConverterContext extends PluginContext {
@@ -410,7 +416,7 @@ export interface AsyncConverterPlugin extends PluginBase {
 
 export interface HeaderConverterPlugin extends PluginBase {
   readonly kind: 'header-converter'
-  create(properties: Properties): HeaderConverter
+  create(properties: Properties, context?: ConverterContext): HeaderConverter
 }
 
 export interface TransformContext extends PluginContext {

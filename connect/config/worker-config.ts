@@ -41,7 +41,10 @@ export interface WorkerConfig {
 }
 
 export function pluginMode({ config }: WorkerConfig): Required<PluginMode> {
-  return { strict: config.boolean('kafkette.strict') }
+  return {
+    strict: config.boolean('kafkette.strict'),
+    allowsAws: config.boolean('kafkette.allow.aws'),
+  }
 }
 
 /** The context of a plugin that logs to `log`. */

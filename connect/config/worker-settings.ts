@@ -73,6 +73,11 @@ const COMMON_SETTINGS: readonly ConfigKey[] = [
     documentation:
       'Whether bundled plugins ignore, reject or fail on everything that their Java originals do. Otherwise each such case causes a warning. Specific to Kafkette.',
   }),
+  setting('kafkette.allow.aws', 'boolean', true, {
+    importance: 'low',
+    documentation:
+      "Whether the S3 sink may contact Amazon, for storage or for credentials. A fixture's workers default to false. Specific to Kafkette.",
+  }),
   setting('plugin.discovery', 'string', 'hybrid_warn', {
     importance: 'low',
     valid: '(case insensitive) [ONLY_SCAN, SERVICE_LOAD, HYBRID_WARN, HYBRID_FAIL]',

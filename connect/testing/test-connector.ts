@@ -43,6 +43,7 @@ const WORKER: Properties = {
   'value.converter.schemas.enable': 'false',
   'offset.storage.file.filename': 'none',
   'offset.flush.interval.ms': '1000',
+  'kafkette.allow.aws': 'false',
 }
 
 export interface TestConnectorOptions {

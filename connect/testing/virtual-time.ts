@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
 import { isPromise } from '../api/maybe-promise.ts'
-import type { AnyPlugin } from '../api/plugin-types.ts'
+import type { AnyPlugin, AsyncConverterPlugin } from '../api/plugin-types.ts'
 import { convertsHeaders } from '../config/plugin-settings.ts'
 import { unlessAborted } from '../runtime/waiting.ts'
 
@@ -128,7 +128,7 @@ export class VirtualClock implements Clock {
 export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
   if (convertsHeaders(plugin)) return plugin
   const { kind, className, version, config } = plugin
-  return {
+  const paced: AsyncConverterPlugin = {
     ...{ kind, className, version, config },
     convertsHeaders: false,
     validate: (properties, mode) => plugin.validate?.(properties, mode) ?? [],
@@ -150,4 +150,5 @@ export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
       }
     },
   }
+  return paced
 }

@@ -7,6 +7,7 @@ import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { loadDriver } from '../common/drivers.ts'
 import { isUnknownHost } from '../common/driver-errors.ts'
 import type { Bucket, Metadata, NewObject } from './bucket.ts'
+import { accessOf } from './s3-access.ts'
 import { explain, isRetriable, nameOf, statusOf } from './s3-errors.ts'
 import type { S3Values } from './s3-settings.ts'
 
@@ -37,13 +38,9 @@ class S3Bucket implements Bucket {
   readonly #customerKey: Encryption
 
   constructor(sdk: typeof Sdk, values: S3Values, context: TaskContext) {
-    const accessKeyId = values['aws.access.key.id']
-    const secretAccessKey = values['aws.secret.access.key'] ?? ''
-    const endpoint = values['store.url'] ?? ''
     this.#client = new sdk.S3({
       region: values['s3.region'],
-      ...(endpoint === '' ? {} : { endpoint }),
-      ...(accessKeyId === '' ? {} : { credentials: { accessKeyId, secretAccessKey } }),
+      ...accessOf(values, context, process.env),
       forcePathStyle: values['s3.path.style.access.enabled'],
       useAccelerateEndpoint: values['s3.wan.mode'],
       // The mode "auto" would query the instance metadata service.

@@ -180,6 +180,7 @@ export const SETTING_TABLE: readonly SettingRow[] = [
       ssl.keystore.type ssl.protocol ssl.truststore.certificates ssl.truststore.location
       ssl.truststore.password ssl.truststore.type status.storage.partitions
       status.storage.replication.factor status.storage.topic task.isolation kafkette.strict
+      kafkette.allow.aws
       task.shutdown.graceful.timeout.ms topic.creation.enable topic.tracking.allow.reset
       topic.tracking.enable value.converter value.converter.plugin.version worker.sync.timeout.ms
       worker.unsync.backoff.ms`,
