@@ -212,7 +212,11 @@ const CONNECTION = [...clientConfigDefs.admin.keys.keys()]
 const CUSTOM_CLASS = 'Kafkette cannot load Java classes.'
 
 /** Dedicated mode gives one config to all three connectors, so each accepts the others' settings. */
-const SHARED: Pick<SettingsDefinition<SettingTable>, 'families' | 'ineffective' | 'unsupported'> = {
+const SHARED: Pick<
+  SettingsDefinition<SettingTable>,
+  'original' | 'families' | 'ineffective' | 'unsupported'
+> = {
+  original: 'Apache Kafka',
   families: [
     Object.keys({ ...SOURCE, ...CHECKPOINT, ...HEARTBEAT }).join(' '),
     ...['source', 'target'].map((side) =>
@@ -261,6 +265,7 @@ const SHARED: Pick<SettingsDefinition<SettingTable>, 'families' | 'ineffective' 
 
 export const sourceSettings = new ConnectorSettings({
   ...SHARED,
+  rejectedByOriginal: fractionalIntervals,
   settings: named(SOURCE),
   warn: (values, properties) =>
     values.enabled ? [...removedNameWarnings(properties), ...namingWarnings(values)] : [],
@@ -283,6 +288,7 @@ export const sourceSettings = new ConnectorSettings({
 
 export const checkpointSettings = new ConnectorSettings({
   ...SHARED,
+  rejectedByOriginal: fractionalIntervals,
   settings: named(CHECKPOINT),
   check: (values, properties) => {
     if (!values.enabled) return []
@@ -295,9 +301,16 @@ export const checkpointSettings = new ConnectorSettings({
 
 export const heartbeatSettings = new ConnectorSettings({
   ...SHARED,
+  rejectedByOriginal: fractionalIntervals,
   settings: named(HEARTBEAT),
   check: (values, properties) => flowProblems(values, properties, ['target']),
 })
+
+function fractionalIntervals(_values: unknown, properties: Properties): readonly SettingProblem[] {
+  return Object.entries(properties)
+    .filter(([name, text]) => name.endsWith('.interval.seconds') && !/^[+-]?\d+$/.test(text.trim()))
+    .map(([name]) => ({ name, message: `${name} must be a whole number.` }))
+}
 
 export function isIdentity(values: CommonValues): boolean {
   return values['replication.policy.class'].toLowerCase() === IDENTITY_POLICY.toLowerCase()

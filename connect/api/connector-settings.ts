@@ -37,9 +37,9 @@ export interface SettingsDefinition<Table extends SettingTable> {
   /**
    * The replacement of each setting that the original no longer reads. Strict mode ignores these
    * too. Otherwise one applies with a warning: as itself if it is in `settings`, or else as an older
-   * spelling of its replacement.
+   * spelling of its replacement. Null marks a setting that only Kafkette has.
    */
-  readonly removed?: Readonly<Record<string, string>>
+  readonly removed?: Readonly<Record<string, string | null>>
   /** These affect neither the data nor security, and cause a warning. */
   readonly ineffective?: readonly MissingSettings[]
   /** Ignoring these would change the data or weaken security, so they fail validation. */
@@ -50,6 +50,8 @@ export interface SettingsDefinition<Table extends SettingTable> {
     properties: Properties,
     mode: PluginMode,
   ): readonly SettingProblem[]
+  /** The settings that work here and that the original rejects. Strict mode rejects them too. */
+  rejectedByOriginal?(values: ValuesOf<Table>, properties: Properties): readonly SettingProblem[]
   /** Describes valid settings that are probably a mistake. */
   warn?(values: ValuesOf<Table>, properties: Properties, mode: PluginMode): readonly string[]
 }
@@ -67,7 +69,9 @@ export class ConnectorSettings<const Table extends SettingTable> {
   /** The current name of each older spelling, whether or not the original still reads it. */
   get olderNames(): Readonly<Record<string, string>> {
     const { settings, renamed, removed = {} } = this.definition
-    const spellings = Object.entries(removed).filter(([old]) => !Object.hasOwn(settings, old))
+    const spellings = Object.entries(removed).flatMap(([old, name]) =>
+      name === null || Object.hasOwn(settings, old) ? [] : [[old, name] as const],
+    )
     return { ...renamed, ...Object.fromEntries(spellings) }
   }
 
@@ -130,9 +134,12 @@ export class ConnectorSettings<const Table extends SettingTable> {
       if (message !== null) problems.push({ name, message })
     }
     try {
+      const values = this.#parse(properties)
+      const differences = mode.strict === true ? this.#differences(current) : []
       return [
         ...problems,
-        ...(this.definition.check?.(this.#parse(properties), current, mode) ?? []),
+        ...(this.definition.check?.(values, current, mode) ?? []),
+        ...differences,
       ]
     } catch (error) {
       // An invalid value has been reported above, or by the worker.
@@ -159,15 +166,32 @@ export class ConnectorSettings<const Table extends SettingTable> {
       .filter(([old]) => old in given && !overridden.some(({ name }) => name === old))
       .map(([name, by]) => ({
         name,
-        message: `${name} ${outcome}. ${original} ignores this removed setting; use ${by}`,
+        message: `${name} ${outcome}. ${original} ${by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`}`,
       }))
     const missing = this.#find(properties, ineffective, 'has no effect')
-    const doubtful = this.definition.warn?.(this.#parse(properties), current, mode) ?? []
+    const warnings = this.definition.warn?.(this.#parse(properties), current, mode) ?? []
+    const doubtful = [
+      ...warnings.map((message) => ({
+        name: null,
+        message,
+      })),
+      ...(mode.strict === true ? [] : this.#differences(current)),
+    ]
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
       ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
-      ...doubtful.map((message) => ({ kind: 'doubtful' as const, name: null, message })),
+      ...doubtful.map((each) => ({ kind: 'doubtful' as const, ...each })),
     ]
+  }
+
+  #differences(properties: Properties): readonly SettingProblem[] {
+    const { original = 'The Java original' } = this.definition
+    return (this.definition.rejectedByOriginal?.(this.#parse(properties), properties) ?? []).map(
+      ({ name, message }) => ({
+        name,
+        message: `${original} rejects this configuration: ${message}`,
+      }),
+    )
   }
 
   get #currentConfig(): DefinedConfig<Table> {

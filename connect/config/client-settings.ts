@@ -4,7 +4,7 @@ import { clientConfigDefs } from '../../src/client/index.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { copiesBytes, type ConnectorConfig } from './connector-config.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
-import type { WorkerConfig } from './worker-config.ts'
+import { pluginMode, type WorkerConfig } from './worker-config.ts'
 
 const INT_MAX = '2147483647'
 const LONG_MAX = '9223372036854775807'
@@ -22,7 +22,7 @@ const OVERRIDES = ['producer.override.', 'consumer.override.', 'admin.override.'
 /**
  * By default the producer retries indefinitely and preserves order. Unlike Kafka's worker, it
  * leaves `enable.idempotence` on, so a leader failure causes no duplicates and several requests can
- * be in flight. Without idempotence, only one request is in flight.
+ * be in flight. Strict mode has Kafka's default. Without idempotence, only one request is in flight.
  */
 function producerSettings(
   worker: WorkerConfig,
@@ -30,6 +30,7 @@ function producerSettings(
   clientId: string,
 ): Properties {
   const configured = {
+    ...(pluginMode(worker).strict && { 'enable.idempotence': 'false' }),
     ...withPrefix(worker.properties, 'producer.'),
     ...overrides(worker, connector, 'producer.override.'),
   }

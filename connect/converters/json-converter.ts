@@ -4,10 +4,12 @@ import type {
   Converter,
   ConverterPlugin,
   HeaderConverter,
+  PluginContext,
   Properties,
 } from '../api/plugin-types.ts'
 import { DECIMAL_NAME } from '../api/data/logical.ts'
-import type { Schema } from '../api/data/schema.ts'
+import { containsSchema, type Schema } from '../api/data/schema.ts'
+import { rejectDifference } from '../api/differences.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
@@ -73,8 +75,8 @@ export const jsonConverterPlugin: ConverterPlugin = {
         'Whether to replace null with the default value of its schema, if there is one.',
     }),
   ]),
-  create: (properties: Properties) =>
-    new JsonConverter(jsonConverterPlugin.config.parse(properties)),
+  create: (properties: Properties, _use, context) =>
+    new JsonConverter(jsonConverterPlugin.config.parse(properties), context),
 }
 
 interface ParsedEnvelope {
@@ -97,8 +99,10 @@ class JsonConverter implements Converter, HeaderConverter {
   readonly #schemas = new Map<string, Schema | null>()
   /** The previous record's envelope. Consecutive records usually share a schema. */
   #lastEnvelope: ParsedEnvelope | null = null
+  readonly #context: PluginContext | undefined
 
-  constructor(config: Config) {
+  constructor(config: Config, context?: PluginContext) {
+    this.#context = context
     this.#hasSchemas = config.boolean('schemas.enable')
     this.#cacheSize = config.int('schemas.cache.size')
     this.#replacesNull = config.boolean('replace.null.with.default')
@@ -189,6 +193,12 @@ class JsonConverter implements Converter, HeaderConverter {
     if (schema === null) return '{"schema":null,"payload":'
     const known = this.#envelopes.get(schema)
     if (known !== undefined) return known
+    if (this.#context !== undefined && containsSchema(schema, isStructWithDefault)) {
+      rejectDifference(
+        this.#context,
+        'The default of a struct is left out of the schema here, but Apache Kafka fails with "Mismatching schema"',
+      )
+    }
     const prefix = `{"schema":${this.#writer.schema(schema)},"payload":`
     this.#envelopes.set(schema, prefix)
     return prefix
@@ -217,4 +227,8 @@ function schemaKey(schema: Json): string {
   } catch {
     return jsonText(schema)
   }
+}
+
+function isStructWithDefault({ type, defaultValue }: Schema): boolean {
+  return type === 'STRUCT' && defaultValue !== null
 }

@@ -1,6 +1,6 @@
 import { decodeLeniently, reportLoss } from '../../src/base/data-loss.ts'
 import { ConfigDef } from '../../src/base/config-def.ts'
-import type { HeaderConverter, HeaderConverterPlugin } from '../api/plugin-types.ts'
+import type { HeaderConverter, HeaderConverterPlugin, PluginContext } from '../api/plugin-types.ts'
 import { formatConnectDate } from '../../src/base/dates/calendar.ts'
 import { decimalText, javaText } from '../api/data/java-text.ts'
 import { Decimal, exactMsOf, Instant } from '../api/data/logical.ts'
@@ -10,6 +10,7 @@ import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../a
 import { parseHeaderText } from '../api/data/values.ts'
 import { setBounded } from '../../src/base/bounded-map.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { rejectDifference } from '../api/differences.ts'
 import { encodeText } from './charsets.ts'
 
 /** Kafka's default header converter. It writes strings and infers their types when reading. */
@@ -18,7 +19,7 @@ export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {
   className: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
   version: CONNECT_VERSION,
   config: new ConfigDef([]),
-  create: () => new SimpleHeaderConverter(),
+  create: (_properties, context) => new SimpleHeaderConverter(context),
 }
 
 const MAX_CACHED_KEYS = 64
@@ -27,6 +28,11 @@ const MAX_CACHED_LENGTH = 256
 export class SimpleHeaderConverter implements HeaderConverter {
   /** The last string of each header key. Many sources put the same headers on every record. */
   readonly #recent = new Map<string, { text: string; bytes: Buffer }>()
+  readonly #context: PluginContext | undefined
+
+  constructor(context?: PluginContext) {
+    this.#context = context
+  }
 
   fromConnectHeader(
     _topic: string,
@@ -47,6 +53,12 @@ export class SimpleHeaderConverter implements HeaderConverter {
   toConnectHeader(_topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return NULL_VALUE
     const text = decodeLeniently(bytes)
+    if (text === 'null' && this.#context !== undefined) {
+      rejectDifference(
+        this.#context,
+        'A header with the text "null" fails the task in Apache Kafka; use StringConverter',
+      )
+    }
     const data = parseHeaderText(text)
     if (
       data.value !== text &&

@@ -11,9 +11,13 @@ import { javaText } from '../api/data/java-text.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { CONNECT_VERSION } from '../api/connect-version.ts'
+import { strictModeProblem } from '../api/differences.ts'
+import { DataError } from '../api/errors.ts'
 import { decodeText, encodeText, type Charset } from './charsets.ts'
 
 const SCHEMA = optionalSchema('STRING')
+const BYTES_AS_TEXT =
+  'a byte array was written as text, and Kafka would write only its address; use ByteArrayConverter'
 /** The Java charsets that Node supports. */
 const ENCODINGS: ReadonlyMap<string, Charset> = new Map([
   ['UTF-8', 'utf8'],
@@ -37,29 +41,31 @@ export const stringConverterPlugin: ConverterPlugin = {
       documentation: 'The Java name of the character set, such as UTF-8.',
     }),
   ]),
-  create: (properties: Properties) => {
+  create: (properties: Properties, _use, context) => {
     const name = stringConverterPlugin.config.parse(properties).string('converter.encoding')
     const encoding = ENCODINGS.get(name.toUpperCase())
     if (encoding === undefined) {
       const known = [...ENCODINGS.keys()].join(', ')
       throw new ConfigError(`converter.encoding is "${name}", expected one of ${known}`)
     }
-    return new StringConverter(encoding)
+    return new StringConverter(encoding, context?.strict)
   },
 }
 
 export class StringConverter implements Converter, HeaderConverter {
   readonly #encoding: Charset
+  readonly #isStrict: boolean
 
-  constructor(encoding: Charset) {
+  constructor(encoding: Charset, isStrict = false) {
     this.#encoding = encoding
+    this.#isStrict = isStrict
   }
 
   fromConnectData(_topic: string, schema: Schema | null, value: Value): Buffer | null {
-    if (Buffer.isBuffer(value))
-      reportLoss(
-        'a byte array was written as text, and Kafka would write only its address; use ByteArrayConverter',
-      )
+    if (Buffer.isBuffer(value)) {
+      if (this.#isStrict) throw new DataError(strictModeProblem(BYTES_AS_TEXT))
+      reportLoss(BYTES_AS_TEXT)
+    }
     return value === null ? null : encodeText(javaText(value, schema), this.#encoding)
   }
 

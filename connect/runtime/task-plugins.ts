@@ -50,7 +50,10 @@ export function createTaskPlugins(
   return {
     keyConverter: converter('key.converter'),
     valueConverter: converter('value.converter'),
-    headerConverter: watchHeaderConverter(headerConverterOf(worker, properties, plugins), onLoss),
+    headerConverter: watchHeaderConverter(
+      headerConverterOf(worker, properties, plugins, context),
+      onLoss,
+    ),
     transforms: aliasesOf(connector, 'transforms').map((alias) =>
       watchTransform(
         alias,
@@ -77,6 +80,12 @@ function byteConverters(
       (properties[name] ?? '').trim() === '' &&
       !/\bByteArray(?:Converter)?$/.test(worker.config.string(name)),
   )
+  if (names.length > 0 && pluginMode(worker).strict) {
+    context.warn(
+      `As in Apache Kafka, this connector uses the worker's ${names.join(', ')}, which changes the records; set each to ${BYTE_ARRAY_CONVERTER} in the connector`,
+    )
+    return {}
+  }
   if (names.length > 0) {
     context.warn(
       `This connector copies bytes, so it ignores the worker's ${names.join(', ')}. Apache Kafka would not; to get the same records there, set each to ${BYTE_ARRAY_CONVERTER} in the connector`,
@@ -89,7 +98,7 @@ function byteConverters(
 export function checkConverters(worker: WorkerConfig, plugins: Plugins): void {
   converterOf(worker, {}, plugins, 'key.converter', QUIET).instance.close?.()
   converterOf(worker, {}, plugins, 'value.converter', QUIET).instance.close?.()
-  headerConverterOf(worker, {}, plugins)
+  headerConverterOf(worker, {}, plugins, QUIET)
 }
 
 export function closeConverters(
@@ -122,13 +131,19 @@ function headerConverterOf(
   worker: WorkerConfig,
   connector: Properties,
   plugins: Plugins,
+  context: ConverterContext,
 ): NamedPlugin<HeaderConverter> {
   const name = 'header.converter'
   const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
   checkVersion(plugin, settings, name)
   if (!convertsHeaders(plugin)) throw new ConfigError(`${name}: ${noHeadersMessage(plugin)}`)
-  const instance = withErrorPrefix(name, () => plugin.create(settings, 'header'))
+  const own = prefixedContext(worker, name, () => context)
+  const instance = withErrorPrefix(name, () =>
+    plugin.kind === 'converter'
+      ? plugin.create(settings, 'header', own)
+      : plugin.create(settings, own),
+  )
   return { className: plugin.className, instance }
 }
 

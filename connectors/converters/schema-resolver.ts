@@ -1,4 +1,5 @@
 import type { Schema } from '../../connect/api/data/schema.ts'
+import { rejectDifference } from '../../connect/api/differences.ts'
 import { DataError } from '../../connect/api/errors.ts'
 import type { ConverterContext } from '../../connect/api/plugin-types.ts'
 import {
@@ -103,10 +104,15 @@ export class SchemaResolver {
   }
 
   async reader(topic: string, id: number): Promise<ReadValue> {
-    const { use, format } = this.#options
+    const { use, format, settings, context } = this.#options
     this.#warnAboutSelection("when reading; records are read with the writer's schema")
     const { definition, parsed } = (await this.#byId(id)).result
     const subject = this.#subjectOf(topic, use, parsed.name)
+    if (context.strict === true && settings['use.latest.version'] && subject !== null) {
+      const { result: latest } = await this.#latest(subject)
+      const difference = `With use.latest.version, Confluent's converter reads schema ${id} as schema ${latest.id}`
+      if (latest.id !== id) rejectDifference(context, difference)
+    }
     return format.reader(
       parsed,
       subject === null ? null : await this.#versionOf(subject, id, definition),
@@ -125,8 +131,11 @@ export class SchemaResolver {
         this.#warn('use.latest.version is ignored because use.schema.id is set')
       return await this.#byId(settings['use.schema.id'])
     }
-    if (!settings['use.latest.version']) return null
-    const ttlSec = settings['latest.cache.ttl.sec']
+    return settings['use.latest.version'] ? await this.#latest(subject) : null
+  }
+
+  async #latest(subject: string): Promise<Cached<FetchedSchema>> {
+    const ttlSec = this.#options.settings['latest.cache.ttl.sec']
     const fetch = async (): Promise<FetchedSchema> => {
       const latest = await this.#client.version(subject, 'latest')
       return await this.#parse(latest.id, latest, subject)

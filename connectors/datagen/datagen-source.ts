@@ -1,3 +1,4 @@
+import { warnOnce } from '../../connect/api/differences.ts'
 import { ConfigDef, setting, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
@@ -124,7 +125,7 @@ class DatagenTask implements SourceTask {
     const config = CONFIG.parse(properties)
     const generator = await loadGenerator(properties)
     const keyField = keyFieldOf(properties, generator)
-    if (config.int('id') === 0) for (const warning of generator.warnings) context.warn(warning)
+    if (config.int('id') === 0) for (const warning of generator.warnings) warnOnce(context, warning)
     const stored = context.offset({ 'task.id': config.int('id') })
     this.#iteration = Number(stored?.['current.iteration'] ?? 0)
     this.#counters = Array.from({ length: generator.counterCount }, (_, index) =>

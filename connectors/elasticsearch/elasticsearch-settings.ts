@@ -106,6 +106,7 @@ const SETTINGS = {
 export type ElasticsearchValues = ValuesOf<typeof SETTINGS>
 
 export const elasticsearchSettings = new ConnectorSettings({
+  original: "Confluent's Elasticsearch sink 15.1.3",
   settings: SETTINGS,
   families: [
     `${TLS_PREFIX}ssl.provider ${TLS_PREFIX}ssl.trustmanager.algorithm ${TLS_PREFIX}ssl.engine.factory.class`,

@@ -42,7 +42,9 @@ const SETTINGS = {
 export type HdfsValues = ValuesOf<typeof SETTINGS>
 
 export const hdfsSettings = new ConnectorSettings({
+  original: "Confluent's HDFS sink 10.2.17",
   settings: SETTINGS,
+  removed: { 'scrub.invalid.names': null },
   ineffective: [
     {
       names: 'hadoop.conf.dir hadoop.home',

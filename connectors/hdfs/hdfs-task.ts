@@ -1,8 +1,10 @@
-import type { SinkTask } from '../../connect/api/plugin-types.ts'
+import { warnOnce } from '../../connect/api/differences.ts'
+import type { PluginContext, SinkTask } from '../../connect/api/plugin-types.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { FileLayout } from '../storage/file-layout.ts'
 import { hdfsFormatOptions } from '../storage/formats/format-settings.ts'
 import { loadFormat } from '../storage/formats/load-format.ts'
+import { createLimitCheck } from '../storage/original-limits.ts'
 import { extractorKind } from '../storage/partitioners/partitioner-settings.ts'
 import { createPartitioner } from '../storage/partitioners/partitioner.ts'
 import { findStorageWarnings } from '../storage/storage-settings.ts'
@@ -18,19 +20,21 @@ export function createHdfsTask(
 ): SinkTask {
   return new StorageTask(async (properties, context) => {
     const values = hdfsSettings.read(properties)
-    for (const warning of findStorageWarnings(values)) context.warn(warning)
+    for (const warning of findStorageWarnings(values)) warnOnce(context, warning)
     const address = parseHdfsUrl(values[urlSettingOf(values)] ?? '')
     assert(address !== null, 'the URL has been validated')
     const store = new HdfsStore((signal) => connect(address, signal), values)
-    return { layout: await createLayout(values), store }
+    return { layout: await createLayout(values, context), store }
   })
 }
 
-async function createLayout(values: HdfsValues): Promise<FileLayout> {
-  const partitioner = createPartitioner(values, ':')
+async function createLayout(values: HdfsValues, context: PluginContext): Promise<FileLayout> {
+  const partitioner = createPartitioner(values, ':', context)
+  const options = hdfsFormatOptions(values)
+  const checkLimits = createLimitCheck('HDFS', options.name, context)
   return {
     values,
-    format: await loadFormat(hdfsFormatOptions(values)),
+    format: await loadFormat(options),
     sideFiles: [],
     partitioner,
     tombstonePartition: null,
@@ -38,6 +42,10 @@ async function createLayout(values: HdfsValues): Promise<FileLayout> {
     rotatesOnPartitionChange: false,
     sharesSchema: true,
     maxOpenFiles: Infinity,
-    isIgnored: () => false,
+    originalTolerance: 'fails',
+    isIgnored: (record) => {
+      checkLimits(record)
+      return false
+    },
   }
 }

@@ -75,6 +75,12 @@ export const CONNECTION_SETTINGS = {
 
 export type ConnectionValues = ValuesOf<typeof CONNECTION_SETTINGS>
 
+/** What both connectors say about their original. */
+export const ORIGINAL = {
+  original: "Confluent's JDBC connector 10.9.7",
+  removed: { 'query.timeout.ms': null },
+}
+
 export const CREDENTIALS_PROVIDER: MissingSettings = {
   names: 'jdbc.credentials.provider.*',
   reason: 'Credentials providers are Java classes. Use a config provider instead.',

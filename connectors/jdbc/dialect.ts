@@ -44,6 +44,8 @@ export interface ResultColumn {
   readonly isOptional: boolean
   readonly precision?: number
   readonly scale?: number
+  /** How the original reads the column differently. It continues "The column NAME". */
+  readonly difference?: string
   /** Converts the database's notation for a value to the common one. */
   readonly normalize?: (cell: Exclude<Cell, null>) => Cell
 }

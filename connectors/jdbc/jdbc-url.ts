@@ -17,11 +17,15 @@ export interface PostgresTarget {
   readonly settings: Pairs
   /** False for connection poolers that cannot track prepared statements. */
   readonly mayPrepare: boolean
+  /** `stringtype=unspecified`. Parameters here never have a type. */
+  readonly hasUntypedStrings: boolean
 }
 
 export interface MysqlTarget {
   readonly kind: 'mysql'
   readonly login: ServerLogin
+  /** Whether the URL names MariaDB's driver. */
+  readonly isMariadb: boolean
   readonly sessionVariables: string | null
   readonly createsDatabase: boolean
   readonly allowPublicKeyRetrieval: boolean
@@ -237,7 +241,7 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
   })
   const verified = trustsAll === true ? 'require' : 'verify-full'
   const timeoutSeconds = parameters.integer('connectTimeout') ?? parameters.integer('loginTimeout')
-  parameters.accept('stringtype', 'unspecified')
+  const hasUntypedStrings = parameters.text('stringtype')?.toLowerCase() === 'unspecified'
   parameters.accept('reWriteBatchedInserts', 'true')
   parameters.accept('channelBinding', /^(?:disable|prefer)$/)
   parameters.accept('gssEncMode', /^(?:disable|allow|prefer)$/)
@@ -259,7 +263,13 @@ function parsePostgres(location: string, parameters: Parameters): PostgresTarget
   }
   const options = parsePostgresOptions(parameters.text('options') ?? '')
   const mayPrepare = parameters.integer('prepareThreshold') !== 0
-  return { kind: 'postgres', login, mayPrepare, settings: [...options, ...settings] }
+  return {
+    kind: 'postgres',
+    login,
+    mayPrepare,
+    hasUntypedStrings,
+    settings: [...options, ...settings],
+  }
 }
 
 function parsePostgresOptions(options: string): Pairs {
@@ -299,6 +309,7 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       parameters.flag('nullDatabaseMeansCurrent') ??
       parameters.flag('nullCatalogMeansCurrent') ??
       false,
+    isMariadb,
     bitType: isMariadb ? 'BOOLEAN' : 'INT8',
     isTinyIntBit: parameters.flag('tinyInt1isBit') ?? true,
     isYearDate: parameters.flag('yearIsDateType') ?? true,

@@ -89,7 +89,10 @@ const SETTINGS = {
 export type OpenSearchValues = ValuesOf<typeof SETTINGS>
 
 export const openSearchSettings = new ConnectorSettings({
+  original: "Aiven's OpenSearch sink 4.0.1",
   settings: SETTINGS,
+  // Aiven added these after that release.
+  removed: { 'existing.resource.type': null, [RESOURCE_MAPPING]: null },
   ineffective: [
     {
       names: 'index.prefix index.suffix type.name',

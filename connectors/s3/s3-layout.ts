@@ -1,9 +1,11 @@
+import { warnOnce } from '../../connect/api/differences.ts'
 import { ConnectError, DataError } from '../../connect/api/errors.ts'
 import type { Properties, SinkRecord, SinkTaskContext } from '../../connect/api/plugin-types.ts'
 import { BadRecords } from '../common/bad-records.ts'
 import { checkPathSegment, type FileLayout } from '../storage/file-layout.ts'
 import { s3FormatOptions, type FormatOptions } from '../storage/formats/format-settings.ts'
 import { loadFormat } from '../storage/formats/load-format.ts'
+import { createLimitCheck } from '../storage/original-limits.ts'
 import { createPartitioner, type Partitioner } from '../storage/partitioners/partitioner.ts'
 import { findStorageWarnings } from '../storage/storage-settings.ts'
 import type { S3Values } from './s3-settings.ts'
@@ -29,18 +31,20 @@ export async function createS3Layout(
   if (values['store.kafka.headers']) {
     sideFiles.push(await loadHeaderFile(optionsOf('headers.format.class')))
   }
-  const partitioner = addSchemaName(createPartitioner(values), values)
+  const partitioner = addSchemaName(createPartitioner(values, '', context), values)
   const hasInterval = values['rotate.interval.ms'] > 0
   const isTimeBased = partitioner.extractTimestamp !== null
-  for (const warning of findStorageWarnings(values)) context.warn(warning)
+  for (const warning of findStorageWarnings(values)) warnOnce(context, warning)
   if (hasInterval && !isTimeBased) {
-    context.warn('rotate.interval.ms has no effect without a time-based partitioner')
+    warnOnce(context, 'rotate.interval.ms has no effect without a time-based partitioner')
   }
   const writesTombstones = values['behavior.on.null.values'].toLowerCase() === 'write'
   const maxOpenFiles = values['partitioner.max.open.files']
   const skipNullValue = createNullValueHandler(values, properties, context)
+  const checkLimits = createLimitCheck('S3', optionsOf('format.class').name, context)
   return {
     values,
+    originalTolerance: 'reports',
     format: await loadFormat(optionsOf('format.class')),
     sideFiles,
     partitioner,
@@ -51,9 +55,10 @@ export async function createS3Layout(
     sharesSchema: false,
     maxOpenFiles: maxOpenFiles === -1 ? Infinity : maxOpenFiles,
     isIgnored: (record) => {
-      if (record.value !== null || writesTombstones) return false
-      skipNullValue(record)
-      return true
+      const isSkipped = record.value === null && !writesTombstones
+      if (isSkipped) skipNullValue(record)
+      else checkLimits(record)
+      return isSkipped
     },
   }
 }

@@ -225,7 +225,9 @@ const SETTINGS = {
 export type S3Values = ValuesOf<typeof SETTINGS>
 
 export const s3Settings = new ConnectorSettings({
+  original: "Confluent's S3 sink 12.1.9",
   settings: SETTINGS,
+  removed: { 'scrub.invalid.names': null },
   ineffective: [
     {
       names: 's3.elastic.buffer.enable s3.elastic.buffer.init.capacity',

@@ -1,9 +1,10 @@
+import { followsOriginal } from '../../connect/api/differences.ts'
 import { formattingSchema } from '../../connect/api/data/float-hints.ts'
 import { inferSchemaType, javaClassText } from '../../connect/api/data/java-class.ts'
 import { parseInteger } from '../../connect/api/data/java-number.ts'
 import { javaText } from '../../connect/api/data/java-text.ts'
 import { ConnectError, DataError } from '../../connect/api/errors.ts'
-import type { SinkRecord } from '../../connect/api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../connect/api/plugin-types.ts'
 import { quoted } from '../../connect/converters/json-writer.ts'
 import type { DocumentEncoder } from './documents.ts'
 import { indexNameProblem } from './index-names.ts'
@@ -11,6 +12,8 @@ import type { IdStrategy, SinkOptions } from './sink-options.ts'
 
 const MAX_ID_BYTES = 512
 const RETRIES_ON_CONFLICT = 5
+const VERSIONED_DELETE =
+  'A delete after upserts always applies here. The original gives it the offset as a version, and loses it if the document has a higher one'
 
 /** A document that the server would reject, in some cases together with its whole request. */
 export class MalformedDocumentError extends DataError {}
@@ -34,9 +37,15 @@ export class OperationBuilder {
   readonly #documents: DocumentEncoder
   readonly #idStrategy: IdStrategy
   readonly #target: string
+  readonly #context: PluginContext
 
   /** Throws `DataError` if the topic gives an invalid index name. */
-  constructor(topic: string, options: SinkOptions, documents: DocumentEncoder) {
+  constructor(
+    topic: string,
+    options: SinkOptions,
+    documents: DocumentEncoder,
+    context: PluginContext,
+  ) {
     const { existingResources, ignoresAllKeys, settings } = options
     const index = existingResources === null ? options.indexOf(topic) : existingResources.get(topic)
     if (index === undefined) {
@@ -45,6 +54,7 @@ export class OperationBuilder {
     const problem = indexNameProblem(index)
     if (problem !== null) throw new DataError(`Invalid index name ${quoted(index)}: ${problem}`)
     const ignoresKey = ignoresAllKeys || settings['topic.key.ignore'].includes(topic)
+    this.#context = context
     this.#index = index
     this.#options = options
     this.#documents = documents
@@ -63,7 +73,9 @@ export class OperationBuilder {
     let target = id === null ? this.#target : `${this.#target},"_id":${quoted(id)}`
     if (routing !== undefined) target += `,"routing":${quoted(routing)}`
     // Upserts have internal versions, which an offset cannot be compared with.
-    if (isKeyed && !isUpsert && dataStream === null) {
+    const isVersioned =
+      !isUpsert || (document === null && followsOriginal(this.#context, VERSIONED_DELETE))
+    if (isKeyed && isVersioned && dataStream === null) {
       target += `,"version":${this.#versionOf(record)},"version_type":"external"`
     }
     let lines: string

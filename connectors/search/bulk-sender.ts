@@ -1,3 +1,5 @@
+import type { PluginContext } from '../../connect/api/plugin-types.ts'
+import { rejectDifference } from '../../connect/api/differences.ts'
 import { ConnectError } from '../../connect/api/errors.ts'
 import type { BulkOperation } from './bulk-operations.ts'
 import type { RejectedRecords } from './rejected-records.ts'
@@ -12,6 +14,8 @@ import {
 import type { ErrorHandling, SinkOptions } from './sink-options.ts'
 
 const VERSION_CONFLICT = 'version_conflict_engine_exception'
+const UPSERT_CONFLICT =
+  'An upsert with a version conflict is retried here, but the original does not apply it'
 /** Elasticsearch 8 reports `document_parsing_exception` where 7 has `mapper_parsing_exception`. */
 const MALFORMED: ReadonlySet<string | undefined> = new Set([
   'action_request_validation_exception',
@@ -31,8 +35,15 @@ export class BulkSender {
   readonly #client: SearchClient
   readonly #options: SinkOptions
   readonly #rejected: RejectedRecords
+  readonly #context: PluginContext
 
-  constructor(client: SearchClient, options: SinkOptions, rejected: RejectedRecords) {
+  constructor(
+    client: SearchClient,
+    options: SinkOptions,
+    rejected: RejectedRecords,
+    context: PluginContext,
+  ) {
+    this.#context = context
     this.#client = client
     this.#options = options
     this.#rejected = rejected
@@ -100,7 +111,7 @@ export class BulkSender {
     items: readonly BulkItem[],
     isRepeat: boolean,
   ): Promise<string | null> {
-    const { product, isUpsert, onMalformedDocument, onVersionConflict } = this.#options
+    const { product, onMalformedDocument, onVersionConflict } = this.#options
     const retriedKeys = new Set<string | null>()
     const rejections: Promise<void>[] = []
     let retryReason: string | null = null
@@ -108,6 +119,8 @@ export class BulkSender {
       const { status, error } = items[position] as BulkItem
       // Later operations on a retried document are repeated, so that the last one still wins.
       if (operation.isDone || retriedKeys.has(operation.key)) continue
+      const isVersionedDelete = this.#context.strict === true && operation.record.value === null
+      const isUpsert = this.#options.isUpsert && !isVersionedDelete
       const isConflict = error?.type === VERSION_CONFLICT
       // In a repeated request, an operation conflicts with its own earlier attempt.
       if (error === undefined || (isConflict && isRepeat && !isUpsert)) {
@@ -116,6 +129,13 @@ export class BulkSender {
       }
       const problem = `${product} rejected a document for "${operation.index}" with HTTP ${status}, ${describeError(error)}`
       if (isRetriableStatus(status) || (isConflict && isUpsert)) {
+        if (isConflict) rejectDifference(this.#context, UPSERT_CONFLICT)
+        else if (product === 'Elasticsearch') {
+          rejectDifference(
+            this.#context,
+            `A document that was rejected with HTTP ${status} is retried here, but fails the original's task`,
+          )
+        }
         retryReason ??= problem
         if (operation.key !== null) retriedKeys.add(operation.key)
       } else if (isConflict) rejections.push(this.#reject(operation, onVersionConflict, problem))

@@ -1,6 +1,8 @@
+import type { PluginContext } from '../../connect/api/plugin-types.ts'
+import { followsOriginal } from '../../connect/api/differences.ts'
 import { decimalText } from '../../connect/api/data/java-text.ts'
 import { Decimal, DECIMAL_NAME } from '../../connect/api/data/logical.ts'
-import type { Schema } from '../../connect/api/data/schema.ts'
+import { FLOAT64_SCHEMA, type Schema } from '../../connect/api/data/schema.ts'
 import { Struct } from '../../connect/api/data/struct.ts'
 import { isList, isMap, type Value } from '../../connect/api/data/value.ts'
 import { JsonWriter, quoted } from '../../connect/converters/json-writer.ts'
@@ -24,14 +26,17 @@ export interface DocumentFormat {
   readonly isUpsert: boolean
 }
 
+const ROUNDED = 'A Decimal keeps its digits here, but the original rounds it to a double'
 const WRITER = new JsonWriter({ hasNumericDecimals: false, replacesNull: true })
 
 /** Writes record values as JSON documents. */
 export class DocumentEncoder {
   readonly #format: DocumentFormat
   readonly #compiled = new WeakMap<Schema, Encode>()
+  readonly #context: PluginContext
 
-  constructor(format: DocumentFormat) {
+  constructor(format: DocumentFormat, context: PluginContext) {
+    this.#context = context
     this.#format = format
   }
 
@@ -60,7 +65,10 @@ export class DocumentEncoder {
       return (value) => {
         if (!(value instanceof Decimal)) return null
         const text = decimalText(value)
-        return isUpsert && !fitsDouble(value, text) ? `"${text}"` : text
+        const isExact = fitsDouble(value, text)
+        const isRounded = isExact ? this.#context.strict : followsOriginal(this.#context, ROUNDED)
+        if (isRounded === true) return WRITER.value(FLOAT64_SCHEMA, Number(text))
+        return isUpsert && !isExact ? `"${text}"` : text
       }
     }
     if (schema.type === 'MAP') return this.#compileMap(schema)

@@ -6,7 +6,7 @@ import type { ErrorHandling, ErrorPolicy, SinkOptions } from './sink-options.ts'
 
 /** The default of a `behavior.on.*` setting is `fail`, but only an explicit one beats tolerance. */
 export function errorPolicyOf(properties: Properties, name: string): ErrorPolicy {
-  return (properties[name]?.trim().toLowerCase() ?? 'report') as ErrorPolicy
+  return (properties[name]?.trim().toLowerCase() ?? 'unset') as ErrorPolicy
 }
 
 /** Reads the error settings that both connectors have. */
@@ -22,7 +22,7 @@ export function readErrorHandling(
   return {
     onNullValue:
       nullValues === 'delete' ? 'delete' : handle(nullValues === 'fail' ? nullFailure : 'ignore'),
-    onInvalidRecord: handle(dropsInvalid ? 'warn' : 'report'),
+    onInvalidRecord: handle(dropsInvalid ? 'warn' : 'unset'),
     onMalformedDocument: handle(errorPolicyOf(properties, 'behavior.on.malformed.documents')),
   }
 }
@@ -49,11 +49,13 @@ export class RejectedRecords {
     const { originalTopic, originalPartition, offset } = record
     const text = `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${problem}`
     const reporter = this.#context.errantRecords
-    const isReported = policy === 'report' || (alwaysReports && this.#badRecords.areTolerated)
+    const followsTolerance = policy === 'report' || policy === 'unset'
+    if (policy === 'unset') this.#badRecords.compareWithOriginal(new DataError(text), 'fails')
+    const isReported = followsTolerance || (alwaysReports && this.#badRecords.areTolerated)
     const written = isReported ? reporter?.report(record, new DataError(text)) : undefined
     // The worker fails the task if the write fails, so the caller may ignore the promise.
     written?.catch(() => undefined)
-    const isUnreported = policy === 'report' && reporter === null
+    const isUnreported = followsTolerance && reporter === null
     if (policy === 'fail' || (isUnreported && !this.#badRecords.areTolerated)) {
       throw new DataError(text)
     }

@@ -64,7 +64,7 @@ class SearchSink {
     this.#client = new SearchClient(options, context)
     this.#admin = new IndexAdmin(this.#client, options)
     this.#rejected = new RejectedRecords(properties, context)
-    const sender = new BulkSender(this.#client, options, this.#rejected)
+    const sender = new BulkSender(this.#client, options, this.#rejected, context)
     this.#queue = new BulkQueue(sender, options, context)
   }
 
@@ -166,8 +166,11 @@ class SearchSink {
     const ignoresSchema =
       settings['schema.ignore'] || settings['topic.schema.ignore'].includes(topic)
     const hasCompactMaps = settings['compact.map.entries']
-    const documents = new DocumentEncoder({ ignoresSchema, hasCompactMaps, isUpsert })
-    const builder = new OperationBuilder(topic, this.#options, documents)
+    const documents = new DocumentEncoder(
+      { ignoresSchema, hasCompactMaps, isUpsert },
+      this.#context,
+    )
+    const builder = new OperationBuilder(topic, this.#options, documents, this.#context)
     const state = { builder, needsIndex: true, needsMapping: !ignoresSchema }
     return setBounded(this.#topics, topic, state, MAX_CACHED_TOPICS)
   }

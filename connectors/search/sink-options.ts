@@ -2,8 +2,11 @@ import type { AgentOptions } from 'node:https'
 import type { SinkRecord } from '../../connect/api/plugin-types.ts'
 import type { CommonValues } from './common-settings.ts'
 
-/** What happens to a record that cannot be written. `report` follows `errors.tolerance`. */
-export type ErrorPolicy = 'ignore' | 'warn' | 'report' | 'fail'
+/**
+ * What happens to a record that cannot be written. `report` and `unset` follow `errors.tolerance`,
+ * but with `unset` the original fails.
+ */
+export type ErrorPolicy = 'ignore' | 'warn' | 'report' | 'unset' | 'fail'
 
 export type IdStrategy = 'record.key' | 'topic.partition.offset' | 'none'
 

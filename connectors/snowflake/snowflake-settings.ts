@@ -168,10 +168,17 @@ const INEFFECTIVE: readonly MissingSettings[] = [
 ]
 
 export const version3Settings = new ConnectorSettings({
+  original: "Version 3 of Snowflake's connector",
   settings: VERSION_3,
   unsupported: UNSUPPORTED,
   ineffective: INEFFECTIVE,
   check: (values) => findProblems(values, () => version3Tables(values)),
+  rejectedByOriginal: (values) => {
+    const name = 'buffer.flush.time'
+    const least = values['snowflake.ingestion.method'].toLowerCase() === 'snowpipe' ? 10 : 1
+    const message = `${name} must be at least ${least}.`
+    return (values[name] ?? least) < least ? [{ name, message }] : []
+  },
 })
 
 export const version4Settings = new ConnectorSettings({

@@ -1,6 +1,7 @@
 import type { Schema } from '../../connect/api/data/schema.ts'
 import { DataError } from '../../connect/api/errors.ts'
 import type { SinkRecord } from '../../connect/api/plugin-types.ts'
+import type { OriginalTolerance } from '../common/bad-records.ts'
 import type { FileFormat } from './formats/file-format.ts'
 import type { Partitioner } from './partitioners/partitioner.ts'
 import type { StorageValues } from './storage-settings.ts'
@@ -29,6 +30,8 @@ export interface FileLayout {
   /** Whether all files of a Kafka partition share a schema, which outlasts a rotation. */
   readonly sharesSchema: boolean
   readonly maxOpenFiles: number
+  /** What the original does with a record that it cannot write. */
+  readonly originalTolerance: OriginalTolerance
   /** Whether to leave a record out. It may throw to fail the task. */
   isIgnored(record: SinkRecord): boolean
 }

@@ -1,3 +1,4 @@
+import { rejectDifference } from '../../connect/api/differences.ts'
 import { ConnectError, RetriableConnectError } from '../../connect/api/errors.ts'
 import type {
   Properties,
@@ -46,7 +47,8 @@ export class StorageTask implements SinkTask {
 
   async start(properties: Properties, context: SinkTaskContext): Promise<void> {
     const { layout, store } = await this.#openDestination(properties, context)
-    this.#options = { layout, store, context, badRecords: new BadRecords(properties, context) }
+    const badRecords = new BadRecords(properties, context, layout.originalTolerance)
+    this.#options = { layout, store, context, badRecords }
     const scheduleStop = (): void => {
       const timeoutMs = Math.min(layout.values['shutdown.timeout.ms'], MAX_TIMER_MS)
       this.#shutdownTimer = setTimeout(() => this.stop(), Math.max(0, timeoutMs)).unref()
@@ -58,7 +60,10 @@ export class StorageTask implements SinkTask {
     } catch (error) {
       if (this.#abort.signal.aborted) return
       if (!(error instanceof RetriableConnectError)) throw error
-      context.warn(error.message)
+      rejectDifference(
+        context,
+        `The original fails if its server is unavailable at the start. ${error.message}`,
+      )
     }
   }
 

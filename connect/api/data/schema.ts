@@ -143,3 +143,19 @@ export function structSchema(
   const list = Object.entries(fields).map(([name, schema]) => ({ name, schema }))
   return new Schema('STRUCT', { ...options, fields: list })
 }
+
+/** Whether `test` accepts the schema or one that is nested in it. */
+export function containsSchema(
+  schema: Schema,
+  test: (schema: Schema) => boolean,
+  seen = new Set<Schema>(),
+): boolean {
+  if (seen.has(schema)) return false
+  seen.add(schema)
+  const nested = [
+    ...schema.fields.map((field) => field.schema),
+    ...(schema.type === 'MAP' ? [schema.keySchema] : []),
+    ...(schema.type === 'MAP' || schema.type === 'ARRAY' ? [schema.valueSchema] : []),
+  ]
+  return test(schema) || nested.some((each) => containsSchema(each, test, seen))
+}

@@ -40,3 +40,6 @@ export function changeRowSql(
 export function isParameterList(value: Parameter): value is readonly Parameter[] {
   return Array.isArray(value)
 }
+
+/** A `ResultColumn.difference`. */
+export const BIT_STRING = 'has several bits, which the original reads as one INT8 or fails on'

@@ -2,6 +2,7 @@
 import type { FieldPacket } from 'mysql2/promise'
 import type { Cell, ResultColumn } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
+import { BIT_STRING } from './common-sql.ts'
 
 const NOT_NULL_FLAG = 1
 const UNSIGNED_FLAG = 32
@@ -67,7 +68,7 @@ function mappingOf(field: FieldPacket, target: MysqlTarget): Mapping {
       return { type: 'DECIMAL', precision, scale: decimals }
     }
     case TYPE.bit:
-      if (length > 8) return { type: 'BYTES' }
+      if (length > 8) return { type: 'BYTES', difference: BIT_STRING }
       return { type: length === 1 ? target.bitType : 'INT8', normalize: parseBits }
     case TYPE.year:
       if (!target.isYearDate) return { type: 'INT32' }

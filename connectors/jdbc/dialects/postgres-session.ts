@@ -14,7 +14,7 @@ import {
   type WriteStatement,
 } from '../dialect.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import { intoSql, isParameterList, listOf } from './common-sql.ts'
+import { BIT_STRING, intoSql, isParameterList, listOf } from './common-sql.ts'
 
 type TextRow = (string | null)[]
 type Rows = readonly (readonly Parameter[])[]
@@ -198,9 +198,13 @@ function resultTypeOf(
     case 'bool':
       return { type: 'BOOLEAN', normalize: (cell) => cell === 't' }
     case 'bit':
-      if (modifier > 8 || modifier < 0) return { type: 'BYTES' }
+      if (modifier > 8 || modifier < 0) return { type: 'BYTES', difference: BIT_STRING }
       if (modifier === 1) return { type: 'BOOLEAN' }
-      return { type: 'INT8', normalize: (cell) => (Number.parseInt(String(cell), 2) << 24) >> 24 }
+      return {
+        type: 'INT8',
+        difference: BIT_STRING,
+        normalize: (cell) => (Number.parseInt(String(cell), 2) << 24) >> 24,
+      }
     case 'bytea':
       return { type: 'BYTES', normalize: (cell) => Buffer.from(String(cell).slice(2), 'hex') }
     case 'money':

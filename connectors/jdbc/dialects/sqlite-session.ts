@@ -36,6 +36,13 @@ const DECLARED_TYPES = new Map<string, ValueType>(
     TIMESTAMP: ['DATETIME', 'TIMESTAMP'],
   }).flatMap(([type, names]) => names.map((name) => [name, type as ValueType] as const)),
 )
+const DIFFERENCES = new Map([
+  ['REAL', 'is FLOAT64 here, but the original reads REAL as FLOAT32; declare it as DOUBLE'],
+  [
+    'DATETIME',
+    'is a Timestamp here, but the original reads DATETIME as a Date; declare it as TIMESTAMP',
+  ],
+])
 /** From narrow to wide. A column has the first type that holds all of its values. */
 const STORED_TYPES = ['INT32', 'INT64', 'FLOAT64', 'STRING', 'BYTES'] as const
 
@@ -156,7 +163,7 @@ export class SqliteSession implements Session {
     const isTooNarrow = (declared === 'INT32' || declared === 'INT16') && width > 0
     const type =
       declared === undefined || isTooNarrow ? (STORED_TYPES[width] ?? 'STRING') : declared
-    return { ...base, type }
+    return { ...base, type, difference: DIFFERENCES.get(typeName) }
   }
 
   async #select(sql: string, ...parameters: SQLInputValue[]): Promise<readonly Row[]> {

@@ -42,6 +42,8 @@ export interface FieldEncoder {
   readonly type: ValueType
   /** Is not called for null. Throws `DataError`. */
   readonly encode: (value: Value) => Parameter
+  /** Set if the original does not convert the field. It is the type that the original sends. */
+  readonly unconverted?: ValueType
 }
 
 export class FieldEncoders {
@@ -62,13 +64,15 @@ export class FieldEncoders {
     }
     if (dialect.hasTemporalTypes && /^(?:date|time)/i.test(columnType)) {
       const counted = DEBEZIUM_TYPES.get(schema.name)
-      if (counted !== undefined) return this.#countEncoder(...counted, calendar.inZone(UTC))
+      if (counted !== undefined) {
+        return { ...this.#countEncoder(...counted, calendar.inZone(UTC)), unconverted: 'INT64' }
+      }
       if (schema.name === 'io.debezium.time.ZonedTimestamp') {
         const encode = (value: Value): Parameter =>
           typeof value === 'string' && /^\d/.test(value)
             ? dialect.writeTimestamp(calendar.parse(value), 'TIMESTAMP', calendar)
             : (value as Parameter)
-        return { type: 'TIMESTAMP', encode }
+        return { type: 'TIMESTAMP', encode, unconverted: 'STRING' }
       }
     }
     if (schema.type !== 'ARRAY' || !dialect.hasArrays) return this.#scalarEncoder(name, schema)

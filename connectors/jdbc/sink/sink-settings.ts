@@ -4,6 +4,7 @@ import {
   CONNECTION_SETTINGS,
   connectionProblems,
   CREDENTIALS_PROVIDER,
+  ORIGINAL,
 } from '../connection-settings.ts'
 
 const SETTINGS = {
@@ -115,6 +116,7 @@ const SETTINGS = {
 export type SinkValues = ValuesOf<typeof SETTINGS>
 
 export const sinkSettings = new ConnectorSettings({
+  ...ORIGINAL,
   settings: SETTINGS,
   families: ['connection.*'],
   ineffective: [{ names: 'mssql.use.merge.holdlock', reason: 'It applies only to SQL Server.' }],

@@ -1,3 +1,4 @@
+import { warnOnce } from '../../../connect/api/differences.ts'
 import { UNPAIRED_SURROGATE } from '../../../src/base/data-loss.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../../../connect/api/errors.ts'
 import type {
@@ -10,6 +11,7 @@ import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Parameter, Session, WriteStatement } from '../dialect.ts'
+import { RejectedRowError } from './original-writes.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
 
@@ -45,9 +47,9 @@ export class JdbcSinkTask implements SinkTask {
     this.#values = sinkSettings.read(properties)
     this.#context = context
     this.#database = new Database(this.#values, properties)
-    this.#planner = new WritePlanner(this.#values, this.#database)
-    this.#badRecords = new BadRecords(properties, context)
-    for (const warning of this.#database.target.warnings) context.warn(warning)
+    this.#planner = new WritePlanner(this.#values, this.#database, context)
+    this.#badRecords = new BadRecords(properties, context, 'reports')
+    for (const warning of this.#database.target.warnings) warnOnce(context, warning)
     this.#closed.signal.addEventListener('abort', () => this.#database.close())
     context.signal.addEventListener('abort', () => {
       const timer = setTimeout(() => this.stop(), STOP_GRACE_MS).unref()
@@ -179,6 +181,8 @@ export class JdbcSinkTask implements SinkTask {
       `Cannot write offset ${offset} of ${originalTopic}-${originalPartition}: ${reason}`,
     )
     if (!this.#badRecords.areTolerated) throw error
+    const isUnusable = cause instanceof DataError && !(cause instanceof RejectedRowError)
+    this.#badRecords.compareWithOriginal(error, isUnusable ? 'fails' : 'reports')
     return [record, error]
   }
 

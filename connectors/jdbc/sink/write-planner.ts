@@ -1,7 +1,8 @@
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import { sameSchema } from '../../../connect/api/data/struct.ts'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
 import type { Database } from '../database.ts'
 import type { Parameter, Session, TableDefinition, TableId, WriteStatement } from '../dialect.ts'
 import {
@@ -11,7 +12,8 @@ import {
   splitTableName,
   storedNameOf,
 } from '../table-names.ts'
-import { FieldEncoders } from './field-encoders.ts'
+import { FieldEncoders, type FieldEncoder } from './field-encoders.ts'
+import { OriginalWrites, RejectedRowError } from './original-writes.ts'
 import { fieldsOf, inTableOrder, type RecordField } from './record-fields.ts'
 import type { SinkValues } from './sink-settings.ts'
 
@@ -25,6 +27,12 @@ export interface WritePlan {
   rowOf(record: SinkRecord): Parameter[]
 }
 
+interface PlannedColumn extends RecordField, FieldEncoder {
+  readonly typeName: string
+  /** Why the original could not write a value to the column, if it could not. */
+  readonly difference: string | null
+}
+
 interface CachedPlan extends WritePlan {
   readonly keySchema: Schema | null
   readonly valueSchema: Schema | null
@@ -35,10 +43,14 @@ export class WritePlanner {
   readonly #values: SinkValues
   readonly #database: Database
   readonly #encoders: FieldEncoders
+  readonly #context: PluginContext
+  readonly #original: OriginalWrites
   readonly #usesKey: boolean
   readonly #plans = new Map<string, CachedPlan[]>()
 
-  constructor(values: SinkValues, database: Database) {
+  constructor(values: SinkValues, database: Database, context: PluginContext) {
+    this.#context = context
+    this.#original = new OriginalWrites(database, context)
     this.#values = values
     this.#database = database
     this.#encoders = new FieldEncoders(values, database)
@@ -72,9 +84,12 @@ export class WritePlanner {
     // An unsupported type is a clearer error than the missing column that it would cause.
     for (const field of fields) this.#encoders.encoderOf(field)
     const table = this.#tableOf(record.topic, session)
+    if (this.#values['quote.sql.identifiers'].toLowerCase() === 'never') {
+      await this.#original.checkUnquoted(session, [table.name, ...fields.map(({ name }) => name)])
+    }
     const definition = await this.#prepareTable(table, fields, record, session)
     if (definition === null) return null
-    const plan = this.#compile(table, definition, fields, record)
+    const plan = await this.#compile(table, definition, fields, record, session)
     if (this.#plans.size === MAX_TOPICS) this.clear()
     const older = this.#plans.get(record.topic)?.slice(0, MAX_PLANS_PER_TOPIC - 1) ?? []
     this.#plans.set(record.topic, [plan, ...older])
@@ -103,8 +118,10 @@ export class WritePlanner {
     session: Session,
   ): Promise<TableDefinition | null> {
     let definition = await session.describe(table)
-    // A table that was created from a tombstone would have only the key columns.
-    if (definition === null && record.value === null && this.#values['auto.create']) return null
+    if (definition === null && record.value === null && this.#values['auto.create']) {
+      const difference = `A tombstone for the missing table ${plainNameOf(table)} is skipped here, but the original creates a table that has only the key`
+      if (!followsOriginal(this.#context, difference)) return null
+    }
     for (let attempt = 1; ; attempt++) {
       const before = definition
       const statements =
@@ -155,7 +172,7 @@ export class WritePlanner {
     )
     if (missing.length === 0) return []
     const reject = (lacking: readonly RecordField[], reason: string): never => {
-      throw new DataError(
+      throw new RejectedRowError(
         `The table ${tableName} has no column for ${lacking.map(({ name }) => name).join(', ')}, and ${reason}`,
       )
     }
@@ -170,35 +187,35 @@ export class WritePlanner {
   }
 
   #definitionsOf(fields: readonly RecordField[]): readonly string[] {
+    this.#original.checkNewColumns(fields)
     return fields.map(
       (field) => `${this.#quoted(field.name)} ${this.#encoders.definitionOf(field)}`,
     )
   }
 
-  #compile(
+  async #compile(
     table: TableId,
     definition: TableDefinition,
     fields: readonly RecordField[],
     record: SinkRecord,
-  ): CachedPlan {
-    const { dialect } = this.#database
-    const columns = fields.map((field) => {
-      const { name = '', typeName = '' } =
-        findColumn(definition.columns, this.#stored(field.name)) ?? {}
-      return {
-        ...field,
-        ...this.#encoders.encoderOf(field, typeName),
-        name: dialect.quote(name),
-        typeName,
-      }
-    })
+    session: Session,
+  ): Promise<CachedPlan> {
+    const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
+    const kind = record.value === null ? 'delete' : mode
+    const quotedTable = quotedNameOf(table, this.#database.dialect)
+    const columns: PlannedColumn[] = []
+    for (const field of fields) {
+      const isCompared = field.isKey && (kind === 'delete' || kind === 'update')
+      const column = this.#columnOf(field, definition)
+      const difference = await this.#differenceOf(column, quotedTable, isCompared, session)
+      columns.push({ ...column, difference })
+    }
     if (new Set(columns.map(({ name }) => name)).size < columns.length) {
       throw new DataError(`Two fields map to the same column of the table ${plainNameOf(table)}`)
     }
-    const mode = this.#values['insert.mode'].toLowerCase() as WriteStatement['kind']
     const statement: WriteStatement = {
-      kind: record.value === null ? 'delete' : mode,
-      table: quotedNameOf(table, dialect),
+      kind,
+      table: quotedTable,
       keys: columns.filter(({ isKey }) => isKey),
       values: columns.filter(({ isKey }) => !isKey),
     }
@@ -207,13 +224,49 @@ export class WritePlanner {
     }
     const rowOf = (each: SinkRecord): Parameter[] => {
       const row: Parameter[] = []
-      for (const { read, encode } of columns) {
+      for (const { read, encode, difference } of columns) {
         const value = read(each)
+        // The original sends a null without a type, which suits every column.
+        if (difference !== null && value !== null) this.#original.reject(difference)
         row.push(value === null ? null : encode(value))
       }
       return row
     }
     return { statement, rowOf, keySchema: record.keySchema, valueSchema: record.valueSchema }
+  }
+
+  #columnOf(field: RecordField, { columns }: TableDefinition): PlannedColumn {
+    const { dialect, target } = this.#database
+    const wanted = this.#stored(field.name)
+    const { name = '', typeName = '' } = findColumn(columns, wanted) ?? {}
+    if (name !== wanted && (target.kind === 'postgres' || target.kind === 'oracle')) {
+      this.#original.reject(
+        `The field ${field.name} matches the column ${name} here, but the original's statement fails because their case differs`,
+      )
+    }
+    const encoder = this.#encoders.encoderOf(field, typeName)
+    return { ...field, ...encoder, name: dialect.quote(name), typeName, difference: null }
+  }
+
+  async #differenceOf(
+    column: PlannedColumn,
+    table: string,
+    isCompared: boolean,
+    session: Session,
+  ): Promise<string | null> {
+    const { name, schema, type, unconverted } = column
+    // PostgreSQL can parse the string, if the original sends it without a type.
+    const mayBeParsed = unconverted === 'STRING' && this.#database.target.kind === 'postgres'
+    if (unconverted !== undefined && !mayBeParsed) {
+      return `A field of the type ${schema.name} is converted for the column ${name} of ${table} here, but the original does not know that type; use the TimestampConverter transform`
+    }
+    const typed = {
+      ...column,
+      type: unconverted ?? type,
+      isArray: schema.type === 'ARRAY',
+      isCompared,
+    }
+    return await this.#original.findTypeMismatch(session, table, typed)
   }
 
   #stored(name: string): string {

@@ -1,3 +1,4 @@
+import { rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import type {
   SourceMap,
@@ -164,10 +165,10 @@ export class PolledQuery {
     const cursor = await session.openCursor(parts.join('\n'), values['batch.max.rows'])
     if (this.#mapping?.isFor(cursor.columns) !== true) {
       this.#mapping = new RowMapping(table?.name ?? null, cursor.columns, values, database)
-      for (const { name } of cursor.columns.filter(({ type }) => type === null)) {
-        context.warn(
-          `The column ${name} of ${this.description} has an unsupported type and is omitted`,
-        )
+      for (const { name, type, difference } of cursor.columns) {
+        const column = `The column ${name} of ${this.description}`
+        if (type === null) warnOnce(context, `${column} has an unsupported type and is omitted`)
+        if (difference !== undefined) rejectDifference(context, `${column} ${difference}`)
       }
     }
     return {

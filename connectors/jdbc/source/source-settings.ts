@@ -6,6 +6,7 @@ import {
   CONNECTION_SETTINGS,
   connectionProblems,
   CREDENTIALS_PROVIDER,
+  ORIGINAL,
 } from '../connection-settings.ts'
 
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing']
@@ -182,6 +183,7 @@ const SETTINGS = {
 export type SourceValues = ValuesOf<typeof SETTINGS>
 
 export const sourceSettings = new ConnectorSettings({
+  ...ORIGINAL,
   settings: SETTINGS,
   families: ['connection.*'],
   ineffective: [
@@ -196,6 +198,7 @@ export const sourceSettings = new ConnectorSettings({
     ...connectionProblems(values, properties),
     ...combinationProblems(values),
   ],
+  rejectedByOriginal: tableSelectionProblems,
 })
 
 /** Empty if the connector copies tables. */
@@ -224,6 +227,27 @@ function mappingProblem(name: string, text: string, form: string): string | null
   return isValid
     ? regexProblem(name, pattern)
     : invalidValue(name, text, `Expected PATTERN:${form}`)
+}
+
+/** The original has an older and a newer group of settings, and needs exactly one of them. */
+function tableSelectionProblems(values: SourceValues): readonly SettingProblem[] {
+  if (queryOf(values) !== '') return []
+  const isSet = (name: keyof SourceValues): boolean => String(values[name]) !== ''
+  const older = (
+    [...NAME_FILTERS, 'incrementing.column.name', 'timestamp.column.name'] as const
+  ).find(isSet)
+  const newer = (
+    [...PATTERN_FILTERS, 'incrementing.column.mapping', 'timestamp.columns.mapping'] as const
+  ).find(isSet)
+  if (newer === undefined) {
+    const message = 'table.include.list or table.whitelist is required.'
+    return older === undefined ? [{ name: 'table.include.list', message }] : []
+  }
+  if (older !== undefined)
+    return [{ name: older, message: `${older} cannot be combined with ${newer}.` }]
+  const name = 'incrementing.column.mapping'
+  const message = `${name} is required with ${newer} and mode=${values.mode}.`
+  return values.mode.includes('incrementing') && !isSet(name) ? [{ name, message }] : []
 }
 
 function combinationProblems(values: SourceValues): SettingProblem[] {

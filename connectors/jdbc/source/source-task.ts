@@ -1,3 +1,4 @@
+import { rejectDifference, warnOnce } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type {
   Properties,
@@ -5,7 +6,7 @@ import type {
   SourceTask,
   SourceTaskContext,
 } from '../../../connect/api/plugin-types.ts'
-import { Database, describeError } from '../database.ts'
+import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Session, TableId } from '../dialect.ts'
 import { findOffsetColumns } from './offset-columns.ts'
 import { PolledQuery } from './polled-query.ts'
@@ -90,13 +91,15 @@ export class JdbcSourceTask implements SourceTask {
     if (session === this.#configured || mode === 'DEFAULT') return session
     const sql = this.#database.dialect.isolationSql(mode.replace('_', ' '))
     if (sql !== null) await session.execute(sql)
-    else this.#context.warn(`transaction.isolation.mode=${mode} has no effect with this database`)
+    else
+      warnOnce(this.#context, `transaction.isolation.mode=${mode} has no effect with this database`)
     this.#configured = session
     return session
   }
 
   /** An error in a query that has never worked is a mistake in the configuration. */
   #onFailure(failed: Scheduled, error: unknown): void {
+    const couldNotConnect = !this.#database.isConnected && !(error instanceof QueryTimeoutError)
     failed.query.reset()
     this.#database.disconnect()
     failed.failures += 1
@@ -106,6 +109,12 @@ export class JdbcSourceTask implements SourceTask {
     const isRetriable = isTransient || (failed.hasSucceeded && !(error instanceof ConnectError))
     const limit = this.#values['query.retry.attempts']
     if (!isRetriable || (limit > 0 && failed.failures >= limit)) throw new ConnectError(message)
+    if (couldNotConnect) {
+      rejectDifference(
+        this.#context,
+        'The task keeps reconnecting here, but the original fails after connection.attempts',
+      )
+    }
     this.#context.warn(`${message}. Retrying.`)
     this.#requeue(failed, Math.max(this.#values['poll.interval.ms'], MIN_RETRY_MS))
   }

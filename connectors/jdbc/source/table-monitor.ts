@@ -1,3 +1,4 @@
+import { warnOnce } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { ConnectorContext, Properties } from '../../../connect/api/plugin-types.ts'
 import { isError, messageOf } from '../../../src/base/errors.ts'
@@ -32,7 +33,7 @@ export class TableMonitor implements TaskPlanner {
     const values = sourceSettings.read(properties)
     const run = { properties, values, context, database: new Database(values, properties) }
     this.#run = run
-    for (const warning of run.database.target.warnings) context.warn(warning)
+    for (const warning of run.database.target.warnings) warnOnce(context, warning)
     if (queryOf(values) !== '') return
     const refreshing = this.#refresh(run)
     const timeout = new Promise<'late'>((resolve) => {
@@ -77,7 +78,7 @@ export class TableMonitor implements TaskPlanner {
     if (listed !== null) {
       const isFirst = this.#tables === null
       this.#tables = selectTables(listed, values, database.dialect)
-      if (isFirst) for (const warning of this.#filterWarnings(run)) context.warn(warning)
+      if (isFirst) for (const warning of this.#filterWarnings(run)) warnOnce(context, warning)
     }
     const retryMs = Math.max(values['connection.backoff.ms'], MIN_RETRY_MS)
     const limitMs = listed === null ? retryMs : MAX_TIMER_MS

@@ -1,9 +1,10 @@
+import { rejectDifference } from '../../../connect/api/differences.ts'
 import { javaClassOf, schemaText } from '../../../connect/api/data/java-class.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import { Struct } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
 import type { PartitionerValues } from './partitioner-settings.ts'
 import { createEscaper } from './path-escaping.ts'
 
@@ -11,6 +12,7 @@ import { createEscaper } from './path-escaping.ts'
 export function createFieldEncoder(
   values: PartitionerValues,
   reserved: string,
+  context?: PluginContext,
 ): (record: SinkRecord) => string {
   const { 'partition.field.name': names, 'directory.delim': delimiter } = values
   // A value may contain any other delimiter, so it must not be able to imitate the next field.
@@ -24,7 +26,17 @@ export function createFieldEncoder(
       throw new DataError(`FieldPartitioner needs a struct, found ${javaClassOf(value, null)}`)
     }
     let directory = ''
-    for (const { path, prefix } of fields) directory += prefix + escape(readText(value, path))
+    for (const { path, prefix } of fields) {
+      const text = readText(value, path)
+      const escaped = escape(text)
+      if (escaped !== text && context !== undefined) {
+        rejectDifference(
+          context,
+          `A value of the partition field "${path.join('.')}" is percent-encoded here. The original uses it unchanged, which gives another path or fails`,
+        )
+      }
+      directory += prefix + escaped
+    }
     return directory
   }
 }

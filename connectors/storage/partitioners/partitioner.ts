@@ -1,4 +1,4 @@
-import type { SinkRecord } from '../../../connect/api/plugin-types.ts'
+import type { PluginContext, SinkRecord } from '../../../connect/api/plugin-types.ts'
 import { createFieldEncoder } from './field-partitioner.ts'
 import { partitionerKind, pathPatternOf, type PartitionerValues } from './partitioner-settings.ts'
 import { createTimestampExtractor, type ExtractTimestamp } from './timestamp-extractors.ts'
@@ -28,7 +28,11 @@ export interface Partitioner {
  * The values must have passed `checkPartitioner`. `reserved` lists further characters to
  * percent-encode, such as the colon, which HDFS does not allow in names.
  */
-export function createPartitioner(values: PartitionerValues, reserved = ''): Partitioner {
+export function createPartitioner(
+  values: PartitionerValues,
+  reserved = '',
+  context?: PluginContext,
+): Partitioner {
   const kind = partitionerKind(values)
   if (kind === 'Default') {
     return {
@@ -37,7 +41,10 @@ export function createPartitioner(values: PartitionerValues, reserved = ''): Par
     }
   }
   if (kind === 'Field') {
-    return { encodePartition: createFieldEncoder(values, reserved), extractTimestamp: null }
+    return {
+      encodePartition: createFieldEncoder(values, reserved, context),
+      extractTimestamp: null,
+    }
   }
   const extractTimestamp = createTimestampExtractor(values)
   const encodeTime = createTimeEncoder(values, reserved)

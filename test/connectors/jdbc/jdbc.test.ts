@@ -15,6 +15,7 @@ import { connectionCases, writeCertificates, type CertificateFiles } from './con
 import { sampleCases } from './sample-cases.ts'
 import { postgresSinkCases, sinkCases } from './sink-cases.ts'
 import { mysqlSourceCases, sourceCases } from './source-cases.ts'
+import { strictCases } from './strict-cases.ts'
 import { TestDatabase, type Kind } from './test-database.ts'
 
 // No result may depend on the time zone of the worker's process.
@@ -106,6 +107,9 @@ describe('JDBC connectors', () => {
   })
   describe.concurrent('sink on PostgreSQL only', () => {
     postgresSinkCases(get('postgresql'))
+  })
+  describe.concurrent('sink in strict mode', () => {
+    strictCases(get('postgresql'), get('mysql'))
   })
   describe.concurrent('samples', () => {
     sampleCases(get('postgresql'), get('mysql'), get('mariadb'))

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { failsOrWarns, inBothModes, writeOnce } from '../../support/connectors/both-modes.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import { AIVEN, deadLetterQueue, ELASTIC, numbered, type SearchSetup } from './search-setup.ts'
 
@@ -35,6 +36,44 @@ function toleranceCases(s: SearchSetup) {
     const settings = { 'behavior.on.malformed.documents': 'ignore', 'drop.invalid.message': true }
     await s.write('skipped', ELASTIC, [...MALFORMED, { value: { n: 4 } }], settings)
     expect(await s.documents('skipped')).toEqual({ a: { n: 1 }, c: { n: 3 } })
+  })
+
+  test.for([ELASTIC, AIVEN])('in strict mode, errors.tolerance does not cover %s', async (sink) => {
+    const settings = {
+      'connection.url': s.server.url,
+      'schema.ignore': 'true',
+      'errors.tolerance': 'all',
+    }
+    const given = {
+      sink,
+      settings,
+      records: [{ key: 'a', value: 'no document' }],
+      hasDeadLetterQueue: true,
+    }
+    expect(await inBothModes(given)).toMatchObject(
+      failsOrWarns(expect.stringContaining('kind of record')),
+    )
+  })
+
+  test('in strict mode, a delete after upserts can be lost, as in the original', async () => {
+    const settings = {
+      'connection.url': s.server.url,
+      'schema.ignore': 'true',
+      'write.method': 'upsert',
+      'behavior.on.null.values': 'delete',
+    }
+    const given = {
+      sink: ELASTIC,
+      settings,
+      records: [{ topic: 'deleted', key: 'a', value: null }],
+    }
+    await s.rest('PUT', 'deleted/_doc/a', { n: 1 })
+    expect((await writeOnce(given, true)).error).toBe('')
+    expect(await s.documents('deleted')).toEqual({ a: { n: 1 } })
+    expect((await writeOnce(given, false)).differences).toEqual([
+      expect.stringContaining('loses it'),
+    ])
+    expect(await s.documents('deleted')).toEqual({})
   })
 
   test('an older version is reported if behavior.on.version.conflict says so', async () => {

@@ -24,6 +24,22 @@ describe('connector settings', () => {
     ])
   })
 
+  it('apply a removed setting with a warning, and ignore it in strict mode', () => {
+    const current = new ConnectorSettings({
+      original: 'Original 3',
+      settings: { hidden: { type: 'string', default: '' }, extra: { type: 'int', default: 0 } },
+      removed: { blacklist: 'hidden', extra: null },
+    })
+    const given = { blacklist: 'ssn', extra: '1' }
+    expect(current.read(given)).toEqual({ hidden: 'ssn', extra: 1 })
+    expect(current.read(given, { strict: true })).toEqual({ hidden: '', extra: 0 })
+    expect(current.warnings(given)).toEqual([
+      'blacklist applies here, but not in production. Original 3 ignores this removed setting; use hidden',
+      'extra applies here, but not in production. Original 3 does not have this setting',
+    ])
+    expect(current.warnings(given, { strict: true })[0]).toContain('blacklist has no effect')
+  })
+
   it('require a setting under one of its names', () => {
     expect(settings.config.problemWith('server.name', 'a')).toBeNull()
     expect(settings.problems({})).toMatchObject([{ name: 'prefix' }])

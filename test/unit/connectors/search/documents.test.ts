@@ -10,6 +10,22 @@ import {
 import { DocumentEncoder, withTimestamp } from '../../../../connectors/search/documents.ts'
 
 const FORMAT = { ignoresSchema: false, hasCompactMaps: true, isUpsert: false }
+const QUIET = { warn: () => undefined }
+
+test.for([
+  ['-12.50', '-12.5', 0],
+  ['9007199254740993', '9.007199254740992E15', 1],
+] as const)('strict mode writes the decimal %s as %s', ([text, json, warningCount]) => {
+  const value = Decimal.parse(text)
+  const warnings: string[] = []
+  const encode = (strict: boolean) =>
+    new DocumentEncoder(FORMAT, { strict, warn: (message) => warnings.push(message) }).encode(
+      decimalSchema(value.scale),
+      value,
+    )
+  expect([encode(true), encode(false)]).toEqual([json, text])
+  expect(warnings).toHaveLength(warningCount)
+})
 
 test.for([
   ['0.00', '0.00'],
@@ -19,7 +35,7 @@ test.for([
   ['1e400', '"1E+400"'],
 ] as const)('an upsert writes the decimal %s as %s', ([text, json]) => {
   const value = Decimal.parse(text)
-  const encoder = new DocumentEncoder({ ...FORMAT, isUpsert: true })
+  const encoder = new DocumentEncoder({ ...FORMAT, isUpsert: true }, QUIET)
   expect(encoder.encode(decimalSchema(value.scale), value)).toBe(json)
 })
 
@@ -30,11 +46,13 @@ test.for([
   const map = new Schema('MAP', { keySchema: INT32_SCHEMA, valueSchema: decimalSchema(2) })
   const schema = new Schema('STRUCT', { fields: [{ name: '__proto__', schema: map }] })
   const value = new Struct(schema).put('__proto__', new Map([[1, Decimal.parse('2.55')]]))
-  expect(new DocumentEncoder({ ...FORMAT, ignoresSchema }).encode(schema, value)).toBe(json)
+  expect(new DocumentEncoder({ ...FORMAT, ignoresSchema }, QUIET).encode(schema, value)).toBe(json)
 })
 
 test('a missing required value is rejected', () => {
-  expect(() => new DocumentEncoder(FORMAT).encode(STRING_SCHEMA, null)).toThrow('is required')
+  expect(() => new DocumentEncoder(FORMAT, QUIET).encode(STRING_SCHEMA, null)).toThrow(
+    'is required',
+  )
 })
 
 test.for([
