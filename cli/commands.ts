@@ -12,6 +12,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     compose: async () => (await import('./commands/compose.ts')).composeCommand(),
     server: async () => (await import('./commands/server.ts')).serverCommand(),
     storage: async () => (await import('./commands/storage.ts')).storageCommand(),
+    connect: async () => (await import('./commands/connect.ts')).connectCommand(),
     'connect-standalone': async () =>
       (await import('./commands/connect-standalone.ts')).connectStandaloneCommand(),
     'connect-distributed': async () =>

@@ -41,7 +41,7 @@ const CONNECT_LAYERS = [
   ['herder'],
   ['rest'],
   ['main'],
-  ['testing', 'index.ts', 'plugin-api.ts'],
+  ['check', 'testing', 'index.ts', 'plugin-api.ts'],
 ].map((row) => row.map((name) => `connect/${name}`))
 
 /** And for the fixture. */
@@ -159,6 +159,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/main/thread-plugins.ts': [...CONNECT, 'src/real/user-module.ts'],
   // A thread has to create its own ports.
   'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
+  'connect/check': [...CONNECT, 'src/real/connector-files'],
   'connect/testing': [
     ...CONNECT,
     'src/real/loss-warning.ts',
@@ -277,6 +278,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'scenarios',
     'lessons',
     'simulator/invariants.ts',
+    'connect/check/index.ts',
     ...CONNECT_ENTRIES,
   ],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],

@@ -1,11 +1,10 @@
-import { writeFileSync } from 'node:fs'
 import type { RunViewer } from '../../fixture/internal.ts'
 import { checkHttpOption } from '../../src/base/http-options.ts'
 import { formatEntry } from '../../chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../chaos/index.ts'
 import type { Scenario, ScenarioReport } from '../../chaos/index.ts'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { colors } from '../../src/real/colors.ts'
+import { writeJUnit } from '../junit-file.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { quoteWord } from './quote-word.ts'
 import type { RunFlags } from './run-flags.ts'
@@ -88,14 +87,6 @@ export async function guardExit<T>(work: () => Promise<T>): Promise<T> {
   }
   process.once('exit', onExit)
   return work().finally(() => process.off('exit', onExit))
-}
-
-export function writeJUnit(path: string, text: string): void {
-  try {
-    writeFileSync(path, text)
-  } catch (error) {
-    throw new ConfigError(`--junit: ${messageOf(error)}`)
-  }
 }
 
 function rerunCommand(

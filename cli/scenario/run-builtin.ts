@@ -27,7 +27,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { colors } from '../../src/real/colors.ts'
 import { printWarning } from '../print-problem.ts'
 import { INTERRUPTED, listenForShutdown } from '../shutdown.ts'
-import { writeJUnit } from './run-and-report.ts'
+import { writeJUnit } from '../junit-file.ts'
 import type { ViewFlags } from './run-flags.ts'
 import { viewRuns } from './view-runs.ts'
 

@@ -5,7 +5,8 @@ import { pathToFileURL } from 'node:url'
 import { defineScenario, type Scenario } from '../../chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { resolveProvided } from '../../src/real/user-module.ts'
-import { guardExit, runAndReport, writeJUnit } from './run-and-report.ts'
+import { writeJUnit } from '../junit-file.ts'
+import { guardExit, runAndReport } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
 
 const EXIT_DELAY_MS = 1000

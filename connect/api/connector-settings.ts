@@ -153,7 +153,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
     return this.notices(properties, mode).map(({ message }) => message)
   }
 
-  /** Like `warnings`. The settings must be valid. */
+  /** Like `warnings`, with the kind and name of each. */
   notices(given: Properties, mode: PluginMode = {}): readonly SettingNotice[] {
     const { original = 'The Java original', removed = {}, ineffective } = this.definition
     const properties = this.effective(given, mode)
@@ -169,13 +169,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
         message: `${name} ${outcome}. ${original} ${by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`}`,
       }))
     const missing = this.#find(properties, ineffective, 'has no effect')
-    const warnings = this.definition.warn?.(this.#parse(properties), current, mode) ?? []
+    const isValid = !this.#hasInvalidValue(properties) && this.problems(given, mode).length === 0
+    const warnings = isValid ? this.definition.warn?.(this.#parse(properties), current, mode) : []
     const doubtful = [
-      ...warnings.map((message) => ({
-        name: null,
-        message,
-      })),
-      ...(mode.strict === true ? [] : this.#differences(current)),
+      ...(warnings ?? []).map((message) => ({ name: null, message })),
+      ...(mode.strict === true || !isValid ? [] : this.#differences(current)),
     ]
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),

@@ -116,7 +116,7 @@ function errorSettings(config: Config): ErrorSettings {
   }
 }
 
-function warnAboutUnknownSettings(
+export function warnAboutUnknownSettings(
   properties: Properties,
   common: ConfigDef,
   plugin: ConnectorPlugin,

@@ -12,7 +12,7 @@ export function warnAboutIgnoredSettings(connector: ConnectorConfig, log: Worker
   }
 }
 
-function findReason({ properties, config }: ConnectorConfig, name: string): string | null {
+export function findReason({ properties, config }: ConnectorConfig, name: string): string | null {
   const converter = CONVERTER_SETTING.exec(name)?.[1]
   if (converter !== undefined && (properties[converter] ?? '').trim() === '') {
     return `the connector does not set ${converter}; the worker's converter and its settings apply`

@@ -39,7 +39,7 @@ export function checkClientOverrides(
 }
 
 /** `isExactlyOnce` is null in standalone mode, where connectors have no offsets topic. */
-function clientsOf(
+export function clientsOf(
   plugin: ConnectorPlugin,
   raw: RawConfigValues,
   isExactlyOnce: boolean | null,

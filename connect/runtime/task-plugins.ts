@@ -153,7 +153,7 @@ function checkVersion(plugin: AnyPlugin, settings: Properties, name: ConverterSe
 }
 
 /** A connector that sets its own converter inherits none of the worker's settings for it. */
-function selectConverter(
+export function selectConverter(
   worker: WorkerConfig,
   connector: Properties,
   name: ConverterSetting,

@@ -208,6 +208,7 @@ it('every command has a test', () => {
     'init',
     'scenario',
     'server',
+    'connect',
     'connect-standalone',
     'connect-distributed',
     ...STEPS.map(([name]) => name),

@@ -23,6 +23,8 @@ export interface LocatedSettings {
 
 /** A connector in a file. `config` includes its name. */
 export interface ConnectorDefinition extends LocatedSettings {
+  /** `request` is the body of `POST /connectors`, and `config` that of `PUT .../config`. */
+  readonly format: 'properties' | 'request' | 'config' | 'strimzi'
   readonly target: 'STARTED' | 'PAUSED' | 'STOPPED'
   /** The name of the Strimzi KafkaConnect resource that runs the connector. */
   readonly cluster?: string

@@ -70,7 +70,7 @@ function readRequest(entry: Entry, body: Mapping): ConnectorDefinition {
   const { name, config, initial_state: state } = body
   if (!isMapping(config)) {
     entry.addSettings(body)
-    return { ...entry.settings(), target: 'STARTED' }
+    return { ...entry.settings(), format: 'config', target: 'STARTED' }
   }
   entry.addSettings(config)
   entry.checkFields(body, REQUEST_FIELDS, 'POST /connectors rejects the field ')
@@ -84,7 +84,7 @@ function readRequest(entry: Entry, body: Mapping): ConnectorDefinition {
     const message = `initial_state is "${String(state)}", expected RUNNING, PAUSED or STOPPED`
     entry.reject(body, 'initial_state', message)
   }
-  return { ...entry.settings(), target: target ?? 'STARTED' }
+  return { ...entry.settings(), format: 'request', target: target ?? 'STARTED' }
 }
 
 function readResource(entry: Entry, resource: Mapping): ConnectorDefinition {
@@ -125,6 +125,7 @@ function readResource(entry: Entry, resource: Mapping): ConnectorDefinition {
     entry.reject(spec, 'state', 'spec.state must be running, paused or stopped')
   return {
     ...entry.settings(),
+    format: 'strimzi',
     target: target ?? 'STARTED',
     ...(typeof cluster === 'string' && { cluster }),
   }

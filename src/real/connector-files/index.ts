@@ -74,7 +74,7 @@ function parseProperties(path: string, text: string): ConnectorDefinition {
   }
   const [name, line] = [values.get('name') ?? '', lines.values().next().value ?? 1]
   const config = Object.fromEntries(values)
-  return { name, config, path, line, lines, problems, target: 'STARTED' }
+  return { name, config, path, line, lines, problems, format: 'properties', target: 'STARTED' }
 }
 
 /** Releases have accepted `1.0` and `1e3` for integer settings. A long must keep all its digits. */

@@ -1,0 +1,54 @@
+import { Command } from 'commander'
+import type { CheckFlags } from '../connect/run-check.ts'
+import { addSetting, collect, single } from '../option-values.ts'
+
+export function connectCommand(): Command {
+  const check = new Command('check')
+    .description('Validate connector files offline, and show what they do to a sample record.')
+    .argument('<file...>', 'JSON, properties or Strimzi YAML files')
+    .option(
+      '--record <json|file>',
+      'show a sample record after the converter and each transform; may be repeated',
+      collect,
+    )
+    .option(
+      '--worker <file>',
+      "the worker's properties (default: JsonConverter with schemas)",
+      single('--worker'),
+    )
+    .option(
+      '--set <name=value>',
+      'a worker setting, such as value.converter; may be repeated',
+      addSetting,
+    )
+    .option(
+      '--plugin-path <path>',
+      'load JavaScript plugins, like plugin.path; may be repeated',
+      collect,
+    )
+    .option('--strict', 'treat unknown, removed and ignored settings as errors (default)')
+    .option('--no-strict', 'only warn about them, and accept what a Kafkette worker accepts')
+    .option(
+      '--allow <setting>',
+      'accept that a setting is unknown, ignored or not checked; * is a wildcard; may be repeated',
+      collect,
+    )
+    .option('--json', 'print the report as JSON')
+    .option('--junit <file>', 'also write the report as JUnit XML', single('--junit'))
+    .addHelpText('after', EXAMPLES)
+    .exitOverride()
+    .action(async (files: readonly string[], flags: CheckFlags) => {
+      // Imported lazily to keep --help and usage errors fast.
+      await (await import('../connect/run-check.ts')).runCheck(files, flags)
+    })
+  return new Command('connect')
+    .description('Check Kafka Connect configurations without a cluster.')
+    .addCommand(check)
+}
+
+const EXAMPLES = `
+Examples:
+  kafkette connect check connectors/*.json --worker connect-distributed.properties
+  kafkette connect check source.yaml sink.yaml --record '{"key":{"id":1},"value":{"id":1,"name":"Ada"}}'
+
+Exit codes: 0 passed, 1 errors found, 2 usage error, 3 no errors, but something was not checked.`

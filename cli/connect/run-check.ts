@@ -1,0 +1,45 @@
+import { checkConnectorFiles, parseSamples } from '../../connect/check/index.ts'
+import { bundledPlugins } from '../../connectors/index.ts'
+import { jsonText, type Json } from '../../src/base/exact-json.ts'
+import { parsePropertiesText } from '../../src/base/properties-text.ts'
+import { readInputFile } from '../input-file.ts'
+import { writeJUnit } from '../junit-file.ts'
+import { formatCheck, toTestCases } from './check-output.ts'
+
+const EXIT_CODES = { passed: 0, failed: 1, incomplete: 3 }
+
+export interface CheckFlags {
+  readonly record?: readonly string[]
+  readonly worker?: string
+  readonly set?: Readonly<Record<string, string>>
+  readonly pluginPath?: readonly string[]
+  readonly strict?: boolean
+  readonly allow?: readonly string[]
+  readonly json?: boolean
+  readonly junit?: string
+}
+
+export async function runCheck(files: readonly string[], flags: CheckFlags): Promise<void> {
+  const { record = [], worker, pluginPath, junit } = flags
+  // A stale report must not survive a usage error.
+  if (junit !== undefined) writeJUnit(junit, '')
+  const report = await checkConnectorFiles(files, {
+    plugins: bundledPlugins,
+    strict: flags.strict,
+    worker:
+      worker === undefined ? undefined : parsePropertiesText(readInputFile('--worker', worker)),
+    workerOverrides: { ...flags.set, ...(pluginPath && { 'plugin.path': pluginPath.join() }) },
+    allowed: flags.allow,
+    samples: record.flatMap((text) =>
+      parseSamples(/^\s*[{["]/.test(text) ? text : readInputFile('--record', text)),
+    ),
+  })
+  process.stdout.write(
+    `${flags.json === true ? jsonText(report as unknown as Json) : formatCheck(report)}\n`,
+  )
+  if (junit !== undefined) {
+    const { formatTestCases } = await import('../../chaos/report-junit.ts')
+    writeJUnit(junit, formatTestCases('kafkette connect check', toTestCases(report)))
+  }
+  process.exitCode = EXIT_CODES[report.verdict]
+}

@@ -1,0 +1,195 @@
+// Prepares a connector for the checks: resolves its references and finds its plugins.
+import { ConfigDef } from '../../src/base/config-def.ts'
+import { referencesIn } from '../../src/base/config-references.ts'
+import { Redactor } from '../../src/base/redaction.ts'
+import { withPrefix } from '../../src/base/with-prefix.ts'
+import type { ConnectorDefinition } from '../../src/real/connector-files/index.ts'
+import type { AnyPlugin, ConnectorPlugin, Properties } from '../api/plugin-types.ts'
+import type { ConnectorConfig } from '../config/connector-config.ts'
+import { collectSecrets } from '../config/connector-secrets.ts'
+import { connectorSettings } from '../config/connector-settings.ts'
+import type { Plugins } from '../plugins/plugins.ts'
+import { selectConverter } from '../runtime/task-plugins.ts'
+import type { Findings } from './findings.ts'
+import { resolveOffline, type OfflineWorker } from './offline-worker.ts'
+import { hasPlaceholder, hasTemplateVariable } from './placeholders.ts'
+import { addStandIns, guessConnectorKind, type ClassSetting } from './stand-ins.ts'
+
+export const CONVERTERS = ['key.converter', 'value.converter', 'header.converter'] as const
+
+export type ConverterName = (typeof CONVERTERS)[number]
+
+const VERSION_SETTING =
+  /^(?:connector|\w+\.converter|(?:transforms|predicates)\..+)\.plugin\.version$/
+
+/** A converter, transform or predicate of a connector. */
+export interface Component {
+  /** The setting that names the class. */
+  readonly setting: string
+  readonly prefix: string
+  /** Null if the class is missing from the settings, or is another kind of plugin. */
+  readonly plugin: AnyPlugin | null
+  /** Without the prefix. */
+  readonly settings: Properties
+}
+
+export interface Converter extends Component {
+  readonly isInherited: boolean
+}
+
+export interface Aliased extends Component {
+  readonly alias: string
+}
+
+export interface CheckedConnector {
+  readonly definition: ConnectorDefinition
+  readonly worker: OfflineWorker
+  readonly findings: Findings
+  readonly plugins: Plugins
+  readonly plugin: ConnectorPlugin
+  /** With the values of the references that could be resolved. */
+  readonly properties: Properties
+  readonly converters: Readonly<Record<ConverterName, Converter>>
+  readonly transforms: readonly Aliased[]
+  readonly predicates: readonly Aliased[]
+  /** Hides the connector's secrets in the message of a plugin. */
+  readonly redactor: Redactor
+}
+
+/** Returns null, after adding a finding, if `connector.class` does not name a connector. */
+export async function prepareConnector(
+  definition: ConnectorDefinition,
+  worker: OfflineWorker,
+  findings: Findings,
+): Promise<CheckedConnector | null> {
+  const { name, config, format } = definition
+  // The URL of `PUT /connectors/NAME/config` has the name.
+  const submitted = format === 'config' && name === '' ? { ...config, name: 'unnamed' } : config
+  const resolved = await resolveOffline(worker.resolver, submitted)
+  const properties = withoutVersions(resolved, findings)
+  const className = (properties['connector.class'] ?? '').trim()
+  const plugins = addStandIns(worker.plugins, classSettings(properties, worker), findings)
+  const plugin = plugins.lookUp(['source', 'sink'], className)
+  if (plugin === null) {
+    findings.add('invalid', 'connector.class', noConnectorMessage(className, definition))
+    return null
+  }
+  const redactor = new Redactor()
+  collectSecrets(redactor, plugins, submitted, resolved)
+  collectSecrets(redactor, plugins, worker.given, worker.config.properties)
+  const converterOf = (setting: ConverterName): Converter => {
+    const { className: selected, settings } = selectConverter(worker.config, properties, setting)
+    const found = plugins.lookUp(['converter', 'header-converter'], selected)
+    const isInherited = (properties[setting] ?? '').trim() === ''
+    return { setting, prefix: `${setting}.`, plugin: found, settings, isInherited }
+  }
+  const aliased = (kind: 'transform' | 'predicate'): Aliased[] =>
+    aliasesOf(properties, kind).map((alias) => {
+      const prefix = `${kind}s.${alias}.`
+      const settings = withPrefix(properties, prefix)
+      const found = plugins.lookUp([kind], (settings.type ?? '').trim())
+      return { alias, setting: `${prefix}type`, prefix, plugin: found, settings }
+    })
+  const connector = {
+    ...{ definition, worker, findings, plugins, plugin, properties, redactor },
+    converters: {
+      'key.converter': converterOf('key.converter'),
+      'value.converter': converterOf('value.converter'),
+      'header.converter': converterOf('header.converter'),
+    },
+    transforms: aliased('transform'),
+    predicates: aliased('predicate'),
+  }
+  reportPlaceholders(connector)
+  return connector
+}
+
+export function listOf(text: string | undefined = ''): readonly string[] {
+  return text
+    .split(',')
+    .map((each) => each.trim())
+    .filter((each) => each !== '')
+}
+
+/** Unlike `parseConnectorConfig`, it accepts invalid settings, and parses only the aliases. */
+export function lenientConfig(plugin: ConnectorPlugin, properties: Properties): ConnectorConfig {
+  const keys = [...connectorSettings.common.keys.values()].filter(({ type }) => type === 'list')
+  const config = new ConfigDef(keys).parse({
+    transforms: aliasesOf(properties, 'transform').join(),
+    predicates: aliasesOf(properties, 'predicate').join(),
+  })
+  const errors = { retryTimeoutMs: 0, retryDelayMaxMs: 0, isLogged: false, logsMessages: false }
+  return {
+    ...{ name: properties.name ?? '', plugin, config, properties, maxTasks: 1 },
+    errors: { ...errors, tolerance: 'none' },
+    topics: [],
+    topicsPattern: null,
+  }
+}
+
+function aliasesOf(properties: Properties, kind: 'transform' | 'predicate'): readonly string[] {
+  return [...new Set(listOf(properties[`${kind}s`]))].filter((alias) => !hasPlaceholder(alias))
+}
+
+function classSettings(properties: Properties, worker: OfflineWorker): readonly ClassSetting[] {
+  const named = (name: string, kind: ClassSetting['kind']): ClassSetting => ({
+    name,
+    kind,
+    className: (properties[name] ?? '').trim(),
+  })
+  return [
+    named('connector.class', guessConnectorKind(properties)),
+    ...CONVERTERS.map((name) => {
+      const own = named(name, 'converter')
+      if (own.className !== '') return own
+      return { ...own, className: worker.config.config.string(name), isInherited: true }
+    }),
+    ...(['transform', 'predicate'] as const).flatMap((kind) =>
+      aliasesOf(properties, kind).map((alias) => named(`${kind}s.${alias}.type`, kind)),
+    ),
+  ]
+}
+
+/** Kafkette's plugins do not have the version numbers of their originals. */
+function withoutVersions(properties: Properties, findings: Findings): Properties {
+  const entries = Object.entries(properties).filter(([name]) => {
+    if (!VERSION_SETTING.test(name)) return true
+    findings.add('unchecked', name, `${name}: the plugin versions on the worker are not known`)
+    return false
+  })
+  return Object.fromEntries(entries)
+}
+
+function noConnectorMessage(className: string, { config, format }: ConnectorDefinition): string {
+  if (className !== '') return `connector.class: ${className} is not a connector`
+  if (format === 'strimzi') return 'spec.class is missing'
+  const hint = 'bootstrap.servers' in config ? "; pass a worker's file with --worker" : ''
+  return `connector.class is missing${hint}`
+}
+
+/** The messages omit the placeholder, because it may be part of a literal password. */
+function reportPlaceholders({ properties, converters, worker, findings }: CheckedConnector): void {
+  const inherited = Object.values(converters)
+    .filter(({ isInherited }) => isInherited)
+    .flatMap(({ prefix, settings }) =>
+      Object.entries(settings).map(([name, text]) => ({
+        name: prefix + name,
+        text,
+        owner: "the worker's ",
+      })),
+    )
+  const own = Object.entries(properties).map(([name, text]) => ({ name, text, owner: '' }))
+  for (const { name, text, owner } of [...own, ...inherited]) {
+    const references = referencesIn(text)
+    if (hasTemplateVariable(text)) {
+      const message = `${owner}${name} was not checked: it has a template variable, which Connect does not replace`
+      findings.add('unchecked', name, message)
+    } else if (references.some(({ provider }) => worker.providers?.has(provider) === false)) {
+      const message = `${owner}${name} refers to a provider that the worker's config.providers does not list, so the reference is used as it is`
+      findings.add('task-fails', name, message)
+    } else if (references.length > 0) {
+      const message = `${owner}${name} was not checked: its config provider reference cannot be resolved offline`
+      findings.add('unchecked', name, message)
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import type { LocatedSettings } from '../../src/real/connector-files/index.ts'
+
+/** `unchecked` makes a result incomplete. Warnings and notes do not change it. */
+export type Severity = 'error' | 'unchecked' | 'warning' | 'note'
+
+/** `strict` is an error in strict mode, and otherwise a warning. */
+const SEVERITIES = {
+  /** The file cannot be read, or has the wrong structure. */
+  malformed: 'error',
+  /** The worker's validation rejects the connector. */
+  invalid: 'error',
+  /** The connector is accepted, but a task cannot start. */
+  'task-fails': 'error',
+  /** A converter, a transform or the connector cannot handle the data that reaches it. */
+  mismatch: 'error',
+  'record-fails': 'error',
+  unknown: 'strict',
+  misspelled: 'strict',
+  removed: 'strict',
+  ignored: 'strict',
+  unchecked: 'unchecked',
+  doubtful: 'warning',
+  note: 'note',
+} as const
+
+export type FindingKind = keyof typeof SEVERITIES
+
+export interface Finding {
+  readonly severity: Severity
+  readonly kind: FindingKind
+  readonly file: string
+  /** The line of the setting, or else of the connector. Null for a problem of the whole file. */
+  readonly line: number | null
+  readonly setting: string | null
+  readonly message: string
+  /** The setting or class that was probably meant. */
+  readonly suggestion?: string
+}
+
+export interface FindingOptions {
+  readonly strict: boolean
+  /** Settings whose findings become notes, unless those are errors in every mode. */
+  readonly isAllowed: (setting: string) => boolean
+}
+
+/** Collects the findings of one connector or worker. */
+export class Findings {
+  readonly #source: LocatedSettings
+  readonly #options: FindingOptions
+  readonly #all = new Map<string, Finding>()
+
+  constructor(source: LocatedSettings, options: FindingOptions) {
+    this.#source = source
+    this.#options = options
+    for (const { isFatal, setting = null, message, line } of source.problems) {
+      this.add(isFatal ? 'malformed' : 'ignored', setting, message, { line })
+    }
+  }
+
+  add(
+    kind: FindingKind,
+    setting: string | null,
+    message: string,
+    { line = this.#lineOf(setting), suggestion }: { line?: number; suggestion?: string } = {},
+  ): void {
+    const severity = this.#severityOf(kind, setting)
+    const finding = { severity, kind, file: this.#source.path, line, setting, message }
+    if (this.#all.has(message)) return
+    this.#all.set(message, suggestion === undefined ? finding : { ...finding, suggestion })
+  }
+
+  has(test: (finding: Finding) => boolean): boolean {
+    return [...this.#all.values()].some(test)
+  }
+
+  /** In the order of the file. */
+  list(): readonly Finding[] {
+    return [...this.#all.values()].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
+  }
+
+  #severityOf(kind: FindingKind, setting: string | null): Severity {
+    const severity = SEVERITIES[kind]
+    if (severity !== 'error' && setting !== null && this.#options.isAllowed(setting)) return 'note'
+    if (severity !== 'strict') return severity
+    return this.#options.strict ? 'error' : 'warning'
+  }
+
+  /** A missing setting of a converter or transform gets the line of its class. */
+  #lineOf(setting: string | null): number {
+    const { lines, line } = this.#source
+    for (let name = setting ?? ''; name !== ''; name = name.replace(/\.?[^.]*$/, '')) {
+      const found = lines.get(name) ?? lines.get(`${name}.type`)
+      if (found !== undefined) return found
+    }
+    return line
+  }
+}

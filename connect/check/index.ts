@@ -1,0 +1,195 @@
+// Checks connector files without a cluster, a network or a driver.
+import { ConfigError } from '../../src/base/errors.ts'
+import { redactText } from '../../src/base/redaction.ts'
+import {
+  inspectConnectorFile,
+  type ConnectorDefinition,
+  type LocatedSettings,
+} from '../../src/real/connector-files/index.ts'
+import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
+import { loadPlugins } from '../main/plugin-path.ts'
+import { prepareConnector, type CheckedConnector } from './checked-connector.ts'
+import { Findings, type Finding, type FindingOptions } from './findings.ts'
+import { checkMismatches } from './mismatches.ts'
+import { createOfflineWorker, requireRelevant, type OfflineWorker } from './offline-worker.ts'
+import type { TraceStep } from './record-trace.ts'
+import type { SampleRecord } from './sample-records.ts'
+import { checkNames } from './setting-names.ts'
+import { findLinks } from './topic-links.ts'
+import { traceSamples } from './trace-samples.ts'
+import { validate } from './validation.ts'
+
+export type { Finding } from './findings.ts'
+export type { TraceStep } from './record-trace.ts'
+export type { DataView, RecordView } from './record-views.ts'
+export { parseSamples } from './sample-records.ts'
+
+export interface CheckOptions {
+  /** The plugins besides Kafka's own and those on `plugin.path`. */
+  readonly plugins: readonly AnyPlugin[]
+  /** Default: true. */
+  readonly strict?: boolean
+  /** A worker's whole configuration. It replaces the KafkaConnect resources in the files. */
+  readonly worker?: Properties
+  /** These override the settings of every worker. */
+  readonly workerOverrides?: Properties
+  /** Settings that may be unknown, ignored or unchecked. `*` stands for any text. */
+  readonly allowed?: readonly string[]
+  readonly samples?: readonly SampleRecord[]
+}
+
+/** `incomplete`: there is no error, but something was not checked. */
+export type Verdict = 'passed' | 'failed' | 'incomplete'
+
+export interface ConnectorResult {
+  readonly name: string | null
+  readonly class: string | null
+  readonly file: string
+  readonly line: number
+  readonly verdict: Verdict
+  readonly findings: readonly Finding[]
+  /** The steps of each sample record that reached the connector. */
+  readonly records: readonly (readonly TraceStep[])[]
+}
+
+export interface CheckReport {
+  readonly verdict: Verdict
+  readonly strict: boolean
+  readonly connectors: readonly ConnectorResult[]
+  /** The findings that belong to a file or a worker instead of a connector. */
+  readonly findings: readonly Finding[]
+}
+
+/** Rejects with `ConfigError` if the options are invalid, or if the files have no connector. */
+export async function checkConnectorFiles(
+  paths: readonly string[],
+  options: CheckOptions,
+): Promise<CheckReport> {
+  const { strict = true, samples = [] } = options
+  const policy = { strict, isAllowed: matcherOf(options.allowed ?? []) }
+  const general: Finding[] = []
+  const { definitions, resources } = await readFiles(paths, general)
+  const workerOf = await createWorkers(resources, options, policy, general)
+  const all = definitions.map((definition) => ({
+    definition,
+    findings: new Findings(definition, policy),
+    connector: null as CheckedConnector | null,
+  }))
+  for (const each of all) {
+    const { definition, findings } = each
+    each.connector = await prepareConnector(definition, workerOf(definition), findings)
+    if (each.connector === null) continue
+    await validate(each.connector)
+    checkNames(each.connector)
+  }
+  const prepared = all.flatMap(({ connector }) => connector ?? [])
+  reportSharedNames(prepared)
+  const links = findLinks(prepared)
+  checkMismatches(prepared, links)
+  const traces = samples.length === 0 ? null : await traceSamples(prepared, links, samples)
+  const connectors = all.map(({ definition, findings, connector }): ConnectorResult => {
+    const { name, config, path, line } = definition
+    const found = findings.list()
+    return {
+      ...{ name: name || null, class: config['connector.class']?.trim() ?? null, file: path, line },
+      verdict: verdictOf(found),
+      findings: found,
+      records: (connector && traces?.get(connector)) ?? [],
+    }
+  })
+  const verdict = verdictOf([...general, ...connectors.flatMap(({ findings }) => findings)])
+  return { verdict, strict, connectors, findings: general }
+}
+
+async function readFiles(
+  paths: readonly string[],
+  general: Finding[],
+): Promise<{ definitions: ConnectorDefinition[]; resources: LocatedSettings[] }> {
+  const [definitions, resources]: [ConnectorDefinition[], LocatedSettings[]] = [[], []]
+  for (const file of new Set(paths)) {
+    try {
+      const { connectors, workers } = await inspectConnectorFile(file)
+      definitions.push(...connectors)
+      resources.push(...workers)
+      if (connectors.length + workers.length > 0) continue
+      const message = 'the file defines no connector'
+      general.push({ severity: 'note', kind: 'note', file, line: null, setting: null, message })
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      const rest = error.message.startsWith(`${file}:`) ? error.message.slice(file.length) : ''
+      const [, line, message = error.message] = /^(?::(\d+))?: (.*)$/s.exec(rest) ?? []
+      const place = { file, line: line === undefined ? null : Number(line), setting: null }
+      general.push({ severity: 'error', kind: 'malformed', ...place, message })
+    }
+  }
+  if (definitions.length > 0 || verdictOf(general) === 'failed') return { definitions, resources }
+  throw new ConfigError('the files define no connector')
+}
+
+/** Returns a function that selects the worker of a connector. */
+async function createWorkers(
+  resources: readonly LocatedSettings[],
+  { worker, workerOverrides = {}, plugins: bundled }: CheckOptions,
+  policy: FindingOptions,
+  general: Finding[],
+): Promise<(connector: ConnectorDefinition) => OfflineWorker> {
+  requireRelevant(workerOverrides)
+  const { strict } = policy
+  const properties = { ...worker, ...workerOverrides }
+  const { plugins } = await loadPlugins(
+    properties,
+    ({ message, level }) => {
+      // A Java worker's file lists directories of jars, whose classes are reported as unchecked.
+      if (level === 'error' || 'plugin.path' in workerOverrides) throw new ConfigError(message)
+    },
+    { plugins: bundled, modules: [] },
+  )
+  const isComplete = worker !== undefined
+  const main = await createOfflineWorker({ properties, isComplete, isLocal: true, strict }, plugins)
+  const byName = new Map<string | undefined, OfflineWorker>()
+  for (const resource of isComplete ? [] : resources) {
+    const findings = new Findings(resource, policy)
+    // Strimzi adds config providers of its own, so the resource does not list them all.
+    const settings = {
+      properties: { ...resource.config, ...workerOverrides },
+      strict,
+      isComplete: false,
+      isLocal: false,
+    }
+    try {
+      byName.set(resource.name, await createOfflineWorker(settings, plugins))
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      findings.add('invalid', null, redactText(error.message))
+    }
+    general.push(...findings.list())
+  }
+  return ({ cluster }) => byName.get(cluster) ?? main
+}
+
+function reportSharedNames(connectors: readonly CheckedConnector[]): void {
+  const first = new Map<string, ConnectorDefinition>()
+  for (const { definition, findings } of connectors) {
+    const other = first.get(definition.name)
+    if (other === undefined || definition.name === '') first.set(definition.name, definition)
+    else
+      findings.add(
+        'doubtful',
+        'name',
+        `the connector at ${other.path}:${other.line} has the same name`,
+      )
+  }
+}
+
+function verdictOf(findings: readonly Finding[]): Verdict {
+  if (findings.some(({ severity }) => severity === 'error')) return 'failed'
+  return findings.some(({ severity }) => severity === 'unchecked') ? 'incomplete' : 'passed'
+}
+
+function matcherOf(patterns: readonly string[]): (name: string) => boolean {
+  const sources = patterns.map((each) =>
+    each.replaceAll(/[^\w*]/g, '\\$&').replaceAll(/\*+/g, '.*'),
+  )
+  const pattern = new RegExp(`^(?:${sources.join('|')})$`)
+  return (name) => patterns.length > 0 && pattern.test(name)
+}

@@ -1,0 +1,68 @@
+import { addPrefix } from '../../src/base/with-prefix.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import {
+  BYTE_ARRAY_CONVERTER,
+  createTaskPlugins,
+  type TaskPlugins,
+} from '../runtime/task-plugins.ts'
+import {
+  lenientConfig,
+  type CheckedConnector,
+  type Component,
+  type Converter,
+} from './checked-connector.ts'
+
+/** These cannot fail, and cause no warning. */
+export const NEUTRAL_CONVERTERS: Properties = {
+  'key.converter': BYTE_ARRAY_CONVERTER,
+  'value.converter': BYTE_ARRAY_CONVERTER,
+  'header.converter': BYTE_ARRAY_CONVERTER,
+}
+
+/** A report shows the reference in such a setting, because its value may be a secret. */
+const COPIED_TO_RECORDS = /^transforms\..*\.(?:value|literal|secret|password)$/
+const REGISTRY_URL = 'schema.registry.url'
+/** With another value, a converter needs the schemas that the real registry has. */
+const EMPTY_REGISTRY: Properties = {
+  'auto.register.schemas': 'true',
+  'use.latest.version': 'false',
+  'use.schema.id': '-1',
+}
+
+interface OfflineOptions {
+  /** The name of the in-memory registry that replaces the real one. */
+  readonly registry: string
+  readonly warn: (message: string) => void
+}
+
+/** Creates a task's converters and transforms, which need no server. Throws `ConfigError`. */
+export function createOfflinePlugins(
+  { definition, worker, plugin, plugins, properties, converters }: CheckedConnector,
+  changes: Properties,
+  { registry, warn }: OfflineOptions,
+): TaskPlugins {
+  const offline: Record<string, string> = { ...properties }
+  for (const [name, submitted] of Object.entries(definition.config)) {
+    if (COPIED_TO_RECORDS.test(name)) offline[name] = submitted
+  }
+  for (const converter of Object.values(converters).filter(usesRegistry)) {
+    const { setting, prefix, settings, plugin: own } = converter
+    for (const name of Object.keys(offline)) if (name.startsWith(prefix)) delete offline[name]
+    const url: Properties = REGISTRY_URL in settings ? { [REGISTRY_URL]: `mock://${registry}` } : {}
+    Object.assign(offline, addPrefix(prefix, { ...settings, ...EMPTY_REGISTRY, ...url }))
+    offline[setting] = own?.className ?? ''
+  }
+  const config = lenientConfig(plugin, { ...offline, ...changes })
+  return createTaskPlugins(worker.config, config, plugins, { warn }, { warn }, warn)
+}
+
+export function usesRegistry({ plugin }: Component): boolean {
+  return plugin?.config.keys.has(REGISTRY_URL) === true
+}
+
+export function needsRegisteredSchemas(converter: Converter): boolean {
+  return (
+    usesRegistry(converter) &&
+    converter.settings['auto.register.schemas']?.trim().toLowerCase() === 'false'
+  )
+}

@@ -1,0 +1,45 @@
+// Validates the settings that a Java original or a Java client has, whether or not Kafkette has them.
+import { ConfigDef, setting, type ConfigKey } from '../../src/base/config-def.ts'
+import { invalidValue, type ConfigType } from '../../src/base/config-value.ts'
+import { ORIGINAL_SETTINGS } from './original-settings.ts'
+
+const definitions = new Map<string, ConfigDef>()
+
+/**
+ * `owner` is `producer`, `consumer`, `admin`, `topic` or a plugin class. For a class, the result
+ * has only the settings that Kafkette's plugin does not define.
+ */
+export function originalSettings(owner: string): ConfigDef {
+  const known = definitions.get(owner)
+  if (known !== undefined) return known
+  const rules = Object.hasOwn(ORIGINAL_SETTINGS, owner) ? ORIGINAL_SETTINGS[owner] : undefined
+  const keys = Object.entries(rules ?? {}).flatMap(([rule, names]) => {
+    const [, type = '', valid] = /^(\w+)(?: (.+))?$/.exec(rule) ?? []
+    return names
+      .split(' ')
+      .map((name) =>
+        setting(name, type as ConfigType, null, { valid, check: choiceCheck(name, valid) }),
+      )
+  })
+  const definition = new ConfigDef(keys)
+  definitions.set(owner, definition)
+  return definition
+}
+
+/** Returns null if the value is valid, or if the original has no such setting. */
+export function originalProblem(owner: string, name: string, text: string): string | null {
+  const definition = originalSettings(owner)
+  return definition.keys.has(name) ? definition.problemWith(name, text) : null
+}
+
+/** `valid` is not enforced if a choice has a hyphen, or a parameter after a colon. */
+function choiceCheck(name: string, valid = ''): ConfigKey['check'] {
+  const [, ignoresCase, list] = /^(\(case insensitive\) )?\[(.*, .*)\]$/.exec(valid) ?? []
+  if (list === undefined || !/[-:]/.test(list)) return undefined
+  const choices = list.replaceAll(/:[^,]*/g, ':P.+').replaceAll(', ', '|')
+  const pattern = new RegExp(`^(?:${choices})$`, ignoresCase === undefined ? '' : 'i')
+  return (value) =>
+    pattern.test(String(value))
+      ? null
+      : invalidValue(name, String(value), `String must be one of: ${list}`)
+}

@@ -1,0 +1,177 @@
+// Turns the JSON of a sample record into Connect data.
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import {
+  ExactNumber,
+  isJsonArray,
+  isJsonObject,
+  jsonText,
+  parseExactJson,
+  type Json,
+} from '../../src/base/exact-json.ts'
+import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
+import { redactText } from '../../src/base/redaction.ts'
+import { optionalSchema, Schema } from '../api/data/schema.ts'
+import { NULL_VALUE, type SchemaAndValue } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
+import { schemaFromJson } from '../converters/json-schema-reader.ts'
+import { jsonToData } from '../converters/json-value-reader.ts'
+
+type JsonObject = { readonly [name: string]: Json }
+
+const FIELDS = new Set(['topic', 'partition', 'timestamp', 'key', 'value', 'headers'])
+const MAX_SAMPLES = 100
+const MAX_DEPTH = 64
+/** 2024-01-01T00:00Z, as in `startConnector`. */
+const DEFAULT_TIMESTAMP_MS = 1_704_067_200_000
+
+export interface SampleRecord {
+  readonly topic: string | null
+  readonly partition: number | null
+  readonly timestampMs: number
+  readonly key: Json
+  readonly value: Json
+  readonly headers: readonly (readonly [name: string, value: Json])[]
+}
+
+/** Parses one record or a list. An object with other fields is a value. Throws `ConfigError`. */
+export function parseSamples(text: string): readonly SampleRecord[] {
+  const violation = findJsonLimitViolation(text)
+  if (violation !== null) throw new ConfigError(`sample record: ${violation}`)
+  let json: Json
+  try {
+    json = parseExactJson(text, true)
+  } catch (error) {
+    throw new ConfigError(`the sample record is not valid JSON: ${redactText(messageOf(error))}`)
+  }
+  const all = isJsonArray(json) ? json : [json]
+  if (all.length > 0 && all.length <= MAX_SAMPLES) return all.map(sampleOf)
+  throw new ConfigError(`expected 1 to ${MAX_SAMPLES} sample records, found ${all.length}`)
+}
+
+function sampleOf(json: Json): SampleRecord {
+  const isRecord =
+    isJsonObject(json) && 'value' in json && Object.keys(json).every((name) => FIELDS.has(name))
+  const fields: JsonObject = isRecord ? json : { value: json }
+  const {
+    topic = null,
+    partition = null,
+    timestamp = DEFAULT_TIMESTAMP_MS,
+    key = null,
+    value = null,
+    headers = {},
+  } = fields
+  if (topic !== null && typeof topic !== 'string') throw wrongField('topic', 'a string')
+  if (partition !== null && typeof partition !== 'number')
+    throw wrongField('partition', 'an integer')
+  if (typeof timestamp !== 'number') throw wrongField('timestamp', 'milliseconds since the epoch')
+  if (!isJsonObject(headers)) throw wrongField('headers', 'an object')
+  return { topic, partition, timestampMs: timestamp, key, value, headers: Object.entries(headers) }
+}
+
+function wrongField(name: string, expected: string): ConfigError {
+  return new ConfigError(`the "${name}" of a sample record must be ${expected}`)
+}
+
+/**
+ * Uses the schema of a JsonConverter envelope, or else infers one whose fields are all optional.
+ * `name` is that of the outermost struct. Throws `DataError`.
+ */
+export function toData(json: Json, name: string): SchemaAndValue {
+  if (json === null) return NULL_VALUE
+  if (!isJsonObject(json)) return jsonToData(inferSchema([json], name, 0), json, false)
+  if (hasSchema(json))
+    return jsonToData(schemaFromJson(json.schema ?? null, false), json.payload ?? null, false)
+  if (!isChangeEvent(json))
+    return jsonToData(inferSchema([json], name, 0).with({ optional: false }), json, false)
+  // Both states of a row have one schema, even if one of them is null.
+  const row = inferSchema([json.before ?? null, json.after ?? null], `${name}.Value`, 0)
+  const event = { before: null, after: null, ...json }
+  const fields = inferSchema([event], name, 0).fields.map((field) =>
+    field.name === 'before' || field.name === 'after' ? { ...field, schema: row } : field,
+  )
+  return jsonToData(new Schema('STRUCT', { name: `${name}.Envelope`, fields }), event, false)
+}
+
+interface EventOrigin {
+  readonly topic: string
+  readonly timestampMs: number
+  /** Debezium's MongoDB connector writes each document as a JSON string. */
+  readonly hasDocuments: boolean
+}
+
+/** Wraps a row in the change event of an insert. Any other value is returned as it is. */
+export function toChangeEvent(json: Json, { topic, timestampMs, hasDocuments }: EventOrigin): Json {
+  if (!isJsonObject(json) || hasSchema(json) || isChangeEvent(json)) return json
+  const [name = '', schema = '', table = ''] = topic.split('.')
+  const time = {
+    ts_ms: timestampMs,
+    ts_us: timestampMs * 1000,
+    ts_ns: BigInt(timestampMs) * 1_000_000n,
+  }
+  const position = {
+    txId: 1,
+    lsn: 1,
+    server_id: 1,
+    gtid: null,
+    file: 'binlog.000001',
+    pos: 1,
+    row: 0,
+  }
+  const own: JsonObject = hasDocuments
+    ? { collection: table, ord: 1 }
+    : { schema, table, ...position }
+  const source = { name, ...time, snapshot: 'false', db: schema, ...own }
+  const state: JsonObject = hasDocuments
+    ? { after: jsonText(json), updateDescription: null }
+    : { after: json }
+  return { before: null, ...state, source, op: 'c', ...time }
+}
+
+/** The bytes of a key, value or header. A string is written without quotes unless `isJson`. */
+export function toBytes(json: Json, isJson: boolean): Buffer | null {
+  if (json === null) return null
+  return Buffer.from(typeof json === 'string' && !isJson ? json : jsonText(json))
+}
+
+function hasSchema(json: JsonObject): boolean {
+  return Object.keys(json).sort().join() === 'payload,schema'
+}
+
+function isChangeEvent(json: JsonObject): boolean {
+  return typeof json.op === 'string' && ('before' in json || 'after' in json)
+}
+
+/** Returns one schema for all the values. */
+function inferSchema(values: readonly Json[], name: string, depth: number): Schema {
+  if (depth > MAX_DEPTH)
+    throw new DataError(`The sample is nested more than ${MAX_DEPTH} levels deep`)
+  const present = values.filter((value) => value !== null)
+  const isInteger = (value: Json): boolean => typeof value === 'number' || typeof value === 'bigint'
+  if (present.every((value) => typeof value === 'string')) return optionalSchema('STRING')
+  if (present.every((value) => typeof value === 'boolean')) return optionalSchema('BOOLEAN')
+  if (present.every(isInteger)) return optionalSchema('INT64')
+  if (present.every((value) => isInteger(value) || value instanceof ExactNumber))
+    return optionalSchema('FLOAT64')
+  if (present.every(isJsonArray)) {
+    return new Schema('ARRAY', {
+      optional: true,
+      valueSchema: inferSchema(
+        present.flatMap((items): readonly Json[] => items),
+        name,
+        depth + 1,
+      ),
+    })
+  }
+  const objects = present.filter(isJsonObject)
+  if (objects.length < present.length)
+    throw new DataError(`The values of ${name} in the sample have different types`)
+  const fields = [...new Set(objects.flatMap((object) => Object.keys(object)))].map((field) => ({
+    name: field,
+    schema: inferSchema(
+      objects.map((object) => (Object.hasOwn(object, field) ? (object[field] ?? null) : null)),
+      `${name}.${field.replaceAll(/\W/g, '_')}`,
+      depth + 1,
+    ),
+  }))
+  return new Schema('STRUCT', { optional: true, name, fields })
+}

@@ -1,0 +1,120 @@
+// A stand-in accepts every setting, so that the rest of its connector can still be validated.
+import { distance } from 'fastest-levenshtein'
+import { ConfigDef } from '../../src/base/config-def.ts'
+import { ConnectError } from '../api/errors.ts'
+import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
+import { classNamed } from '../config/plugin-settings.ts'
+import { Plugins } from '../plugins/plugins.ts'
+import type { Findings } from './findings.ts'
+import { hasPlaceholder } from './placeholders.ts'
+
+type StandInKind = 'source' | 'sink' | 'converter' | 'transform' | 'predicate'
+
+const NO_SETTINGS = new ConfigDef([])
+const CLASS_NAME = /^[\p{L}_][\p{L}\d_$]*(?:\.[\p{L}\d_$]+)*$/u
+/** Kafkette has every plugin of these packages. */
+const COMPLETE_PACKAGES =
+  /^org\.apache\.kafka\.connect\.(?:transforms|json|storage|converters|file|mirror)\./
+
+/** A setting that names a plugin class. */
+export interface ClassSetting {
+  readonly name: string
+  readonly className: string
+  readonly kind: StandInKind
+  readonly isInherited?: boolean
+}
+
+export function isStandIn(plugin: AnyPlugin): boolean {
+  return plugin.config === NO_SETTINGS
+}
+
+export function guessConnectorKind(properties: Properties): 'source' | 'sink' {
+  const named = /Sink|Source/.exec(simpleName(properties['connector.class'] ?? ''))?.[0]
+  if (named !== undefined) return named === 'Sink' ? 'sink' : 'source'
+  return 'topics' in properties || 'topics.regex' in properties ? 'sink' : 'source'
+}
+
+/** Reports each class that is not installed, and returns the plugins with stand-ins for them. */
+export function addStandIns(
+  installed: readonly AnyPlugin[],
+  settings: readonly ClassSetting[],
+  findings: Findings,
+): Plugins {
+  const plugins = new Plugins(installed)
+  const missing = settings.filter(
+    ({ className }) => className !== '' && classNamed(plugins, className) === null,
+  )
+  for (const each of missing) reportMissing(each, plugins, findings)
+  // An installed plugin wins if a stand-in has the same simple name.
+  return missing.length === 0 ? plugins : new Plugins([...missing.map(createStandIn), ...installed])
+}
+
+function reportMissing(setting: ClassSetting, plugins: Plugins, findings: Findings): void {
+  const { name, className, isInherited = false } = setting
+  if (hasPlaceholder(className) && !isInherited) return
+  const subject = `${isInherited ? "the worker's " : ''}${name}`
+  const suggestion = intendedClass(setting, plugins)
+  if (suggestion !== undefined) {
+    const message = `${subject}: the class ${className} does not exist (did you mean "${suggestion}"?)`
+    findings.add('invalid', name, message, { suggestion })
+  } else if (!CLASS_NAME.test(className) && !hasPlaceholder(className)) {
+    findings.add('invalid', name, `${subject} is not a valid class name`)
+  } else if (COMPLETE_PACKAGES.test(className)) {
+    findings.add('invalid', name, `${subject}: Apache Kafka has no class ${className}`)
+  } else {
+    const message = `${subject}: Kafkette does not have ${className}, so its settings and its effect on records were not checked`
+    findings.add('unchecked', name, message)
+  }
+}
+
+/** Only a very similar name counts, because other vendors' classes often have similar names. */
+function intendedClass({ className, kind }: ClassSetting, plugins: Plugins): string | undefined {
+  const isConnector = kind === 'source' || kind === 'sink'
+  const all = plugins.ofKinds(isConnector ? ['source', 'sink'] : [kind])
+  const names = all.map((plugin) => plugin.className)
+  const candidates = className.includes('.')
+    ? names
+    : names.map(simpleName).flatMap((name) => [name, name.replace(/Conve?\w+r$|Connector$/, '')])
+  const isApache = className.startsWith('org.apache.kafka.')
+  const edits = (name: string): number => distance(name.toLowerCase(), className.toLowerCase())
+  const [nearest] = candidates.toSorted((a, b) => edits(a) - edits(b))
+  if (nearest !== undefined && edits(nearest) <= (className.length < 12 ? 1 : 2)) return nearest
+  return candidates.find(
+    (name) =>
+      name === `${className}$Value` || (isApache && simpleName(name) === simpleName(className)),
+  )
+}
+
+function createStandIn({ className, kind }: ClassSetting): AnyPlugin {
+  const base = { className, version: 'unknown', config: NO_SETTINGS, knowsSetting: () => true }
+  const fail = (): never => {
+    throw new ConnectError(`Kafkette does not have ${className}`)
+  }
+  switch (kind) {
+    case 'source':
+    case 'sink':
+      return { ...base, kind, create: () => PERMISSIVE_CONNECTOR, createTask: fail }
+    case 'converter': {
+      const headers = { fromConnectHeader: fail, toConnectHeader: fail }
+      return {
+        ...base,
+        kind,
+        create: () => ({ fromConnectData: fail, toConnectData: fail, ...headers }),
+      }
+    }
+    case 'transform':
+      return { ...base, kind, create: () => ({ apply: fail }) }
+    case 'predicate':
+      return { ...base, kind, create: () => ({ test: fail }) }
+  }
+}
+
+const PERMISSIVE_CONNECTOR = {
+  taskConfigs: () => [],
+  exactlyOnceSupport: () => 'supported' as const,
+  canDefineTransactionBoundaries: () => true,
+}
+
+export function simpleName(className: string): string {
+  return className.slice(className.lastIndexOf('.') + 1)
+}

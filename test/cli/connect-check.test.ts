@@ -1,0 +1,56 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { kafkette } from '../support/process/cli-process.ts'
+import { ServerFolder } from '../support/process/server-files.ts'
+
+const SINK = 'name=sink\nconnector.class=FileStreamSink\ntopics=orders\n'
+
+it('prints findings and a sample record, writes JUnit XML, and exits with 1', async () => {
+  using folder = new ServerFolder()
+  const [file, worker, junit] = ['sink.properties', 'worker.properties', 'junit.xml'].map((name) =>
+    join(folder.path, name),
+  ) as [string, string, string]
+  writeFileSync(
+    file,
+    `${SINK}task.max=2\ntransforms=h\ntransforms.h.type=HoistField$Value\ntransforms.h.field=line`,
+  )
+  writeFileSync(worker, 'value.converter=StringConverter\nplugin.path=/usr/share/no-such-jars')
+  await using check = kafkette(
+    'connect',
+    'check',
+    file,
+    '--worker',
+    worker,
+    '--record',
+    '"text"',
+    '--junit',
+    junit,
+  )
+  const { code, stdout } = await check.end()
+  expect(stdout).toContain(
+    `${file}:4: error: task.max is not a setting of FileStreamSinkConnector (did you mean "tasks.max"?)`,
+  )
+  expect(stdout).toMatch(/transform h \(HoistField\$Value\)\n +value +\{"line":"text"\}/)
+  expect(readFileSync(junit, 'utf8')).toMatch(/tests="1" failures="1"[^]*type="misspelled"/)
+  expect(code).toBe(1)
+})
+
+it('exits with 3 if a class is missing, and loads it from --plugin-path', async () => {
+  using folder = new ServerFolder()
+  const [file, plugin] = [join(folder.path, 'sink.properties'), join(folder.path, 'own.mjs')]
+  writeFileSync(file, `${SINK}team=a\ntransforms=own\ntransforms.own.type=example.Own`)
+  writeFileSync(
+    plugin,
+    `export const own = { kind: 'transform', className: 'example.Own', version: '1',
+      config: { keys: new Map(), parse() {} }, create: () => ({ apply: (record) => record }) }`,
+  )
+  for (const [flags, verdict, code] of [
+    [[], 'incomplete', 3],
+    [['--plugin-path', plugin], 'passed', 0],
+  ] as const) {
+    await using check = kafkette('connect', 'check', file, '--json', '--no-strict', ...flags)
+    const end = await check.end()
+    expect([JSON.parse(end.stdout), end.code]).toMatchObject([{ verdict, strict: false }, code])
+  }
+})
