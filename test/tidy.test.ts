@@ -185,6 +185,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'registry/client',
     'registry/formats',
   ],
+  'connectors/debezium/signals/kafka-channel.ts': [
+    'src/base',
+    'src/client',
+    'connect/api',
+    'connectors',
+  ],
   'connectors/index.ts': ['connectors', 'connect/api', 'mirror/plugins.ts'],
   mirror: [...CONNECT, 'src/real'],
   streams: [...CORE, 'src/client', 'src/real'],

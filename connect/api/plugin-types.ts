@@ -79,6 +79,8 @@ export interface PluginContext extends PluginMode {
   warn(message: string): void
   /** @internal Logs a `plugin.differs` warning. See `followsOriginal`. */
   readonly reportDifference?: (message: string) => void
+  /** @internal Logs at the level `info`. */
+  readonly inform?: (message: string) => void
 }
 
 /** The services that the worker provides to every task. */

@@ -52,6 +52,7 @@ export function pluginContext(worker: WorkerConfig, log: WorkerLogger): PluginCo
   return {
     ...pluginMode(worker),
     warn: (message) => log.emit('warning', 'warn', message),
+    inform: (message) => log.emit('warning', 'info', message),
     reportDifference: (message) => log.emit('plugin.differs', 'warn', message),
   }
 }

@@ -7,6 +7,7 @@ import { mysqlSettings } from './mysql/mysql-settings.ts'
 import { readOffset } from './mysql/offsets.ts'
 import { checkAlteredOffsets } from './postgres/offsets.ts'
 import { POSTGRES_SETTINGS } from './postgres/postgres-settings.ts'
+import { checkProgress } from './signals/snapshot-progress.ts'
 import { eventRouterPlugin } from './transforms/event-router.ts'
 import { extractNewRecordStatePlugin } from './transforms/extract-new-record-state.ts'
 import { logicalTopicRouterPlugins } from './transforms/logical-topic-router.ts'
@@ -28,7 +29,11 @@ export const debeziumMysqlPlugin: SourceConnectorPlugin = lazySourcePlugin({
   loadTask: async () => (await import('./mysql/mysql-session.ts')).createMysqlTask(),
   exactlyOnceSupport: () => 'supported',
   alterOffsets: (_properties, offsets) => {
-    for (const { offset } of offsets) if (offset !== null) readOffset(offset)
+    for (const { offset } of offsets) {
+      if (offset === null) continue
+      readOffset(offset)
+      checkProgress(offset)
+    }
     return true
   },
 })

@@ -8,6 +8,8 @@ import type {
 } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isUnknownHost } from '../../common/driver-errors.ts'
+import { Signals } from '../signals/signals.ts'
+import { withoutProgress } from '../signals/snapshot-progress.ts'
 import { ChangeEmitter } from './change-emitter.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
@@ -35,7 +37,7 @@ export interface Capture {
   /** `postgresql`, `mysql` or `mongodb`. */
   readonly connector: string
   readonly values: CaptureValues
-  createSession(emitter: ChangeEmitter): CaptureSession
+  createSession(emitter: ChangeEmitter, signals: Signals): CaptureSession
   /** Whether reconnecting may help. */
   isRetriable(error: unknown): boolean
 }
@@ -44,6 +46,7 @@ interface Running {
   readonly capture: Capture
   readonly context: SourceTaskContext
   readonly emitter: ChangeEmitter
+  readonly signals: Signals
 }
 
 /** Reads in the background, reconnects after failures, and hands the queued records to `poll`. */
@@ -66,7 +69,8 @@ export class CaptureTask implements SourceTask {
   start(properties: Properties, context: SourceTaskContext): void {
     const capture = this.#configure(properties, context)
     const emitter = new ChangeEmitter(capture.connector, capture.values, context)
-    this.#running = { capture, context, emitter }
+    const signals = new Signals(capture.values, properties, emitter, context)
+    this.#running = { capture, context, emitter, signals }
     this.#read(this.#running).catch((error: unknown) => {
       this.#failure = { error }
       emitter.queue.wake()
@@ -96,7 +100,10 @@ export class CaptureTask implements SourceTask {
 
   commit(): void {
     const offset = this.#running?.context.offset(this.#running.emitter.partition) ?? null
-    if (offset !== null) this.#session?.committed?.(offset)
+    if (offset === null) return
+    this.#running?.signals.committed(offset)
+    // Notifications may store an offset before the first position.
+    if (Object.keys(withoutProgress(offset)).length > 0) this.#session?.committed?.(offset)
   }
 
   async stop(): Promise<void> {
@@ -106,16 +113,18 @@ export class CaptureTask implements SourceTask {
       if (!wasKilled) await this.#session?.stop?.()
     } finally {
       this.onWorkerKill()
+      await this.#running?.signals.close()
     }
   }
 
   onWorkerKill(): void {
     this.#isEnded = true
     this.#session?.destroy()
+    void this.#running?.signals.close()
     this.#running?.emitter.queue.releaseReader()
   }
 
-  async #read({ capture, context, emitter }: Running): Promise<void> {
+  async #read({ capture, context, emitter, signals }: Running): Promise<void> {
     const { 'errors.max.retries': maxRetries, 'retriable.restart.connector.wait.ms': waitMs } =
       capture.values
     // A new connector that cannot connect probably has a wrong address, so it fails at once.
@@ -123,7 +132,7 @@ export class CaptureTask implements SourceTask {
     let retries = 0
     const onConnected = (): void => void (hasConnected = true)
     while (!this.#isEnded && !context.signal.aborted) {
-      const session = capture.createSession(emitter)
+      const session = capture.createSession(emitter, signals)
       const startOffset = emitter.offset
       this.#session = session
       const run = session.run(onConnected)

@@ -44,6 +44,13 @@ export interface CapturedTable<Raw> {
   valueOf(row: Row<Raw>): Struct
 }
 
+/** The tables that an initial or blocking snapshot reads. */
+export interface SnapshotSelection {
+  includes(tableId: string): boolean
+  /** The user's replacement for the query that reads a table. */
+  queryOf(tableId: string): string | null
+}
+
 interface FieldReader<Raw> {
   readonly name: string
   readonly schema: Schema
@@ -88,13 +95,12 @@ export class TableCompiler {
     return this.#includesTable(`${namespace}.${table}`)
   }
 
-  /** Applies `snapshot.include.collection.list`. */
-  snapshots(tableId: string): boolean {
-    return this.#snapshots(tableId)
+  /** Applies `snapshot.include.collection.list` and `snapshot.select.statement.overrides`. */
+  get initialSelection(): SnapshotSelection {
+    return { includes: this.#snapshots, queryOf: (tableId) => this.#snapshotOverride(tableId) }
   }
 
-  /** Returns the user's snapshot query for a table, if there is one. */
-  snapshotOverride(tableId: string): string | null {
+  #snapshotOverride(tableId: string): string | null {
     const name = this.#values['snapshot.select.statement.overrides'].find(
       (each) => each.replaceAll(/["`]/g, '') === tableId,
     )
@@ -105,14 +111,16 @@ export class TableCompiler {
   /** Whether records need the column. A snapshot need not select the others. */
   needsColumn<Raw>(table: TableDefinition<Raw>, column: Column<Raw>): boolean {
     const isIncluded = this.#includesColumn(`${table.namespace}.${table.name}.${column.name}`)
-    return column.type !== null && (isIncluded || this.#keyOf(table).includes(column))
+    return column.type !== null && (isIncluded || this.keyColumnsOf(table).includes(column))
   }
 
   compile<Raw>(table: TableDefinition<Raw>): CapturedTable<Raw> {
     const id = `${table.namespace}.${table.name}`
     const topic = tableTopic(this.#values, table.namespace, table.name)
     const nameOf = (suffix: string): string => adjustSchemaName(this.#values, `${topic}.${suffix}`)
-    const keys = this.#keyOf(table).flatMap((column) => this.#reader(table, column, column.type))
+    const keys = this.keyColumnsOf(table).flatMap((column) =>
+      this.#reader(table, column, column.type),
+    )
     const fields = table.columns.flatMap((column) => {
       if (column.type === null || !this.#includesColumn(`${id}.${column.name}`)) return []
       return this.#reader(table, column, this.#rules.apply(id, column, column.type))
@@ -135,7 +143,8 @@ export class TableCompiler {
     }
   }
 
-  #keyOf<Raw>({ namespace, name, columns, primaryKey }: TableDefinition<Raw>): Column<Raw>[] {
+  /** The columns in `message.key.columns`, or else those of the primary key. */
+  keyColumnsOf<Raw>({ namespace, name, columns, primaryKey }: TableDefinition<Raw>): Column<Raw>[] {
     const custom = this.#keyColumns.flatMap((matches) =>
       columns.filter((column) => matches(`${namespace}.${name}.${column.name}`)),
     )

@@ -91,6 +91,11 @@ export class ChangeEmitter {
    * transaction metadata, but nothing is queued.
    */
   isReplaying = false
+  /** The entries that an incremental snapshot and the Kafka signal channel add to every offset. */
+  progress: SourceMap | null = null
+  signalPosition: SourceMap | null = null
+  /** Sees the records of each change before they are queued. */
+  onChange: ((tableId: string, messages: readonly Message[]) => void) | null = null
   readonly #values: CaptureValues
   readonly #context: SourceTaskContext
   readonly #skipped: ReadonlySet<string>
@@ -107,7 +112,9 @@ export class ChangeEmitter {
     this.#skipped = new Set(values['skipped.operations'].map((op) => op.toLowerCase()))
     this.queue = new RecordQueue(values)
     this.partition = { [connector === 'mongodb' ? 'server_id' : 'server']: values['topic.prefix'] }
-    this.#offset = context.offset(this.partition)
+    const stored = context.offset(this.partition)
+    // A notification before the first position stores an empty offset.
+    this.#offset = Object.keys(stored ?? {}).length === 0 ? null : stored
     this.#partial = this.#offset?.[PARTIAL]?.toString() ?? null
     const entries = Object.entries({
       connectorLogicalName: values['topic.prefix'],
@@ -146,6 +153,7 @@ export class ChangeEmitter {
     } catch (error) {
       this.skipOrThrow(error)
     }
+    if (!this.isReplaying) this.onChange?.(change.table.id, messages)
     const bytes = sizeOf(change.before) + sizeOf(change.after)
     this.sendAll(messages, change.offset, bytes, change.id)
   }
@@ -176,10 +184,14 @@ export class ChangeEmitter {
   send(message: Message, offset: SourceMap, bytes = 0): void {
     if (this.isReplaying) return
     const { topic, partition = null, key, value, headers = NO_HEADERS } = message
+    const { progress, signalPosition } = this
     this.#offset = offset
     const record = {
       sourcePartition: this.partition,
-      sourceOffset: offset,
+      sourceOffset:
+        (progress ?? signalPosition) === null
+          ? offset
+          : { ...offset, ...progress, ...signalPosition },
       topic,
       kafkaPartition: partition,
       keySchema: key?.schema ?? null,
@@ -190,6 +202,13 @@ export class ChangeEmitter {
       headers,
     }
     this.queue.push(record, bytes)
+  }
+
+  /** Queues a record with the current offset, even if there is none yet. */
+  sendInPlace(message: Message): void {
+    const offset = this.#offset
+    this.send(message, offset ?? {})
+    this.#offset = offset
   }
 
   /** Queues a heartbeat with the current offset, if heartbeats are enabled. */
@@ -257,7 +276,7 @@ export class ChangeEmitter {
     const nowMs = Math.floor(this.#context.nowMs())
     if (nowMs !== this.#nowMs) this.#nowNanos = BigInt(nowMs) * 1_000_000n
     this.#nowMs = nowMs
-    const block = this.countEvent(table.id, transactionId)
+    const block = op === 'r' ? null : this.countEvent(table.id, transactionId)
     const fields = [before, after, source, block, op, nowMs, nowMs * 1000, this.#nowNanos]
     const message = { topic, key, value: structOf(envelopeSchema, fields), headers }
     if (op !== 'd' || !this.#values['tombstones.on.delete']) return [message]

@@ -20,6 +20,7 @@ export type SnapshotMarker =
   | 'last_in_data_collection'
   | 'last'
   | 'false'
+  | 'incremental'
 
 export const TRANSACTION_BLOCK = structSchema(
   { id: STRING_SCHEMA, total_order: INT64_SCHEMA, data_collection_order: INT64_SCHEMA },

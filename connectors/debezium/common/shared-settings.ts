@@ -8,6 +8,7 @@ import {
   type SettingProblem,
   type SettingTable,
 } from '../../../connect/api/connector-settings.ts'
+import { SIGNAL_FAMILIES, SIGNAL_INEFFECTIVE, SIGNAL_SETTINGS } from '../signals/signal-settings.ts'
 import { COLUMN_RULE_FAMILIES, columnRuleProblems } from './column-rules.ts'
 import { keyColumnPatterns, patternListProblem } from './name-filters.ts'
 
@@ -261,6 +262,7 @@ export const SHARED_SETTINGS = {
     valid: '[0,...]',
     documentation: 'The delay before a reconnect.',
   },
+  ...SIGNAL_SETTINGS,
 } as const satisfies SettingTable
 
 export type SharedValues = ValuesOf<typeof SHARED_SETTINGS>
@@ -277,7 +279,11 @@ export type CaptureValues = Omit<
   | 'unavailable.value.placeholder'
 >
 
-export const SHARED_FAMILIES = [...COLUMN_RULE_FAMILIES, 'snapshot.select.statement.overrides.*']
+export const SHARED_FAMILIES = [
+  ...COLUMN_RULE_FAMILIES,
+  ...SIGNAL_FAMILIES,
+  'snapshot.select.statement.overrides.*',
+]
 
 export const SHARED_RENAMED = {
   'database.server.name': 'topic.prefix',
@@ -305,20 +311,10 @@ export const SHARED_INEFFECTIVE: readonly MissingSettings[] = [
     names: 'custom.metric.tags statistics.metrics.enabled openlineage.integration.*',
     reason: 'The connector reports only the metrics of Kafka Connect.',
   },
-  {
-    names:
-      'signal.kafka.* signal.consumer.* signal.poll.interval.ms signal.emit.* incremental.snapshot.*',
-    reason: 'Signals and incremental snapshots are not implemented.',
-  },
+  ...SIGNAL_INEFFECTIVE,
 ]
 
 export const SHARED_UNSUPPORTED: readonly MissingSettings[] = [
-  {
-    names: 'signal.data.collection signal.enabled.channels',
-    accepted: ['source'],
-    reason: 'Signals and incremental snapshots are not implemented.',
-  },
-  { names: 'notification.*', accepted: ['log'], reason: 'Notifications are not implemented.' },
   {
     names: `converters post.processors sourceinfo.struct.maker transaction.metadata.factory
       topic.naming.strategy snapshot.query.mode snapshot.*.custom.name`,

@@ -2,7 +2,10 @@ import type { Struct } from '../../../connect/api/data/struct.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
-import type { ChangeEmitter } from '../common/change-emitter.ts'
+import type { Change, ChangeEmitter } from '../common/change-emitter.ts'
+import type { SnapshotMarker } from '../common/envelope.ts'
+import type { Signals } from '../signals/signals.ts'
+import type { SnapshotSource } from '../signals/snapshot-source.ts'
 import type { DumpStart } from './binlog/binlog-dump.ts'
 import { Cursor } from './binlog/cursor.ts'
 import {
@@ -18,7 +21,8 @@ import {
 import { GtidSet } from './binlog/gtid-set.ts'
 import { readTableMap } from './binlog/row-decoder.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import { emptyTable, type Catalog, type TableName } from './catalog.ts'
+import { emptyTable, qualifiedName, type Catalog, type TableName } from './catalog.ts'
+import type { Cell } from './cells.ts'
 import { applyStatement, isDml, type SchemaChange, type Statement } from './ddl/statements.ts'
 import { recoverDefinitions } from './definition-recovery.ts'
 import { isLaterFile, writeOffset, type BinlogPosition, type Offset } from './offsets.ts'
@@ -45,6 +49,9 @@ export class BinlogStream {
   readonly #scope: CaptureScope
   readonly #server: Server
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
+  /** The rows of the signal table in the current event. */
+  readonly #signalRows: Change<Cell>[] = []
   readonly #catalog: Catalog
   readonly #start: Offset
   readonly #tables: TableMaps
@@ -54,6 +61,9 @@ export class BinlogStream {
   #gtids: GtidSet | null
   #completedGtids: string | null
   #gtid: string | null = null
+  /** Unlike `#gtid`, these outlast their transaction. */
+  #lastGtid: string | null = null
+  #lastEvent: Pick<BinlogEvent, 'serverId' | 'file' | 'position' | 'end'>
   #commitMicros = 0
   #query: string | null = null
   #transaction: Transaction | null = null
@@ -64,12 +74,15 @@ export class BinlogStream {
     scope: CaptureScope,
     server: Server,
     emitter: ChangeEmitter,
+    signals: Signals,
     catalog: Catalog,
     start: Offset,
   ) {
     this.#scope = scope
     this.#server = server
     this.#emitter = emitter
+    this.#signals = signals
+    this.#lastEvent = { ...start, serverId: 0, end: start.position }
     this.#catalog = catalog
     this.#start = start
     this.#position = start
@@ -81,8 +94,29 @@ export class BinlogStream {
     this.#isResuming = start.events > 0
   }
 
+  /** The GTID of the latest transaction. */
+  get lastGtid(): string | null {
+    return this.#lastGtid
+  }
+
+  /** Whether all transactions before a position have been processed. */
+  hasReached({ file, position }: BinlogPosition): boolean {
+    const last = this.#lastEvent
+    if (this.#transaction !== null) return false
+    return last.file === file ? last.end >= position : isLaterFile(last.file, file)
+  }
+
+  /** The `source` of a record of an incremental or blocking snapshot, at the stream's position. */
+  snapshotSourceOf(database: string, table: string | null, marker: SnapshotMarker): Struct {
+    const { serverId, file, position } = this.#lastEvent
+    const threadId = this.#transaction?.threadId ?? null
+    const own = [table, serverId, this.#lastGtid, file, position, 0, threadId, null]
+    const micros = Math.floor(this.#scope.context.nowMs()) * 1000
+    return this.#scope.source.create(micros, marker, database, null, own)
+  }
+
   /** Rejects when the connection ends. `onStarted` is called once the server has accepted. */
-  async run(serverId: number, onStarted: () => void): Promise<void> {
+  async run(serverId: number, source: SnapshotSource, onStarted: () => void): Promise<void> {
     const { queue } = this.#emitter
     const request = {
       ...this.#start,
@@ -92,14 +126,18 @@ export class BinlogStream {
       timeoutMs: this.#scope.values['connect.keep.alive.interval.ms'],
     }
     if (this.#start.history === null) await this.#recoverCatalog(request)
-    for await (const events of this.#server.dump(request)) {
+    for await (const events of this.#signals.interleave(source, this.#server.dump(request))) {
       if (events.length > 0) onStarted()
       for (const event of events) {
         if (event.type === EventType.TABLE_MAP) {
           const map = readTableMap(event.body)
           if (!this.#tables.add(map)) await this.#tables.resolve(map, this.#transaction ?? event)
         }
+        if (event.end !== 0 && event.type !== EventType.FORMAT_DESCRIPTION) this.#lastEvent = event
         this.#process(event)
+        if (this.#signalRows.length > 0) {
+          for (const change of this.#signalRows.splice(0)) await this.#signals.receiveRow(change)
+        }
         if (queue.isFull) await queue.whenSpace()
       }
     }
@@ -142,7 +180,8 @@ export class BinlogStream {
     else if (type === EventType.ROTATE) this.#rotate(event)
     else if (type === EventType.GTID) this.#startGtid(event)
     else if (type === EventType.MARIADB_GTID) {
-      this.#gtid = `${body.readUInt32LE(8)}-${event.serverId}-${body.readBigUInt64LE(0)}`
+      this.#gtid =
+        this.#lastGtid = `${body.readUInt32LE(8)}-${event.serverId}-${body.readBigUInt64LE(0)}`
       if ((body.readUInt8(12) & STANDALONE_FLAG) === 0) this.#begin(event, null)
     } else if (type === EventType.TAGGED_GTID || type === EventType.ANONYMOUS_GTID) {
       // The set would be incomplete from here on, so offsets fall back to the file and position.
@@ -161,7 +200,7 @@ export class BinlogStream {
 
   #startGtid({ body }: BinlogEvent): void {
     const { uuid, sequence, commitMicros } = readGtid(body)
-    this.#gtid = `${uuid}:${sequence}`
+    this.#gtid = this.#lastGtid = `${uuid}:${sequence}`
     this.#commitMicros = commitMicros
     this.#gtids?.add(uuid, sequence)
   }
@@ -210,6 +249,7 @@ export class BinlogStream {
     const { definition, captured, decoder } = table
     const { operation: op } = format
     const { events, delivered } = transaction
+    const isSignal = captured.id === this.#signals.tableId
     const cursor = readRows(event.body, format, captured.id)
     for (let row = 0; cursor.at < cursor.bytes.length; row++) {
       if (events === delivered.events) this.#emitter.isReplaying = row < delivered.rows
@@ -218,7 +258,9 @@ export class BinlogStream {
       const source = this.#sourceOf(event, definition.database, definition.name, row)
       const offset = this.#offsetOf(event, transaction, events, row + 1)
       const id = op === 'c' ? undefined : `${event.file}:${transaction.position}:${events}:${row}`
-      this.#emitter.change({ table: captured, op, before, after, source, offset, id })
+      const change = { table: captured, op, before, after, source, offset, id }
+      if (isSignal && !this.#emitter.isReplaying) this.#signalRows.push(change)
+      else this.#emitter.change(change)
     }
   }
 
@@ -230,6 +272,12 @@ export class BinlogStream {
     if (this.#transaction === null) this.#commitMicros -= this.#commitMicros % 1000
     const changes = applyStatement(this.#catalog, statement)
     if (changes.length > 0) this.#tables.forgetDefinitions()
+    for (const change of changes) {
+      if (change.type === 'DATABASE') continue
+      this.#signals.onSchemaChange(qualifiedName(change))
+      if (change.previous !== undefined)
+        this.#signals.onSchemaChange(qualifiedName(change.previous))
+    }
     const previous = emitter.offset
     const open = this.#transaction
     const offset =

@@ -8,6 +8,7 @@ import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-
 import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
+import { signalTableOf } from '../signals/signal-settings.ts'
 import type { Catalog, Table, TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { definitionOf } from './connect-types.ts'
@@ -21,12 +22,15 @@ export class CaptureScope {
   readonly context: SourceTaskContext
   readonly source: SourceBlock
   readonly compiler: TableCompiler
+  /** It is captured regardless of the include and exclude lists. */
+  readonly signalTable: readonly [string, string] | null
   readonly #includesDatabase: NameFilter
   readonly #compiled = new WeakMap<Table, CapturedTable<Cell>>()
 
   constructor(values: MysqlValues, properties: Properties, context: SourceTaskContext) {
     this.values = values
     this.context = context
+    this.signalTable = signalTableOf(values)
     this.source = new SourceBlock('mysql', values['topic.prefix'], {
       table: optionalSchema('STRING'),
       server_id: INT64_SCHEMA,
@@ -46,6 +50,7 @@ export class CaptureScope {
   }
 
   captures({ database, name }: TableName): boolean {
+    if (this.signalTable?.[0] === database && this.signalTable[1] === name) return true
     if (this.#isIgnored(database) || !this.#includesDatabase(database)) return false
     return this.compiler.includes(database, name)
   }
@@ -60,7 +65,7 @@ export class CaptureScope {
     const isCapturedOnly =
       this.values['schema.history.internal.store.only.captured.databases.ddl'] ||
       this.values['schema.history.internal.store.only.captured.tables.ddl']
-    if (database === '') return true
+    if (database === '' || database === this.signalTable?.[0]) return true
     return !this.#isIgnored(database) && (!isCapturedOnly || this.#includesDatabase(database))
   }
 

@@ -167,6 +167,11 @@ export class Catalog {
   }
 }
 
+/** As in `CapturedTable.id`. */
+export function qualifiedName({ database, name }: TableName): string {
+  return `${database}.${name}`
+}
+
 export function emptyTable({ database, name }: TableName, charset: string): Table {
   return { database, name, charset, columns: [], key: [], hasPrimaryKey: false }
 }

@@ -3,14 +3,15 @@ import type { ConnectionOptions } from 'node:tls'
 import type { Connection as CallbackConnection } from 'mysql2'
 import type { Connection as DriverConnection } from 'mysql2/promise'
 import { RetriableConnectError } from '../../../connect/api/errors.ts'
-import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { ConfigError, isError, messageOf } from '../../../src/base/errors.ts'
 import { keyPairOf, parseStore, type StoreContents } from '../../../src/real/key-stores.ts'
+import { hasDriverCode } from '../../common/driver-errors.ts'
 import {
   readTlsFile,
   type DatabaseAddress,
   type SslMode,
 } from '../../databases/database-address.ts'
-import { connectMysql } from '../../databases/mysql.ts'
+import { connectMysql, isMysqlUnavailable } from '../../databases/mysql.ts'
 import type { RecordQueue } from '../common/record-queue.ts'
 import type { MysqlValues } from './mysql-settings.ts'
 
@@ -28,6 +29,13 @@ const SSL_MODES: Readonly<Record<string, SslMode>> = {
   verify_ca: 'verify-ca',
   verify_identity: 'verify-full',
 }
+/** Concurrent statements cause these errors during a snapshot. */
+const CONFLICT_CODES = [
+  'ER_LOCK_WAIT_TIMEOUT',
+  'ER_LOCK_DEADLOCK',
+  'ER_TABLE_DEF_CHANGED',
+  'ER_QUERY_INTERRUPTED',
+]
 const DAY_SECONDS = 86_400
 const RAW = { rowsAsArray: true, typeCast: false } as const
 
@@ -48,9 +56,12 @@ export class Connection {
 
   /** Returns the rows as text, with an empty string for NULL. */
   async query(sql: string): Promise<string[][]> {
+    return (await this.queryRaw(sql)).map((row) => row.map((cell) => cell?.toString() ?? ''))
+  }
+
+  async queryRaw(sql: string): Promise<readonly RawRow[]> {
     const [result] = await this.#driver.query({ sql, ...RAW })
-    if (!Array.isArray(result)) return []
-    return (result as unknown as RawRow[]).map((row) => row.map((cell) => cell?.toString() ?? ''))
+    return Array.isArray(result) ? (result as unknown as RawRow[]) : []
   }
 
   /** Passes the rows on as they arrive, and stops reading while the queue is full. */
@@ -140,6 +151,13 @@ export class Connections {
     this.#sockets.add(socket)
     return socket.on('error', () => undefined).once('close', () => this.#sockets.delete(socket))
   }
+}
+
+/** Whether reconnecting may help. */
+export function isRetriable(error: unknown): boolean {
+  if (error instanceof RetriableConnectError || isMysqlUnavailable(error)) return true
+  if (hasDriverCode(error, ...CONFLICT_CODES)) return true
+  return isError(error) && isRetriable(error.cause)
 }
 
 /** Throws `ConfigError` if a key store or trust store cannot be read. */

@@ -1,22 +1,21 @@
 import { randomInt } from 'node:crypto'
-import { ConnectError, RetriableConnectError } from '../../../connect/api/errors.ts'
+import { rejectDifference } from '../../../connect/api/differences.ts'
+import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap, SourceTask } from '../../../connect/api/plugin-types.ts'
-import { isError } from '../../../src/base/errors.ts'
-import { hasDriverCode } from '../../common/driver-errors.ts'
 import { requireDrivers } from '../../common/drivers.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
-import { isMysqlUnavailable } from '../../databases/mysql.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import { readSettings } from '../common/shared-settings.ts'
+import type { Signals } from '../signals/signals.ts'
 import { BinlogStream } from './binlog-stream.ts'
 import { BinlogUnavailableError } from './binlog/binlog-dump.ts'
 import { CaptureScope } from './capture-scope.ts'
-import { Catalog } from './catalog.ts'
-import { addressOf, Connections, type Connection } from './connections.ts'
+import { addressOf, Connections, isRetriable, type Connection } from './connections.ts'
 import { mysqlSettings } from './mysql-settings.ts'
 import { isInSnapshot, readOffset, writeOffset } from './offsets.ts'
 import { Server } from './server.ts'
+import { MysqlSnapshotSource } from './snapshot-source.ts'
 import { Snapshot } from './snapshot.ts'
 
 /** What the sessions of one task share. */
@@ -30,13 +29,6 @@ interface TaskState {
 }
 
 const FIRST_EVENT_POSITION = 4
-/** Concurrent statements cause these errors during a snapshot. */
-const CONFLICT_CODES = [
-  'ER_LOCK_WAIT_TIMEOUT',
-  'ER_LOCK_DEADLOCK',
-  'ER_TABLE_DEF_CHANGED',
-  'ER_QUERY_INTERRUPTED',
-]
 
 export function createMysqlTask(): SourceTask {
   return new CaptureTask((properties, context) => {
@@ -48,27 +40,24 @@ export function createMysqlTask(): SourceTask {
       serverId: values['database.server.id'] ?? randomInt(2 ** 16, 2 ** 32),
       hasTakenSnapshot: false,
     }
-    const createSession = (emitter: ChangeEmitter): MysqlSession => new MysqlSession(task, emitter)
+    const createSession = (emitter: ChangeEmitter, signals: Signals): MysqlSession =>
+      new MysqlSession(task, emitter, signals)
     return { connector: 'mysql', values, createSession, isRetriable }
   })
-}
-
-function isRetriable(error: unknown): boolean {
-  if (error instanceof RetriableConnectError || isMysqlUnavailable(error)) return true
-  if (hasDriverCode(error, ...CONFLICT_CODES)) return true
-  return isError(error) && isRetriable(error.cause)
 }
 
 class MysqlSession implements CaptureSession {
   isStreaming = false
   readonly #task: TaskState
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
   readonly #connections: Connections
   #heartbeatConnection: Promise<Connection> | null = null
 
-  constructor(task: TaskState, emitter: ChangeEmitter) {
+  constructor(task: TaskState, emitter: ChangeEmitter, signals: Signals) {
     this.#task = task
     this.#emitter = emitter
+    this.#signals = signals
     this.#connections = new Connections(task.scope.values, task.address)
   }
 
@@ -84,8 +73,14 @@ class MysqlSession implements CaptureSession {
     const isRepeated = mode === 'always' && !this.#task.hasTakenSnapshot
     if (offset === null || isInSnapshot(offset) || isRepeated) {
       await (mode === 'never' ? this.#rewind(server) : this.#takeSnapshot(server))
-    }
+    } else this.#signals.notifications.initial('SKIPPED')
     if (mode === 'initial_only') return
+    if (this.#task.scope.values['read.only'] && !server.hasGtids) {
+      rejectDifference(
+        this.#task.scope.context,
+        'read.only uses binlog positions here. Debezium fails, because the server does not have gtid_mode=ON.',
+      )
+    }
     try {
       await this.#stream(server)
     } catch (error) {
@@ -111,7 +106,8 @@ class MysqlSession implements CaptureSession {
     const { values, context } = scope
     if (values['snapshot.delay.ms'] > 0) await context.sleep(values['snapshot.delay.ms'])
     const includesRows = !/^(?:no_data|schema_only)$/.test(values['snapshot.mode'])
-    await new Snapshot(scope, server, this.#emitter, emptyCatalog(server)).take(includesRows)
+    const snapshot = new Snapshot(scope, server, this.#emitter, this.#signals)
+    await this.#signals.notifications.aroundSnapshot(() => snapshot.take(includesRows))
     this.#task.hasTakenSnapshot = true
     if (values['streaming.delay.ms'] > 0) await context.sleep(values['streaming.delay.ms'])
   }
@@ -123,6 +119,7 @@ class MysqlSession implements CaptureSession {
     connection.close()
     const rest = { position: FIRST_EVENT_POSITION, gtids: null, events: 0, rows: 0, history: null }
     this.#emitter.advance(writeOffset({ file, ...rest }, 0))
+    this.#signals.notifications.initial('SKIPPED')
   }
 
   async #stream(server: Server): Promise<void> {
@@ -133,13 +130,17 @@ class MysqlSession implements CaptureSession {
     const discardsHistory =
       scope.values['snapshot.mode'].endsWith('recovery') && offset === this.#task.firstOffset
     const start = { ...readOffset(offset), ...(discardsHistory && { history: null }) }
-    const catalog = emptyCatalog(server)
+    const catalog = server.createCatalog()
     if (start.history !== null) catalog.load(start.history)
-    const stream = new BinlogStream(scope, server, this.#emitter, catalog, start)
-    await stream.run(serverId, () => void (this.isStreaming = true))
+    const stream = new BinlogStream(scope, server, this.#emitter, this.#signals, catalog, start)
+    const source = new MysqlSnapshotSource({
+      scope,
+      server,
+      emitter: this.#emitter,
+      signals: this.#signals,
+      catalog,
+      stream,
+    })
+    await stream.run(serverId, source, () => void (this.isStreaming = true))
   }
-}
-
-function emptyCatalog(server: Server): Catalog {
-  return new Catalog(Number(server.variable('lower_case_table_names')))
 }

@@ -13,9 +13,11 @@ import {
   SHARED_UNSUPPORTED,
   sharedProblems,
 } from '../common/shared-settings.ts'
+import { READ_ONLY_SETTING, signalProblems, signalWarnings } from '../signals/signal-settings.ts'
 
 const SETTINGS = {
   ...SHARED_SETTINGS,
+  ...READ_ONLY_SETTING,
   'database.port': {
     type: 'int',
     default: 3306,
@@ -191,7 +193,7 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
       names: `database.jdbc.driver database.protocol
         database.characterEncoding database.useUnicode database.server.id.offset connect.keep.alive
         use.nongraceful.disconnect binlog.net.read.timeout min.row.count.to.stream.results
-        read.only gtid.source.filter.dml.events gtid.new.channel.position`,
+        gtid.source.filter.dml.events gtid.new.channel.position`,
       reason: 'It tunes the Java implementation.',
     },
   ],
@@ -223,5 +225,9 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
       reason: 'It configures the JDBC driver. For TLS, use the database.ssl settings.',
     },
   ],
-  check: (values, properties) => sharedProblems(values, properties, ['database']),
+  check: (values, properties) => [
+    ...sharedProblems(values, properties, ['database']),
+    ...signalProblems(values),
+  ],
+  warn: signalWarnings,
 })

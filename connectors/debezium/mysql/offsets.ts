@@ -1,5 +1,6 @@
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
+import { isOnDemandSnapshot } from '../signals/snapshot-progress.ts'
 
 export interface BinlogPosition {
   readonly file: string
@@ -38,7 +39,9 @@ export function readOffset(offset: SourceMap): Offset {
   }
 }
 
-export function isInSnapshot({ snapshot = null, snapshot_completed }: SourceMap): boolean {
+export function isInSnapshot(offset: SourceMap): boolean {
+  const { snapshot = null, snapshot_completed } = offset
+  if (isOnDemandSnapshot(offset)) return false
   return snapshot !== null && String(snapshot) !== 'false' && String(snapshot_completed) !== 'true'
 }
 

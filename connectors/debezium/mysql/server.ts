@@ -3,7 +3,7 @@ import { hasDriverCode } from '../../common/driver-errors.ts'
 import { quoteMysqlName } from '../../databases/mysql.ts'
 import { dumpBinlog, type DumpRequest } from './binlog/binlog-dump.ts'
 import type { BinlogEvent } from './binlog/events.ts'
-import type { Table, TableName } from './catalog.ts'
+import { Catalog, type Table, type TableName } from './catalog.ts'
 import { Charsets } from './charsets.ts'
 import type { Connection, Connections } from './connections.ts'
 import { quoteTableName, type Statement } from './ddl/statements.ts'
@@ -59,6 +59,10 @@ export class Server {
 
   variable(name: string): string {
     return this.#variables.get(name) ?? ''
+  }
+
+  createCatalog(): Catalog {
+    return new Catalog(Number(this.variable('lower_case_table_names')))
   }
 
   requireRowBinlog(): void {

@@ -3,12 +3,15 @@ import type { SourceMap } from '../../../connect/api/plugin-types.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { isMysqlUnavailable, quoteMysqlName } from '../../databases/mysql.ts'
+import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import type { SnapshotMarker } from '../common/envelope.ts'
 import { matchesAny, splitPatterns } from '../common/name-filters.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
+import type { Signals } from '../signals/signals.ts'
+import type { BinlogStream } from './binlog-stream.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import { isSameColumn, type Catalog, type Table, type TableName } from './catalog.ts'
+import { isSameColumn, qualifiedName, type Catalog, type Table, type TableName } from './catalog.ts'
 import type { Cell } from './cells.ts'
 import { definitionOf } from './connect-types.ts'
 import type { Connection } from './connections.ts'
@@ -18,24 +21,30 @@ import { SchemaChangeEvents } from './schema-change-events.ts'
 import { listDatabases, listTables, type Server } from './server.ts'
 import { resultParserOf } from './text-cells.ts'
 
+const REPEATABLE_READ = 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ'
+const BEGIN = 'START TRANSACTION WITH CONSISTENT SNAPSHOT'
+
 /** Reads the table definitions and rows at one binlog position. */
 export class Snapshot {
   readonly #scope: CaptureScope
   readonly #server: Server
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
   readonly #catalog: Catalog
   readonly #changes: SchemaChange[] = []
   #start: Offset = { file: '', position: 0, gtids: null, events: 0, rows: 0, history: null }
+  /** Gives a blocking snapshot its position. */
+  #stream: BinlogStream | null = null
   #micros = 0
   #incomplete: SourceMap = {}
   #complete: SourceMap = {}
 
-  /** `catalog` must be empty. */
-  constructor(scope: CaptureScope, server: Server, emitter: ChangeEmitter, catalog: Catalog) {
+  constructor(scope: CaptureScope, server: Server, emitter: ChangeEmitter, signals: Signals) {
     this.#scope = scope
     this.#server = server
     this.#emitter = emitter
-    this.#catalog = catalog
+    this.#signals = signals
+    this.#catalog = server.createCatalog()
   }
 
   /** Afterwards, the emitter's offset is the position at which streaming must start. */
@@ -44,30 +53,63 @@ export class Snapshot {
     const reader = await this.#server.connect()
     const lock = lockingMode === 'none' ? null : await this.#blockWrites()
     await this.#begin(reader)
-    const captured = await this.#readDefinitions(reader)
-    const tables = captured.filter(
-      ({ database, name }) => includesRows && this.#scope.compiler.snapshots(`${database}.${name}`),
+    const selection = this.#scope.compiler.initialSelection
+    const tables = (await this.#readDefinitions(reader)).filter((table) =>
+      selection.includes(qualifiedName(table)),
     )
-    // Each query takes a metadata lock, so that DDL cannot change a table before it is read.
-    for (const table of tables) await reader.query(`SELECT 1 FROM ${quoteTableName(table)} LIMIT 0`)
+    if (includesRows) await lockDefinitions(reader, tables)
     if (lockingMode === 'minimal') lock?.close()
     const seconds = Math.floor(this.#micros / 1e6)
     const history = this.#scope.historyOf(this.#catalog)
     const marks = { snapshot: 'INITIAL', snapshot_completed: false }
     this.#incomplete = { ...writeOffset(this.#start, seconds), ...marks }
     this.#complete = writeOffset({ ...this.#start, history }, seconds)
+    await this.#publish(reader, tables, includesRows ? selection : null)
+    this.#emitter.advance(this.#complete)
+    if (lockingMode === 'extended') lock?.close()
+    reader.close()
+  }
+
+  /** Leaves the stream's offset and definitions unchanged, so it needs no position and no lock. */
+  async takeBlocking(selection: SnapshotSelection, stream: BinlogStream): Promise<void> {
+    const scope = this.#scope
+    const isSelected = (table: TableName): boolean =>
+      scope.captures(table) && selection.includes(qualifiedName(table))
+    const reader = await this.#server.connect()
+    try {
+      await reader.query(REPEATABLE_READ)
+      await reader.query(BEGIN)
+      const names = (await listTables(reader)).filter(isSelected)
+      await lockDefinitions(reader, names)
+      this.#noteDrops(names)
+      for (const table of names) await this.#readDefinition(reader, table)
+      this.#stream = stream
+      this.#incomplete = this.#complete = this.#emitter.offset ?? {}
+      await this.#publish(reader, this.#inListOrder(this.#catalog.tables), selection)
+    } finally {
+      reader.close()
+    }
+  }
+
+  /** Without a selection, only the schema changes are sent. */
+  async #publish(
+    reader: Connection,
+    tables: readonly Table[],
+    selection: SnapshotSelection | null,
+  ): Promise<void> {
     let isEmpty = true
     const markers = new SnapshotMarkers<Table, readonly Cell[]>((table, row, marker) => {
       if (isEmpty) this.#sendSchemaChanges(false)
       isEmpty = false
       this.#sendRow(table, row, marker)
     })
-    for (const table of tables) await this.#readRows(reader, table, markers)
+    const read =
+      selection &&
+      ((table: Table): Promise<number> =>
+        this.#readRows(reader, table, selection.queryOf(qualifiedName(table)), markers))
+    await this.#signals.notifications.readTables(tables, qualifiedName, read)
     markers.end()
     if (isEmpty) this.#sendSchemaChanges(true)
-    this.#emitter.advance(this.#complete)
-    if (lockingMode === 'extended') lock?.close()
-    reader.close()
   }
 
   /** Closing the returned connection releases the lock. */
@@ -96,8 +138,8 @@ export class Snapshot {
   async #begin(reader: Connection): Promise<void> {
     const server = this.#server
     const before = server.isMariadb ? null : await server.readPosition(reader)
-    await reader.query('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ')
-    await reader.query('START TRANSACTION WITH CONSISTENT SNAPSHOT')
+    await reader.query(REPEATABLE_READ)
+    await reader.query(BEGIN)
     this.#start = { ...this.#start, ...(before ?? (await server.readPosition(reader))) }
     this.#micros = Math.floor(this.#scope.context.nowMs()) * 1000
   }
@@ -112,10 +154,7 @@ export class Snapshot {
     }
     const variables = ['character_set_server', 'collation_server']
     note('', `SET ${variables.map((name) => `${name}=${server.variable(name)}`).join(', ')}`)
-    for (const table of names) {
-      const ddl = `DROP TABLE IF EXISTS ${quoteTableName(table)}`
-      this.#changes.push({ type: 'DROP', ...table, ddl })
-    }
+    this.#noteDrops(names)
     for (const [database, { charset }] of databases) this.#catalog.setDatabase(database, charset)
     for (const [database, tables] of Map.groupBy(names, (table) => table.database)) {
       const { charset = '', collation = '' } = databases.get(database) ?? {}
@@ -126,6 +165,13 @@ export class Snapshot {
       for (const table of tables) await this.#readDefinition(reader, table)
     }
     return this.#inListOrder(this.#catalog.tables.filter((table) => scope.captures(table)))
+  }
+
+  #noteDrops(tables: readonly TableName[]): void {
+    for (const table of tables) {
+      const ddl = `DROP TABLE IF EXISTS ${quoteTableName(table)}`
+      this.#changes.push({ type: 'DROP', ...table, ddl })
+    }
   }
 
   async #readDefinition(reader: Connection, table: TableName): Promise<void> {
@@ -148,26 +194,29 @@ export class Snapshot {
     const listed = splitPatterns(values['table.include.list']).flatMap((pattern) => {
       const matches = matchesAny(pattern.replaceAll(',', '\\,'))
       const found = tables.filter(({ database, name }) => matches(`${database}.${name}`))
-      if (found.length === 0) context.warn(`No table matches ${pattern} in table.include.list`)
+      if (found.length === 0 && this.#stream === null)
+        context.warn(`No table matches ${pattern} in table.include.list`)
       return found
     })
     return [...new Set([...listed, ...tables])]
   }
 
+  /** Returns the number of rows. */
   async #readRows(
     reader: Connection,
     table: Table,
+    override: string | null,
     markers: SnapshotMarkers<Table, readonly Cell[]>,
-  ): Promise<void> {
+  ): Promise<number> {
     const { compiler, values } = this.#scope
     const id = `${table.database}.${table.name}`
     const definition = definitionOf(table, values)
     const needed = definition.columns.filter((column) => compiler.needsColumn(definition, column))
     // The aliases avoid result names that the driver rejects, such as `__proto__`.
     const list = needed.map(({ name }, index) => `${quoteMysqlName(name)} c${index}`).join() || '1'
-    const override = compiler.snapshotOverride(id)
     const sql = override ?? `SELECT ${list} FROM ${quoteTableName(table)}`
     let sources: readonly { index: number; parse: (bytes: Buffer) => Cell }[] = []
+    let count = 0
     try {
       await reader.stream(sql, this.#emitter.queue, {
         onColumns: (labels) => {
@@ -184,8 +233,10 @@ export class Snapshot {
             cells.push(bytes === null ? null : parse(bytes))
           }
           markers.add(table, cells)
+          count += 1
         },
       })
+      return count
     } catch (error) {
       throw new ConnectError(`The snapshot of ${id} failed: ${messageOf(error)}`, { cause: error })
     }
@@ -215,8 +266,14 @@ export class Snapshot {
   }
 
   #sourceOf(database: string, table: string | null, marker: SnapshotMarker): Struct {
+    if (this.#stream !== null) return this.#stream.snapshotSourceOf(database, table, marker)
     const { file, position } = this.#start
     const own = [table, 0, null, file, position, 0, null, null]
     return this.#scope.source.create(this.#micros, marker, database, null, own)
   }
+}
+
+/** Each query takes a metadata lock, so that DDL cannot change a table before it is read. */
+async function lockDefinitions(reader: Connection, tables: readonly TableName[]): Promise<void> {
+  for (const table of tables) await reader.query(`SELECT 1 FROM ${quoteTableName(table)} LIMIT 0`)
 }

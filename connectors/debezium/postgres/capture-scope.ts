@@ -4,6 +4,7 @@ import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { readSettings, type SharedValues } from '../common/shared-settings.ts'
+import { signalTableOf } from '../signals/signal-settings.ts'
 import type { PostgresTable } from './catalog.ts'
 import { POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
 
@@ -20,6 +21,8 @@ export class CaptureScope {
   readonly tables: TableCompiler
   /** Stops `snapshot.mode=always` from repeating its snapshot after a reconnect. */
   hasTakenSnapshot = false
+  /** It is captured regardless of the include and exclude lists. */
+  readonly signalTable: readonly [string, string] | null
   readonly #includesSchema: NameFilter
   readonly #warnings = new Set<string>()
 
@@ -29,6 +32,7 @@ export class CaptureScope {
     this.values = values
     this.shared = { ...values, 'include.schema.comments': false }
     this.context = context
+    this.signalTable = signalTableOf(values)
     this.source = new SourceBlock('postgresql', values['topic.prefix'], {
       schema: STRING_SCHEMA,
       table: STRING_SCHEMA,
@@ -45,6 +49,7 @@ export class CaptureScope {
   }
 
   includes({ namespace, name }: Pick<PostgresTable, 'namespace' | 'name'>): boolean {
+    if (this.signalTable?.[0] === namespace && this.signalTable[1] === name) return true
     if (SYSTEM_SCHEMAS.test(namespace) || name === SYSTEM_TABLE) return false
     return this.#includesSchema(namespace) && this.tables.includes(namespace, name)
   }

@@ -19,6 +19,8 @@ export interface TableEntry {
   readonly identityIndex: string | null
 }
 
+export type TableName = Pick<TableEntry, 'namespace' | 'name'>
+
 export interface PostgresColumn extends Column<string> {
   /** The values of an enum. */
   readonly labels: readonly string[] | null
@@ -106,7 +108,11 @@ export function listTables(client: Client): Promise<TableEntry[]> {
   return selectRows(client, TABLES)
 }
 
-export function quoteTable({ namespace, name }: Pick<TableEntry, 'namespace' | 'name'>): string {
+export function idOf({ namespace, name }: TableName): string {
+  return `${namespace}.${name}`
+}
+
+export function quoteTable({ namespace, name }: TableName): string {
   return `${quotePostgresName(namespace)}.${quotePostgresName(name)}`
 }
 

@@ -7,14 +7,15 @@ import {
 import type { Struct } from '../../../connect/api/data/struct.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
-import { UNAVAILABLE, type CapturedTable } from '../common/captured-table.ts'
-import type { ChangeEmitter, Operation } from '../common/change-emitter.ts'
-import { structOf, TRANSACTION_BLOCK } from '../common/envelope.ts'
+import { UNAVAILABLE, type CapturedTable, type Row } from '../common/captured-table.ts'
+import type { Change, ChangeEmitter, Operation } from '../common/change-emitter.ts'
+import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { adjustFieldName } from '../common/names.ts'
 import { binaryType, type ColumnType } from '../common/semantic-types.ts'
+import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import type { Catalog } from './catalog.ts'
+import type { Catalog, TableName } from './catalog.ts'
 import type { TransactionProgress } from './offsets.ts'
 import type { LogicalMessage, Relation, RowMessage, Tuple, WalMessage } from './pgoutput.ts'
 
@@ -35,6 +36,7 @@ interface StreamedTable {
 }
 
 const OPERATIONS = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const
+const MAX_RECENT_TRANSACTIONS = 1024
 const PREFIX = 'io.debezium.connector.postgresql.'
 const MESSAGE_KEY = structSchema(
   { prefix: optionalSchema('STRING') },
@@ -43,9 +45,12 @@ const MESSAGE_KEY = structSchema(
 
 /** Turns pgoutput's messages into change events, and skips those that were delivered before. */
 export class ChangeStream {
+  /** The IDs of the latest transactions, which queries may not see yet. */
+  readonly recentTxIds: number[] = []
   readonly #scope: CaptureScope
   readonly #catalog: Catalog
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
   readonly #includesPrefix: NameFilter
   readonly #content: ColumnType<Buffer>
   readonly #messageBlock: Schema
@@ -58,14 +63,22 @@ export class ChangeStream {
   #txId: number | null = null
   #epochMicros: number
   #origin: { readonly name: string; readonly originLsn: number } | null = null
+  #lastLsn: number
   #changeLsn = 0
   #changesAtLsn = 0
 
-  constructor(scope: CaptureScope, catalog: Catalog, emitter: ChangeEmitter, start: StreamStart) {
+  constructor(
+    scope: CaptureScope,
+    catalog: Catalog,
+    emitter: ChangeEmitter,
+    signals: Signals,
+    start: StreamStart,
+  ) {
     const { values, source, context } = scope
     this.#scope = scope
     this.#catalog = catalog
     this.#emitter = emitter
+    this.#signals = signals
     this.#includesPrefix = nameFilter(
       values['message.prefix.include.list'],
       values['message.prefix.exclude.list'],
@@ -86,10 +99,42 @@ export class ChangeStream {
       { name: `${PREFIX}MessageValue`, version: 1 },
     )
     this.#progress = start.progress
-    this.#resumeLsn = start.lsn
+    this.#resumeLsn = this.#lastLsn = start.lsn
     this.#sequencePrefix = sequencePrefix(start.lastCommitLsn)
     this.#epochMicros = Math.floor(context.nowMs()) * 1000
     this.#advanceTo(start.lsn)
+  }
+
+  /** The ID of the open transaction. */
+  get txId(): number | null {
+    return this.#txId
+  }
+
+  /** All transactions that committed before this LSN have been processed. */
+  get processedLsn(): number {
+    return this.#resumeLsn
+  }
+
+  /** Queues a row of an incremental or blocking snapshot at the stream's position. */
+  emitSnapshotRow(
+    table: TableName,
+    captured: CapturedTable<string>,
+    after: Row<string>,
+    marker: SnapshotMarker,
+  ): void {
+    const { source, values, context } = this.#scope
+    const position = marker === 'incremental' ? [null, null] : [this.#txId, this.#lastLsn]
+    const own = [table.namespace, table.name, ...position, null, null, null]
+    const sequence = `${this.#sequencePrefix}${this.#lastLsn}"]`
+    const epochMicros = Math.floor(context.nowMs()) * 1000
+    this.#emitter.change({
+      table: captured,
+      op: 'r',
+      before: null,
+      after,
+      source: source.create(epochMicros, marker, values['database.dbname'], sequence, own),
+      offset: this.#emitter.offset ?? this.#offset('COMMIT', this.#resumeLsn),
+    })
   }
 
   async process(messages: readonly WalMessage[]): Promise<void> {
@@ -108,7 +153,10 @@ export class ChangeStream {
         ) {
           table = await this.#define(table.relation, message.before)
         }
-        if (table !== null) this.#row(table, message)
+        if (table === null) continue
+        const change = this.#rowChange(table, message)
+        if (table.captured.id === this.#signals.tableId) await this.#signals.receiveRow(change)
+        else this.#emitter.change(change)
       } else this.#control(message)
     }
   }
@@ -121,7 +169,7 @@ export class ChangeStream {
         return this.#commit(message.lsn)
       case 'TRUNCATE':
         for (const table of message.oids.map((oid) => this.#tableOf(oid))) {
-          if (table !== null) this.#change(table, 't', message, null, null)
+          if (table !== null) this.#emitter.change(this.#change(table, 't', message, null, null))
         }
         return
       case 'MESSAGE':
@@ -145,6 +193,7 @@ export class ChangeStream {
 
   #begin(lsn: number, txId: number, epochMicros: number): void {
     this.#txId = txId
+    if (this.recentTxIds.push(txId) > MAX_RECENT_TRANSACTIONS) this.recentTxIds.shift()
     this.#epochMicros = epochMicros
     this.#changeLsn = this.#changesAtLsn = 0
     if (this.#progress?.txId !== txId) this.#progress = null
@@ -180,14 +229,14 @@ export class ChangeStream {
     if (lsn > delivered.lsn || this.#changesAtLsn > delivered.changes) this.#endReplay()
   }
 
-  #row(table: StreamedTable, message: RowMessage): void {
+  #rowChange(table: StreamedTable, message: RowMessage): Change<string> {
     const { kind, before, after } = message
     if (before !== null && after !== null) {
       for (let index = 0; index < after.length; index += 1) {
         if (after[index] === UNAVAILABLE) after[index] = before[index] ?? UNAVAILABLE
       }
     }
-    this.#change(table, OPERATIONS[kind], message, before, after)
+    return this.#change(table, OPERATIONS[kind], message, before, after)
   }
 
   #change(
@@ -196,9 +245,9 @@ export class ChangeStream {
     { kind, lsn }: { readonly kind: string; readonly lsn: number },
     before: Tuple | null,
     after: Tuple | null,
-  ): void {
+  ): Change<string> {
     this.#countChange(lsn)
-    this.#emitter.change({
+    return {
       table: captured,
       op,
       before,
@@ -206,7 +255,7 @@ export class ChangeStream {
       source: this.#source(relation.namespace, relation.name, lsn),
       offset: this.#offset(kind, lsn),
       transactionId: this.#transactionId(lsn),
-    })
+    }
   }
 
   #logicalMessage({ lsn, isTransactional, prefix, content }: LogicalMessage): void {
@@ -254,6 +303,7 @@ export class ChangeStream {
   }
 
   #offset(messageType: string, lsn: number): SourceMap {
+    this.#lastLsn = lsn
     return {
       lsn_proc: lsn,
       messageType,

@@ -1,5 +1,6 @@
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { AlteredSourceOffset, SourceMap } from '../../../connect/api/plugin-types.ts'
+import { checkProgress, isOnDemandSnapshot } from '../signals/snapshot-progress.ts'
 
 /** The last event that was delivered from a transaction whose commit was not. */
 export interface TransactionProgress {
@@ -27,7 +28,8 @@ const CHANGE_TYPES = new Set(['INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'MESSAGE
 export function parseOffset(offset: SourceMap): StoredPosition {
   const lsn = numberAt(offset, 'lsn')
   if (lsn === null) throw new ConnectError('A source offset needs the number "lsn"')
-  const { snapshot = false, snapshot_completed, last_snapshot_record, messageType } = offset
+  const { snapshot_completed, last_snapshot_record, messageType } = offset
+  const snapshot = isOnDemandSnapshot(offset) ? false : (offset['snapshot'] ?? false)
   const txId = numberAt(offset, 'txId')
   const isChange = CHANGE_TYPES.has(String(messageType))
   const changes = isChange ? (numberAt(offset, 'lsn_events_processed') ?? 1) : 0
@@ -49,6 +51,7 @@ export function checkAlteredOffsets(server: string, offsets: readonly AlteredSou
       throw new ConnectError(`The source partition must be {"server": "${server}"}`)
     }
     parseOffset(offset)
+    checkProgress(offset)
   }
 }
 

@@ -16,6 +16,7 @@ import {
   SHARED_UNSUPPORTED,
   sharedProblems,
 } from '../common/shared-settings.ts'
+import { READ_ONLY_SETTING, signalProblems, signalWarnings } from '../signals/signal-settings.ts'
 
 export interface IdentityRule {
   readonly tablePattern: string
@@ -29,6 +30,7 @@ const { 'include.schema.comments': _, ...IMPLEMENTED_SHARED_SETTINGS } = SHARED_
 
 const SETTINGS = {
   ...IMPLEMENTED_SHARED_SETTINGS,
+  ...READ_ONLY_SETTING,
   'database.port': {
     type: 'int',
     default: 5432,
@@ -252,7 +254,7 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     {
       names: `database.history database.history.* schema.history.internal.* include.schema.changes
         database.whitelist database.blacklist database.include.list database.exclude.list
-        database.server.id table.ignore.builtin schema.refresh.mode read.only include.schema.comments
+        database.server.id table.ignore.builtin schema.refresh.mode include.schema.comments
         snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
       reason: 'It does not apply to PostgreSQL with pgoutput.',
@@ -273,7 +275,9 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
   check: (values, properties) => [
     ...sharedProblems(values, properties, ['schema', 'message.prefix']),
     ...tlsProblems(values),
+    ...signalProblems(values),
   ],
+  warn: signalWarnings,
 })
 
 /** PostgreSQL's JDBC driver also needs a root certificate for verify-ca. */

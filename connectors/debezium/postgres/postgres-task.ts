@@ -8,6 +8,7 @@ import { requireDrivers } from '../../common/drivers.ts'
 import { isPostgresUnavailable, quotePostgresName } from '../../databases/postgres.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
+import type { Signals } from '../signals/signals.ts'
 import { CaptureScope } from './capture-scope.ts'
 import { Catalog, listTables, selectRow } from './catalog.ts'
 import { ChangeStream } from './change-stream.ts'
@@ -24,6 +25,7 @@ import {
 import { createSlot, dropSlot, findSlot, SlotInUseError, type Slot } from './replication-slot.ts'
 import { ReplicationStream } from './replication-stream.ts'
 import { checkForGap, isSnapshotDue, policyOf } from './snapshot-policy.ts'
+import { PostgresSnapshotSource } from './snapshot-source.ts'
 import { takeSnapshot } from './snapshot.ts'
 
 interface Server {
@@ -56,7 +58,7 @@ export function createPostgresTask(): SourceTask {
     return {
       connector: 'postgresql',
       values: scope.shared,
-      createSession: (emitter) => new PostgresSession(scope, emitter),
+      createSession: (emitter, signals) => new PostgresSession(scope, emitter, signals),
       isRetriable: (error) =>
         isPostgresUnavailable(error) ||
         error instanceof StreamEndedError ||
@@ -69,6 +71,7 @@ export function createPostgresTask(): SourceTask {
 class PostgresSession implements CaptureSession {
   readonly #scope: CaptureScope
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
   readonly #connections: Connections
   /** For dropping the slot. A failure has already destroyed the other connections. */
   #stopConnections: Connections | null = null
@@ -77,9 +80,10 @@ class PostgresSession implements CaptureSession {
   #stream: ReplicationStream | null = null
   #ownsSlot = false
 
-  constructor(scope: CaptureScope, emitter: ChangeEmitter) {
+  constructor(scope: CaptureScope, emitter: ChangeEmitter, signals: Signals) {
     this.#scope = scope
     this.#emitter = emitter
+    this.#signals = signals
     this.#connections = new Connections(scope.values)
   }
 
@@ -90,6 +94,8 @@ class PostgresSession implements CaptureSession {
   async run(onConnected: () => void): Promise<void> {
     const scope = this.#scope
     const emitter = this.#emitter
+    const signals = this.#signals
+    const { notifications } = signals
     const { values, context } = scope
     const policy = policyOf(values)
     const stored = emitter.offset === null ? null : parseOffset(emitter.offset)
@@ -100,12 +106,14 @@ class PostgresSession implements CaptureSession {
     const types = new ColumnTypes(values, server.moneyScale)
     const catalog = new Catalog(client, types)
     const snapshot = async (lsn: number, exportedName: string | null): Promise<void> => {
-      await takeSnapshot({ client, catalog, scope, emitter, lsn, exportedName })
+      const options = { client, catalog, scope, emitter, signals }
+      await notifications.aroundSnapshot(() => takeSnapshot(options, lsn, exportedName))
       scope.hasTakenSnapshot = true
     }
     if (!policy.streams) {
       onConnected()
       if (needsSnapshot) await snapshot(server.lsn, null)
+      else notifications.initial('SKIPPED')
       return this.destroy()
     }
     const found = await findSlot(client, values)
@@ -131,10 +139,18 @@ class PostgresSession implements CaptureSession {
     if (needsSnapshot) {
       await snapshot(lsn, slot.exportedSnapshot)
       await context.sleep(values['streaming.delay.ms'])
-    }
-    const changes = new ChangeStream(scope, catalog, emitter, { lsn, lastCommitLsn, progress })
+    } else notifications.initial('SKIPPED')
+    const changes = new ChangeStream(scope, catalog, emitter, signals, {
+      lsn,
+      lastCommitLsn,
+      progress,
+    })
     const stream = this.#startReplication(replication, server, slot, lsn)
-    for (let messages = await stream.next(); messages !== null; messages = await stream.next()) {
+    const source = new PostgresSnapshotSource(
+      { scope, emitter, signals, types, changes },
+      this.#connections,
+    )
+    for await (const messages of signals.interleave(source, stream)) {
       // A failed heartbeat query ends the session, and its successor reads these messages again.
       if (this.#connections.isDestroyed) return
       this.#stream = stream

@@ -2,11 +2,20 @@ import type { Client } from 'pg'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
-import type { CapturedTable, Row } from '../common/captured-table.ts'
+import type { CapturedTable, Row, SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
+import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
-import { listTables, quoteTable, selectRow, type Catalog, type TableEntry } from './catalog.ts'
+import type { ChangeStream } from './change-stream.ts'
+import {
+  idOf,
+  listTables,
+  quoteTable,
+  selectRow,
+  type Catalog,
+  type TableEntry,
+} from './catalog.ts'
 import { splitPatterns, matchesAny } from '../common/name-filters.ts'
 import { RowQuery } from './streaming-query.ts'
 
@@ -15,10 +24,7 @@ export interface SnapshotOptions {
   readonly catalog: Catalog
   readonly scope: CaptureScope
   readonly emitter: ChangeEmitter
-  /** Where streaming will start. */
-  readonly lsn: number
-  /** The snapshot that was exported with a new slot. */
-  readonly exportedName: string | null
+  readonly signals: Signals
 }
 
 interface SnapshotTable {
@@ -28,14 +34,22 @@ interface SnapshotTable {
 
 type Markers = SnapshotMarkers<SnapshotTable, Row<string>>
 
+const BEGIN = 'BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY'
 const TRANSACTION = `SELECT CASE WHEN NOT pg_is_in_recovery() THEN txid_current() END AS "txId",
   (extract(epoch FROM clock_timestamp()) * 1000000)::int8 AS "epochMicros"`
 
-/** Reads all captured tables in one transaction. */
-export async function takeSnapshot(options: SnapshotOptions): Promise<void> {
-  const { client, scope, emitter, lsn, exportedName } = options
-  const { values, source } = scope
-  await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY')
+/**
+ * Reads all captured tables in one transaction. Streaming will start at `lsn`. `exportedName` is the
+ * snapshot that was exported with a new slot.
+ */
+export async function takeSnapshot(
+  options: SnapshotOptions,
+  lsn: number,
+  exportedName: string | null,
+): Promise<void> {
+  const { client, scope, emitter } = options
+  const { values, source, tables } = scope
+  await client.query(BEGIN)
   if (exportedName !== null) {
     await client.query(`SET TRANSACTION SNAPSHOT ${client.escapeLiteral(exportedName)}`)
   }
@@ -43,11 +57,6 @@ export async function takeSnapshot(options: SnapshotOptions): Promise<void> {
     client,
     TRANSACTION,
   )
-  const tables = inSnapshotOrder(scope, await listTables(client))
-  if (values['snapshot.locking.mode'] === 'shared' && tables.length > 0) {
-    await client.query(`SET LOCAL lock_timeout = ${Math.max(1, values['snapshot.lock.timeout.ms'])};
-      LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`)
-  }
   const [running, complete] = [false, true].map((isLast) => ({
     last_snapshot_record: isLast,
     lsn,
@@ -68,12 +77,42 @@ export async function takeSnapshot(options: SnapshotOptions): Promise<void> {
       offset: (marker === 'last' ? complete : running) ?? {},
     })
   })
-  for (const entry of tables) {
-    await readTable(options, entry, markers).catch((error: unknown) => {
-      const message = `The snapshot of ${entry.namespace}.${entry.name} failed: ${messageOf(error)}`
-      throw new ConnectError(message, { cause: error })
-    })
+  await readTables(options, tables.initialSelection, markers)
+}
+
+export async function takeBlockingSnapshot(
+  options: SnapshotOptions,
+  selection: SnapshotSelection,
+  changes: ChangeStream,
+): Promise<void> {
+  const markers: Markers = new SnapshotMarkers(({ entry, captured }, row, marker) =>
+    changes.emitSnapshotRow(entry, captured, row, marker),
+  )
+  await options.client.query(BEGIN)
+  await readTables(options, selection, markers)
+}
+
+/** Ends the transaction. */
+async function readTables(
+  options: SnapshotOptions,
+  selection: SnapshotSelection,
+  markers: Markers,
+): Promise<void> {
+  const { client, scope, signals } = options
+  const { values } = scope
+  const tables = inSnapshotOrder(scope, await listTables(client)).filter((table) =>
+    selection.includes(idOf(table)),
+  )
+  if (values['snapshot.locking.mode'] === 'shared' && tables.length > 0) {
+    await client.query(`SET LOCAL lock_timeout = ${Math.max(1, values['snapshot.lock.timeout.ms'])};
+      LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`)
   }
+  await signals.notifications.readTables(tables, idOf, (entry) =>
+    readTable(options, entry, selection.queryOf(idOf(entry)), markers).catch((error: unknown) => {
+      const message = `The snapshot of ${idOf(entry)} failed: ${messageOf(error)}`
+      throw new ConnectError(message, { cause: error })
+    }),
+  )
   await client.query('COMMIT')
   markers.end()
 }
@@ -83,32 +122,34 @@ function inSnapshotOrder(scope: CaptureScope, tables: readonly TableEntry[]): Ta
   const filters = splitPatterns(scope.values['table.include.list']).map((pattern) =>
     matchesAny(pattern.replaceAll(',', '\\,')),
   )
-  const idOf = ({ namespace, name }: TableEntry): string => `${namespace}.${name}`
-  const rankOf = (table: TableEntry): number => filters.findIndex((matches) => matches(idOf(table)))
-  return tables
-    .filter((table) => scope.includes(table) && scope.tables.snapshots(idOf(table)))
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+  const rankOf = (table: TableEntry): number =>
+    filters.findIndex((matches) => matches(idOf(table))) + 1 || Number.MAX_SAFE_INTEGER
+  return tables.filter((table) => scope.includes(table)).toSorted((a, b) => rankOf(a) - rankOf(b))
 }
 
+/** Returns the number of rows. */
 async function readTable(
   { client, catalog, scope, emitter }: SnapshotOptions,
   entry: TableEntry,
+  override: string | null,
   markers: Markers,
-): Promise<void> {
+): Promise<number> {
   const definition = await catalog.describeTable(entry)
   const table = { entry, captured: scope.compile(definition) }
-  const override = scope.tables.snapshotOverride(table.captured.id)
   const columns = definition.columns.map((column) =>
     scope.tables.needsColumn(definition, column) ? quotePostgresName(column.name) : 'NULL',
   )
   const sql = override ?? `SELECT ${columns.join(', ')} FROM ${quoteTable(entry)}`
   const query = client.query(new RowQuery(client, sql))
-  for (let rows = await query.next(); rows !== null; rows = await query.next()) {
+  let count = 0
+  for await (const rows of query) {
     const indexes =
       override === null
         ? null
         : definition.columns.map(({ name }) => query.columnNames.indexOf(name))
     for (const row of rows) markers.add(table, indexes?.map((index) => row[index]) ?? row)
+    count += rows.length
     await emitter.queue.whenSpace()
   }
+  return count
 }

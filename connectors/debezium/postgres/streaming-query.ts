@@ -32,6 +32,10 @@ export abstract class StreamingQuery<Item> implements Submittable {
     return null
   }
 
+  async *[Symbol.asyncIterator](): AsyncGenerator<readonly Item[]> {
+    for (let items = await this.next(); items !== null; items = await this.next()) yield items
+  }
+
   submit(connection: Connection): void {
     connection.query(this.#sql)
   }
