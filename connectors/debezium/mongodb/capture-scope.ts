@@ -2,6 +2,7 @@ import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { readSettings, type CaptureValues } from '../common/shared-settings.ts'
+import { signalTableOf } from '../signals/signal-settings.ts'
 import { CapturedCollection } from './captured-collection.ts'
 import { choiceOf, MONGODB_SETTINGS, type MongoValues } from './mongodb-settings.ts'
 
@@ -16,6 +17,10 @@ export class CaptureScope {
   /** The database and the collection that `capture.scope` limits the task to, if any. */
   readonly target: readonly [database?: string, collection?: string]
   readonly includesDatabase: NameFilter
+  /** It is captured regardless of the include and exclude lists. */
+  readonly signalCollection: readonly [string, string] | null
+  /** The IDs of the collections that have had a record. */
+  readonly published = new Set<string>()
   hasTakenSnapshot = false
   readonly #includesCollection: NameFilter
   readonly #collections = new Map<string, CapturedCollection>()
@@ -25,6 +30,7 @@ export class CaptureScope {
     this.values = { ...values, 'heartbeat.action.query': '', 'skip.messages.without.change': false }
     this.properties = properties
     this.context = context
+    this.signalCollection = signalTableOf(values)
     const parts = { deployment: 0, database: 1, collection: 2 }[choiceOf(values, 'capture.scope')]
     // Like Debezium, this cuts a collection's name at its first dot.
     const [database, collection] = values['capture.target']?.split('.', parts) ?? []
@@ -37,12 +43,18 @@ export class CaptureScope {
     )
   }
 
+  isSignalCollection(database?: string, name?: string): boolean {
+    const signals = this.signalCollection
+    return signals !== null && signals[0] === database && signals[1] === name
+  }
+
   /** Returns null for a collection that is not captured. The database lists do not apply here. */
   collection(database: string, name: string): CapturedCollection | null {
     const id = `${database}.${name}`
     const known = this.#collections.get(id)
     if (known !== undefined) return known
-    if (SYSTEM_DATABASES.has(database) || !this.#includesCollection(id)) return null
+    const isIncluded = !SYSTEM_DATABASES.has(database) && this.#includesCollection(id)
+    if (!isIncluded && !this.isSignalCollection(database, name)) return null
     const collection = new CapturedCollection(this.values, database, name)
     return setBounded(this.#collections, id, collection, MAX_CACHED_COLLECTIONS)
   }

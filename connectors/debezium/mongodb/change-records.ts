@@ -19,7 +19,7 @@ export interface Content {
   readonly update: Struct | null
 }
 
-const OPERATIONS = new Map([
+export const OPERATIONS: ReadonlyMap<string, string> = new Map([
   ['insert', 'c'],
   ['update', 'u'],
   ['replace', 'u'],
@@ -32,6 +32,7 @@ export class ChangeRecords {
   readonly #emitter: ChangeEmitter
   /** The entries that the open transaction adds to each offset. */
   #transaction: Record<string, string | number> = {}
+  #lastTime = { sec: 0, ord: -1 }
 
   constructor(scope: CaptureScope, emitter: ChangeEmitter) {
     this.#scope = scope
@@ -58,12 +59,29 @@ export class ChangeRecords {
     this.#send(collection, content, source, null, offset)
   }
 
+  /** Queues a document of an incremental snapshot, with the time of the last change. */
+  sendIncremental(collection: CapturedCollection, document: Buffer): void {
+    const content = this.readContent(collection, document)
+    if (content === null) return
+    const { sec, ord } = this.#lastTime
+    const own = [collection.name, ord, null, null, null]
+    const source = collection.source.create(
+      sec * 1e6,
+      'incremental',
+      collection.database,
+      null,
+      own,
+    )
+    this.#send(collection, content, source, null, this.#emitter.offset ?? {})
+  }
+
   sendChange(event: ChangeEvent, token: Uint8Array): void {
     const { clusterTime, wallTime } = event
     const session = event.txnNumber === undefined ? null : bufferOf(event.lsid)
     const lsid = session === null ? null : strictJson(session)
     const txnNumber = lsid === null ? null : (event.txnNumber ?? null)
     const position = { ...offsetAt(token), sec: clusterTime?.t ?? -1, ord: clusterTime?.i ?? -1 }
+    this.#lastTime = position
     const offset = lsid === null ? position : { ...position, lsid, txnNumber }
     const collection = this.#collectionOf(event)
     const content = collection && this.#convert(() => contentOf(collection, event))
@@ -87,7 +105,11 @@ export class ChangeRecords {
       throw new DataError('A change event has no collection. Check cursor.pipeline')
     }
     const collection = this.#scope.collection(ns.db, ns.coll)
-    if (collection !== null && !this.#scope.includesDatabase(ns.db)) {
+    if (
+      collection !== null &&
+      !this.#scope.includesDatabase(ns.db) &&
+      !this.#scope.isSignalCollection(ns.db, ns.coll)
+    ) {
       warnOnce(
         this.#scope.context,
         `Changes in the database "${ns.db}" are captured, although the database list omits it. ${ORIGINAL} does the same while streaming. Use the collection lists, or filters.match.mode=literal.`,
@@ -129,7 +151,7 @@ export class ChangeRecords {
   }
 
   #send(
-    { topic, envelopeSchema }: CapturedCollection,
+    { id, topic, envelopeSchema }: CapturedCollection,
     { op, key, before, after, update }: Content,
     source: Struct,
     transaction: Struct | null,
@@ -143,6 +165,8 @@ export class ChangeRecords {
       messages.push({ topic, key, value: null, headers })
     const updated = update?.get('updatedFields') as string | null | undefined
     const bytes = (before?.length ?? 0) + (after?.length ?? 0) + (updated?.length ?? 0)
+    this.#scope.published.add(id)
+    this.#emitter.onChange?.(id, messages)
     this.#emitter.sendAll(messages, offset, bytes, String(offset['resume_token']))
   }
 }
@@ -166,7 +190,7 @@ function contentOf(collection: CapturedCollection, event: ChangeEvent): Content 
   }
 }
 
-function bufferOf(wrapped: readonly [Uint8Array | null] | undefined): Buffer | null {
+export function bufferOf(wrapped: readonly [Uint8Array | null] | undefined): Buffer | null {
   const bytes = wrapped?.[0]
   if (!ArrayBuffer.isView(bytes)) return null
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)

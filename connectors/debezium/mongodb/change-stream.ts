@@ -5,7 +5,7 @@ import { hasDriverCode } from '../../common/driver-errors.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
 import { splitList, type CaptureScope } from './capture-scope.ts'
 import { HISTORY_LOST } from './connection.ts'
-import { choiceOf, parsePipeline, type MongoValues } from './mongodb-settings.ts'
+import { choiceOf, parsePipeline } from './mongodb-settings.ts'
 
 /** The driver leaves the documents in an array encoded, so the pipeline wraps these in arrays. */
 const ENCODED_FIELDS = [
@@ -33,7 +33,7 @@ export type ChangeEvent = {
 export interface ChangeListener {
   onChange(event: ChangeEvent, token: Uint8Array): Promise<void> | void
   /** There is no change up to `token`. */
-  onIdle(token: Uint8Array): void
+  onIdle(token: Uint8Array): Promise<void>
 }
 
 export class ChangeStream {
@@ -77,7 +77,8 @@ export class ChangeStream {
       const next = await stream.tryNext()
       if (next === null) {
         if (stream.closed) break
-        if (fragments === null) listener.onIdle(BSON.serialize(stream.resumeToken as Document))
+        if (fragments === null)
+          await listener.onIdle(BSON.serialize(stream.resumeToken as Document))
         continue
       }
       if (next.operationType === 'invalidate') break
@@ -114,7 +115,7 @@ export class ChangeStream {
 
   #pipeline(): Document[] {
     const { values } = this.#scope
-    const own = [{ $match: { $and: conditionsOf(values) } }]
+    const own = [{ $match: { $and: conditionsOf(this.#scope) } }]
     const user = parsePipeline(values['cursor.pipeline'] ?? '').map(
       (stage) => toDriverValue(this.#connection.driver, stage) as Document,
     )
@@ -157,12 +158,12 @@ export class ChangeStream {
   }
 }
 
-function conditionsOf(values: MongoValues): Document[] {
+function conditionsOf({ values, signalCollection }: CaptureScope): Document[] {
   const types = Object.entries(OPERATION_TYPES).flatMap(([op, names]) =>
     values['skipped.operations'].includes(op) ? [] : names,
   )
   const isLiteral = choiceOf(values, 'filters.match.mode') === 'literal'
-  const conditions: Document[] = [{ operationType: { $in: types } }]
+  const conditions: Document[] = []
   for (const kind of ['database', 'collection'] as const) {
     for (const list of ['include', 'exclude'] as const) {
       const entries = splitList(values[`${kind}.${list}.list`])
@@ -172,7 +173,10 @@ function conditionsOf(values: MongoValues): Document[] {
       else if (list === 'include') conditions.push(patternCondition(kind, entries.join('|')))
     }
   }
-  return conditions
+  const operations = { operationType: { $in: types } }
+  if (signalCollection === null || conditions.length === 0) return [operations, ...conditions]
+  const [db, coll] = signalCollection
+  return [operations, { $or: [{ $and: conditions }, { 'ns.db': db, 'ns.coll': coll }] }]
 }
 
 function literalCondition(kind: string, list: string, names: readonly string[]): Document {

@@ -18,6 +18,12 @@ import {
   SHARED_SETTINGS,
   SHARED_UNSUPPORTED,
 } from '../common/shared-settings.ts'
+import {
+  SIGNAL_FAMILIES,
+  SIGNAL_SETTINGS,
+  signalProblems,
+  signalWarnings,
+} from '../signals/signal-settings.ts'
 
 export const ORIGINAL = 'Debezium 3.6.1'
 export const URI = 'mongodb.connection.string'
@@ -183,6 +189,7 @@ const SETTINGS = {
     documentation: `The collections whose snapshot filter is in ${FILTER_OVERRIDES}.DATABASE.COLLECTION.`,
   },
   'snapshot.fetch.size': count(0, 'The number of documents in a batch. 0 lets the server choose.'),
+  ...SIGNAL_SETTINGS,
 } as const satisfies SettingTable
 
 export type MongoValues = ValuesOf<typeof SETTINGS>
@@ -190,7 +197,7 @@ export type MongoValues = ValuesOf<typeof SETTINGS>
 export const MONGODB_SETTINGS = new ConnectorSettings({
   original: ORIGINAL,
   settings: SETTINGS,
-  families: [`${FILTER_OVERRIDES}.*`],
+  families: [`${FILTER_OVERRIDES}.*`, ...SIGNAL_FAMILIES],
   ineffective: [
     ...ignoredByOriginal({
       'mongodb.name': 'topic.prefix',
@@ -237,6 +244,7 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
   ],
   check: (values, properties) => [
     ...listProblems(values),
+    ...signalProblems(values),
     ...captureProblems(values, properties),
     ...values[FILTER_OVERRIDES].flatMap((collection) => {
       const name = `${FILTER_OVERRIDES}.${collection}`
@@ -244,7 +252,10 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
       return message === null ? [] : [{ name: FILTER_OVERRIDES, message }]
     }),
   ],
-  warn: describeMistakes,
+  warn: (values, properties) => [
+    ...describeMistakes(values, properties),
+    ...signalWarnings(values),
+  ],
 })
 
 /** Reads a setting of `LENIENT_CHOICES`. */

@@ -6,12 +6,14 @@ import { requireDrivers } from '../../common/drivers.ts'
 import type { MongoConnection } from '../../databases/mongodb.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
+import type { Signals } from '../signals/signals.ts'
 import { CaptureScope } from './capture-scope.ts'
-import { ChangeRecords } from './change-records.ts'
+import { ChangeRecords, OPERATIONS } from './change-records.ts'
 import { ChangeStream } from './change-stream.ts'
 import { checkTopology, createClient, DRIVER_USER, isRetriable } from './connection.ts'
 import { ORIGINAL, type MongoValues } from './mongodb-settings.ts'
 import { isInSnapshot, offsetAt, tokenOf } from './offsets.ts'
+import { MongoSnapshotSource, signalFieldsOf } from './snapshot-source.ts'
 import { takeSnapshot } from './snapshot.ts'
 
 interface SnapshotPolicy {
@@ -34,7 +36,7 @@ export function createMongoTask(): SourceTask {
     return {
       connector: 'mongodb',
       values: scope.values,
-      createSession: (emitter) => new MongoSession(scope, emitter),
+      createSession: (emitter, signals) => new MongoSession(scope, emitter, signals),
       isRetriable,
     }
   })
@@ -44,13 +46,15 @@ class MongoSession implements CaptureSession {
   isStreaming = false
   readonly #scope: CaptureScope
   readonly #emitter: ChangeEmitter
+  readonly #signals: Signals
   readonly #policy: SnapshotPolicy
   #connection: MongoConnection | null = null
   #isDestroyed = false
 
-  constructor(scope: CaptureScope, emitter: ChangeEmitter) {
+  constructor(scope: CaptureScope, emitter: ChangeEmitter, signals: Signals) {
     this.#scope = scope
     this.#emitter = emitter
+    this.#signals = signals
     this.#policy = policyOf(scope.values)
   }
 
@@ -79,7 +83,7 @@ class MongoSession implements CaptureSession {
   }
 
   async #capture(connection: MongoConnection): Promise<void> {
-    const [scope, emitter] = [this.#scope, this.#emitter]
+    const [scope, emitter, signals] = [this.#scope, this.#emitter, this.#signals]
     const { values, context } = scope
     const stream = new ChangeStream(scope, connection)
     const records = new ChangeRecords(scope, emitter)
@@ -88,21 +92,33 @@ class MongoSession implements CaptureSession {
     if (start.needsSnapshot) await context.sleep(values['snapshot.delay.ms'])
     const time = start.needsSnapshot ? null : startTimeOf(scope)
     const token = start.token ?? (await stream.tokenAt(session, time))
+    const options = { scope, connection, session, emitter, records, signals }
     if (start.needsSnapshot) {
-      await takeSnapshot({ scope, connection, session, emitter, records, offset: offsetAt(token) })
+      await signals.notifications.aroundSnapshot(() => takeSnapshot(options, offsetAt(token)))
       scope.hasTakenSnapshot = true
       await context.sleep(values['streaming.delay.ms'])
-    } else if (start.token === null) {
-      emitter.advance(offsetAt(token))
+    } else {
+      if (start.token === null) emitter.advance(offsetAt(token))
+      signals.notifications.initial('SKIPPED')
     }
     if (!this.#policy.streams) return
     this.isStreaming = true
+    await signals.attach(new MongoSnapshotSource(options))
     await stream.read(token, {
       onChange: (event, eventToken) => {
-        records.sendChange(event, eventToken)
+        const emit = (): void => records.sendChange(event, eventToken)
+        if (scope.isSignalCollection(event.ns?.db, event.ns?.coll)) {
+          const op = OPERATIONS.get(event.operationType ?? '') ?? ''
+          return signals.receive(op, () => signalFieldsOf(event), emit)
+        }
+        emit()
+        if (signals.isDue) return signals.run()
         return emitter.queue.isFull ? emitter.queue.whenSpace() : undefined
       },
-      onIdle: (idleToken) => records.advance(offsetAt(idleToken)),
+      onIdle: (idleToken) => {
+        records.advance(offsetAt(idleToken))
+        return signals.run()
+      },
     })
   }
 

@@ -37,6 +37,7 @@ const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i
 
 /** Serves signals on a connection of its own, which is opened at the first use. */
 export class MysqlSnapshotSource implements SnapshotSource {
+  readonly quirks = {}
   readonly #options: SourceOptions
   #connection: Connection | null = null
   /** The table that is being read. Listing all tables for each chunk could be slow. */

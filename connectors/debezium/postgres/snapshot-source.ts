@@ -49,7 +49,7 @@ const VISIBILITY_POLL_MS = 5
 
 /** Serves signals on a connection of its own, which is opened at the first use. */
 export class PostgresSnapshotSource implements SnapshotSource {
-  readonly abortsAfterFailure = true
+  readonly quirks = { abortsAfterFailure: true }
   readonly #options: SourceOptions
   readonly #connections: Connections
   #client: Client | null = null

@@ -3,14 +3,14 @@
 
 export interface KeyPart {
   /** The Java class. Every type that has none of its own here is a `String`. */
-  readonly kind: 'Integer' | 'Long' | 'UUID' | 'Bytes' | 'String'
-  /** `Bytes` are in hexadecimal. */
+  readonly kind: 'Integer' | 'Long' | 'UUID' | 'ObjectId' | 'Bytes' | 'String'
+  /** `Bytes` and an `ObjectId` are in hexadecimal. */
   readonly text: string
 }
 
 export type ChunkKey = readonly (KeyPart | null)[]
 
-type ClassName = Exclude<KeyPart['kind'], 'String'> | 'Number' | 'Array'
+type ClassName = Exclude<KeyPart['kind'], 'String' | 'ObjectId'> | 'Number' | 'Array'
 
 const HEADER = 'aced0005'
 const Tag = {
@@ -31,6 +31,17 @@ const DESCRIPTORS: Readonly<Record<ClassName, string>> = {
   Long: descriptor('java.lang.Long', '3b8be490cc8f23df', 'J', 'value'),
   UUID: descriptor('java.util.UUID', 'bc9903f7986d852f', 'J', 'leastSigBits', 'mostSigBits'),
 }
+/** All that precedes the bytes of MongoDB's `ObjectId`, which is always the only part of its key. */
+const OBJECT_ID = [
+  Tag.OBJECT,
+  descriptor(
+    'org.bson.types.ObjectId$SerializationProxy',
+    '0000000000000001',
+    '[',
+    'bytes',
+  ).replace(/78$/, `${encodeString('[B')}78`),
+  Tag.NULL + Tag.ARRAY + DESCRIPTORS.Bytes + Tag.NULL + hex(12, 4),
+].join('')
 const NUMBER_BYTES = { Integer: 4, Long: 8 } as const
 
 export function encodeKey(key: ChunkKey | null): string {
@@ -44,6 +55,7 @@ export function encodeKey(key: ChunkKey | null): string {
   }
   const encodePart = ({ kind, text }: KeyPart): string => {
     if (kind === 'String') return encodeString(text)
+    if (kind === 'ObjectId') return OBJECT_ID + text
     if (kind === 'Bytes') return Tag.ARRAY + describe(kind) + hex(text.length / 2, 4) + text
     if (kind !== 'UUID') return Tag.OBJECT + describe(kind) + hex(BigInt(text), NUMBER_BYTES[kind])
     const digits = text.replaceAll('-', '')
@@ -69,6 +81,10 @@ export function decodeKey(encoded: string): ChunkKey | null {
   const key: (KeyPart | null)[] = []
   for (let count = reader.count(4); count > 0; count -= 1) key.push(reader.part())
   return key
+}
+
+export function formatUuid(digits: string): string {
+  return digits.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
 class KeyReader {
@@ -99,6 +115,7 @@ class KeyReader {
 
   part(): KeyPart | null {
     if (this.skip(Tag.NULL)) return null
+    if (this.skip(OBJECT_ID)) return { kind: 'ObjectId', text: this.#take(12) }
     if (this.skip(Tag.REFERENCE)) {
       const part = this.#handles[this.count(4) - FIRST_HANDLE] ?? null
       if (typeof part === 'object' && part !== null) return part
@@ -120,7 +137,7 @@ class KeyReader {
     if (kind === 'Bytes') return { kind, text: this.#take(this.count(4)) }
     if (kind === 'UUID') {
       const [low, high] = [this.#take(8), this.#take(8)]
-      return { kind, text: (high + low).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') }
+      return { kind, text: formatUuid(high + low) }
     }
     if (kind !== 'Integer' && kind !== 'Long') throw new RangeError('It has a nested array')
     const bytes = NUMBER_BYTES[kind]

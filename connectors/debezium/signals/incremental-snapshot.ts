@@ -86,6 +86,18 @@ export class IncrementalSnapshot {
     else await this.#readWindow(source)
   }
 
+  /** Turns the `data-collections` of a signal into IDs. */
+  expand(source: SnapshotSource, patterns: readonly string[], ids: readonly string[]): string[] {
+    const all = expandPatterns(patterns, ids)
+    const original = expandPatterns(
+      patterns,
+      ids.filter((id) => source.matchesPatterns?.(id) ?? true),
+    )
+    const missed = all.find((id) => !original.includes(id))
+    const difference = `A pattern in a signal matches ${missed}. Debezium matches only the collections that the task has published a record of. List the names instead.`
+    return missed !== undefined && followsOriginal(this.#context, difference) ? original : all
+  }
+
   add(tables: readonly TableRequest[], correlationId: string | null): void {
     if (!this.isRunning) this.#isAnnounced = false
     this.#progress.tables = [...this.#progress.tables, ...tables]
@@ -138,9 +150,9 @@ export class IncrementalSnapshot {
     if (!this.#isAnnounced) {
       this.#isAnnounced = true
       this.#notify('STARTED')
-      this.#notify('DATA_COLLECTIONS_RESOLVED')
+      if (source.quirks.isRelease36 !== true) this.#notify('DATA_COLLECTIONS_RESOLVED')
     }
-    this.#applyStops()
+    this.#applyStops(source)
     const [first] = this.#progress.tables
     if (first === undefined) return
     const marksLog = this.#values['read.only'] === true
@@ -168,7 +180,10 @@ export class IncrementalSnapshot {
       this.#window = window
     } catch (error) {
       if (source.endsSession(error)) throw error
-      this.#endTable('SQL_EXCEPTION', `Its watermark failed: ${messageOf(error)}`)
+      this.#endTable(
+        source.quirks.failureStatus ?? 'SQL_EXCEPTION',
+        `Its watermark failed: ${messageOf(error)}`,
+      )
     }
   }
 
@@ -197,7 +212,7 @@ export class IncrementalSnapshot {
         this.#endTable(result, SKIP_REASONS[result])
       } catch (error) {
         if (source.endsSession(error)) throw error
-        this.#endTable('SQL_EXCEPTION', messageOf(error))
+        this.#endTable(source.quirks.failureStatus ?? 'SQL_EXCEPTION', messageOf(error))
         this.#skipRestAfterFailure(source)
       }
     }
@@ -206,10 +221,11 @@ export class IncrementalSnapshot {
 
   #skipRestAfterFailure(source: SnapshotSource): void {
     const difference =
-      'The incremental snapshot continues with the next table after a failure. Debezium skips all the waiting tables, because its transaction is aborted.'
-    if (!this.isRunning || source.abortsAfterFailure !== true) return
+      'The incremental snapshot continues with the next table after a failure. Debezium does not read the waiting tables.'
+    if (!this.isRunning || source.quirks.abortsAfterFailure !== true) return
     if (!followsOriginal(this.#context, difference)) return
-    while (this.isRunning) this.#endTable('SQL_EXCEPTION', 'An earlier table failed.')
+    while (this.isRunning)
+      this.#endTable(source.quirks.failureStatus ?? 'SQL_EXCEPTION', 'An earlier table failed.')
   }
 
   async #readChunk(source: SnapshotSource, table: TableRequest): Promise<ChunkWindow | Status> {
@@ -270,15 +286,16 @@ export class IncrementalSnapshot {
     if (!this.isRunning) this.#notifications.incremental('COMPLETED', this.#progress.correlationId)
   }
 
-  #applyStops(): void {
+  #applyStops(source: SnapshotSource): void {
     const [first, ...rest] = this.#progress.tables
     if (this.#stopPatterns.length === 0 || first === undefined) return
     const ids = this.#progress.tables.map(({ id }) => id)
-    const stopped = new Set(expandPatterns(this.#stopPatterns.splice(0), ids))
+    const stopped = new Set(this.expand(source, this.#stopPatterns.splice(0), ids))
     this.#keepTables(this.#progress.tables.filter(({ id }) => !stopped.has(id)))
-    if (this.isRunning) return
-    // Debezium lists the current table last, and reports a stop only if no table remains.
-    this.#notify('ABORTED', { data_collections: [...rest, first].map(({ id }) => id).join() })
+    if (this.isRunning && source.quirks.isRelease36 !== true) return
+    // Debezium lists the current table last.
+    const listed = [...rest, first].map(({ id }) => id).filter((id) => stopped.has(id))
+    this.#notify('ABORTED', { data_collections: listed.join() })
   }
 
   #keepTables(tables: readonly TableRequest[]): void {
@@ -306,7 +323,7 @@ export class IncrementalSnapshot {
 }
 
 /** Patterns are case-sensitive. A pattern that matches no table is taken as a name. */
-export function expandPatterns(patterns: readonly string[], ids: readonly string[]): string[] {
+function expandPatterns(patterns: readonly string[], ids: readonly string[]): string[] {
   const expanded = patterns.flatMap((source) => {
     const matching = ids.filter(new JavaPattern(source).test)
     return matching.length > 0 ? matching : unquoteName(source)

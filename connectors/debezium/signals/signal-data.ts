@@ -33,7 +33,12 @@ type Fields = Readonly<Record<string, unknown>>
 export class SignalError extends Error {}
 
 export const MAX_SIGNAL_LENGTH = 1024 * 1024
-const SNAPSHOT_FIELDS = new Set(['type', 'data-collections', 'additional-conditions', 'surrogate-key'])
+const SNAPSHOT_FIELDS = new Set([
+  'type',
+  'data-collections',
+  'additional-conditions',
+  'surrogate-key',
+])
 
 /** Parses a Kafka record's value or a line of the signal file. */
 export function parseSignal(text: string, needsId: boolean): Signal {

@@ -123,6 +123,10 @@ export const SIGNAL_INEFFECTIVE = [
 /** The namespace and name of the signal table, or null if there is none. */
 export function signalTableOf(values: SignalValues): readonly [string, string] | null {
   const [namespace, name, ...rest] = splitQualifiedName(values['signal.data.collection'][0] ?? '')
+  // The name of a MongoDB collection may contain dots.
+  if (namespace !== undefined && name !== undefined && 'mongodb.connection.string' in values) {
+    return [namespace, [name, ...rest].join('.')]
+  }
   return namespace === undefined || name === undefined || rest.length > 0 ? null : [namespace, name]
 }
 

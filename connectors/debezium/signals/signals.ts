@@ -7,12 +7,7 @@ import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 import type { SnapshotSelection } from '../common/captured-table.ts'
 import type { Change, ChangeEmitter } from '../common/change-emitter.ts'
 import { matchesAny } from '../common/name-filters.ts'
-import {
-  expandPatterns,
-  IncrementalSnapshot,
-  WINDOW_CLOSE,
-  WINDOW_OPEN,
-} from './incremental-snapshot.ts'
+import { IncrementalSnapshot, WINDOW_CLOSE, WINDOW_OPEN } from './incremental-snapshot.ts'
 import { Notifications } from './notifications.ts'
 import { unquoteName } from './qualified-names.ts'
 import { FileChannel, type SignalChannel } from './signal-channels.ts'
@@ -80,6 +75,13 @@ export class Signals {
     emitter.onChange = (tableId, messages) => this.#snapshot.onChange(tableId, messages)
   }
 
+  /** Called when a session starts to stream. It must then call `run` whenever `isDue`. */
+  async attach(source: SnapshotSource): Promise<void> {
+    this.#source = source
+    this.#snapshot.discardWindow()
+    if (this.#channels === null) await this.#start(source)
+  }
+
   /**
    * Passes on a session's batches of log entries. Between two batches, and while the log is idle, it
    * executes the signals from outside and continues the incremental snapshot.
@@ -88,9 +90,7 @@ export class Signals {
     source: SnapshotSource,
     batches: AsyncIterable<Batch>,
   ): AsyncGenerator<Batch> {
-    this.#source = source
-    this.#snapshot.discardWindow()
-    if (this.#channels === null) await this.#start(source)
+    await this.attach(source)
     const iterator = batches[Symbol.asyncIterator]()
     for (;;) {
       const next = iterator.next()
@@ -109,17 +109,17 @@ export class Signals {
     }
     promise.then(onSettled, onSettled)
     while (!state.isSettled) {
-      if (this.#isDue) await this.#run()
+      if (this.isDue) await this.run()
       else await new Promise<void>((resolve) => void (this.#wake = resolve))
     }
   }
 
-  get #isDue(): boolean {
+  get isDue(): boolean {
     return (this.#inbox.length > 0 || this.#snapshot.isDue) && !this.#emitter.isReplaying
   }
 
-  async #run(): Promise<void> {
-    while (this.#isDue) {
+  async run(): Promise<void> {
+    while (this.isDue) {
       const signal = this.#inbox[0]
       if (signal === undefined) {
         await this.#snapshot.step(this.#requireSource())
@@ -163,7 +163,7 @@ export class Signals {
       data: data ?? null,
     }
     await this.#execute(signal, emit)
-    await this.#run()
+    await this.run()
   }
 
   /** DDL invalidates the chunk that waits for its watermark. */
@@ -184,7 +184,7 @@ export class Signals {
   async #start(source: SnapshotSource): Promise<void> {
     const [values, context] = [this.#values, this.#context]
     if (this.tableId !== null && !(await source.listTables()).includes(this.tableId)) {
-      context.warn(`signal.data.collection names ${this.tableId}, which does not exist yet`)
+      context.warn(`signal.data.collection names ${this.tableId}, which was not found`)
     }
     const names = values['signal.enabled.channels']
     const kafka = names.includes('kafka') ? await import('./kafka-channel.ts') : null
@@ -278,6 +278,9 @@ export class Signals {
       throw new SignalError('an incremental snapshot needs signal.data.collection or read.only')
     }
     const source = this.#requireSource()
+    if (surrogateKey !== null && !data.isBlocking && source.quirks.lacksSurrogateKeys === true) {
+      throw new SignalError('the connector does not support "surrogate-key"')
+    }
     const captured = await source.listTables()
     if (data.isBlocking) {
       const selection = selectionOf(data)
@@ -288,7 +291,7 @@ export class Signals {
       )
       return () => this.#takeBlockingSnapshot(source, selection)
     }
-    const ids = expandPatterns(tables, captured)
+    const ids = this.#snapshot.expand(source, tables, captured)
     const matches = (table: string, id: string): boolean =>
       new JavaPattern(`(?i)${table}`).test(id) || unquoteName(table) === id
     this.#checkConditions(data, ids, matches)
@@ -330,7 +333,7 @@ export class Signals {
   }
 
   #requireSource(): SnapshotSource {
-    if (this.#source === null) throw new TypeError('Signals run only within interleave')
+    if (this.#source === null) throw new TypeError('Signals run only after attach')
     return this.#source
   }
 }
@@ -350,6 +353,8 @@ function describe({ id, type }: Signal): string {
 
 /** MySQL's table definitions would fill the log. */
 function describeOffset(offset: SourceMap): string {
-  const entries = Object.entries(offset).filter(([name]) => name !== 'schema_history').map((entry) => entry.join('='))
+  const entries = Object.entries(offset)
+    .filter(([name]) => name !== 'schema_history')
+    .map((entry) => entry.join('='))
   return `{${entries.join(', ')}}`
 }

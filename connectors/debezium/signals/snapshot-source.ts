@@ -44,12 +44,24 @@ export interface TableReader {
 
 export type OpenedTable = TableReader | 'UNKNOWN_SCHEMA' | 'NO_PRIMARY_KEY'
 
+/** How a connector's original differs from the other Debezium connectors. */
+export interface Quirks {
+  /** After a failed query, it does not read the waiting tables. */
+  readonly abortsAfterFailure?: boolean
+  /** Debezium 3.6 has no DATA_COLLECTIONS_RESOLVED notification, and reports every stop. */
+  readonly isRelease36?: boolean
+  /** Replaces SQL_EXCEPTION in notifications. */
+  readonly failureStatus?: 'UNKNOWN_SCHEMA'
+  readonly lacksSurrogateKeys?: boolean
+}
+
 /** One session's database. Its methods are called one at a time, while the stream waits. */
 export interface SnapshotSource {
-  /** Whether a failed query makes the original skip all the waiting tables. */
-  readonly abortsAfterFailure?: boolean
+  readonly quirks: Quirks
   /** The IDs of the captured tables. */
   listTables(): Promise<readonly string[]>
+  /** Whether the original considers a table when it expands a pattern. By default, it does. */
+  matchesPatterns?(tableId: string): boolean
   openTable(request: TableRequest): Promise<OpenedTable>
   insertWatermark(id: string, type: string, data: Readonly<Record<string, string>>): Promise<void>
   deleteWatermark(id: string): Promise<void>
