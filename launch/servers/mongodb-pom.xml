@@ -11,6 +11,12 @@
       <groupId>org.mongodb.kafka</groupId>
       <artifactId>mongo-kafka-connect</artifactId>
       <version>2.0.1</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,27 @@
+import { MongoClient } from 'mongodb'
+import { afterAll, beforeAll, describe } from 'vitest'
+import { mongoUri, startMongo } from '../../../launch/servers/database-servers.ts'
+import { serverJars } from '../../../launch/servers/server-software.ts'
+import { startConnectCluster, type Setup } from './mongo-setup.ts'
+import { sampleCases } from './sample-cases.ts'
+import { sourceCases } from './source-cases.ts'
+import { compareSources } from './source-comparison.ts'
+
+const resources = new AsyncDisposableStack()
+let running: Setup
+const setup = () => running
+
+beforeAll(async () => {
+  const pluginPath = await serverJars('mongodb')
+  const [server, k, java] = await Promise.all([
+    startMongo().then((started) => resources.use(started)),
+    startConnectCluster().then((started) => resources.use(started)),
+    startConnectCluster({ java: { pluginPath } }).then((started) => resources.use(started)),
+  ])
+  running = { server, k, java, client: resources.use(new MongoClient(mongoUri(server.port))) }
+})
+afterAll(() => resources.disposeAsync())
+
+describe('source compared with Java', () => compareSources(setup))
+describe('source', () => sourceCases(setup))
+describe('public configurations', () => sampleCases(setup))
