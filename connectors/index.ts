@@ -9,7 +9,7 @@ import {
   debeziumTransformPlugins,
 } from './debezium/debezium-plugins.ts'
 import { hdfsSinkPlugins } from './hdfs/hdfs-sink.ts'
-import { mongoSourcePlugin } from './mongodb/mongodb-plugins.ts'
+import { mongoSinkPlugin, mongoSourcePlugin } from './mongodb/mongodb-plugins.ts'
 import { s3SinkPlugin } from './s3/s3-sink.ts'
 import { elasticsearchSinkPlugin } from './elasticsearch/elasticsearch-sink.ts'
 import { openSearchSinkPlugins } from './opensearch/opensearch-sink.ts'
@@ -32,6 +32,7 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   jdbcSourcePlugin,
   jdbcSinkPlugin,
   mongoSourcePlugin,
+  mongoSinkPlugin,
   ...mirrorPlugins,
 ]
 

@@ -1,4 +1,5 @@
-import { lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { mongoSinkSettings } from './sink/sink-settings.ts'
 import { mongoSourceSettings } from './source/source-settings.ts'
 
 export const mongoSourcePlugin = lazySourcePlugin({
@@ -7,4 +8,12 @@ export const mongoSourcePlugin = lazySourcePlugin({
   settings: mongoSourceSettings,
   tasks: 'one',
   loadTask: async () => new (await import('./source/source-task.ts')).MongoSourceTask(),
+})
+
+export const mongoSinkPlugin = lazySinkPlugin({
+  className: 'com.mongodb.kafka.connect.MongoSinkConnector',
+  taskClassName: 'com.mongodb.kafka.connect.sink.MongoSinkTask',
+  settings: mongoSinkSettings,
+  tasks: 'max',
+  loadTask: async () => new (await import('./sink/sink-task.ts')).MongoSinkTask(),
 })

@@ -52,7 +52,7 @@ export function optionalChoice(
 }
 
 /** Returns the message of the error that `action` throws, or null. */
-function failureOf(action: () => unknown): string | null {
+export function failureOf(action: () => unknown): string | null {
   try {
     action()
     return null
@@ -93,7 +93,9 @@ export function classSetting(
 }
 
 export function parseDocumentSetting(text: string): BsonDocument {
-  return text === '' ? new Map<string, BsonValue>() : withLiteralBackslashes(text, parseBsonDocument)
+  return text === ''
+    ? new Map<string, BsonValue>()
+    : withLiteralBackslashes(text, parseBsonDocument)
 }
 
 export function parseListSetting(text: string): BsonDocument[] {
@@ -105,7 +107,8 @@ export function parseListSetting(text: string): BsonDocument[] {
 /** If the text is invalid, the original tries again with every backslash escaped. */
 function withLiteralBackslashes<T>(text: string, parse: (text: string) => T): T {
   const escaped = text.replaceAll('\\', '\\\\')
-  const needsEscapes = failureOf(() => parse(text)) !== null && failureOf(() => parse(escaped)) === null
+  const needsEscapes =
+    failureOf(() => parse(text)) !== null && failureOf(() => parse(escaped)) === null
   return parse(needsEscapes ? escaped : text)
 }
 
@@ -133,7 +136,6 @@ export function connectionSettings(defaultUri: string) {
       default: '',
       documentation: 'The password of the key store.',
     },
-    'mongo.errors.log.enable': flagSetting('Replaces errors.log.enable for the connector itself.'),
   } as const satisfies Record<string, SettingOptions>
 }
 

@@ -1,6 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { MongoClient, MongoClientOptions } from 'mongodb'
 import { ConnectError } from '../../connect/api/errors.ts'
+import { setTimeout } from '../../src/real/system-timers.ts'
 import { keyStoreOptions, trustStoreOptions } from '../databases/key-store-options.ts'
 import { createMongoClient, type MongoConnection } from '../databases/mongodb.ts'
 import type { ConnectionValues } from './shared-settings.ts'
@@ -29,8 +29,12 @@ export class TaskConnection {
   close(): Promise<void> {
     return (this.#closing ??= Promise.race([
       this.#client?.close().catch(() => undefined),
-      pause(CLOSE_TIMEOUT_MS, undefined, { ref: false }),
+      new Promise<void>((resolve) => void setTimeout(resolve, CLOSE_TIMEOUT_MS).unref()),
     ]))
+  }
+
+  closeAfter(delayMs: number): void {
+    setTimeout(() => void this.close(), delayMs).unref()
   }
 }
 

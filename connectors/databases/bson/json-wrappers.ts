@@ -2,6 +2,7 @@
 import { parseFloating, parseInteger } from '../../../connect/api/data/java-number.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { daysFromCivil } from '../../../src/base/dates/calendar.ts'
+import { wallClockMs } from '../../../src/real/system-timers.ts'
 import {
   bsonBinary,
   bsonDate,
@@ -161,8 +162,7 @@ function readDate(value: Argument): BsonValue {
 }
 
 function readDateOrNow(value: Argument): BsonValue {
-  // oxlint-disable-next-line no-restricted-properties -- the date is compared with the database's real time
-  return value === undefined ? bsonDate(Date.now()) : readDate(value)
+  return value === undefined ? bsonDate(wallClockMs()) : readDate(value)
 }
 
 function readTimestamp(seconds: Argument, increment: Argument): BsonValue {

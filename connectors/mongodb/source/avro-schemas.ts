@@ -60,7 +60,8 @@ function readType(json: Json | undefined, outer: Scope): Schema {
   if (!isJsonObject(json) || typeof json.type !== 'string')
     throw invalid(scope, 'Expected the name of a type, a union, or an object with a "type".')
   if (json.type === 'record') return readRecord(json, scope)
-  if (json.type === 'array') return new Schema('ARRAY', { valueSchema: readType(json.items, scope) })
+  if (json.type === 'array')
+    return new Schema('ARRAY', { valueSchema: readType(json.items, scope) })
   if (json.type !== 'map') return readName(json.type, scope)
   return new Schema('MAP', { keySchema: STRING_SCHEMA, valueSchema: readType(json.values, scope) })
 }
@@ -88,7 +89,10 @@ function readRecord(json: JsonObject, outer: Scope): Schema {
     if (!isJsonObject(field) || typeof field.name !== 'string')
       throw invalid(outer, 'Each field of a record needs a "name".')
     const scope = { ...outer, namespace, path: [...outer.path, field.name] }
-    return { name: field.name, schema: withDefault(readType(field.type, scope), field.default, scope) }
+    return {
+      name: field.name,
+      schema: withDefault(readType(field.type, scope), field.default, scope),
+    }
   })
   const schema = new Schema('STRUCT', { name, fields })
   outer.records.set(name, schema)
@@ -120,5 +124,7 @@ function defaultOf(schema: Schema, json: Json): Value {
 }
 
 function invalid({ path }: Scope, message: string): ConfigError {
-  return new ConfigError(path.length === 0 ? message : `Field '${path.join('.')}' is invalid. ${message}`)
+  return new ConfigError(
+    path.length === 0 ? message : `Field '${path.join('.')}' is invalid. ${message}`,
+  )
 }

@@ -58,7 +58,8 @@ function merge(first: Shape, second: Shape): Shape {
   if ('items' in first && 'items' in second) return { items: merge(first.items, second.items) }
   if ('items' in first || 'items' in second) return 'STRING'
   const fields = new Map(first.fields)
-  for (const [name, shape] of second.fields) fields.set(name, merge(fields.get(name) ?? null, shape))
+  for (const [name, shape] of second.fields)
+    fields.set(name, merge(fields.get(name) ?? null, shape))
   return { fields: [...fields] }
 }
 
@@ -68,7 +69,11 @@ function toSchema(shape: Shape, path: string): Schema {
   if (shape === null || typeof shape === 'string') return optionalSchema(shape ?? 'STRING')
   if (typeof shape === 'number') return decimalSchema(shape, { optional: true })
   if ('items' in shape)
-    return new Schema('ARRAY', { name: path, optional: true, valueSchema: toSchema(shape.items, path) })
+    return new Schema('ARRAY', {
+      name: path,
+      optional: true,
+      valueSchema: toSchema(shape.items, path),
+    })
   const fields = shape.fields.toSorted(compareMembers).map(([name, member]) => ({
     name,
     schema: toSchema(member, path === ROOT_NAME || name === '_id' ? name : `${path}_${name}`),

@@ -58,11 +58,13 @@ export function outputFormatOf(values: SourceValues, part: 'key' | 'value'): Out
   const formatter = implementedClass(values['output.json.formatter'], FORMATTER_PACKAGE, FORMATTERS)
   const mode = JSON_MODES[formatter]
   const format = values[`output.format.${part}`].toLowerCase()
-  if (format === 'json') return (document) => ({ schema: STRING_SCHEMA, value: valueJson(document, mode) })
+  if (format === 'json')
+    return (document) => ({ schema: STRING_SCHEMA, value: valueJson(document, mode) })
   if (format === 'bson') return ({ bytes }) => ({ schema: BYTES_SCHEMA, value: bytes })
   const text = values[`output.schema.${part}`]
   const fixed = text === '' ? DEFAULT_SCHEMAS[part] : parseAvroSchema(text)
-  const inference = part === 'value' && values['output.schema.infer.value'] ? new SchemaInference() : null
+  const inference =
+    part === 'value' && values['output.schema.infer.value'] ? new SchemaInference() : null
   return (document) => {
     const schema = inference?.schemaOf(document) ?? fixed
     return { schema, value: toConnectValue(schema, document, mode) }

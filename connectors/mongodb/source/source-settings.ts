@@ -95,7 +95,10 @@ const SETTINGS = {
     ['none', 'all'],
     'Replaces errors.tolerance for the connector itself.',
   ),
-  'errors.deadletterqueue.topic.name': textSetting('The topic for events that do not fit a schema.'),
+  'mongo.errors.log.enable': flagSetting('Replaces errors.log.enable for the connector itself.'),
+  'errors.deadletterqueue.topic.name': textSetting(
+    'The topic for events that do not fit a schema.',
+  ),
   'mongo.errors.deadletterqueue.topic.name': textSetting(
     'Replaces errors.deadletterqueue.topic.name.',
   ),
@@ -154,7 +157,9 @@ export function startTimeOf(values: SourceValues): RawValue | null {
 
 function parseStartTime(text: string): RawValue {
   const epochMs = /T/i.test(text) ? parseIsoTime(text) : null
-  const seconds = /^[+-]?\d+$/.test(text) ? Number(text) : Math.floor((epochMs ?? Number.NaN) / 1000)
+  const seconds = /^[+-]?\d+$/.test(text)
+    ? Number(text)
+    : Math.floor((epochMs ?? Number.NaN) / 1000)
   if (seconds === (seconds | 0)) return bsonTimestamp(seconds, 0)
   const value = /^(?:\{|Timestamp)/.test(text) ? parseBsonValue(text) : null
   if (value instanceof RawValue && value.type === BSON_TYPE.timestamp) return value
@@ -165,7 +170,10 @@ function parseStartTime(text: string): RawValue {
 
 /** The original accepts any case in validation, and then fails the task. */
 function spellingProblems(values: SourceValues): SettingProblem[] {
-  const names = ['change.stream.full.document', 'change.stream.full.document.before.change'] as const
+  const names = [
+    'change.stream.full.document',
+    'change.stream.full.document.before.change',
+  ] as const
   return names.slice(values['publish.full.document.only'] ? 1 : 0).flatMap((name) => {
     const exact = [...FULL_DOCUMENT, ...BEFORE_CHANGE].find(
       (each) => each.toLowerCase() === values[name].toLowerCase(),

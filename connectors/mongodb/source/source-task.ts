@@ -1,6 +1,7 @@
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type {
   Properties,
+  SourceMap,
   SourceRecord,
   SourceTask,
   SourceTaskContext,
@@ -80,7 +81,7 @@ export class MongoSourceTask implements SourceTask {
     const last = this.#existingData === null ? events.at(-1) : null
     return events
       .map((event) => {
-        const offset =
+        const offset: SourceMap =
           event === last ? { _id: stream.position } : { _id: valueJson(idOf(event)), copy: 'true' }
         return records.recordOf(event, offset)
       })

@@ -59,7 +59,10 @@ export function startConnectCluster(options: ConnectOptions = {}): Promise<Clust
   })
 }
 
-export function mongoSettings(kind: 'Source' | 'Sink', { port }: ExternalServer): ConnectorSettings {
+export function mongoSettings(
+  kind: 'Source' | 'Sink',
+  { port }: ExternalServer,
+): ConnectorSettings {
   return {
     'connector.class': `${PACKAGE}.Mongo${kind}Connector`,
     'connection.uri': mongoUri(port),
@@ -72,10 +75,10 @@ export function bson(text: string): driver.Document {
   return toDriverValue(driver, parseBsonDocument(text)) as driver.Document
 }
 
-/** A collection's documents in canonical Extended JSON, in the order of their insertion. */
+/** A collection's documents in canonical Extended JSON as sorted text. */
 export async function storedDocuments(collection: driver.Collection): Promise<string[]> {
   const documents = await collection.find({}, { raw: true }).toArray()
-  return documents.map((bytes) => documentJson(bytes as unknown as Buffer, 'extended'))
+  return documents.map((bytes) => documentJson(bytes as unknown as Buffer, 'extended')).toSorted()
 }
 
 /** A connector that its disposal deletes. */

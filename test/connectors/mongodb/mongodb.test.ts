@@ -3,7 +3,9 @@ import { afterAll, beforeAll, describe } from 'vitest'
 import { mongoUri, startMongo } from '../../../launch/servers/database-servers.ts'
 import { serverJars } from '../../../launch/servers/server-software.ts'
 import { startConnectCluster, type Setup } from './mongo-setup.ts'
+import { pipelineCases } from './pipeline-cases.ts'
 import { sampleCases } from './sample-cases.ts'
+import { compareSinks } from './sink-comparison.ts'
 import { sourceCases } from './source-cases.ts'
 import { compareSources } from './source-comparison.ts'
 
@@ -22,6 +24,18 @@ beforeAll(async () => {
 })
 afterAll(() => resources.disposeAsync())
 
-describe('source compared with Java', () => compareSources(setup))
-describe('source', () => sourceCases(setup))
-describe('public configurations', () => sampleCases(setup))
+describe('source compared with Java', () => {
+  compareSources(setup)
+})
+describe('sink compared with Java', () => {
+  compareSinks(setup)
+})
+describe('public configurations', () => {
+  sampleCases(setup)
+})
+describe('source', () => {
+  sourceCases(setup)
+})
+describe('source and sink', () => {
+  pipelineCases(setup)
+})

@@ -70,7 +70,10 @@ export function sourceCases(setup: () => Setup): void {
   it('fails for a document that does not fit the schema, and for a wrong password', async () => {
     const { k, server } = setup()
     const schema = { type: 'record', name: 'R', fields: [{ name: 'name', type: 'string' }] }
-    const output = { 'output.format.value': 'schema', 'output.schema.value': JSON.stringify(schema) }
+    const output = {
+      'output.format.value': 'schema',
+      'output.schema.value': JSON.stringify(schema),
+    }
     await using misfit = await start('misfit', output)
     await insert('misfit', [1])
     expect(await failureOf(k, misfit.name)).toContain("Missing field 'name'")

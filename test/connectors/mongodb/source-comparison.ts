@@ -125,7 +125,9 @@ export function compareSources(setup: () => Setup): void {
     await items.updateOne({ n: 1 }, { $set: { 'deep.x': 2.5 }, $unset: { gone: '' } })
     await items.replaceOne({ n: 1 }, { n: 2 })
     await client.withSession((session) =>
-      session.withTransaction(() => items.insertOne(bson('{_id: "c", n: 3}'), { ...unchanged, session })),
+      session.withTransaction(() =>
+        items.insertOne(bson('{_id: "c", n: 3}'), { ...unchanged, session }),
+      ),
     )
     await items.deleteOne({ n: 3 })
     const log = client.db('audit').collection('log')
@@ -146,7 +148,9 @@ export function compareSources(setup: () => Setup): void {
     const topics: Record<string, unknown> = {}
     for (const [topic, count] of Object.entries(counts)) {
       const records = await connector.read(topic, count)
-      topics[topic] = records.map(({ keyBytes, valueBytes }) => [keyBytes, valueBytes].map((bytes) => bytes?.toString('latin1')))
+      topics[topic] = records.map(({ keyBytes, bytes }) =>
+        [keyBytes, bytes].map((each) => each && each.toString('latin1')),
+      )
     }
     if (name !== 'schema') return { topics }
     // The offset is the resume token of the last record, which is also its key here.

@@ -1,0 +1,88 @@
+// Both sinks write the same records to their own database, and reject the same ones.
+import { expect, it } from 'vitest'
+import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
+import {
+  Connector,
+  JSON_CONVERTER,
+  mongoSettings,
+  storedDocuments,
+  type Setup,
+} from './mongo-setup.ts'
+import { SCHEMA_CASES, SCHEMALESS_CASES, TEXT_CASES, type TopicCase } from './sink-records.ts'
+
+const CREATED_AT_MS = 1_700_000_000_000
+const JSON_CONVERTERS = { 'key.converter': JSON_CONVERTER, 'value.converter': JSON_CONVERTER }
+const SCHEMALESS = {
+  'key.converter.schemas.enable': false,
+  'value.converter.schemas.enable': false,
+}
+/** The values that a sink generates: IDs other than those in the input, and the time of a write. */
+const GENERATED =
+  /(?<="\$oid": "|"base64": "|TS": \{"\$date": \{"\$numberLong": ")(?!0123|ABEi|AQID)[^"]+/g
+
+export function compareSinks(setup: () => Setup): void {
+  async function run(
+    k: Cluster,
+    name: string,
+    cases: Readonly<Record<string, TopicCase>>,
+    converters: ConnectorSettings,
+  ) {
+    const { client, server, java } = setup()
+    const database = client.db(`${name}-${k === java ? 'java' : 'ours'}`)
+    const overrides = Object.entries(cases).flatMap(([topic, { settings = {} }]) =>
+      Object.entries(settings).map(([setting, value]) => [
+        `topic.override.${topic}.${setting}`,
+        value,
+      ]),
+    )
+    
+    for (const [topic, { records }] of Object.entries(cases)) {
+      
+      await k.produce(
+        topic,
+        records.map(([key, value]) => ({ key, value, timestampMs: CREATED_AT_MS })),
+      )
+    }
+    await using connector = await Connector.start(k, name, {
+      ...mongoSettings('Sink', server),
+      ...converters,
+      ...Object.fromEntries(overrides),
+      topics: Object.keys(cases).join(),
+      database: database.databaseName,
+      'errors.tolerance': 'all',
+      'errors.deadletterqueue.topic.name': `${name}-rejected`,
+      'errors.deadletterqueue.topic.replication.factor': 1,
+'errors.deadletterqueue.context.headers.enable': true,
+    })
+    const count = Object.values(cases).flatMap(({ records }) => records).length
+    await connector.waitUntil(async () => {
+      const offsets = await connector.offsets()
+      return offsets.reduce((sum, { offset }) => sum + Number(offset['kafka_offset']), 0) === count
+    })
+    const collections: Record<string, unknown> = {}
+    for (const { name: each, options } of await database
+      .listCollections({ name: /^(?!system)/ }, { nameOnly: false })
+      .toArray()) {
+      const documents = await storedDocuments(database.collection(each))
+      collections[each] = {
+        options,
+        documents: documents.map((text) => text.replace(GENERATED, '?')).toSorted(),
+      }
+    }
+    const rejected = (await k.read(`${name}-rejected`)).map(
+      ({ headers }) => `${headers['__connect.errors.topic']} ${headers['__connect.errors.offset']}`,
+    )
+    return { collections, rejected: rejected.toSorted() }
+  }
+
+  it.each([
+    ['text', TEXT_CASES, {}],
+    ['schemaless', SCHEMALESS_CASES, { ...JSON_CONVERTERS, ...SCHEMALESS }],
+    ['structs', SCHEMA_CASES, JSON_CONVERTERS],
+  ] as const)('writes the same documents as Java: %s', async (name, cases, converters) => {
+    const sides = [setup().k, setup().java]
+    const [ours, java] = await Promise.all(sides.map((k) => run(k, name, cases, converters)))
+    expect(ours).toEqual(java)
+    expect(Object.keys(ours!.collections).length).toBeGreaterThanOrEqual(Object.keys(cases).length)
+  })
+}
