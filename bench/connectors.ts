@@ -1,4 +1,4 @@
-// Measures the connectors against real servers: change data capture against Java Debezium, and the
+// Measures the connectors against real servers: change data capture against the Java originals, and the
 // sinks against a loop that passes ready rows to the same driver in batches of the same size.
 // Each worker is a process, and the broker runs in this one.
 //

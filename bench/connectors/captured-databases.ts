@@ -1,19 +1,28 @@
 import type { Properties } from '../../launch/process/properties.ts'
-import { startMysql, startPostgres } from '../../launch/servers/database-servers.ts'
+import {
+  mongoUri,
+  startMongo,
+  startMysql,
+  startPostgres,
+} from '../../launch/servers/database-servers.ts'
 import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
 import type { DatabaseAddress } from '../../connectors/databases/database-address.ts'
+import { createMongoClient } from '../../connectors/databases/mongodb.ts'
 import { connectMysql } from '../../connectors/databases/mysql.ts'
 import { connectPostgres } from '../../connectors/databases/postgres.ts'
+import { STRING_CONVERTER } from '../support/measured-worker.ts'
 import { NOTE } from './orders.ts'
 
 export const TRANSACTION_ROWS = 1000
 
 /** A database with tables of orders in the schema `shop`. */
 export interface CapturedDatabase extends AsyncDisposable {
+  /** The Java original's jars. Default: Debezium's. */
+  readonly jars?: 'mongodb'
   createTable(name: string): Promise<unknown>
   /** Inserts TRANSACTION_ROWS rows, whose IDs follow `afterId`. */
   insert(table: string, afterId: number): Promise<unknown>
-  connector(name: string, bootstrapServers: string): Properties
+  connector(name: string, tables: readonly string[], bootstrapServers: string): Properties
   /** Frees what a deleted connector has left in the database. */
   cleanUp(name: string): Promise<unknown>
 }
@@ -21,6 +30,7 @@ export interface CapturedDatabase extends AsyncDisposable {
 export const CAPTURED_DATABASES: Readonly<Record<string, () => Promise<CapturedDatabase>>> = {
   'cdc-postgres': capturedPostgres,
   'cdc-mysql': capturedMysql,
+  'cdc-mongodb': capturedMongo,
 }
 
 export function addressOf({ port }: ExternalServer, database: string | null): DatabaseAddress {
@@ -36,8 +46,8 @@ async function capturedPostgres(): Promise<CapturedDatabase> {
     createTable: (name) => client.query(createTableSql(name, 'TIMESTAMP')),
     insert: (table, afterId) =>
       client.query(insertSql(table, afterId, `generate_series(1, ${TRANSACTION_ROWS}) AS n`)),
-    connector: (name) => ({
-      ...commonSettings(server, name),
+    connector: (name, tables) => ({
+      ...commonSettings(server, name, tables),
       'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
       'database.dbname': 'postgres',
       'plugin.name': 'pgoutput',
@@ -62,8 +72,8 @@ async function capturedMysql(): Promise<CapturedDatabase> {
   return {
     createTable: (name) => client.query(createTableSql(name, 'DATETIME(6)')),
     insert: (table, afterId) => client.query(insertSql(table, afterId, 'shop.numbers')),
-    connector: (name, bootstrapServers) => ({
-      ...commonSettings(server, name),
+    connector: (name, tables, bootstrapServers) => ({
+      ...commonSettings(server, name, tables),
       'connector.class': 'io.debezium.connector.mysql.MySqlConnector',
       'database.server.id': String(100 + Number(name.replaceAll(/\D/g, ''))),
       'database.ssl.mode': 'disabled',
@@ -76,12 +86,51 @@ async function capturedMysql(): Promise<CapturedDatabase> {
   }
 }
 
-function commonSettings({ port }: ExternalServer, name: string): Properties {
+async function capturedMongo(): Promise<CapturedDatabase> {
+  const server = await startMongo()
+  const { client, driver } = await createMongoClient('The benchmark', mongoUri(server.port))
+  const shop = client.db('shop')
+  return {
+    jars: 'mongodb',
+    createTable: (name) => shop.createCollection(name),
+    insert: (table, afterId) =>
+      shop.collection(table).insertMany(
+        Array.from({ length: TRANSACTION_ROWS }, (_, n) => ({
+          number: driver.Long.fromNumber(afterId + n),
+          customer: `customer-${n}`,
+          quantity: n % 10,
+          amount: new driver.Decimal128((n * 1.25).toFixed(2)),
+          created: new Date(),
+          note: NOTE,
+        })),
+      ),
+    connector: (name, tables) => ({
+      'connector.class': 'com.mongodb.kafka.connect.MongoSourceConnector',
+      'connection.uri': mongoUri(server.port),
+      database: 'shop',
+      'topic.prefix': name,
+      'startup.mode': 'copy_existing',
+      'startup.mode.copy.existing.namespace.regex': `\\.(${tables.join('|')})$`,
+      // The values are JSON text already.
+      'key.converter': STRING_CONVERTER,
+      'value.converter': STRING_CONVERTER,
+    }),
+    cleanUp: (name) => shop.dropCollection(name),
+    [Symbol.asyncDispose]: () => client.close().then(() => server.stop()),
+  }
+}
+
+function commonSettings(
+  { port }: ExternalServer,
+  name: string,
+  tables: readonly string[],
+): Properties {
   return {
     'database.hostname': '127.0.0.1',
     'database.port': String(port),
     'database.user': USER,
     'database.password': PASSWORD,
+    'table.include.list': tables.map((table) => `shop.${table}`).join(),
     'topic.prefix': name,
   }
 }

@@ -18,7 +18,7 @@ export async function compareCapture(
   const { rows, pairs } = bench.options
   const table = await filledTable(bench, database, rows)
   await using ours = await bench.startWorker('kafkette')
-  await using java = await bench.startWorker('java')
+  await using java = await bench.startWorker('java', database.jars)
   const runs = { Kafkette: [] as CaptureRun[], Java: [] as CaptureRun[] }
   for (let pair = 0; pair <= pairs; pair += 1) {
     showProgress(`Change data capture: pair ${pair} of ${pairs}`)
@@ -71,10 +71,11 @@ async function capture(
       return end - index * TRANSACTION_ROWS
     })
   await database.createTable(name)
-  await putConnector(worker, name, {
-    ...database.connector(name, cluster.bootstrapServers),
-    'table.include.list': `shop.${table},shop.${name}`,
-  })
+  await putConnector(
+    worker,
+    name,
+    database.connector(name, [table, name], cluster.bootstrapServers),
+  )
   const snapshot = await watch(0, rows)
   // A streamed record makes sure that the stored offset is past the snapshot.
   await database.insert(name, 0)

@@ -52,13 +52,13 @@ export class ConnectorBench {
   }
 
   /** Its converters are JsonConverter without schemas. */
-  async startWorker(kind: 'kafkette' | 'java'): Promise<ConnectWorker> {
+  async startWorker(kind: 'kafkette' | 'java', jars?: 'mongodb'): Promise<ConnectWorker> {
     const { cluster, distributions } = this.options
     const distribution = distributions[kind === 'java' ? 1 : 0]
     if (distribution === undefined) throw new KafketteError('BENCH', 'Java and Maven are required')
     const group = this.newName()
     const directory = join(this.options.directory, group)
-    const plugins = kind === 'java' ? await debeziumPluginSettings(directory) : {}
+    const plugins = kind === 'java' ? await debeziumPluginSettings(directory, jars) : {}
     const more = { ...CONVERTERS, ...plugins } satisfies Properties
     return (await startWorker(distribution, directory, cluster.bootstrapServers, group, more))
       .worker

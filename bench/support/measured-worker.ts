@@ -5,7 +5,7 @@ import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 
 const POLL_MS = 5
-const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
+export const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 
 /** Starts a distributed worker with its own internal topics, and times its startup. */
 export async function startWorker(
