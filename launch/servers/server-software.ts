@@ -18,6 +18,7 @@ const JAR_TITLES = {
   hdfs: 'HDFS',
   debezium: 'Debezium',
   'debezium-mongodb': 'Debezium MongoDB',
+  mongodb: 'MongoDB connectors',
 } as const
 
 export function serverFile(name: string): string {
@@ -29,15 +30,17 @@ export async function serverJars(name: keyof typeof JAR_TITLES): Promise<string>
   return await downloadJars(serverFile(`${name}-pom.xml`), JAR_TITLES[name], process.env, notify)
 }
 
-/** Returns the settings that give a Java Connect worker the Debezium connectors and transforms. */
+/** Returns the settings that give a Java Connect worker the plugins in one set of jars. */
 export async function debeziumPluginSettings(
   directory: string,
-  jars: 'debezium' | 'debezium-mongodb' = 'debezium',
+  jars: 'debezium' | 'debezium-mongodb' | 'mongodb' = 'debezium',
 ): Promise<Properties> {
   const plugins = join(directory, 'plugins')
   mkdirSync(plugins, { recursive: true })
   symlinkSync(await serverJars(jars), join(plugins, 'debezium'))
-  return { 'plugin.path': plugins, 'plugin.discovery': 'service_load' }
+  // MongoDB's jar has no service manifest, so the worker must scan it.
+  const discovery = jars === 'mongodb' ? 'hybrid_warn' : 'service_load'
+  return { 'plugin.path': plugins, 'plugin.discovery': discovery }
 }
 
 /** Returns the path of a program from conda-forge. */
@@ -90,7 +93,7 @@ export async function installServers(): Promise<void> {
   mariadbProgram('mariadbd')
   const downloadAllJars = async (): Promise<void> => {
     // Maven's local repository is not safe for concurrent use.
-    for (const name of ['opensearch', 'hdfs', 'debezium', 'debezium-mongodb'] as const)
+    for (const name of ['opensearch', 'hdfs', 'mongodb', 'debezium', 'debezium-mongodb'] as const)
       await serverJars(name)
   }
   await Promise.all([

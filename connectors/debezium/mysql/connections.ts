@@ -1,5 +1,4 @@
 import { connect, type Socket } from 'node:net'
-import type { ConnectionOptions } from 'node:tls'
 import type { Connection as CallbackConnection } from 'mysql2'
 import type { Connection as DriverConnection } from 'mysql2/promise'
 import { RetriableConnectError } from '../../../connect/api/errors.ts'
@@ -162,14 +161,7 @@ export function isRetriable(error: unknown): boolean {
 
 /** Throws `ConfigError` if a key store or trust store cannot be read. */
 export function addressOf(values: MysqlValues): DatabaseAddress {
-  const keys = readStore(values, 'database.ssl.keystore', (store, password) => {
-    const pair = keyPairOf(store, password)
-    if (pair === null) throw new Error('It has no key with a certificate')
-    return pair
-  })
-  const trusted = readStore(values, 'database.ssl.truststore', ({ certificates }) => ({
-    ca: [...certificates],
-  }))
+  const [keys, trusted] = ['database.ssl.keystore', 'database.ssl.truststore'] as const
   return {
     host: values['database.hostname'],
     port: values['database.port'],
@@ -177,23 +169,10 @@ export function addressOf(values: MysqlValues): DatabaseAddress {
     password: values['database.password'],
     database: null,
     sslMode: SSL_MODES[values['database.ssl.mode']] ?? 'verify-full',
-    tls: { ...keys, ...trusted },
+    tls: {
+      ...keyStoreOptions(keys, values[keys], values[`${keys}.password`]),
+      ...trustStoreOptions(trusted, values[trusted], values[`${trusted}.password`]),
+    },
     connectTimeoutMs: values['connect.timeout.ms'],
-  }
-}
-
-function readStore(
-  values: MysqlValues,
-  setting: 'database.ssl.keystore' | 'database.ssl.truststore',
-  optionsOf: (store: StoreContents, password: string) => ConnectionOptions,
-): ConnectionOptions {
-  if (values[setting] === '') return {}
-  const bytes = readTlsFile(setting, values[setting])
-  const password = values[`${setting}.password`]
-  const key = setting === 'database.ssl.keystore' ? password : undefined
-  try {
-    return optionsOf(parseStore(bytes, { store: password, key }), password)
-  } catch (error) {
-    throw new ConfigError(`Cannot open the file in ${setting}: ${messageOf(error)}`)
   }
 }

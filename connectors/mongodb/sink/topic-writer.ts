@@ -71,24 +71,26 @@ export class TopicWriter {
   }
 
   /**
- * The driver retries a write once, as Java's does. But it skips that retry if its monitor noticed
- * the loss of the server before the write did.
- */
-async #send({ database, collection, operations }: Bulk): Promise<void> {
-const { client, driver } = this.#connection
-const target = client.db(database).collection(collection)
-const options = { ordered: this.values['bulk.write.ordered'] }
-try {
-await target.bulkWrite(operations, options)
-} catch (error) {
-const cause: unknown = error instanceof driver.MongoBulkWriteError ? error.errorResponse : error
-const wasNotRetried = cause instanceof driver.MongoNetworkError && !cause.hasErrorLabel('RetryableWriteError')
-if (!wasNotRetried || !client.options.retryWrites) throw error
-await target.bulkWrite(operations, options)
-}
-}
+   * The driver retries a write once, as Java's does. But it skips that retry if its monitor noticed
+   * the loss of the server before the write did.
+   */
+  async #send({ database, collection, operations }: Bulk): Promise<void> {
+    const { client, driver } = this.#connection
+    const target = client.db(database).collection(collection)
+    const options = { ordered: this.values['bulk.write.ordered'] }
+    try {
+      await target.bulkWrite(operations, options)
+    } catch (error) {
+      const cause: unknown =
+        error instanceof driver.MongoBulkWriteError ? error.errorResponse : error
+      const wasNotRetried =
+        cause instanceof driver.MongoNetworkError && !cause.hasErrorLabel('RetryableWriteError')
+      if (!wasNotRetried || !client.options.retryWrites) throw error
+      await target.bulkWrite(operations, options)
+    }
+  }
 
-#handleFailure({ database, collection, records }: Bulk, cause: unknown): void {
+  #handleFailure({ database, collection, records }: Bulk, cause: unknown): void {
     const { driver } = this.#connection
     const bulkError = cause instanceof driver.MongoBulkWriteError ? cause : null
     const errors = new Map(writeErrorsOf(bulkError).map((error) => [error.index, error]))

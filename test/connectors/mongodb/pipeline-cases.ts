@@ -18,7 +18,7 @@ const COUNT = 2000
 export function pipelineCases(setup: () => Setup): void {
   it('fails on a duplicate key unless errors are tolerated, and names the record', async () => {
     const { k, server } = setup()
-    
+
     await k.produce('duplicates', ['{"_id": 1}', '{"_id": 1}'])
     await using sink = await Connector.start(k, 'duplicates', {
       ...mongoSettings('Sink', server),

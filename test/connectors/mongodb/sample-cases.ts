@@ -38,7 +38,7 @@ export function sampleCases(setup: () => Setup): void {
     ['case-43', 'alder-birch', 'cedar', 'Daisy'],
   ])('runs %s', async (name, topic, database, collection) => {
     const value = { _id: 'a', daisy: 'mapped', elm: 'orders' }
-    
+
     await setup().k.produce(
       topic,
       [1, 2].map((version) => JSON.stringify({ ...value, version })),

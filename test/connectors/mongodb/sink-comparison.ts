@@ -35,9 +35,8 @@ export function compareSinks(setup: () => Setup): void {
         value,
       ]),
     )
-    
+
     for (const [topic, { records }] of Object.entries(cases)) {
-      
       await k.produce(
         topic,
         records.map(([key, value]) => ({ key, value, timestampMs: CREATED_AT_MS })),
@@ -52,7 +51,7 @@ export function compareSinks(setup: () => Setup): void {
       'errors.tolerance': 'all',
       'errors.deadletterqueue.topic.name': `${name}-rejected`,
       'errors.deadletterqueue.topic.replication.factor': 1,
-'errors.deadletterqueue.context.headers.enable': true,
+      'errors.deadletterqueue.context.headers.enable': true,
     })
     const count = Object.values(cases).flatMap(({ records }) => records).length
     await connector.waitUntil(async () => {

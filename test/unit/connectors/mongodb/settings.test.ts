@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { Properties } from '../../../../connect/plugin-api.ts'
 import { mongoSinkSettings } from '../../../../connectors/mongodb/sink/sink-settings.ts'
-import { mongoSourceSettings, startTimeOf } from '../../../../connectors/mongodb/source/source-settings.ts'
+import {
+  mongoSourceSettings,
+  startTimeOf,
+} from '../../../../connectors/mongodb/source/source-settings.ts'
 import { TopicMapper } from '../../../../connectors/mongodb/source/topic-mapper.ts'
 
 const SINK_PACKAGE = 'com.mongodb.kafka.connect.sink'
@@ -31,13 +34,16 @@ describe('MongoDB source settings', () => {
     expect(() => mongoSourceSettings.read(properties)).toThrow(message)
   })
 
-  it.each(['30', '1970-01-01T00:00:30.5Z', '{"$timestamp": {"t": 30, "i": 0}}'])('reads the start time %s', (text) => {
-    const values = mongoSourceSettings.read({
-      'startup.mode': 'TIMESTAMP',
-      'startup.mode.timestamp.start.at.operation.time': text,
-    })
-    expect(startTimeOf(values)?.bytes.readBigUInt64LE()).toBe(30n << 32n)
-  })
+  it.each(['30', '1970-01-01T00:00:30.5Z', '{"$timestamp": {"t": 30, "i": 0}}'])(
+    'reads the start time %s',
+    (text) => {
+      const values = mongoSourceSettings.read({
+        'startup.mode': 'TIMESTAMP',
+        'startup.mode.timestamp.start.at.operation.time': text,
+      })
+      expect(startTimeOf(values)?.bytes.readBigUInt64LE()).toBe(30n << 32n)
+    },
+  )
 
   it('warns about the settings that the others make ineffective', () => {
     const properties = {
@@ -67,10 +73,19 @@ describe('MongoDB sink settings', () => {
     [{ 'delete.on.null.values': 'true' }, 'needs an ID from the key'],
     [{ 'topic.override.b.c.delete.on.null.values': 'true' }, 'For the topic b.c'],
     [{ 'topic.override.a.max.batch.size': 'many' }, 'topic.override.a.max.batch.size: '],
-    [{ 'document.id.strategy': `${SINK_PACKAGE}.processor.id.strategy.PartialKeyStrategy` }, 'key.projection.type must be'],
+    [
+      { 'document.id.strategy': `${SINK_PACKAGE}.processor.id.strategy.PartialKeyStrategy` },
+      'key.projection.type must be',
+    ],
     [{ 'post.processor.chain': 'com.example.Step' }, 'com.example.Step is not supported'],
-    [{ 'change.data.capture.handler': `${SINK_PACKAGE}.cdc.qlik.rdbms.RdbmsHandler` }, 'qlik.rdbms.RdbmsHandler is not supported'],
-    [{ 'namespace.mapper': `${SINK_PACKAGE}.namespace.mapping.FieldPathNamespaceMapper` }, 'needs one of'],
+    [
+      { 'change.data.capture.handler': `${SINK_PACKAGE}.cdc.qlik.rdbms.RdbmsHandler` },
+      'qlik.rdbms.RdbmsHandler is not supported',
+    ],
+    [
+      { 'namespace.mapper': `${SINK_PACKAGE}.namespace.mapping.FieldPathNamespaceMapper` },
+      'needs one of',
+    ],
     [{ 'field.renamer.mapping': '[{"oldName": "value.a"}]' }, 'oldName, newName'],
     [{ 'timeseries.metafield': 'm' }, 'needs timeseries.timefield'],
     [{ 'timeseries.timefield.auto.convert.date.format': 'EEE' }, 'EEE is not supported'],

@@ -8,8 +8,12 @@ const PACKAGE = 'com.mongodb.kafka.connect.sink'
 /** A writer whose bulk writes fail with `failures`, one after the other, and then succeed. */
 function createWriter(properties: Properties, ...failures: Error[]) {
   const warnings: string[] = []
-  const bulkWrite = () => (failures.length === 0 ? Promise.resolve() : Promise.reject(failures.shift()!))
-  const client = { options: { retryWrites: true }, db: () => ({ collection: () => ({ bulkWrite }) }) }
+  const bulkWrite = () =>
+    failures.length === 0 ? Promise.resolve() : Promise.reject(failures.shift()!)
+  const client = {
+    options: { retryWrites: true },
+    db: () => ({ collection: () => ({ bulkWrite }) }),
+  }
   const context = {
     errantRecords: null,
     signal: new AbortController().signal,
@@ -21,12 +25,26 @@ function createWriter(properties: Properties, ...failures: Error[]) {
     { driver, client: client as unknown as driver.MongoClient },
     context as unknown as SinkTaskContext,
   )
-  const write = () => writer.write({ writer, database: 'd', collection: 'c', records: [recordOf('{}')], operations: [] })
+  const write = () =>
+    writer.write({
+      writer,
+      database: 'd',
+      collection: 'c',
+      records: [recordOf('{}')],
+      operations: [],
+    })
   return { writer, write, warnings }
 }
 
 function recordOf(value: string | null, key: string | null = null): SinkRecord {
-  return { topic: 't', originalTopic: 't', originalPartition: 0, offset: 7, key, value } as SinkRecord
+  return {
+    topic: 't',
+    originalTopic: 't',
+    originalPartition: 0,
+    offset: 7,
+    key,
+    value,
+  } as SinkRecord
 }
 
 function lostConnection(...labels: string[]): Error {
@@ -38,16 +56,25 @@ function lostConnection(...labels: string[]): Error {
 describe('TopicWriter', () => {
   it('retries a write once if the driver has not', async () => {
     await createWriter({}, lostConnection()).write()
-    await expect(createWriter({}, lostConnection(), lostConnection()).write()).rejects.toThrow('closed')
-    await expect(createWriter({}, lostConnection('RetryableWriteError')).write()).rejects.toThrow('closed')
+    await expect(createWriter({}, lostConnection(), lostConnection()).write()).rejects.toThrow(
+      'closed',
+    )
+    await expect(createWriter({}, lostConnection('RetryableWriteError')).write()).rejects.toThrow(
+      'closed',
+    )
   })
 
   it('skips the records of an outage with the tolerance all, but not with data', async () => {
     const outage = lostConnection('RetryableWriteError')
     const all = createWriter({ 'errors.tolerance': 'all' }, outage)
     await all.write()
-    expect(all.warnings).toEqual(['Skipped offset 7 of t-0: Cannot write to d.c: connection closed'])
-    const data = createWriter({ 'errors.tolerance': 'all', 'mongo.errors.tolerance': 'data' }, outage)
+    expect(all.warnings).toEqual([
+      'Skipped offset 7 of t-0: Cannot write to d.c: connection closed',
+    ])
+    const data = createWriter(
+      { 'errors.tolerance': 'all', 'mongo.errors.tolerance': 'data' },
+      outage,
+    )
     await expect(data.write()).rejects.toThrow('Cannot write to d.c')
     expect(data.writer.plan(recordOf('not JSON'))).toBeNull()
   })
