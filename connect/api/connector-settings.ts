@@ -247,7 +247,15 @@ export function choiceSetting(
   }
 }
 
+/** The lists are constants of the plugins, so this stays small. */
+const listPatterns = new Map<string, RegExp>()
+
 function isListed(name: string, names: string): boolean {
-  const escaped = names.trim().replaceAll(/[.$]/g, '\\$&').replaceAll('*', '.*')
-  return new RegExp(`^(?:${escaped.replaceAll(/\s+/g, '|')})$`).test(name)
+  let pattern = listPatterns.get(names)
+  if (pattern === undefined) {
+    const escaped = names.trim().replaceAll(/[.$]/g, '\\$&').replaceAll('*', '.*')
+    pattern = new RegExp(`^(?:${escaped.replaceAll(/\s+/g, '|')})$`)
+    listPatterns.set(names, pattern)
+  }
+  return pattern.test(name)
 }

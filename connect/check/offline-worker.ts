@@ -38,7 +38,7 @@ export interface OfflineWorker {
   readonly config: WorkerConfig
   /** The settings that the user supplied, without defaults. */
   readonly given: Properties
-  readonly plugins: readonly AnyPlugin[]
+  readonly plugins: Plugins
   readonly distributed: DistributedChecks
   /** Has only Kafka's own providers, because others may need the network. */
   readonly resolver: ConfigResolver
@@ -75,7 +75,7 @@ export async function createOfflineWorker(
   return {
     config,
     given,
-    plugins: [...builtinPlugins, ...plugins],
+    plugins: new Plugins([...builtinPlugins, ...plugins]),
     distributed: {
       workerGroup: config.config.string('group.id'),
       isExactlyOnce:

@@ -25,6 +25,7 @@ const GROUP_SETTINGS = ['include', 'exclude', 'partitions', 'replication.factor'
 /** Settings of Confluent's registry client, whose values Kafkette does not validate. */
 const REGISTRY_CLIENT =
   /^(?:schema\.registry\.(?:ssl|basic)|bearer\.auth|http|proxy|request\.header|rule|ssl|sasl)\./
+const PASSES_TO_DRIVER = /^io\.debezium\.connector\.(?:mysql|postgresql)\./
 /** How a plugin explains that its original ignores a setting too. */
 const NOT_IN_ORIGINAL = /\beither\b|\bdoes not apply to\b/
 
@@ -83,7 +84,18 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
     return
   }
   const known = [...common.keys.keys(), ...plugin.config.keys.keys(), ...original.keys()]
-  reportUnknown(connector, name, simpleName(plugin.className), intendedName(connector, name, known))
+  const suggestion = intendedName(connector, name, known)
+  if (
+    suggestion === null &&
+    name.startsWith('database.') &&
+    PASSES_TO_DRIVER.test(plugin.className)
+  ) {
+    findings.add(
+      'unchecked',
+      name,
+      `${name} was not checked: Debezium does not have it, and passes it to the JDBC driver`,
+    )
+  } else reportUnknown(connector, name, simpleName(plugin.className), suggestion)
 }
 
 /** Also considers a missing or misspelled prefix. */
@@ -103,7 +115,9 @@ function intendedName(
   if (/^schemas?\./.test(name) && prefixed.includes(`value.converter.${name}`))
     return `value.converter.${name}`
   const nearest = nearestName(name, [...known, ...prefixed])
-  return nearest !== null && distance(nearest, name) <= 2 ? nearest : (override ?? nearest)
+  const edits = nearest === null ? Infinity : distance(nearest.toLowerCase(), name.toLowerCase())
+  if (edits <= 2) return nearest
+  return override ?? (edits <= Math.max(3, name.length / 5) ? nearest : null)
 }
 
 function namesOf({ plugin }: Component): readonly string[] {

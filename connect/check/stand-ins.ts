@@ -3,7 +3,7 @@ import { distance } from 'fastest-levenshtein'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
-import { classNamed } from '../config/plugin-settings.ts'
+import { ALL_KINDS, classNamed } from '../config/plugin-settings.ts'
 import { Plugins } from '../plugins/plugins.ts'
 import type { Findings } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
@@ -36,17 +36,17 @@ export function guessConnectorKind(properties: Properties): 'source' | 'sink' {
 
 /** Reports each class that is not installed, and returns the plugins with stand-ins for them. */
 export function addStandIns(
-  installed: readonly AnyPlugin[],
+  plugins: Plugins,
   settings: readonly ClassSetting[],
   findings: Findings,
 ): Plugins {
-  const plugins = new Plugins(installed)
   const missing = settings.filter(
     ({ className }) => className !== '' && classNamed(plugins, className) === null,
   )
   for (const each of missing) reportMissing(each, plugins, findings)
+  if (missing.length === 0) return plugins
   // An installed plugin wins if a stand-in has the same simple name.
-  return missing.length === 0 ? plugins : new Plugins([...missing.map(createStandIn), ...installed])
+  return new Plugins([...missing.map(createStandIn), ...plugins.ofKinds(ALL_KINDS).toReversed()])
 }
 
 function reportMissing(setting: ClassSetting, plugins: Plugins, findings: Findings): void {
@@ -77,7 +77,8 @@ function intendedClass({ className, kind }: ClassSetting, plugins: Plugins): str
     : names.map(simpleName).flatMap((name) => [name, name.replace(/Conve?\w+r$|Connector$/, '')])
   const isApache = className.startsWith('org.apache.kafka.')
   const edits = (name: string): number => distance(name.toLowerCase(), className.toLowerCase())
-  const [nearest] = candidates.toSorted((a, b) => edits(a) - edits(b))
+  const similar = candidates.filter((name) => Math.abs(name.length - className.length) <= 2)
+  const [nearest] = similar.toSorted((a, b) => edits(a) - edits(b))
   if (nearest !== undefined && edits(nearest) <= (className.length < 12 ? 1 : 2)) return nearest
   return candidates.find(
     (name) =>

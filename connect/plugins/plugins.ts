@@ -51,6 +51,7 @@ const SUFFIXES: Readonly<Record<Kind, readonly string[]>> = {
 export class Plugins {
   readonly instances = new PluginInstances()
   readonly #plugins: readonly AnyPlugin[]
+  readonly #byKinds = new Map<string, readonly AnyPlugin[]>()
 
   /** A later plugin overrides an earlier one with the same class name. */
   constructor(plugins: readonly AnyPlugin[]) {
@@ -89,19 +90,26 @@ export class Plugins {
     kinds: readonly K[],
     name: string,
   ): Extract<AnyPlugin, { kind: K }> | null {
-    return this.ofKinds(kinds).find((plugin) => namesOf(plugin).includes(name)) ?? null
+    // Every name of a plugin is part of its class name.
+    const isNamed = (plugin: AnyPlugin): boolean =>
+      plugin.className.includes(name) && namesOf(plugin).includes(name)
+    return this.ofKinds(kinds).find(isNamed) ?? null
   }
 
   /** Omits overridden plugins. */
   ofKinds<K extends Kind>(kinds: readonly K[]): readonly Extract<AnyPlugin, { kind: K }>[] {
     const isWanted = (plugin: AnyPlugin): plugin is Extract<AnyPlugin, { kind: K }> =>
       (kinds as readonly string[]).includes(plugin.kind)
+    const known = this.#byKinds.get(kinds.join())
+    if (known !== undefined) return known as readonly Extract<AnyPlugin, { kind: K }>[]
     const seen = new Set<string>()
-    return this.#plugins.filter(isWanted).filter(({ className }) => {
+    const found = this.#plugins.filter(isWanted).filter(({ className }) => {
       if (seen.has(className)) return false
       seen.add(className)
       return true
     })
+    this.#byKinds.set(kinds.join(), found)
+    return found
   }
 }
 

@@ -9,7 +9,7 @@ const MAX_FILE_BYTES = 1024 * 1024
  * instead of checking the size, because the file may be a pipe. Throws `ConfigError`.
  */
 export function readLimitedText(path: string, name = path): string {
-  const bytes = Buffer.alloc(MAX_FILE_BYTES + 1)
+  const bytes = Buffer.allocUnsafe(MAX_FILE_BYTES + 1)
   let [length, count] = [0, 0]
   let fd: number | undefined
   try {

@@ -35,10 +35,7 @@ async function parse(
   text: string,
   numberText: (source: string) => string,
 ): Promise<ConnectorFile> {
-  if (!/^\s*[{[]/.test(text) && isYaml(path, text)) {
-    const { parseManifests } = await import('../yaml-file.ts')
-    return readDocuments(path, parseManifests(path, text))
-  }
+  if (isYaml(path, text)) return await parseYaml(path, text)
   const connector = text.trimStart().startsWith('{') ? null : parseProperties(path, text)
   if (connector === null || looksLikeJson(connector)) {
     return readDocuments(path, parseJsonDocument(path, text, numberText))
@@ -46,7 +43,18 @@ async function parse(
   return { connectors: [connector], workers: [], otherResources: 0 }
 }
 
+async function parseYaml(path: string, text: string): Promise<ConnectorFile> {
+  const { parseManifests } = await import('../yaml-file.ts')
+  try {
+    return readDocuments(path, parseManifests(path, text))
+  } catch (error) {
+    if (!(error instanceof ConfigError) || !/\{\{[-\s.]/.test(text)) throw error
+    throw new ConfigError(`${error.message}. If the file is a template, render it first`)
+  }
+}
+
 function isYaml(path: string, text: string): boolean {
+  if (/^\s*(?:\[|\{\s*["}])/.test(text)) return false
   if (/^connector\.class[ \t]*=/m.test(text)) return false
   return /\.ya?ml$/i.test(path) || /^[ \t-]*["']?apiVersion["']?[ \t]*:/m.test(text)
 }

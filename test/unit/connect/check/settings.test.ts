@@ -186,6 +186,7 @@ describe('a check', () => {
       'value.converter.schema.registry.url',
     ],
     [{ ...POSTGRES, 'database.port': '${DB_PORT}' }, 'database.port'],
+    [{ ...POSTGRES, 'database.socketFactory': 'a.B' }, 'database.socketFactory'],
     [{ ...POSTGRES, 'post.processors': 'own' }, 'post.processors'],
     [{ ...JDBC_SINK, 'connection.url': 'jdbc:sqlserver://db.invalid' }, 'connection.url'],
   ])('is incomplete for %j', async (settings, name) => {

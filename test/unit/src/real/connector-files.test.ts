@@ -69,6 +69,7 @@ describe('a connector file', () => {
     ['// a\n{"name":"c"}', 'invalid JSON (JSON does not allow comments)'],
     ['/* a */\n{"name":"c"}', 'invalid JSON (JSON does not allow comments)'],
     ['# a\n{"name":"c"}', 'invalid JSON (JSON does not allow comments)'],
+    ['{{- range .Values.all }}\napiVersion: v1\n{{- end }}', 'If the file is a template'],
     ['[1]', 'expected the configuration of a connector'],
     ['[]', 'defines no connector'],
     ['apiVersion: v1\nkind: Secret', 'defines no connector'],
