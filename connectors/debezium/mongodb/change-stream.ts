@@ -4,7 +4,7 @@ import { ConnectError } from '../../../connect/api/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
 import { toDriverValue, type MongoConnection } from '../../databases/mongodb.ts'
 import { splitList, type CaptureScope } from './capture-scope.ts'
-import { HISTORY_LOST } from './connection.ts'
+import { HISTORY_LOST, isRetriable } from './connection.ts'
 import { choiceOf, parsePipeline } from './mongodb-settings.ts'
 
 /** The driver leaves the documents in an array encoded, so the pipeline wraps these in arrays. */
@@ -16,8 +16,7 @@ const ENCODED_FIELDS = [
   'lsid',
 ] as const
 const OPERATION_TYPES = { c: ['insert'], u: ['update', 'replace'], d: ['delete'] }
-/** InvalidResumeToken, ChangeStreamFatalError, and the errors for a malformed token. */
-const UNUSABLE_TOKEN = [HISTORY_LOST, '260', '280', '9', '40647', '40648', '40649', '50811']
+const UNAUTHORIZED = '13'
 
 /** `cursor.pipeline` may remove any field except `_id`. */
 export type ChangeEvent = {
@@ -63,7 +62,10 @@ export class ChangeStream {
       )
       return true
     } catch (error) {
-      if (hasDriverCode(error, ...UNUSABLE_TOKEN)) return false
+      if (hasDriverCode(error, HISTORY_LOST)) return false
+      // The server has many error codes for a token that is malformed or belongs to another stream.
+      const isRejected = error instanceof this.#connection.driver.MongoServerError
+      if (isRejected && !isRetriable(error) && !hasDriverCode(error, UNAUTHORIZED)) return false
       throw error
     }
   }

@@ -1,9 +1,8 @@
-import { createSecureContext } from 'node:tls'
 import type { MongoClientOptions } from 'mongodb'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import { isError } from '../../../src/base/errors.ts'
-import { clientTls } from '../../../src/real/tls-settings.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
+import { keyStoreOptions, trustStoreOptions } from '../../databases/key-store-options.ts'
 import { parseMongoUri } from '../../databases/mongodb-uri.ts'
 import { createMongoClient, type MongoConnection } from '../../databases/mongodb.ts'
 import { ORIGINAL, URI, type MongoValues } from './mongodb-settings.ts'
@@ -53,22 +52,12 @@ function clientOptions(values: MongoValues): MongoClientOptions {
     auth: { username: username ?? '', password: values['mongodb.password'] ?? '' },
     authSource: values['mongodb.authsource'],
   }
+  const store = (name: `mongodb.ssl.${'keystore' | 'truststore'}`) =>
+    [name, values[name] ?? '', values[`${name}.password`] ?? ''] as const
   return {
     ...Object.fromEntries(options),
     ...(username === null || address.includes('@') ? {} : login),
-    ...storeOptions(values),
+    ...keyStoreOptions(...store('mongodb.ssl.keystore')),
+    ...trustStoreOptions(...store('mongodb.ssl.truststore')),
   }
-}
-
-function storeOptions(values: MongoValues): MongoClientOptions {
-  const stores = (['keystore', 'truststore'] as const).flatMap((store): [string, string][] => {
-    const path = values[`mongodb.ssl.${store}`] ?? ''
-    if (path === '') return []
-    return [
-      [`ssl.${store}.location`, path],
-      [`ssl.${store}.password`, values[`mongodb.ssl.${store}.password`] ?? ''],
-    ]
-  })
-  if (stores.length === 0) return {}
-  return { secureContext: createSecureContext(clientTls(Object.fromEntries(stores))) }
 }

@@ -216,7 +216,8 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
     {
       names: `database.history database.history.* schema.history.internal.* initial.sync.max.threads
         mongodb.connection.mode mongodb.poll.interval.* mongodb.task.id heartbeat.action.query
-        skip.messages.without.change snapshot.mode.configuration.based.snapshot.schema
+        include.schema.changes skip.messages.without.change
+        snapshot.mode.configuration.based.snapshot.schema
         snapshot.mode.configuration.based.snapshot.on.schema.error`,
       reason: `${ORIGINAL} does not use it for MongoDB either.`,
     },

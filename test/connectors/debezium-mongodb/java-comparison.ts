@@ -1,10 +1,11 @@
 import type { Document } from 'mongodb'
-import { expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test, TestRunner, vi } from 'vitest'
 import type { ConnectorSettings } from '../../../fixture/index.ts'
 import { jsonText } from '../../../src/base/exact-json.ts'
-import type { ConnectorPair, Side, WorkerPair } from '../support/java-debezium.ts'
-import { differencesBetween, valueAt } from '../support/record-differences.ts'
+import type { Side } from '../support/java-debezium.ts'
+import { differencesBetween, valueAt, type ChangeRecord } from '../support/record-differences.ts'
 import { samplesOf } from '../support/samples.ts'
+import type { Setup } from './capture.ts'
 import {
   collectionOf,
   CONNECTOR,
@@ -13,14 +14,14 @@ import {
   settingsFor,
   TRANSFORMS,
   type Collection,
-  type Mongo,
 } from './database.ts'
-
-export interface Setup extends Mongo {
-  readonly workers: WorkerPair
-}
+import { Original } from './original.ts'
 
 const WAIT = { timeout: 30_000, interval: 50 }
+const WITH_SCHEMAS = {
+  'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
+  'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+}
 const OID = '{"$oid": "65a1b2c3d4e5f60718293a4b"}'
 /** The types that ExtractNewDocumentState can convert. */
 const CONVERTIBLE = String.raw`"z": "é\u0301\"\\\n, 😀\u0001", "10": 1, "2": [], "__proto__": {"a.b": {}},
@@ -60,6 +61,13 @@ async function changeInEveryWay(collection: Collection, waitForLookups = async (
   await collection.deleteOne({ _id: 101 })
 }
 
+/** Java lists a transaction's collections in hash order. */
+function sortCounts(record: ChangeRecord): ChangeRecord {
+  const counts = valueAt(record, 'value.payload.data_collections')
+  if (Array.isArray(counts)) counts.sort((a, b) => jsonText(a).localeCompare(jsonText(b)))
+  return record
+}
+
 async function errorsOf(side: Side, config: object): Promise<Record<string, string>> {
   const path = `connector-plugins/${CONNECTOR}/config/validate`
   const { configs } = (await side.request('PUT', path, config)) as {
@@ -70,37 +78,46 @@ async function errorsOf(side: Side, config: object): Promise<Record<string, stri
 }
 
 export function testAgainstJava(setup: () => Setup): void {
-  /** Resolves once both connectors are streaming. */
-  async function start(name: string, settings: ConnectorSettings = {}): Promise<ConnectorPair> {
-    const { workers } = setup()
-    const pair = await workers.run(name, { ...settingsFor(setup(), name), ...settings })
-    await vi.waitUntil(async () => {
-      expect(await workers.onBoth((side) => side.traceOf(name))).toEqual({})
-      return (await countStreams(setup(), name, settings['snapshot.mode'] !== 'no_data')) === 2
-    }, WAIT)
-    return pair
-  }
+  let original: Original
+  const { tasks } = TestRunner.getCurrentSuite()
+  beforeAll(async () => {
+    original = await Original.start(setup().k)
+  })
+  afterAll(() =>
+    original.stop(tasks.every((task) => 'result' in task && task.result?.state === 'pass')),
+  )
 
-  async function expectSame(pair: ConnectorPair, topic: string, count: number) {
-    const { java, ours } = await pair.read(topic, count)
-    for (const record of [...java, ...ours]) {
-      // Java lists a transaction's collections in hash order.
-      const counts = valueAt(record, 'value.payload.data_collections')
-      if (Array.isArray(counts)) counts.sort((a, b) => jsonText(a).localeCompare(jsonText(b)))
+  /** Resolves once every worker is streaming. Disposal deletes the connector. */
+  async function start(name: string, more: ConnectorSettings = {}) {
+    const settings = { ...settingsFor(setup(), name), ...WITH_SCHEMAS, ...more }
+    const onAll = <T>(action: (side: Side) => Promise<T>) => Promise.all(original.sides.map(action))
+    await onAll((side) => side.put(name, settings))
+    await vi.waitUntil(async () => {
+      expect((await onAll((side) => side.traceOf(name))).join('')).toBe('')
+      const count = await countStreams(setup(), name, more['snapshot.mode'] !== 'no_data')
+      return count === original.sides.length
+    }, WAIT)
+    return {
+      waitFor: (topic: string, count: number) => onAll((side) => side.read(name, topic, count)),
+      expectSame: (topic: string, count: number) =>
+        original.expectSame(
+          topic,
+          async (side) => (await side.read(name, topic, count)).map(sortCounts),
+          (java, ours) => expect(differencesBetween(java, ours), topic).toEqual([]),
+        ),
+      async [Symbol.asyncDispose]() {
+        await onAll((side) => side.request('DELETE', `connectors/${name}`))
+      },
     }
-    const versions = [java, ours].map(([first]) => valueAt(first, 'value.payload.source.version'))
-    expect.soft(versions[1]).toBe(versions[0])
-    expect.soft(differencesBetween(java, ours), topic).toEqual([])
   }
 
   async function expectSameOffsets(name: string, isReached: (offset: string) => boolean) {
-    const { java, ours } = await setup().workers.onBoth((side) =>
+    await original.expectSame(`offsets of ${name}`, (side) =>
       vi.waitUntil(async () => {
         const offsets = await side.request('GET', `connectors/${name}/offsets`)
-        return isReached(JSON.stringify(offsets)) && offsets
+        return isReached(JSON.stringify(offsets)) && [offsets]
       }, WAIT),
     )
-    expect(ours).toEqual(java)
   }
 
   test('all BSON types, key types and operations', async () => {
@@ -112,11 +129,11 @@ export function testAgainstJava(setup: () => Setup): void {
 
     await insertJson(types, `{"_id": 2, ${ALL_TYPES}}`)
     await types.updateOne({ _id: 1 }, [{ $set: { copy: '$$ROOT' } }])
-    await changeInEveryWay(types, async () => void (await pair.read('types.types.all', 7)))
+    await changeInEveryWay(types, async () => void (await pair.waitFor('types.types.all', 7)))
     await keys.deleteMany()
 
-    await expectSame(pair, 'types.types.all', 9)
-    await expectSame(pair, 'types.types.keys__', 3 * IDS.length)
+    await pair.expectSame('types.types.all', 9)
+    await pair.expectSame('types.types.keys__', 3 * IDS.length)
   })
 
   test('images, transactions and offsets', async () => {
@@ -145,9 +162,9 @@ export function testAgainstJava(setup: () => Setup): void {
     await transact(2)
     await transact(3)
 
-    await expectSame(pair, 'images.images.a', 15)
-    await expectSame(pair, 'images.images.b', 6)
-    await expectSame(pair, 'images.transaction', 5)
+    await pair.expectSame('images.images.a', 15)
+    await pair.expectSame('images.images.b', 6)
+    await pair.expectSame('images.transaction', 5)
     const last = String(session.serverSession.txnNumber)
     const isLast = (offset: string) => /images.a":2/.test(offset) && !offset.includes('partial')
     await expectSameOffsets(
@@ -214,13 +231,16 @@ export function testAgainstJava(setup: () => Setup): void {
     await on('people', 'rules2').insertOne({ _id: 2 })
     await on('late').insertOne({ _id: 2, a: 1 })
 
-    await expectSame(pair, 'rules-rules-people', 7)
-    await expectSame(pair, 'rules-rules-late', 1)
+    await pair.expectSame('rules-rules-people', 7)
+    await pair.expectSame('rules-rules-late', 1)
     // While streaming, the pattern of the database list also matches a part of a name.
-    await expectSame(pair, 'rules-rules2-people', 1)
-    await expectSame(pair, '__debezium-heartbeat-rules', 1)
-    const { cluster } = setup().workers.ours
-    expect(await cluster.read('rules-rules-secret').catch(() => [])).toEqual([])
+    await pair.expectSame('rules-rules2-people', 1)
+    await pair.expectSame('__debezium-heartbeat-rules', 1)
+    expect(
+      await setup()
+        .k.read('rules-rules-secret')
+        .catch(() => []),
+    ).toEqual([])
   })
 
   test('ExtractNewDocumentState', async () => {
@@ -238,7 +258,7 @@ export function testAgainstJava(setup: () => Setup): void {
 
     await changeInEveryWay(flat)
 
-    await expectSame(pair, 'flat.flat.a', 7)
+    await pair.expectSame('flat.flat.a', 7)
   })
 
   test('MongoEventRouter', async () => {
@@ -253,7 +273,7 @@ export function testAgainstJava(setup: () => Setup): void {
     const event = `"aggregatetype": "Order", "aggregateid": ${OID}, "payload": {${CONVERTIBLE}}`
     await insertJson(collectionOf(setup(), 'outbox', 'events'), `{"_id": ${OID}, ${event}}`)
 
-    await expectSame(pair, 'outbox.event.Order', 1)
+    await pair.expectSame('outbox.event.Order', 1)
   })
 
   test('validation rejects the same settings', async () => {
@@ -279,26 +299,33 @@ export function testAgainstJava(setup: () => Setup): void {
     }))
     const configs = [...changes.map((change) => ({ ...valid, ...change })), ...samples]
 
-    const { java, ours } = await setup().workers.onBoth(async (side) => {
+    const ours = await original.expectSame('validation', async (side) => {
       const rejected: string[][] = []
       for (const config of configs) rejected.push(Object.keys(await errorsOf(side, config)))
       return rejected
     })
 
-    expect(ours).toEqual(java)
-    expect(java.slice(changes.length)).toEqual([[], [], ['snapshot.mode']])
+    expect(ours.slice(changes.length)).toEqual([[], [], ['snapshot.mode']])
   })
 
   test('a replica set must be named in the connection string', async () => {
-    const { workers } = setup()
     const settings = settingsFor(setup(), 'unnamed')
     const uri = settings['mongodb.connection.string'].replace('&replicaSet=rs0', '')
     const unnamed = { ...settings, 'mongodb.connection.string': uri }
 
-    const errors = await errorsOf(workers.java, { ...unnamed, name: 'unnamed' })
-    expect(errors['mongodb.connection.string']).toContain('Replica set not specified')
-    await workers.ours.put('unnamed', unnamed)
+    // Debezium connects during validation, so it rejects the configuration earlier.
+    const problemOf = async (side: Side) => {
+      if (side.name === 'java')
+        return JSON.stringify(await errorsOf(side, { ...unnamed, name: 'unnamed' }))
+      await side.put('unnamed', unnamed)
+      return await vi.waitUntil(() => side.traceOf('unnamed'), WAIT)
+    }
 
-    await expect.poll(() => workers.ours.traceOf('unnamed')).toContain('replicaSet=rs0')
+    const isRejected = await original.expectSame('unnamed', async (side) => [
+      /Replica set not specified|Add the option replicaSet=rs0/.test(await problemOf(side)),
+    ])
+
+    expect(isRejected).toEqual([true])
+    await setup().k.connect.remove('unnamed')
   })
 }

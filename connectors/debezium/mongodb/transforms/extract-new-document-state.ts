@@ -125,7 +125,8 @@ class ExtractNewDocumentState implements Transform {
     const mode = this.#values['field.name.adjustment.mode']
     const parts = envelope.schema.name?.split('.').slice(0, -1) ?? []
     const schemaName = parts.map((part) => adjustSchemaName(part, mode)).join('.')
-    const fields = added.map(({ name, schema }) => ({ name, schema }))
+    // Debezium copies a struct's schema without its fields, so only a null struct can be added.
+    const fields = added.map(({ name, schema }) => ({ name, schema: schema.with({ fields: [] }) }))
     const value = this.#converter.convert(document, schemaName, fields)
     for (const field of added) value.put(field.name, field.read(envelope))
     return value
