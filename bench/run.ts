@@ -17,7 +17,7 @@ const SCRIPTS = {
   recovery: 'Recovery of a large log after SIGKILL',
   groups: 'Time until a large consumer group is stable',
   connect: 'Startup, memory and throughput of Connect workers, against Apache Kafka',
-  connectors: 'Change data capture against Java Debezium, and sinks against bare driver loops',
+  connectors: 'Change data capture against the Java originals, and sinks against bare driver loops',
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
   streams: 'Throughput, startup and heap of Kafka Streams applications, against Java',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
