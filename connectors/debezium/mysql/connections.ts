@@ -2,14 +2,10 @@ import { connect, type Socket } from 'node:net'
 import type { Connection as CallbackConnection } from 'mysql2'
 import type { Connection as DriverConnection } from 'mysql2/promise'
 import { RetriableConnectError } from '../../../connect/api/errors.ts'
-import { ConfigError, isError, messageOf } from '../../../src/base/errors.ts'
-import { keyPairOf, parseStore, type StoreContents } from '../../../src/real/key-stores.ts'
+import { isError } from '../../../src/base/errors.ts'
 import { hasDriverCode } from '../../common/driver-errors.ts'
-import {
-  readTlsFile,
-  type DatabaseAddress,
-  type SslMode,
-} from '../../databases/database-address.ts'
+import type { DatabaseAddress, SslMode } from '../../databases/database-address.ts'
+import { keyStoreOptions, trustStoreOptions } from '../../databases/key-store-options.ts'
 import { connectMysql, isMysqlUnavailable } from '../../databases/mysql.ts'
 import type { RecordQueue } from '../common/record-queue.ts'
 import type { MysqlValues } from './mysql-settings.ts'
