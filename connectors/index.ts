@@ -3,6 +3,7 @@ import { mirrorPlugins } from '../mirror/plugins.ts'
 import { registryConverterPlugins } from './converters/converter-plugins.ts'
 import { datagenSourcePlugin } from './datagen/datagen-source.ts'
 import {
+  debeziumJdbcSinkPlugin,
   debeziumMongodbPlugin,
   debeziumMysqlPlugin,
   debeziumPostgresPlugin,
@@ -30,6 +31,8 @@ export const bundledPlugins: readonly AnyPlugin[] = [
   ...openSearchSinkPlugins,
   ...snowflakePlugins,
   jdbcSourcePlugin,
+  // The later plugin gets a simple name that two share, so JdbcSinkConnector is Confluent's.
+  debeziumJdbcSinkPlugin,
   jdbcSinkPlugin,
   mongoSourcePlugin,
   mongoSinkPlugin,

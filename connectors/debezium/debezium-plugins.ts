@@ -1,5 +1,6 @@
 import type { SourceConnectorPlugin, TransformPlugin } from '../../connect/api/plugin-types.ts'
-import { lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { lazySinkPlugin, lazySourcePlugin } from '../../connect/api/lazy-plugins.ts'
+import { debeziumJdbcSettings } from './jdbc/sink-settings.ts'
 import { MONGODB_SETTINGS } from './mongodb/mongodb-settings.ts'
 import { extractNewDocumentStatePlugin } from './mongodb/transforms/extract-new-document-state.ts'
 import { mongoEventRouterPlugin } from './mongodb/transforms/mongo-event-router.ts'
@@ -49,6 +50,14 @@ export const debeziumPostgresPlugin = lazySourcePlugin({
     checkAlteredOffsets(POSTGRES_SETTINGS.read(properties)['topic.prefix'], offsets)
     return true
   },
+})
+
+export const debeziumJdbcSinkPlugin = lazySinkPlugin({
+  className: 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
+  settings: debeziumJdbcSettings,
+  tasks: 'max',
+  loadTask: async () => new (await import('./jdbc/sink-task.ts')).DebeziumJdbcSinkTask(),
 })
 
 export const debeziumTransformPlugins: readonly TransformPlugin[] = [

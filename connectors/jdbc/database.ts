@@ -1,6 +1,7 @@
 import { ConnectError } from '../../connect/api/errors.ts'
 import type { Properties, TaskContext } from '../../connect/api/plugin-types.ts'
 import { ConnectionError, isError, messageOf } from '../../src/base/errors.ts'
+import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { targetOf, type ConnectionValues } from './connection-settings.ts'
 import type { Dialect, Session } from './dialect.ts'
@@ -15,6 +16,8 @@ import { calendarOf, type SqlCalendar } from './sql-calendar.ts'
 const DEFAULT_TIMEOUT_MS = 600_000
 /** The extra time to connect, if the URL has no connect timeout. */
 const CONNECT_MS = 30_000
+/** How long a stopping task lets its last transaction run. */
+const STOP_GRACE_MS = 2000
 
 /** The connection has been closed, which rolls back its transaction. */
 export class QueryTimeoutError extends ConnectError {}
@@ -30,6 +33,7 @@ export class Database {
   #session: Session | null = null
   #connection = new AbortController()
   #isClosed = false
+  #closeTimer: ReturnType<typeof setTimeout> | undefined
 
   constructor(values: ConnectionValues, properties: Properties) {
     this.#values = values
@@ -79,7 +83,15 @@ export class Database {
 
   close(): void {
     this.#isClosed = true
+    clearTimeout(this.#closeTimer)
     this.disconnect()
+  }
+
+  /** Keeps a blocked statement from delaying a task that has been asked to stop. */
+  closeSoonAfter(stopping: AbortSignal): void {
+    stopping.addEventListener('abort', () => {
+      if (!this.#isClosed) this.#closeTimer = setTimeout(() => this.close(), STOP_GRACE_MS).unref()
+    })
   }
 
   async #connect(signal: AbortSignal): Promise<Session> {

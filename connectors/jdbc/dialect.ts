@@ -63,6 +63,8 @@ export interface WrittenColumn {
   readonly type: ValueType
   /** The column's type in the database. */
   readonly typeName: string
+  /** Applies casts or a function to the parameter's SQL. Only for PostgreSQL and MySQL. */
+  readonly expression?: (parameter: string) => string
 }
 
 /** Each row has the keys first, and then the values. */

@@ -17,7 +17,7 @@ export interface PostgresTarget {
   readonly settings: Pairs
   /** False for connection poolers that cannot track prepared statements. */
   readonly mayPrepare: boolean
-  /** `stringtype=unspecified`. Parameters here never have a type. */
+  /** `stringtype=unspecified`: the original's driver sends strings without a type. */
   readonly hasUntypedStrings: boolean
 }
 
@@ -26,6 +26,8 @@ export interface MysqlTarget {
   readonly login: ServerLogin
   /** Whether the URL names MariaDB's driver. */
   readonly isMariadb: boolean
+  /** The value of `connectionTimeZone` or `serverTimezone`. */
+  readonly timeZone: string | null
   readonly sessionVariables: string | null
   readonly createsDatabase: boolean
   readonly allowPublicKeyRetrieval: boolean
@@ -122,9 +124,14 @@ class Parameters {
     throw new ConfigError(`The connection parameter ${name} must be a non-negative integer.`)
   }
 
+  /** Returns a value without marking it as read. */
+  peek(name: string): string | undefined {
+    return this.#unread.get(name.toLowerCase())?.[1]
+  }
+
   /** Removes a parameter if its value describes what the connector does anyway. */
   accept(name: string, values: RegExp | string): void {
-    const value = this.#unread.get(name.toLowerCase())?.[1] ?? ''
+    const value = this.peek(name) ?? ''
     if (typeof values === 'string' ? values === value : values.test(value)) this.text(name)
   }
 }
@@ -302,6 +309,8 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       connectTimeoutMs: parameters.integer('connectTimeout') ?? CONNECT_TIMEOUT_MS,
       tlsFiles: { ca: parameters.text('serverSslCert') },
     },
+    isMariadb,
+    timeZone: parameters.peek('connectionTimeZone') ?? parameters.peek('serverTimezone') ?? null,
     sessionVariables: parameters.text('sessionVariables') ?? null,
     allowPublicKeyRetrieval: parameters.flag('allowPublicKeyRetrieval') ?? false,
     createsDatabase: parameters.flag('createDatabaseIfNotExist') ?? false,
@@ -309,7 +318,6 @@ function parseMysql(location: string, parameters: Parameters, isMariadb: boolean
       parameters.flag('nullDatabaseMeansCurrent') ??
       parameters.flag('nullCatalogMeansCurrent') ??
       false,
-    isMariadb,
     bitType: isMariadb ? 'BOOLEAN' : 'INT8',
     isTinyIntBit: parameters.flag('tinyInt1isBit') ?? true,
     isYearDate: parameters.flag('yearIsDateType') ?? true,

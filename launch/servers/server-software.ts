@@ -30,6 +30,23 @@ export async function serverJars(name: keyof typeof JAR_TITLES): Promise<string>
   return await downloadJars(serverFile(`${name}-pom.xml`), JAR_TITLES[name], process.env, notify)
 }
 
+/** Returns the plugin directory of Debezium's JDBC sink. Needs `javac` and `jar`. */
+export async function debeziumJdbcJars(): Promise<string> {
+  const pom = serverFile('debezium-jdbc-pom.xml')
+  const jars = await downloadJars(pom, 'Debezium JDBC', process.env, notify)
+  const source = serverFile('AgroalConnectionProvider.java')
+  const specification = jars + readFileSync(source, 'utf8')
+  const prefix = await installOnce('Debezium JDBC plugin', specification, (directory) => {
+    const [classes, plugin] = [join(directory, 'classes'), join(directory, 'plugin')]
+    return [
+      ['javac', '-proc:none', '-cp', `${jars}/*`, '-d', classes, source],
+      ['cp', '-R', jars, plugin],
+      ['jar', '--create', '--file', join(plugin, 'pool.jar'), '-C', classes, '.'],
+    ]
+  })
+  return join(prefix, 'plugin')
+}
+
 /** Returns the settings that give a Java Connect worker the plugins in one set of jars. */
 export async function debeziumPluginSettings(
   directory: string,

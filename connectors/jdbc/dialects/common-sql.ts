@@ -23,7 +23,10 @@ export function intoSql({ table, keys, values }: WriteStatement): string {
   return `INTO ${table} (${listOf([...keys, ...values])}) VALUES `
 }
 
-/** An UPDATE or a DELETE of one row. `expressionOf` is called in the order of the SQL text. */
+/**
+ * An UPDATE or a DELETE of one row, or of all rows if there are no keys. `expressionOf` is called in
+ * the order of the SQL text.
+ */
 export function changeRowSql(
   { kind, table, keys, values }: WriteStatement,
   expressionOf: (column: WrittenColumn, indexInRow: number) => string,
@@ -34,7 +37,11 @@ export function changeRowSql(
     kind === 'delete'
       ? `DELETE FROM ${table}`
       : `UPDATE ${table} SET ${pairs(values, keys.length).join()}`
-  return `${action} WHERE ${pairs(keys, 0).join(' AND ')}`
+  return keys.length === 0 ? action : `${action} WHERE ${pairs(keys, 0).join(' AND ')}`
+}
+
+export function applyExpression(column: WrittenColumn | undefined, parameter: string): string {
+  return column?.expression?.(parameter) ?? parameter
 }
 
 export function isParameterList(value: Parameter): value is readonly Parameter[] {

@@ -12,10 +12,18 @@ import type {
   TableDefinition,
   TableId,
   WriteStatement,
+  WrittenColumn,
 } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import { changeRowSql, intoSql, listOf, stringLiteral } from './common-sql.ts'
+import {
+  applyExpression,
+  changeRowSql,
+  intoSql,
+  isParameterList,
+  listOf,
+  stringLiteral,
+} from './common-sql.ts'
 import { describeMysqlField } from './mysql-types.ts'
 
 /** A batch is divided into statements of about this length. */
@@ -108,9 +116,14 @@ export class MysqlSession implements Session {
   }
 
   async write(statement: WriteStatement, rows: readonly (readonly Parameter[])[]): Promise<void> {
-    if (statement.kind === 'update') {
+    const { kind, keys, values } = statement
+    if (kind === 'update' || (kind === 'delete' && keys.length === 0)) {
       for (const row of rows) {
-        await this.execute(changeRowSql(statement, (_, index) => mysqlLiteral(row[index] ?? null)))
+        await this.execute(
+          changeRowSql(statement, (column, index) =>
+            applyExpression(column, mysqlLiteral(row[index] ?? null)),
+          ),
+        )
       }
       return
     }
@@ -118,7 +131,7 @@ export class MysqlSession implements Session {
     let running: Promise<void> | undefined
     try {
       // The server runs one statement while the next one is built.
-      for (const list of tupleListsOf(rows)) {
+      for (const list of tupleListsOf([...keys, ...values], rows)) {
         await running
         running = this.execute(prefix + list + suffix)
       }
@@ -135,7 +148,7 @@ export class MysqlSession implements Session {
   }
 }
 
-/** Throws `DataError` for a number that MySQL cannot store. */
+/** A list is a function's arguments. Throws `DataError` for a number that MySQL cannot store. */
 export function mysqlLiteral(value: Parameter): string {
   if (typeof value === 'string') {
     return NEEDS_HEX.test(value)
@@ -145,15 +158,22 @@ export function mysqlLiteral(value: Parameter): string {
   if (typeof value === 'number' && !Number.isFinite(value)) {
     throw new DataError(`MySQL cannot store the number ${value}`)
   }
+  if (isParameterList(value)) return value.map(mysqlLiteral).join()
   if (typeof value === 'boolean') return value ? '1' : '0'
   return Buffer.isBuffer(value) ? `_binary X'${value.toString('hex')}'` : String(value)
 }
 
-function* tupleListsOf(rows: readonly (readonly Parameter[])[]): Generator<string> {
+function* tupleListsOf(
+  columns: readonly WrittenColumn[],
+  rows: readonly (readonly Parameter[])[],
+): Generator<string> {
   let list = ''
   for (const row of rows) {
-    let tuple = ''
-    for (const value of row) tuple += (tuple === '' ? '(' : ',') + mysqlLiteral(value)
+    let tuple = '('
+    for (let index = 0; index < row.length; index++) {
+      const literal = mysqlLiteral(row[index] ?? null)
+      tuple += (index === 0 ? '' : ',') + applyExpression(columns[index], literal)
+    }
     if (list !== '' && list.length + tuple.length > STATEMENT_CHARS) {
       yield list
       list = ''

@@ -12,9 +12,17 @@ import {
   type TableDefinition,
   type TableId,
   type WriteStatement,
+  type WrittenColumn,
 } from '../dialect.ts'
 import type { SqlCalendar, Timestamp } from '../sql-calendar.ts'
-import { BIT_STRING, intoSql, isParameterList, listOf } from './common-sql.ts'
+import {
+  applyExpression,
+  BIT_STRING,
+  changeRowSql,
+  intoSql,
+  isParameterList,
+  listOf,
+} from './common-sql.ts'
 
 type TextRow = (string | null)[]
 type Rows = readonly (readonly Parameter[])[]
@@ -249,10 +257,11 @@ function writeSql(statement: WriteStatement, rowCount: number): string {
   const { kind, table, keys, values } = statement
   const columns = [...keys, ...values]
   let parameter = 0
-  const rows = Array.from(
-    { length: rowCount },
-    () => `(${listOf(columns, () => `$${++parameter}`)})`,
-  ).join()
+  const next = (column: WrittenColumn): string => applyExpression(column, `$${++parameter}`)
+  if (keys.length === 0 && (kind === 'update' || kind === 'delete')) {
+    return changeRowSql(statement, next)
+  }
+  const rows = Array.from({ length: rowCount }, () => `(${columns.map(next).join()})`).join()
   if (kind === 'insert') return `INSERT ${intoSql(statement)}${rows}`
   if (kind === 'upsert') {
     const changes = listOf(values, (name) => `${name} = EXCLUDED.${name}`)
@@ -260,7 +269,9 @@ function writeSql(statement: WriteStatement, rowCount: number): string {
     return `INSERT INTO ${table} AS target (${listOf(columns)}) VALUES ${rows} ON CONFLICT (${listOf(keys)}) DO ${action}`
   }
   // A first row of nulls, which matches nothing, gives the parameters the types of the columns.
-  const typed = listOf(columns, (name) => `(NULL::${table}).${name}`)
+  const typed = columns
+    .map(({ name, expression }) => expression?.('NULL') ?? `(NULL::${table}).${name}`)
+    .join()
   const incoming = `(VALUES (${typed}),${rows}) AS incoming (${listOf(columns)})`
   const matches = listOf(keys, (name) => `target.${name} = incoming.${name}`, ' AND ')
   if (kind === 'delete') return `DELETE FROM ${table} AS target USING ${incoming} WHERE ${matches}`

@@ -10,6 +10,7 @@ import {
 import { createServerDirectory } from '../../../launch/servers/external-server.ts'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import { debeziumSinkCases, startDebeziumCopy } from '../debezium-jdbc/debezium-sink-cases.ts'
 import { chaosSinkCases } from './chaos-sink-cases.ts'
 import { connectionCases, writeCertificates, type CertificateFiles } from './connection-cases.ts'
 import { sampleCases } from './sample-cases.ts'
@@ -116,16 +117,22 @@ describe('JDBC connectors', () => {
   })
 })
 
+describe.concurrent("Debezium's JDBC sink", () => {
+  debeziumSinkCases(get)
+})
+
 it('copies every row although the servers, a broker and the worker are killed', async () => {
   await k.reset()
   const all = [...databases.values()]
   const patient = { 'max.retries': 1000, 'connection.attempts': 1 }
   const countCopies = async (db: TestDatabase) =>
-    Number((await db.query('SELECT count(*) FROM copies'))[0]?.[0])
+    Number((await db.query('SELECT count(*) FROM copies NATURAL JOIN debezium_copies'))[0]?.[0])
   const waitForCopies = (count: number) =>
     Promise.all(
-      all.map((db) =>
-        waitWhileRunning(k, `${db.kind}-stream-sink`, async () => (await countCopies(db)) >= count),
+      all.flatMap((db) =>
+        [`${db.kind}-stream-sink`, `${db.kind}-debezium-copy`].map((sink) =>
+          waitWhileRunning(k, sink, async () => (await countCopies(db)) >= count),
+        ),
       ),
     )
   for (const db of all) {
@@ -144,6 +151,7 @@ it('copies every row although the servers, a broker and the worker are killed', 
       'table.name.format': 'copies',
     }
     await db.sink('stream', { ...keys, ...patient, 'consumer.override.max.poll.records': 10 })
+    await startDebeziumCopy(db, `${db.kind}-stream`)
   }
   const faults = [
     () => Promise.all(all.map(({ server }) => server.restart())),

@@ -1,0 +1,76 @@
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.*;
+import io.debezium.connector.jdbc.JdbcSinkConnectorTask;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.util.*;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.json.JsonConverter;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.storage.SimpleHeaderConverter;
+
+/** Runs the cases in one JSON file on Debezium's sink task, and writes their errors to another. */
+public class SinkDriver {
+  static final ObjectMapper JSON = new ObjectMapper();
+  static final JsonConverter CONVERTER = new JsonConverter();
+  /** Hibernate starts slowly, so consecutive cases with the same settings share a task. */
+  static JdbcSinkConnectorTask task;
+  static JsonNode taskSettings;
+
+  public static void main(String[] args) throws Exception {
+    CONVERTER.configure(Map.of("replace.null.with.default", "false"), false);
+    var errors = new ArrayList<String>();
+    for (JsonNode sinkCase : JSON.readTree(new File(args[0]))) {
+      try {
+        run(sinkCase);
+        errors.add(null);
+      } catch (Throwable error) {
+        while (error.getCause() != null) error = error.getCause();
+        errors.add(error.toString());
+      }
+    }
+    JSON.writeValue(new File(args[1]), errors);
+    System.exit(0);
+  }
+
+  static void run(JsonNode sinkCase) throws Throwable {
+    JsonNode settings = sinkCase.get("settings");
+    if (!settings.equals(taskSettings)) {
+      if (task != null) task.stop();
+      taskSettings = null;
+      task = new JdbcSinkConnectorTask();
+      task.start(JSON.convertValue(settings, new TypeReference<Map<String, String>>() {}));
+      taskSettings = settings;
+    }
+    // The task stores an error, and throws it from every later call.
+    var stored = JdbcSinkConnectorTask.class.getDeclaredField("previousPutException");
+    stored.setAccessible(true);
+    stored.set(task, null);
+    long offset = 0;
+    for (JsonNode batch : sinkCase.get("batches")) {
+      var records = new ArrayList<SinkRecord>();
+      for (JsonNode record : batch) records.add(convert(record, offset++));
+      task.put(records);
+    }
+    task.put(List.of());
+  }
+
+  static SinkRecord convert(JsonNode record, long offset) {
+    String topic = record.get("topic").asText();
+    SchemaAndValue key = CONVERTER.toConnectData(topic, bytesOf(record.get("key")));
+    SchemaAndValue value = CONVERTER.toConnectData(topic, bytesOf(record.get("value")));
+    var headers = new ConnectHeaders();
+    for (var header : record.path("headers").properties()) {
+      byte[] bytes = bytesOf(header.getValue());
+      headers.add(header.getKey(), new SimpleHeaderConverter().toConnectHeader(topic, "", bytes));
+    }
+    return new SinkRecord(topic, 0, key.schema(), key.value(), value.schema(), value.value(),
+        offset, null, TimestampType.NO_TIMESTAMP_TYPE, headers);
+  }
+
+  static byte[] bytesOf(JsonNode text) {
+    return text.isNull() ? null : text.asText().getBytes(StandardCharsets.UTF_8);
+  }
+}
