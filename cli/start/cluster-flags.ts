@@ -1,4 +1,5 @@
 // The cluster flags that `start`, `chaos` and `init` share. `cluster-options.ts` converts them.
+import { delimiter } from 'node:path'
 import { Option } from 'commander'
 import { checkApiVersion } from '../../registry/rest/api-version.ts'
 import { ConfigError } from '../../src/base/errors.ts'
@@ -21,12 +22,17 @@ export function advertisedHostOption(): Option {
   return new Option('--advertised-host <name>', 'advertise this name, and listen on all interfaces')
 }
 
-/** Sets `javaPluginPath` to a list. */
+export type PluginPaths = readonly (string | readonly string[])[]
+
+/** Sets `javaPluginPath`. A value such as `classes:lib` is the class path of one plugin. */
 export function javaPluginPathOption(): Option {
   return new Option(
     '--java-plugin-path <path>',
     "run Apache Kafka's Connect worker with this jar, folder of jars or plugins, or classes directory; may be repeated",
-  ).argParser((path, earlier: readonly string[] | undefined) => [...(earlier ?? []), path])
+  ).argParser((text, earlier: PluginPaths | undefined): PluginPaths => {
+    const parts = text.split(delimiter)
+    return [...(earlier ?? []), parts.length > 1 ? parts : text]
+  })
 }
 
 export function registryOption(): Option {

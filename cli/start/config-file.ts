@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { StartClusterOptions } from '../../fixture/index.ts'
+import type { JavaWorkerOptions, StartClusterOptions } from '../../fixture/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { checkOptionNames } from '../../src/base/option-checks.ts'
 import { tagOf } from '../../src/base/tag-of.ts'
@@ -44,7 +45,7 @@ const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
 
 /**
  * Reads the options of `startCluster` from JSON, YAML or the default export of a module. A relative
- * `dataDir` or path in `connect.java` starts at the file's directory. Throws `ConfigError`.
+ * `dataDir` starts at the file's directory. Throws `ConfigError`.
  */
 export async function readConfigFile(path: string): Promise<StartClusterOptions> {
   const content = MODULE.test(path) ? await importDefault(path) : await readData(path)
@@ -66,27 +67,27 @@ export async function readConfigFile(path: string): Promise<StartClusterOptions>
     if (typeof value === 'object') fail(`"${name}" must be a string, a number or a boolean`)
   }
   if (options.keepAlive === false) printWarning(`"keepAlive" in ${path} has no effect on a command`)
-  return withAbsolutePaths(options, dirname(path))
+  const { dataDir, connect } = options
+  return {
+    ...options,
+    ...(dataDir && { dataDir: resolve(dirname(path), dataDir) }),
+    ...(connect?.java && { connect: { ...connect, java: locate(connect.java, dirname(path)) } }),
+  }
 }
 
-/** Leaves an invalid value unchanged, for `startCluster` to reject. */
-function withAbsolutePaths(options: StartClusterOptions, directory: string): StartClusterOptions {
-  const absolute = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(absolute)
-    return typeof value === 'string' && value !== '' ? resolve(directory, value) : value
+/**
+ * The working directory comes first, because the language packages write their options to a
+ * temporary file. An invalid value stays unchanged, for `startCluster` to reject.
+ */
+function locate(java: JavaWorkerOptions, directory: string): JavaWorkerOptions {
+  const find = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(find)
+    if (typeof value !== 'string' || value === '' || existsSync(value)) return value
+    return existsSync(resolve(directory, value)) ? resolve(directory, value) : value
   }
-  const resolveIn = <T extends object>(object: T, names: readonly string[]): T => {
-    const paths = Object.entries(object).filter(([name]) => names.includes(name))
-    return {
-      ...object,
-      ...Object.fromEntries(paths.map(([name, value]) => [name, absolute(value)])),
-    }
-  }
-  const { connect } = options
-  if (connect?.java === undefined || tagOf(connect.java) !== 'Object')
-    return resolveIn(options, ['dataDir'])
-  const java = resolveIn(connect.java, ['pluginPath', 'classPath', 'kafkaHome'])
-  return { ...resolveIn(options, ['dataDir']), connect: { ...connect, java } }
+  if (tagOf(java) !== 'Object') return java
+  const found = { pluginPath: find(java.pluginPath), kafkaHome: find(java.kafkaHome) }
+  return { ...java, ...found } as JavaWorkerOptions
 }
 
 async function readData(path: string): Promise<unknown> {

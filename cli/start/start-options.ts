@@ -2,7 +2,7 @@
 import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/index.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { SettingFlags, TokenFlags } from '../secret-input.ts'
-import type { ClusterFlags } from './cluster-flags.ts'
+import type { ClusterFlags, PluginPaths } from './cluster-flags.ts'
 import { serverOptions, sharedClusterOptions } from './cluster-options.ts'
 import type { ServeFlags } from './serve.ts'
 
@@ -18,7 +18,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, ClusterF
   readonly connectPort?: number
   readonly connectStrict?: boolean
   readonly connectAllowAws?: boolean
-  readonly javaPluginPath?: readonly string[]
+  readonly javaPluginPath?: PluginPaths
   readonly controlPort?: number
   readonly dashboard?: boolean
   readonly dashboardPort?: number

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
-import { delimiter, resolve } from 'node:path'
+import { resolve } from 'node:path'
+import { messageOf } from '../../src/base/errors.ts'
 import type { Distribution, ToolName } from '../process/distribution.ts'
 import type { Command } from '../process/launched-process.ts'
 import { connectJarsDirectory, jarsDirectory, kafkaVersion } from './jars.ts'
@@ -50,18 +51,30 @@ export class ApacheKafka implements Distribution {
 
   /** Like `find`, but downloads only the jars of a Connect worker. */
   static async findConnect(env: NodeJS.ProcessEnv = process.env): Promise<ApacheKafka> {
-    return new ApacheKafka(findJava(env), await connectJarsDirectory(env, printNotice))
+    const java = findJava(env)
+    const jars = await connectJarsDirectory(env, printNotice).catch((error: unknown) => {
+      const hint = 'To run without Maven, set KAFKA_HOME to an unpacked Apache Kafka release.'
+      throw new MissingRequirementError(`${messageOf(error)} ${hint}`)
+    })
+    return new ApacheKafka(java, jars)
   }
 
-  /** Uses an unpacked release. Throws `MissingRequirementError` without Java or the jars. */
-  static installedIn(home: string, env: NodeJS.ProcessEnv = process.env): ApacheKafka {
+  /**
+   * Uses an unpacked release. Throws `MissingRequirementError` without Java or the jars. `source`
+   * names the setting that gave the path.
+   */
+  static installedIn(
+    home: string,
+    env: NodeJS.ProcessEnv = process.env,
+    source?: string,
+  ): ApacheKafka {
     const jars = resolve(home, 'libs')
     const [version] = (existsSync(jars) ? readdirSync(jars) : []).flatMap(
       (file) => /^kafka_[\d.]+-([\d.]+(?:-SNAPSHOT)?)\.jar$/.exec(file)?.[1] ?? [],
     )
     if (version === undefined) {
       throw new MissingRequirementError(
-        `"${home}" is not an Apache Kafka installation: expected libs/kafka_2.13-VERSION.jar in it.`,
+        `${source === undefined ? '' : `${source}: `}"${home}" is not an Apache Kafka installation: expected libs/kafka_2.13-VERSION.jar in it.`,
       )
     }
     return new ApacheKafka(findJava(env), jars, version)
@@ -77,11 +90,11 @@ export class ApacheKafka implements Distribution {
     return [this.java, ...flags, logging, '-cp', `${this.jars}/*`, main]
   }
 
-  /** Adds JVM flags, which override the defaults, and class path entries after Kafka's jars. */
-  withJvm(flags: readonly string[], classPath: readonly string[]): Distribution {
-    const path = [`${this.jars}/*`, ...classPath].join(delimiter)
-    const jvm: Command = [this.java, ...SMALL_JVM, ...flags, '-cp', path]
-    return { name: this.name, command: (tool) => [...jvm, MAIN_CLASSES[tool]] }
+  /** Adds JVM flags, which override the defaults. */
+  withFlags(flags: readonly string[]): Distribution {
+    const command = (tool: ToolName): Command =>
+      this.javaCommand(MAIN_CLASSES[tool], 'warn', [...SMALL_JVM, ...flags])
+    return { name: this.name, command }
   }
 
   /** Uses the JVM flags and heap sizes of Kafka's own scripts, for a fair benchmark. */

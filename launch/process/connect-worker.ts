@@ -71,7 +71,9 @@ export class ConnectWorker extends LaunchedProcess {
   async #isHealthy(): Promise<boolean> {
     const signal = AbortSignal.timeout(HEALTH_TIMEOUT_MS)
     const url = `${this.url}/${this.#options.healthPath ?? 'health'}`
-    const response = await fetch(url, { signal }).catch(() => null)
+    const response = await fetch(url, { signal, headers: { connection: 'close' } }).catch(
+      () => null,
+    )
     await response?.body?.cancel()
     // A REST extension that requires a login is installed just before the worker joins its group.
     return response !== null && (response.ok || response.status === 401)

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
+import { startCommand } from '../../cli/commands/start.ts'
 import { readConfigFile } from '../../cli/start/config-file.ts'
 import { launch } from '../../cli/start/launch.ts'
 import { startOptions, type StartFlags } from '../../cli/start/start-options.ts'
@@ -67,6 +68,18 @@ it("protects the file's dashboard and metrics with the token", async () => {
 it('resolves dataDir against the directory of the file', async () => {
   const options = await readConfigFile(file('data.yaml', 'dataDir: data'))
   expect(options).toEqual({ dataDir: join(directory, 'data') })
+})
+
+it("finds Java plugins in the working directory or beside the file, and adds the flag's", async () => {
+  const jar = file('own.jar', '')
+  const options = await readConfigFile(
+    file('java.yaml', 'connect: { java: { pluginPath: [own.jar, docs] } }'),
+  )
+  const flags = startCommand().exitOverride()
+  flags.parseOptions(['--java-plugin-path', `a${delimiter}b`, '--java-plugin-path', 'c'])
+  expect(startOptions(options, flags.opts(), false).connect?.java).toEqual({
+    pluginPath: [jar, 'docs', ['a', 'b'], 'c'],
+  })
 })
 
 it.each([

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { GUIDES, readPage, runGuide, writeFiles } from './support/guide.ts'
+import { GUIDES, JAVA_WORKER_GUIDE, readPage, runGuide, writeFiles } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 
 const README = readPage('README.md')
@@ -31,8 +31,8 @@ it.each([22, 24, 26] as const)(
   },
 )
 
-// languages.test.ts runs the guides that need Python.
-for (const guide of GUIDES.filter(({ needsPython }) => !needsPython)) {
+// languages.test.ts runs the guides that need Python or Java.
+for (const guide of GUIDES.filter((page) => !page.needsPython && page.path !== JAVA_WORKER_GUIDE)) {
   it(`${guide.path} runs as written`, async ({ skip }) => {
     const needsDocker = guide.scripts.some((script) => /^docker /m.test(script))
     skip(needsDocker && spawnSync('docker', ['info']).status !== 0, 'no Docker engine is running')

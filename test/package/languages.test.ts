@@ -1,7 +1,10 @@
 // Needs a `python` that has confluent-kafka.
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { compilePlugins, LINE_SINK } from '../support/connect/java-plugin.ts'
 import { runChaosExample } from './support/chaos-example.ts'
-import { GUIDES, runGuide } from './support/guide.ts'
+import { GUIDES, JAVA_WORKER_GUIDE, readPage, runGuide } from './support/guide.ts'
+import { UserProject } from './support/user-project.ts'
 
 it('finds the bug in examples/chaos/non-idempotent-retry', async () => {
   const flags = '--expect exactly-once --faults lost-response'
@@ -11,4 +14,9 @@ it('finds the bug in examples/chaos/non-idempotent-retry', async () => {
 
 it.each(GUIDES.filter(({ needsPython }) => needsPython))('$path runs as written', async (guide) => {
   await expect(runGuide(guide)).resolves.toBeUndefined()
+})
+
+it(`${JAVA_WORKER_GUIDE} runs as written`, async () => {
+  await compilePlugins(join((await UserProject.shared()).path, 'target'), LINE_SINK)
+  await expect(runGuide(readPage(JAVA_WORKER_GUIDE))).resolves.toBeUndefined()
 })

@@ -12,6 +12,7 @@ const IMPORT = /^import [^]*? from '.*'\n/gm
 const PRELUDE = /<!-- blocks begin with\n([^]*?)-->/g
 const FRAGMENTS = 'fragments.test.mts'
 
+export const JAVA_WORKER_GUIDE = 'docs/guides/connect-java.md'
 export const GUIDES = readdirSync(join(ROOT, 'docs/guides')).map((name) =>
   readPage(`docs/guides/${name}`),
 )

@@ -40,25 +40,28 @@ describe('LaunchedProcess', () => {
     expect((await child.exited).signal).toBe('SIGKILL')
   })
 
-  it.each(['exit', 'SIGINT', 'SIGTERM'] as const)('leaves no orphan after %s', async (cause) => {
-    // The grandchild's socket closes when it dies, even if nothing reaps it.
-    const connected = Promise.withResolvers<undefined>()
-    const closed = Promise.withResolvers<undefined>()
-    await using server = createServer((socket) => {
-      socket.on('error', () => undefined).on('close', () => closed.resolve(undefined))
-      connected.resolve(undefined)
-    })
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    const { port } = server.address() as { port: number }
-    await using parent = node(`
+  it.each(['exit', 'SIGINT', 'SIGTERM', 'SIGKILL'] as const)(
+    'leaves no orphan after %s',
+    async (cause) => {
+      // The grandchild's socket closes when it dies, even if nothing reaps it.
+      const connected = Promise.withResolvers<undefined>()
+      const closed = Promise.withResolvers<undefined>()
+      await using server = createServer((socket) => {
+        socket.on('error', () => undefined).on('close', () => closed.resolve(undefined))
+        connected.resolve(undefined)
+      })
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+      const { port } = server.address() as { port: number }
+      await using parent = node(`
       import { LaunchedProcess } from '${MODULE}'
       const script = 'require("node:net").connect(${port}, "127.0.0.1")'
-      new LaunchedProcess([process.execPath, '-e', script], { detached: true })
+      new LaunchedProcess([process.execPath, '-e', script], { detached: true, guarded: ${cause === 'SIGKILL'} })
       process.stdin.on('end', () => process.exit()).resume()`)
-    await connected.promise
-    if (cause === 'exit') parent.child.stdin.end()
-    else parent.kill(cause)
-    expect((await parent.exited).signal).toBe(cause === 'exit' ? null : cause)
-    await closed.promise
-  })
+      await connected.promise
+      if (cause === 'exit') parent.child.stdin.end()
+      else parent.kill(cause)
+      expect((await parent.exited).signal).toBe(cause === 'exit' ? null : cause)
+      await closed.promise
+    },
+  )
 })
