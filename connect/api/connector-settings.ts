@@ -24,6 +24,8 @@ export interface MissingSettings {
   readonly reason: string
   /** Values that request nothing, usually the original's default. The empty value is implied. */
   readonly accepted?: readonly string[]
+  /** For `ineffective`: the original has removed these, and they never apply here. */
+  readonly isRemoved?: true
 }
 
 export interface SettingsDefinition<Table extends SettingTable> {
@@ -169,6 +171,8 @@ export class ConnectorSettings<const Table extends SettingTable> {
         message: `${name} ${outcome}. ${original} ${by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`}`,
       }))
     const missing = this.#find(properties, ineffective, 'has no effect')
+    const kindOf = (name: string): SettingNotice['kind'] =>
+      ineffective?.find(({ names }) => isListed(name, names))?.isRemoved ? 'removed' : 'ineffective'
     const isValid = !this.#hasInvalidValue(properties) && this.problems(given, mode).length === 0
     const warnings = isValid ? this.definition.warn?.(this.#parse(properties), current, mode) : []
     const doubtful = [
@@ -177,7 +181,7 @@ export class ConnectorSettings<const Table extends SettingTable> {
     ]
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
-      ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
+      ...[...overridden, ...missing].map((each) => ({ kind: kindOf(each.name), ...each })),
       ...doubtful.map((each) => ({ kind: 'doubtful' as const, ...each })),
     ]
   }

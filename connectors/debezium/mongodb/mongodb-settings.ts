@@ -1,6 +1,7 @@
 import {
   choiceSetting,
   ConnectorSettings,
+  type MissingSettings,
   type SettingProblem,
   type SettingTable,
 } from '../../../connect/api/connector-settings.ts'
@@ -284,10 +285,11 @@ export function filteredCollections(properties: Properties): readonly string[] {
 /** Groups of older setting names, each with its replacement. */
 export function ignoredByOriginal(
   replacements: Readonly<Record<string, string>>,
-): { names: string; reason: string }[] {
+): MissingSettings[] {
   return Object.entries(replacements).map(([names, replacement]) => ({
     names,
     reason: `${ORIGINAL} ignores this removed setting too; use ${replacement}.`,
+    isRemoved: true,
   }))
 }
 

@@ -56,8 +56,12 @@ export const documentStateSettings = new ConnectorSettings({
       'sanitize.field.names': 'field.name.adjustment.mode',
     }),
     {
-      names: 'route.by.field replace.null.with.default drop.fields.*',
-      reason: `${ORIGINAL} applies it only in ExtractNewRecordState.`,
+      names: 'route.by.field drop.fields.*',
+      reason: `${ORIGINAL} does not use it in this transform either.`,
+    },
+    {
+      names: 'replace.null.with.default',
+      reason: 'The fields of a document have no defaults.',
     },
   ],
 })
@@ -108,16 +112,16 @@ export const outboxSettings = new ConnectorSettings({
   ineffective: [
     {
       names: 'collection.op.invalid.behavior',
-      reason: `${ORIGINAL} ignores it too, and reads table.op.invalid.behavior.`,
+      reason: `${ORIGINAL} does not read it either. Use table.op.invalid.behavior.`,
     },
     {
       names: 'collection.field.event.type',
       accepted: ['type'],
-      reason: `${ORIGINAL} ignores it too. Use collection.fields.additional.placement.`,
+      reason: `${ORIGINAL} does not use it either. Use collection.fields.additional.placement.`,
     },
     {
       names: 'table.field.* table.fields.* table.expand.json.payload table.json.*',
-      reason: `${ORIGINAL} ignores it too. The names of these settings start with "collection".`,
+      reason: `${ORIGINAL} does not read it either. The names of these settings start with "collection".`,
     },
     { names: 'tracing.*', reason: 'Kafkette does not create OpenTelemetry spans.' },
   ],

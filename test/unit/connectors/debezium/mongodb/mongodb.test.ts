@@ -57,6 +57,14 @@ describe('settings', () => {
     expect(warnings.map((warning) => warning.split(' ')[0])).toEqual(Object.keys(ignored))
   })
 
+  it('reports field.blacklist as removed, and a tuning setting as ineffective', () => {
+    const settings = { ...VALID, 'field.blacklist': 'a.b.c', 'snapshot.max.threads': '2' }
+    expect(MONGODB_SETTINGS.notices(settings).map(({ kind }) => kind)).toEqual([
+      'removed',
+      'ineffective',
+    ])
+  })
+
   it('lets the connection string override the settings', async () => {
     const optionsOf = async (uri: string) => {
       const settings = { 'mongodb.user': 'app', 'mongodb.ssl.enabled': 'true', [URI]: uri }
