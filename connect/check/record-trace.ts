@@ -25,7 +25,13 @@ import {
   type RecordView,
   type StoredRecord,
 } from './record-views.ts'
-import { toBytes, toChangeEvent, toData, type SampleRecord } from './sample-records.ts'
+import {
+  toBytes,
+  toChangeEvent,
+  toData,
+  toDocumentKey,
+  type SampleRecord,
+} from './sample-records.ts'
 import { isStandIn, simpleName } from './stand-ins.ts'
 
 export interface TraceStep {
@@ -55,8 +61,10 @@ export class RecordTrace {
     const { timestampMs } = sample
     const traits = sourceTraits(this.#connector)
     const hasDocuments = this.#connector.plugin.className.includes('.mongodb.')
+    const hasDocumentKey = hasDocuments && traits.value === 'envelope'
+    const sampleKey = sample.key ?? (hasDocumentKey ? toDocumentKey(sample.value) : null)
     const dataOf = (side: Side): ReturnType<typeof toData> => {
-      const [json, shape] = [sample[side], traits[side]]
+      const [json, shape] = [side === 'key' ? sampleKey : sample.value, traits[side]]
       const isText = shape === 'string' && json !== null && typeof json !== 'string'
       if (shape === 'bytes') return { schema: optionalSchema('BYTES'), value: toBytes(json, false) }
       if (isText) return toData(String(toBytes(json, true)), '')

@@ -127,6 +127,11 @@ export function toChangeEvent(json: Json, { topic, timestampMs, hasDocuments }: 
   return { before: null, ...state, source, op: 'c', ...time }
 }
 
+/** Every event of Debezium's MongoDB connector has a key, which its transforms depend on. */
+export function toDocumentKey(document: Json): Json {
+  return { id: jsonText((isJsonObject(document) ? document['_id'] : null) ?? 1) }
+}
+
 /** The bytes of a key, value or header. A string is written without quotes unless `isJson`. */
 export function toBytes(json: Json, isJson: boolean): Buffer | null {
   if (json === null) return null

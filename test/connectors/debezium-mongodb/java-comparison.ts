@@ -99,16 +99,19 @@ export function testAgainstJava(setup: () => Setup): void {
     }, WAIT)
     return {
       waitFor: (topic: string, count: number) => onAll((side) => side.read(name, topic, count)),
-      expectSame: (topic: string, count: number) =>
-        original.expectSame(
-          topic,
-          async (side) => (await side.read(name, topic, count)).map(sortCounts),
-          (java, ours) => expect(differencesBetween(java, ours), topic).toEqual([]),
-        ),
+      name,
       async [Symbol.asyncDispose]() {
         await onAll((side) => side.request('DELETE', `connectors/${name}`))
       },
     }
+  }
+
+  async function expectSame({ name }: { name: string }, topic: string, count: number) {
+    await original.expectSame(
+      topic,
+      async (side) => (await side.read(name, topic, count)).map(sortCounts),
+      (java, ours) => expect(differencesBetween(java, ours), `differences in ${topic}`).toEqual([]),
+    )
   }
 
   async function expectSameOffsets(name: string, isReached: (offset: string) => boolean) {
@@ -132,8 +135,8 @@ export function testAgainstJava(setup: () => Setup): void {
     await changeInEveryWay(types, async () => void (await pair.waitFor('types.types.all', 7)))
     await keys.deleteMany()
 
-    await pair.expectSame('types.types.all', 9)
-    await pair.expectSame('types.types.keys__', 3 * IDS.length)
+    await expectSame(pair, 'types.types.all', 9)
+    await expectSame(pair, 'types.types.keys__', 3 * IDS.length)
   })
 
   test('images, transactions and offsets', async () => {
@@ -162,9 +165,9 @@ export function testAgainstJava(setup: () => Setup): void {
     await transact(2)
     await transact(3)
 
-    await pair.expectSame('images.images.a', 15)
-    await pair.expectSame('images.images.b', 6)
-    await pair.expectSame('images.transaction', 5)
+    await expectSame(pair, 'images.images.a', 15)
+    await expectSame(pair, 'images.images.b', 6)
+    await expectSame(pair, 'images.transaction', 5)
     const last = String(session.serverSession.txnNumber)
     const isLast = (offset: string) => /images.a":2/.test(offset) && !offset.includes('partial')
     await expectSameOffsets(
@@ -231,11 +234,11 @@ export function testAgainstJava(setup: () => Setup): void {
     await on('people', 'rules2').insertOne({ _id: 2 })
     await on('late').insertOne({ _id: 2, a: 1 })
 
-    await pair.expectSame('rules-rules-people', 7)
-    await pair.expectSame('rules-rules-late', 1)
+    await expectSame(pair, 'rules-rules-people', 7)
+    await expectSame(pair, 'rules-rules-late', 1)
     // While streaming, the pattern of the database list also matches a part of a name.
-    await pair.expectSame('rules-rules2-people', 1)
-    await pair.expectSame('__debezium-heartbeat-rules', 1)
+    await expectSame(pair, 'rules-rules2-people', 1)
+    await expectSame(pair, '__debezium-heartbeat-rules', 1)
     expect(
       await setup()
         .k.read('rules-rules-secret')
@@ -258,7 +261,7 @@ export function testAgainstJava(setup: () => Setup): void {
 
     await changeInEveryWay(flat)
 
-    await pair.expectSame('flat.flat.a', 7)
+    await expectSame(pair, 'flat.flat.a', 7)
   })
 
   test('MongoEventRouter', async () => {
@@ -273,7 +276,7 @@ export function testAgainstJava(setup: () => Setup): void {
     const event = `"aggregatetype": "Order", "aggregateid": ${OID}, "payload": {${CONVERTIBLE}}`
     await insertJson(collectionOf(setup(), 'outbox', 'events'), `{"_id": ${OID}, ${event}}`)
 
-    await pair.expectSame('outbox.event.Order', 1)
+    await expectSame(pair, 'outbox.event.Order', 1)
   })
 
   test('validation rejects the same settings', async () => {

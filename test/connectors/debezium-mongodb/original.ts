@@ -51,8 +51,10 @@ export class Original {
       compare(java, ours)
       this.#digests[name] = java.map(stableDigest)
     }
-    const message = `${name} (KAFKETTE_RECORD=1 shows the fields that differ)`
-    expect(ours.map(stableDigest), message).toEqual(this.#digests[name])
+    expect(
+      ours.map(stableDigest),
+      `${name} (KAFKETTE_RECORD=1 shows the fields that differ)`,
+    ).toEqual(this.#digests[name])
     return ours
   }
 

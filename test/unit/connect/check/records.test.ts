@@ -49,6 +49,20 @@ describe('a sample record', () => {
     ])
   })
 
+  it('gives a MongoDB document the key that ExtractNewDocumentState needs', async () => {
+    const source = {
+      'connector.class': 'io.debezium.connector.mongodb.MongoDbConnector',
+      'mongodb.connection.string': 'mongodb://127.0.0.1:1/?replicaSet=rs0',
+      'topic.prefix': 'shop',
+      ...transforms({ u: { type: 'ExtractNewDocumentState' } }),
+    }
+    const { connectors } = await trace([source], '{"_id":"a","n":1}')
+    expect(connectors[0]?.records[0]?.[1]?.record).toMatchObject({
+      key: { data: { id: 'a' } },
+      value: { data: { _id: 'a', n: 1 } },
+    })
+  })
+
   it.each(['Avro', 'Protobuf', 'JsonSchema'])(
     'reaches a sink through %sConverter without a registry',
     async (name) => {
