@@ -62,9 +62,9 @@ export async function prepareConnector(
   worker: OfflineWorker,
   findings: Findings,
 ): Promise<CheckedConnector | null> {
-  const { name, config, format } = definition
+  const { config, format } = definition
   // The URL of `PUT /connectors/NAME/config` has the name.
-  const submitted = format === 'config' && name === '' ? { ...config, name: 'unnamed' } : config
+  const submitted = format === 'config' ? { name: 'unnamed', ...config } : config
   const resolved = await resolveOffline(worker.resolver, submitted)
   const properties = withoutVersions(resolved, findings)
   const className = (properties['connector.class'] ?? '').trim()

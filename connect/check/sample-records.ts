@@ -9,6 +9,7 @@ import {
   type Json,
 } from '../../src/base/exact-json.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
+import { didYouMean } from '../../src/base/nearest-name.ts'
 import { redactText } from '../../src/base/redaction.ts'
 import { optionalSchema, Schema } from '../api/data/schema.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../api/data/value.ts'
@@ -49,9 +50,7 @@ export function parseSamples(text: string): readonly SampleRecord[] {
 }
 
 function sampleOf(json: Json): SampleRecord {
-  const isRecord =
-    isJsonObject(json) && 'value' in json && Object.keys(json).every((name) => FIELDS.has(name))
-  const fields: JsonObject = isRecord ? json : { value: json }
+  const fields: JsonObject = isJsonObject(json) && isRecord(json) ? json : { value: json }
   const {
     topic = null,
     partition = null,
@@ -66,6 +65,20 @@ function sampleOf(json: Json): SampleRecord {
   if (typeof timestamp !== 'number') throw wrongField('timestamp', 'milliseconds since the epoch')
   if (!isJsonObject(headers)) throw wrongField('headers', 'an object')
   return { topic, partition, timestampMs: timestamp, key, value, headers: Object.entries(headers) }
+}
+
+/** Throws `ConfigError` for what looks like a record with a misspelled field. */
+function isRecord(json: JsonObject): boolean {
+  const names = Object.keys(json)
+  const other = names.find((name) => !FIELDS.has(name))
+  if (!names.includes('value')) return false
+  if (other === undefined) return true
+  const suggestion = didYouMean(other, other.length > 2 ? FIELDS : [])
+  if (suggestion === '' && !['key', 'topic', 'headers'].some((name) => names.includes(name)))
+    return false
+  throw new ConfigError(
+    `a sample record has no field "${other}"${suggestion}. If the object is a value, write {"value": OBJECT}`,
+  )
 }
 
 function wrongField(name: string, expected: string): ConfigError {

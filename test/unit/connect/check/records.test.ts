@@ -160,10 +160,13 @@ describe('a sample record', () => {
     ])
   })
 
-  it.each(['{', '[]', '{"value":1,"headers":[]}', '{"value":1,"timestamp":"now"}'])(
-    'is rejected if it is %s',
-    (text) => {
-      expect(() => parseSamples(text)).toThrow(/sample record/)
-    },
-  )
+  it.each([
+    '{',
+    '[]',
+    '{"value":1,"headers":[]}',
+    '{"value":1,"header":{}}',
+    '{"value":1,"timestamp":"now"}',
+  ])('is rejected if it is %s', (text) => {
+    expect(() => parseSamples(text)).toThrow(/sample record/)
+  })
 })
