@@ -33,6 +33,15 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
     'string [INFO, DEBUG, TRACE]': 'metrics.recording.level',
     'string [use_all_dns_ips, resolve_canonical_bootstrap_servers_only]': 'client.dns.lookup',
   },
+  'com.mongodb.kafka.connect.MongoSinkConnector': {
+    boolean: 'mongo.errors.log.enable',
+    string: 'provider',
+  },
+  'com.mongodb.kafka.connect.MongoSourceConnector': {
+    'int [1,...]':
+      'copy.existing.max.threads copy.existing.queue.size startup.mode.copy.existing.max.threads startup.mode.copy.existing.queue.size',
+    string: 'provider',
+  },
   consumer: {
     boolean:
       'allow.auto.create.topics check.crcs enable.auto.commit enable.metrics.push exclude.internal.topics internal.throw.on.fetch.stable.offset.unsupported sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.header.urlencode',
@@ -70,6 +79,33 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
     'string [use_all_dns_ips, resolve_canonical_bootstrap_servers_only]': 'client.dns.lookup',
     'string non-empty string': 'group.instance.id',
   },
+  'io.debezium.connector.jdbc.JdbcSinkConnector': {
+    boolean: 'dialect.postgres.unnest.insert.enabled dialect.sqlserver.identity.insert',
+    class: 'column.naming.strategy',
+    int: 'connection.pool.max_size connection.pool.min_size',
+    long: 'connection.pool.timeout',
+    string: 'collection.table.format',
+  },
+  'io.debezium.connector.mongodb.MongoDbConnector': {
+    boolean:
+      'internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable internal.mongodb.allow.offset.invalidation legacy.snapshot.max.threads openlineage.integration.enabled snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema statistics.metrics.enabled',
+    class: 'sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
+    'int [0,...]': 'guardrail.collections.max query.fetch.size',
+    'int [1,...]': 'snapshot.max.threads snapshot.max.threads.multiplier',
+    list: 'custom.metric.tags openlineage.integration.job.owners openlineage.integration.job.tags',
+    'long [1,...]':
+      'connection.validation.timeout.ms executor.shutdown.timeout.ms mongodb.poll.interval.ms',
+    string:
+      'converters custom.sanitize.pattern heartbeat.topics.prefix openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors snapshot.mode.custom.name',
+    'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
+  },
+  'io.debezium.connector.mongodb.transforms.ExtractNewDocumentState': {
+    string: 'route.by.field',
+  },
+  'io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter': {
+    boolean: 'tracing.with.context.field.only',
+    string: 'collection.field.event.type tracing.operation.name tracing.span.context.field',
+  },
   'io.debezium.connector.mysql.MySqlConnector': {
     boolean:
       'connect.keep.alive gtid.source.filter.dml.events incremental.snapshot.allow.schema.changes internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable internal.snapshot.scan.all.columns.force legacy.snapshot.max.threads notification.http.allow.private.networks openlineage.integration.enabled resolve.create.table.like.schema schema.history.internal.skip.unparseable.ddl snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.snapshot.on.data.error snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema snapshot.mode.configuration.based.start.stream statistics.metrics.enabled use.nongraceful.disconnect',
@@ -77,23 +113,21 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
       'database.jdbc.driver memory.management.schemas.class memory.management.tables.class sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
     int: 'database.query.timeout.ms',
     'int [0,...]':
-      'binlog.buffer.size connect.keep.alive.max.reconnect.attempts guardrail.collections.max incremental.snapshot.chunk.size min.row.count.to.stream.results notification.http.retries query.fetch.size signal.emit.failure.max.retries snapshot.fetch.size',
+      'binlog.buffer.size connect.keep.alive.max.reconnect.attempts guardrail.collections.max min.row.count.to.stream.results notification.http.retries query.fetch.size snapshot.fetch.size',
     'int [1,...]':
       'internal.signal.synchronous.batch.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier',
-    list: 'custom.metric.tags gtid.source.includes notification.enabled.channels openlineage.integration.job.owners openlineage.integration.job.tags signal.data.collection signal.enabled.channels',
+    list: 'custom.metric.tags gtid.source.includes openlineage.integration.job.owners openlineage.integration.job.tags',
     'long [0,...]': 'binlog.net.read.timeout internal.offset.activity.monitor.interval.ms',
     'long [1,...]':
-      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms signal.emit.failure.backoff.ms signal.poll.interval.ms',
+      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms',
     string:
-      'converters custom.sanitize.pattern database.protocol gtid.source.excludes notification.http.url notification.sink.topic.name openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors schema.history.internal snapshot.mode.custom.name snapshot.query.mode.custom.name',
+      'converters custom.sanitize.pattern database.protocol gtid.source.excludes notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors schema.history.internal snapshot.mode.custom.name snapshot.query.mode.custom.name',
     'string (case insensitive) [ascending, descending, disabled]':
       'snapshot.tables.order.by.row.count',
     'string (case insensitive) [custom, select_all]': 'snapshot.query.mode',
     'string (case insensitive) [fail, ignore, skip, warn]':
       'event.deserialization.failure.handling.mode',
     'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
-    'string (case insensitive) [insert_delete, insert_insert]':
-      'incremental.snapshot.watermarking.strategy',
     'string (case insensitive) [off, on, shared]': 'schema.history.internal.memory.optimization',
   },
   'io.debezium.connector.postgresql.PostgresConnector': {
@@ -103,15 +137,15 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
       'memory.management.schemas.class memory.management.tables.class sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
     int: 'database.query.timeout.ms',
     'int [0,...]':
-      'guardrail.collections.max incremental.snapshot.chunk.size notification.http.retries query.fetch.size signal.emit.failure.max.retries snapshot.fetch.size',
+      'guardrail.collections.max notification.http.retries query.fetch.size snapshot.fetch.size',
     'int [1,...]':
       'internal.signal.synchronous.batch.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier',
-    list: 'custom.metric.tags database.exclude.list database.include.list notification.enabled.channels openlineage.integration.job.owners openlineage.integration.job.tags signal.data.collection signal.enabled.channels',
+    list: 'custom.metric.tags database.exclude.list database.include.list openlineage.integration.job.owners openlineage.integration.job.tags',
     'long [0,...]': 'internal.offset.activity.monitor.interval.ms xmin.fetch.interval.ms',
     'long [1,...]':
-      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms lsn.flush.timeout.ms signal.emit.failure.backoff.ms signal.poll.interval.ms',
+      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms lsn.flush.timeout.ms',
     string:
-      'converters custom.sanitize.pattern database.sslfactory notification.http.url notification.sink.topic.name openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors slot.stream.params snapshot.locking.mode.custom.name snapshot.mode.custom.name snapshot.query.mode.custom.name',
+      'converters custom.sanitize.pattern database.sslfactory notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors slot.stream.params snapshot.locking.mode.custom.name snapshot.mode.custom.name snapshot.query.mode.custom.name',
     'string (case insensitive) [ascending, descending, disabled]':
       'snapshot.tables.order.by.row.count',
     'string (case insensitive) [columns_diff, columns_diff_exclude_unchanged_toast]':
@@ -119,8 +153,6 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
     'string (case insensitive) [custom, select_all]': 'snapshot.query.mode',
     'string (case insensitive) [fail, ignore, warn]': 'lsn.flush.timeout.action',
     'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
-    'string (case insensitive) [insert_delete, insert_insert]':
-      'incremental.snapshot.watermarking.strategy',
   },
   'io.debezium.transforms.ByLogicalTableRouter': {
     int: 'logical.destination.cache.size',

@@ -216,8 +216,14 @@ function reportNotices(
     const add = (as: FindingKind, text = prefix + message): void =>
       findings.add(as, prefix + name, text)
     if (name === null) findings.add('doubtful', setting, redactor.redact(message))
-    else if (kind === 'removed') add('removed')
-    else if (plugin.config.keys.has(name)) add('doubtful')
+    else if (kind === 'removed' || (kind === 'ineffective' && /\bremoved\b/.test(message)))
+      add('removed')
+    else if (/^database\.history\b/.test(name)) {
+      add(
+        'removed',
+        `${name} has no effect. Debezium 2.0 renamed database.history to schema.history.internal`,
+      )
+    } else if (kind === 'doubtful' || plugin.config.keys.has(name)) add('doubtful')
     else if (NOT_IN_ORIGINAL.test(message)) add('ignored')
     else if (!originalSettings(plugin.className).keys.has(name)) {
       add('note', `${prefix}${name}: the value was not checked, because Kafkette does not use it`)

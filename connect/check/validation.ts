@@ -44,7 +44,10 @@ export async function validate(connector: CheckedConnector): Promise<void> {
   ]) {
     for (const [name, text] of Object.entries(settings)) {
       const problem = originalProblem(own?.className ?? '', name, text)
-      if (problem !== null) report(connector, 'invalid', prefix + name, problem)
+      const isReported = findings.has(
+        (each) => each.kind === 'invalid' && each.setting === prefix + name,
+      )
+      if (problem !== null && !isReported) report(connector, 'invalid', prefix + name, problem)
     }
   }
   for (const name of CONVERTERS) {
@@ -79,7 +82,7 @@ function report(
   const message = prefix + redactor.redact(error)
   if (OTHER_DATABASE.test(text ?? '')) {
     findings.add('unchecked', name, `${name} was not checked: Kafkette has no dialect for it`)
-  } else if (LIMITATION.test(error)) {
+  } else if (LIMITATION.test(error) && !/\brejects (?:it too|this configuration)\b/.test(error)) {
     findings.add('unchecked', name, `not checked, because Kafkette cannot run it here: ${message}`)
   } else findings.add(kind, name, message)
 }

@@ -1,5 +1,5 @@
 // Compares `kafkette connect check` with the validation of Apache Kafka's worker.
-// Usage: node tools/connect-check/compare.ts [--class TEXT] [CONNECTOR-FILE...]
+// Usage: node tools/connect-check/compare.ts [--class PATTERN] [CONNECTOR-FILE...]
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util'
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import { checkConnectorFiles, type Finding } from '../../connect/check/index.ts'
 import type { ConfigInfos } from '../../connect/config/config-infos.ts'
+import { connectorSettings } from '../../connect/config/connector-settings.ts'
 import { bundledPlugins } from '../../connectors/index.ts'
 import { readConnectorFile } from '../../src/real/connector-files/index.ts'
 import { ADDRESS_SETTING, startJavaValidator, type JavaValidator } from './java-validator.ts'
@@ -74,9 +75,14 @@ async function* mutateBaseline(java: JavaValidator, config: Properties): AsyncGe
   const title = config['connector.class'] ?? ''
   yield { title, config }
   const infos = await java.validate(config)
+  const [error] = errorsOf(infos)
+  if (error !== undefined) throw new Error(`Java rejects the baseline of ${title}: ${error}`)
   for (const { definition, value } of typeof infos === 'string' ? [] : infos.configs) {
     const { name = '', type = '' } = definition ?? {}
-    if (/^connector\.|\.converter|[^\w.-]|^$/.test(name) || ADDRESS_SETTING.test(name)) continue
+    const isCommon =
+      name !== 'tasks.max' &&
+      (connectorSettings.source.keys.has(name) || connectorSettings.sink.keys.has(name))
+    if (isCommon || /[^\w.-]|^$/.test(name) || ADDRESS_SETTING.test(name)) continue
     const values = ['INT', 'LONG', 'SHORT'].includes(type)
       ? NUMBERS
       : ['no such ( value', ...(value?.recommended_values ?? [])]
@@ -131,7 +137,7 @@ async function compare({ title, config }: Case): Promise<void> {
 }
 
 const isSelected = (config: Properties): boolean =>
-  (config['connector.class'] ?? '').includes(flags.class)
+  new RegExp(flags.class).test(config['connector.class'] ?? '')
 const seen = new Set<string>()
 let sampleCount = 0
 for (const path of positionals.length === 0 ? [SAMPLES] : positionals) {

@@ -2,7 +2,6 @@
 import type { Properties } from '../../connect/api/plugin-types.ts'
 import type { ConfigInfos, SettingDefinition } from '../../connect/config/config-infos.ts'
 import { startCluster } from '../../fixture/index.ts'
-import { downloadJars } from '../../launch/apache-kafka/jars.ts'
 import {
   mongoUri,
   startMongo,
@@ -10,9 +9,7 @@ import {
   startPostgres,
 } from '../../launch/servers/database-servers.ts'
 import { PASSWORD, USER } from '../../launch/servers/external-server.ts'
-import { serverFile } from '../../launch/servers/server-software.ts'
-
-const POMS = ['debezium', 'debezium-mongodb', 'mongodb']
+import { debeziumJdbcJars, serverJars } from '../../launch/servers/server-software.ts'
 
 /** Another value for one of these could make a plugin connect to another host. */
 export const ADDRESS_SETTING =
@@ -33,12 +30,12 @@ export async function startJavaValidator(): Promise<JavaValidator> {
   await using resources = new AsyncDisposableStack()
   const stopLater = <Server extends { stop(): Promise<unknown> }>(server: Server): Server =>
     resources.adopt(server, async () => void (await server.stop()))
-  const pluginPath: string[] = []
-  for (const name of POMS) {
-    pluginPath.push(
-      await downloadJars(serverFile(`${name}-pom.xml`), name, process.env, console.error),
-    )
-  }
+  const pluginPath = [
+    await serverJars('debezium'),
+    await serverJars('debezium-mongodb'),
+    await debeziumJdbcJars(),
+    await serverJars('mongodb'),
+  ]
   const postgres = stopLater(await startPostgres())
   const mysql = stopLater(await startMysql())
   const mongo = stopLater(await startMongo())
@@ -69,7 +66,7 @@ export async function startJavaValidator(): Promise<JavaValidator> {
       { 'topic.prefix': 'shop', 'database.server.id': '2', ...history },
     ],
     'io.debezium.connector.mongodb.MongoDbConnector': [
-      { 'mongodb.connection.string': mongoUri(mongo.port) },
+      { 'mongodb.connection.string': `${mongoUri(mongo.port)}&replicaSet=rs0` },
       { 'topic.prefix': 'shop' },
     ],
     'io.debezium.connector.jdbc.JdbcSinkConnector': [
