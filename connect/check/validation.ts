@@ -17,7 +17,7 @@ export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/
 
 /** Errors that say nothing about production: a limit of Kafkette, or a file that it cannot read. */
 const LIMITATION =
-  /\b(?:is|are) not (?:supported|implemented)\b|\bsupports only\b|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
+  /\b(?:is|are) not (?:supported|implemented)\b|\bsupports only\b|\bOnly \w+ is supported|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
 const OTHER_DATABASE = /^jdbc:(?!postgresql:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
@@ -50,15 +50,13 @@ export async function validate(connector: CheckedConnector): Promise<void> {
       if (problem !== null && !isReported) report(connector, 'invalid', prefix + name, problem)
     }
   }
-  for (const name of CONVERTERS) {
+  for (const name of ['connector.class', ...CONVERTERS]) {
     const text = properties[name] ?? ''
     if (text.trim() === text || text.trim() === '') continue
-    findings.add(
-      'invalid',
-      name,
-      `${name} has white space around the class name, so the Java worker cannot load the class`,
-    )
+    const message = `${name} has white space around the class name, so the Java worker cannot load the class`
+    findings.add(pluginMode(worker.config).strict ? 'invalid' : 'doubtful', name, message)
   }
+  checkReplicaSet(connector)
   checkTopicCreation(connector)
   for (const name of CONVERTERS) {
     const { [name]: _, ...others } = NEUTRAL_CONVERTERS
@@ -108,6 +106,18 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
   }
   const type = clientConfigDefs[client as 'producer'].keys.get(own)?.type ?? 'string'
   return !hasPlaceholder(text) || type === 'string' || type === 'password'
+}
+
+/** Only the server can tell whether it is a sharded cluster, which needs no such option. */
+function checkReplicaSet({ properties, findings }: CheckedConnector): void {
+  const name = 'mongodb.connection.string'
+  const text = properties[name]?.trim() ?? ''
+  if (!text.startsWith('mongodb:') || /[?&]replicaSet=/i.test(text) || hasPlaceholder(text)) return
+  findings.add(
+    'doubtful',
+    name,
+    `${name} has no replicaSet option, which Debezium requires for a replica set`,
+  )
 }
 
 function checkTopicCreation(connector: CheckedConnector): void {

@@ -248,6 +248,7 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
     ...listProblems(values),
     ...signalProblems(values),
     ...captureProblems(values, properties),
+    ...formatProblems(properties),
     ...values[FILTER_OVERRIDES].flatMap((collection) => {
       const name = `${FILTER_OVERRIDES}.${collection}`
       const message = problemOf(name, () => parseBsonDocument(properties[name] ?? '{}'))
@@ -334,6 +335,20 @@ function captureProblems(values: MongoValues, properties: Properties): SettingPr
     problems.push({ name: 'max.queue.size', message })
   }
   return problems
+}
+
+/** Debezium's validation rejects these, or fails on them. */
+function formatProblems(properties: Properties): SettingProblem[] {
+  const { 'topic.prefix': prefix = '', 'custom.metric.tags': tags = '' } = properties
+  const hasWholeLogin = 'mongodb.user' in properties === 'mongodb.password' in properties
+  const rules = [
+    ['topic.prefix', prefix === prefix.trim(), 'must not start or end with white space'],
+    ['custom.metric.tags', /^(?:[^=,]+=[^=,]+(?:,|$))*$/.test(tags), 'must list key=value pairs'],
+    ['mongodb.user', hasWholeLogin, 'and mongodb.password must be set together'],
+  ] as const
+  return rules.flatMap(([name, isMet, text]) =>
+    isMet ? [] : { name, message: `${name} ${text}.` },
+  )
 }
 
 function describeMistakes(values: MongoValues, properties: Properties): string[] {

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+import { Socket } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
 import {
   parseSamples,
@@ -160,8 +162,23 @@ describe('a sample record', () => {
     ])
   })
 
+  it('passes through every public sample without a connection', async ({ onTestFinished }) => {
+    const connect = vi.spyOn(Socket.prototype, 'connect').mockImplementation(() => {
+      throw new Error('The check opened a connection')
+    })
+    onTestFinished(() => connect.mockRestore())
+    const samples = readFileSync(
+      new URL('../../../connectors/samples.json', import.meta.url),
+      'utf8',
+    )
+    const { connectors } = await check([samples], { samples: parseSamples(ROW) })
+    expect(connectors.filter(({ records }) => records.length > 0).length).toBeGreaterThan(20)
+    expect(connect).not.toHaveBeenCalled()
+  })
+
   it.each([
     '{',
+    ,
     '[]',
     '{"value":1,"headers":[]}',
     '{"value":1,"header":{}}',

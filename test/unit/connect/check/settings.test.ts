@@ -13,6 +13,12 @@ import {
 } from './check-files.ts'
 
 const ROUTER = { type: 'RegexRouter', regex: 'a', replacement: 'b' }
+const MONGODB = {
+  name: 'cdc',
+  'connector.class': 'MongoDbConnector',
+  'mongodb.connection.string': 'mongodb://db.invalid/?replicaSet=rs0',
+  'topic.prefix': 'shop',
+}
 const ENV = { 'config.providers': 'env', 'config.providers.env.class': 'EnvVarConfigProvider' }
 
 describe('the settings of a connector', () => {
@@ -113,6 +119,10 @@ describe('the settings of a connector', () => {
       { ...FILE_SOURCE, 'topic.creation.default.partitions': '1' },
       'task-fails topic.creation.default.replication.factor',
     ],
+    [{ ...MONGODB, 'topic.prefix': 'shop ' }, 'invalid topic.prefix'],
+    [{ ...MONGODB, 'mongodb.user': 'app' }, 'invalid mongodb.user'],
+    [{ ...MONGODB, 'mongodb.name': 'shop' }, 'removed mongodb.name'],
+    [{ ...POSTGRES, 'database.history.kafka.topic': 'a' }, 'removed database.history.kafka.topic'],
     [{ ...FILE_SINK, 'no.such.setting': 'x' }, 'unknown no.such.setting'],
     [
       { ...FILE_SINK, 'value.converter.schemas.enable': 'false' },

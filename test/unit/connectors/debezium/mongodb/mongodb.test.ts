@@ -67,7 +67,12 @@ describe('settings', () => {
 
   it('lets the connection string override the settings', async () => {
     const optionsOf = async (uri: string) => {
-      const settings = { 'mongodb.user': 'app', 'mongodb.ssl.enabled': 'true', [URI]: uri }
+      const settings = {
+        'mongodb.user': 'app',
+        'mongodb.password': 'x',
+        'mongodb.ssl.enabled': 'true',
+        [URI]: uri,
+      }
       const { client } = await createClient(MONGODB_SETTINGS.read({ ...VALID, ...settings }))
       const { credentials, tls, connectTimeoutMS } = client.options
       return [credentials?.username, credentials?.source, tls, connectTimeoutMS]
