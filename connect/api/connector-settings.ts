@@ -34,6 +34,8 @@ export interface SettingsDefinition<Table extends SettingTable> {
   readonly settings: Table
   /** Implemented settings whose names have a variable part, written with `*`. */
   readonly families?: readonly string[]
+  /** Whether a setting is implemented, and has a prefix that another of `properties` declares. */
+  declares?(name: string, properties: Properties): boolean
   /** The current name of each older spelling. If both are set, the current one wins. */
   readonly renamed?: Readonly<Record<string, keyof Table & string>>
   /**
@@ -92,7 +94,8 @@ export class ConnectorSettings<const Table extends SettingTable> {
   }
 
   /** Whether a setting that is not in `config` belongs to the connector. */
-  knows(name: string): boolean {
+  knows(name: string, properties: Properties = {}): boolean {
+    if (this.definition.declares?.(name, properties) === true) return true
     const { families = [], ineffective = [], unsupported = [] } = this.definition
     const lists = [...families, ...[...ineffective, ...unsupported].map(({ names }) => names)]
     return lists.some((names) => isListed(name, names))
@@ -160,8 +163,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
     const { original = 'The Java original', removed = {}, ineffective } = this.definition
     const properties = this.effective(given, mode)
     const current = this.withCurrentNames(properties)
-    const overridden = Object.entries(this.olderNames)
-      .filter(([old, name]) => old in properties && properties[old] !== current[name])
+    const isOverridden = ([old, name]: [string, string | null]): boolean =>
+      name !== null &&
+      (old in this.olderNames ? properties[old] !== current[name] : (current[name] ?? '') !== '')
+    const overridden = Object.entries({ ...this.olderNames, ...removed })
+      .filter((names) => names[0] in properties && isOverridden(names))
       .map(([name, by]) => ({ name, message: `${name} has no effect, because ${by} replaces it` }))
     const outcome = mode.strict === true ? 'has no effect' : 'applies here, but not in production'
     const outdated = Object.entries(removed)

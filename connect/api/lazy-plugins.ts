@@ -147,7 +147,7 @@ function describe<Table extends SettingTable>({
     className,
     taskClassName,
     version: CONNECT_VERSION,
-    knowsSetting: (name) => settings.knows(name),
+    knowsSetting: (name, properties) => settings.knows(name, properties),
     notices: (properties, mode) => settings.notices(properties, mode),
   }
 }

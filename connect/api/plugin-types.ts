@@ -361,9 +361,9 @@ interface PluginBase {
 interface ConnectorPluginBase extends PluginBase {
   /**
    * Whether a setting that is not in `config` belongs to the connector, such as one with a variable
-   * name. The worker warns about all other unknown settings.
+   * name. The worker warns about all other unknown settings. `properties` are the connector's.
    */
-  knowsSetting?(name: string): boolean
+  knowsSetting?(name: string, properties?: Properties): boolean
 }
 
 export interface SourceConnectorPlugin extends ConnectorPluginBase {

@@ -67,6 +67,7 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
   const common = connectorSettings[plugin.kind]
   const original = originalSettings(plugin.className).keys
   if (common.keys.has(name) || original.has(name)) return
+  if (!isStandIn(plugin) && plugin.knowsSetting?.(name, connector.properties) === true) return
   if (isStandIn(plugin)) {
     // The plugin may have a setting with a similar name.
     const near = [...common.keys.keys()].find(

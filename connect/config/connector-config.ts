@@ -125,7 +125,7 @@ export function warnAboutUnknownSettings(
   const known = new Set([...common.keys.keys(), ...plugin.config.keys.keys()])
   for (const name of Object.keys(properties)) {
     if (known.has(name) || PASS_THROUGH_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
-    if (plugin.knowsSetting?.(name) === true) continue
+    if (plugin.knowsSetting?.(name, properties) === true) continue
     log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
   }
 }

@@ -35,6 +35,10 @@ final class ChangeEvents {
         .field("big", Schema.OPTIONAL_INT64_SCHEMA)
         .field("ms", time("Timestamp")).field("us", time("MicroTimestamp")).field("ns", time("NanoTimestamp"))
         .field("at", Timestamp.builder().optional().build()).build();
+    private static final String[] LOSSY_PAYLOADS = {
+        "{\"a-b\":1,\"ok\":{\"1st\":[2]}}", "{\"a-b\":1,\"a_b\":2}", "{\"a\":\"}\"} trailing", "{\"a\":1}{\"b\":2}",
+        "{\"a\":[[{\"x\":1}],[{\"y\":2}]]}", "{\"a\":[[],[1]]}", "{\"a\":[[1],[]]}", "{\"a\":[[null],[1]]}",
+    };
     private static final String[] PAYLOADS = {
         "{\"s\":\"é\\\"x\\\":\",\"b\":true,\"i\":-2147483648,\"l\":2147483648,\"max\":9223372036854775807,\"f\":1.0,\"e\":1e3,\"z\":-0}",
         "{\"b\":1,\"10\":2,\"2\":3,\"__proto__\" : {\"x\":1},\"b\":\"again\"}",
@@ -80,6 +84,7 @@ final class ChangeEvents {
         add("outbox-update", null, event(OUTBOX, "u", full, full));
         add("outbox-delete", null, event(OUTBOX, "d", full, null));
         for (int at = 0; at < PAYLOADS.length; at++) add("json-" + at, null, event(OUTBOX, "c", null, message(PAYLOADS[at])));
+        for (int at = 0; at < LOSSY_PAYLOADS.length; at++) add("lossy-" + at, null, event(OUTBOX, "c", null, message(LOSSY_PAYLOADS[at])));
         add("names", null, event(OUTBOX, "c", null, message("{\"1st\":null,\"a-b.c_d\":null,\"é€\\t\":null,\"ok\":1}")));
     }
 

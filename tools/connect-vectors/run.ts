@@ -1,5 +1,5 @@
 // Records the results of Kafka's transforms, predicates and converters, and of Debezium's
-// transforms, in test/vectors/connect.
+// transforms and validation, in test/vectors/connect.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,7 +18,8 @@ const { java, jars } = await ApacheKafka.find()
 const classes = mkdtempSync(join(tmpdir(), 'connect-vectors-'))
 try {
   const sources = readdirSync(HERE).filter((name) => name.endsWith('.java'))
-  run(`${java}c`, ['-nowarn', '-d', classes, '-cp', join(jars, '*'), ...sources])
+  const libraries = [jars, await serverJars('debezium')].map((directory) => join(directory, '*'))
+  run(`${java}c`, ['-nowarn', '-d', classes, '-cp', libraries.join(':'), ...sources])
   // Kafka formats dates in the zone and language of its machine.
   const settings = [
     '-Duser.timezone=UTC',
@@ -34,6 +35,7 @@ try {
     const path = [classes, join(jars, '*'), join(debezium, '*')].join(':')
     const quiet = '-Dorg.slf4j.simpleLogger.log.io.debezium=off'
     run(java, [...settings, quiet, '-cp', path, 'DebeziumVectors', version, OUT])
+    if (!isOlder) run(java, [...settings, quiet, '-cp', path, 'DebeziumSettingVectors', OUT])
   }
 } finally {
   rmSync(classes, { recursive: true, force: true })

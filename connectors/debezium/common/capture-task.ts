@@ -38,6 +38,11 @@ export interface Capture {
   readonly connector: string
   readonly values: CaptureValues
   createSession(emitter: ChangeEmitter, signals: Signals): CaptureSession
+  /** Applies `post.processors` to the records of each poll. */
+  readonly postProcessor?: {
+    process(records: readonly SourceRecord[]): Promise<void>
+    stop(): void
+  }
   /** Whether reconnecting may help. */
   isRetriable(error: unknown): boolean
 }
@@ -78,6 +83,12 @@ export class CaptureTask implements SourceTask {
   }
 
   async poll(): Promise<readonly SourceRecord[] | null> {
+    const records = await this.#take()
+    if (records !== null) await this.#running?.capture.postProcessor?.process(records)
+    return records
+  }
+
+  async #take(): Promise<readonly SourceRecord[] | null> {
     if (this.#running === null) return null
     const { capture, context, emitter } = this.#running
     const { queue } = emitter
@@ -121,6 +132,7 @@ export class CaptureTask implements SourceTask {
     this.#isEnded = true
     this.#session?.destroy()
     void this.#running?.signals.close()
+    this.#running?.capture.postProcessor?.stop()
     this.#running?.emitter.queue.releaseReader()
   }
 

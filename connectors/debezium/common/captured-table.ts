@@ -1,13 +1,15 @@
 import { Schema } from '../../../connect/api/data/schema.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
 import { isStruct, type Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
+import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { ColumnRules, type ColumnDescription } from './column-rules.ts'
 import { envelopeSchema, structOf } from './envelope.ts'
 import { keyColumnPatterns, matchesAny, nameFilter, type NameFilter } from './name-filters.ts'
 import { adjustFieldName, adjustSchemaName, tableTopic } from './names.ts'
+import { ORIGINAL } from './original-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 import type { SharedValues } from './shared-settings.ts'
 
@@ -40,7 +42,9 @@ export interface CapturedTable<Raw> {
   readonly topic: string
   readonly keySchema: Schema | null
   readonly envelopeSchema: Schema
-  keyOf(row: Row<Raw>): Struct | null
+  readonly definition: TableDefinition<Raw>
+  readonly valueFields: readonly FieldReader<Raw>[]
+  keyOf(row: Row<Raw>, isSnapshot?: boolean): Struct | null
   valueOf(row: Row<Raw>): Struct
 }
 
@@ -51,7 +55,8 @@ export interface SnapshotSelection {
   queryOf(tableId: string): string | null
 }
 
-interface FieldReader<Raw> {
+/** Fills one field from the column at `index`. */
+export interface FieldReader<Raw> {
   readonly name: string
   readonly schema: Schema
   readonly index: number
@@ -65,29 +70,30 @@ export class TableCompiler {
   readonly #values: SharedValues
   readonly #properties: Properties
   readonly #sourceSchema: Schema
-  readonly #warn: (message: string) => void
+  readonly #context: PluginContext
   readonly #includesTable: NameFilter
   readonly #includesColumn: NameFilter
   readonly #snapshots: NameFilter
   readonly #keyColumns: readonly NameFilter[]
   readonly #rules: ColumnRules
+  readonly #byEnvelope = new WeakMap<Schema, object>()
   readonly #warned = new Set<string>()
 
   constructor(
     values: SharedValues,
     properties: Properties,
     sourceSchema: Schema,
-    warn: (message: string) => void,
+    context: PluginContext,
   ) {
     this.#values = values
     this.#properties = properties
     this.#sourceSchema = sourceSchema
-    this.#warn = warn
+    this.#context = context
     this.#includesTable = nameFilter(values['table.include.list'], values['table.exclude.list'])
     this.#includesColumn = nameFilter(values['column.include.list'], values['column.exclude.list'])
     this.#snapshots = nameFilter(values['snapshot.include.collection.list'])
     this.#keyColumns = (keyColumnPatterns(values['message.key.columns']) ?? []).map(matchesAny)
-    this.#rules = new ColumnRules(properties)
+    this.#rules = new ColumnRules(properties, context)
   }
 
   /** Applies the table lists only. The connector filters namespaces and system tables. */
@@ -108,9 +114,17 @@ export class TableCompiler {
     return this.#properties[`snapshot.select.statement.overrides.${name}`] ?? null
   }
 
+  /** Applies the column lists. */
+  includesColumn(
+    { namespace, name }: Pick<TableDefinition<never>, 'namespace' | 'name'>,
+    column: string,
+  ): boolean {
+    return this.#includesColumn(`${namespace}.${name}.${column}`)
+  }
+
   /** Whether records need the column. A snapshot need not select the others. */
   needsColumn<Raw>(table: TableDefinition<Raw>, column: Column<Raw>): boolean {
-    const isIncluded = this.#includesColumn(`${table.namespace}.${table.name}.${column.name}`)
+    const isIncluded = this.includesColumn(table, column.name)
     return column.type !== null && (isIncluded || this.keyColumnsOf(table).includes(column))
   }
 
@@ -133,13 +147,46 @@ export class TableCompiler {
       })
     const keySchema = keys.length === 0 ? null : structFor(keys, 'Key')
     const valueSchema = structFor(fields, 'Value')
-    return {
+    const asSelected = this.#snapshotKeyColumns(table, keys)
+    const captured: CapturedTable<Raw> = {
       id,
       topic,
       keySchema,
       envelopeSchema: envelopeSchema(nameOf('Envelope'), valueSchema, this.#sourceSchema),
-      keyOf: (row) => (keySchema === null ? null : this.#read(keySchema, keys, row)),
+      definition: table,
+      valueFields: fields,
+      keyOf: (row, isSnapshot = false) =>
+        keySchema === null ? null : this.#read(keySchema, keys, isSnapshot ? asSelected(row) : row),
       valueOf: (row) => this.#read(valueSchema, fields, row),
+    }
+    this.#byEnvelope.set(captured.envelopeSchema, captured)
+    return captured
+  }
+
+  /** Finds the table whose change events have this schema. */
+  tableOf<Raw>(envelope: Schema): CapturedTable<Raw> | undefined {
+    return this.#byEnvelope.get(envelope) as CapturedTable<Raw> | undefined
+  }
+
+  /** Debezium's snapshot does not select an excluded column, even if it is part of the key. */
+  #snapshotKeyColumns<Raw>(
+    table: TableDefinition<Raw>,
+    keys: readonly FieldReader<Raw>[],
+  ): (row: Row<Raw>) => Row<Raw> {
+    const isIncluded = table.columns.map(({ name }) => this.includesColumn(table, name))
+    const excluded = keys.findLast(({ index }) => isIncluded[index] === false)
+    const length = isIncluded.lastIndexOf(true) + 1
+    const hasOverride = this.#snapshotOverride(`${table.namespace}.${table.name}`) !== null
+    if (excluded === undefined || length === 0 || hasOverride) return (row) => row
+    const fails = keys.some(({ index }) => index >= length)
+    const outcome = fails
+      ? 'fails, because no included column follows it'
+      : 'writes null or an empty value'
+    const message = `The key of a snapshot row has the value of the excluded column ${excluded.description}. ${ORIGINAL} does not read the column, and ${outcome}.`
+    return (row) => {
+      if (fails) rejectDifference(this.#context, message)
+      if (!followsOriginal(this.#context, message)) return row
+      return row.map((raw, index) => (isIncluded[index] === true ? raw : null))
     }
   }
 
@@ -178,27 +225,46 @@ export class TableCompiler {
       const { type } = reader
       const raw = row[reader.index]
       let value: Value
-      if (raw === null || raw === undefined) value = reader.missing
-      else if (raw === UNAVAILABLE) value = type.placeholder ?? reader.missing
+      if (raw === null || raw === undefined) {
+        value = type.hasNoZero === true ? this.#substitute(reader, 'missing') : reader.missing
+      } else if (raw === UNAVAILABLE)
+        value = type.placeholder ?? this.#substitute(reader, 'unchanged TOAST')
       else value = this.#convert(reader, raw)
       values.push(type.rewrite === undefined ? value : type.rewrite(value))
     }
     return structOf(schema, values)
   }
 
+  /** For a value that Debezium leaves null, which a required field without a default rejects. */
+  #substitute<Raw>({ schema, missing, description }: FieldReader<Raw>, kind: string): Value {
+    if (schema.isOptional || schema.defaultValue !== null) return missing
+    const subject = `${kind} value of the NOT NULL column ${description}`
+    const message = `An empty value replaces each ${subject}. ${ORIGINAL} fails on such a row.`
+    if (!followsOriginal(this.#context, message)) return missing
+    throw new DataError(`As in ${ORIGINAL}, there is no replacement for the ${subject}`)
+  }
+
   #convert<Raw>(reader: FieldReader<Raw>, raw: Raw): Value {
     try {
       return reader.type.convert(raw) ?? reader.missing
     } catch (error) {
+      // Strict mode has rejected a difference, which no handling mode may hide.
+      if (error instanceof ConnectError && !(error instanceof DataError)) throw error
       const message = `Cannot convert a value of column ${reader.description}: ${messageOf(error)}`
       const mode = this.#values['event.converting.failure.handling.mode']
-      if (mode === 'fail' || !reader.schema.isOptional) throw new DataError(message)
+      if (mode === 'fail' || !this.#acceptsNull(reader)) throw new DataError(message)
       if (mode === 'warn' && !this.#warned.has(reader.description)) {
         this.#warned.add(reader.description)
-        this.#warn(`${message}. Such values become null.`)
+        this.#context.warn(`${message}. Such values become null.`)
       }
       return null
     }
+  }
+
+  #acceptsNull<Raw>({ schema, description }: FieldReader<Raw>): boolean {
+    if (schema.isOptional || schema.defaultValue === null) return schema.isOptional
+    const message = `A value of the NOT NULL column ${description} that cannot be converted fails the row. ${ORIGINAL} writes the column's default.`
+    return followsOriginal(this.#context, message)
   }
 }
 

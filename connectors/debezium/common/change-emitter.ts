@@ -7,11 +7,14 @@ import {
   structSchema,
 } from '../../../connect/api/data/schema.ts'
 import { sameValue, type Struct } from '../../../connect/api/data/struct.ts'
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import type { Header, SourceMap, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
+import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { CapturedTable, Row } from './captured-table.ts'
 import { structOf, TRANSACTION_BLOCK } from './envelope.ts'
 import { heartbeatTopic, transactionTopic } from './names.ts'
+import { ORIGINAL } from './original-validation.ts'
 import { RecordQueue } from './record-queue.ts'
 import type { CaptureValues } from './shared-settings.ts'
 
@@ -98,10 +101,12 @@ export class ChangeEmitter {
   onChange: ((tableId: string, messages: readonly Message[]) => void) | null = null
   readonly #values: CaptureValues
   readonly #context: SourceTaskContext
-  readonly #skipped: ReadonlySet<string>
+  readonly #skipped: Set<string>
+  readonly #isMongo: boolean
   #offset: SourceMap | null
   #partial: string | null
   #transaction: Transaction | null = null
+  #tableCapacity = 16
   #nowMs = 0
   #nowNanos = 0n
 
@@ -110,8 +115,11 @@ export class ChangeEmitter {
     this.#values = values
     this.#context = context
     this.#skipped = new Set(values['skipped.operations'].map((op) => op.toLowerCase()))
+    // Debezium accepts r, but never skips the rows of a snapshot.
+    this.#skipped.delete('r')
     this.queue = new RecordQueue(values)
-    this.partition = { [connector === 'mongodb' ? 'server_id' : 'server']: values['topic.prefix'] }
+    this.#isMongo = connector === 'mongodb'
+    this.partition = { [this.#isMongo ? 'server_id' : 'server']: values['topic.prefix'] }
     const stored = context.offset(this.partition)
     // A notification before the first position stores an empty offset.
     this.#offset = Object.keys(stored ?? {}).length === 0 ? null : stored
@@ -231,9 +239,21 @@ export class ChangeEmitter {
     if (this.#transaction === null || id === undefined) return this.advance(offset)
     const { total, counts } = this.#transaction
     this.#transaction = null
-    const tables = [...counts].map((entry) => structOf(TABLE_COUNT, entry))
+    const tables = this.#inEndOrder([...counts.keys()]).map((table) =>
+      structOf(TABLE_COUNT, [table, counts.get(table) ?? 0]),
+    )
     const value = structOf(TRANSACTION_VALUE, ['END', id, total, tables, timestampMs])
     this.#sendBoundary(id, value, offset)
+  }
+
+  /** Debezium reuses one HashMap for all transactions, whose capacity therefore never shrinks. */
+  #inEndOrder(tables: readonly string[]): readonly string[] {
+    while (tables.length > this.#tableCapacity * 0.75) this.#tableCapacity *= 2
+    if (tables.length < 2) return tables
+    const original = namesInHashOrder(tables, this.#tableCapacity)
+    if (original.every((table, index) => table === tables[index])) return tables
+    const message = `The END event of a transaction lists tables in the order of their first change. ${ORIGINAL} orders them by a hash of their names.`
+    return this.#isMongo || followsOriginal(this.#context, message) ? original : tables
   }
 
   #sendBoundary(id: string, value: Struct, offset: SourceMap): void {
@@ -246,7 +266,7 @@ export class ChangeEmitter {
     const before = change.before === null ? null : table.valueOf(change.before)
     const after = change.after === null ? null : table.valueOf(change.after)
     const oldKey = change.before === null ? null : table.keyOf(change.before)
-    const key = change.after === null ? oldKey : table.keyOf(change.after)
+    const key = change.after === null ? oldKey : table.keyOf(change.after, op === 'r')
     if (op === 'u' && this.#values['skip.messages.without.change'] && sameValue(before, after)) {
       return []
     }

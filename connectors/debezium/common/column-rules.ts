@@ -1,7 +1,9 @@
 import { createHash, getHashes } from 'node:crypto'
-import type { Properties } from '../../../connect/api/plugin-types.ts'
+import { followsOriginal } from '../../../connect/api/differences.ts'
+import type { PluginContext, Properties } from '../../../connect/api/plugin-types.ts'
 import type { SettingProblem } from '../../../connect/api/connector-settings.ts'
 import { matchesAny, patternListProblem, type NameFilter } from './name-filters.ts'
+import { ORIGINAL } from './original-validation.ts'
 import type { ColumnType } from './semantic-types.ts'
 
 /** The attributes of a column that the rules read. */
@@ -34,13 +36,15 @@ const STREAM_HEADER = Buffer.from([0xac, 0xed, 0, 5])
 export const COLUMN_RULE_FAMILIES = ['column.truncate.to.* column.mask.with.* column.mask.hash.*']
 
 /**
- * Truncates, masks or annotates columns. Debezium applies only the first matching rule. Here a
- * matching mask or hash always applies before it, so that no other rule can expose the value.
+ * Truncates, masks or annotates columns. Debezium applies only the first matching rule. Unless
+ * in strict mode, a matching mask or hash applies before it, so that no other rule can expose the value.
  */
 export class ColumnRules {
   readonly #rules: Rule[] = []
+  readonly #context: PluginContext
 
-  constructor(properties: Properties) {
+  constructor(properties: Properties, context: PluginContext) {
+    this.#context = context
     const add = (pattern: RegExp, create: (match: RegExpExecArray) => Rewrite): void => {
       for (const [name, list] of Object.entries(properties)) {
         const match = pattern.exec(name)
@@ -61,8 +65,12 @@ export class ColumnRules {
       matches(`${tableId}.${column[subject]}`),
     )
     const [first] = matching
-    const masked = matching.find(({ isMask }) => isMask)?.rewrite(type, column) ?? type
-    return first === undefined || first.isMask ? masked : first.rewrite(masked, column)
+    if (first === undefined) return type
+    const hiding = matching.find(({ isMask }) => isMask)
+    if (hiding === undefined || hiding === first) return first.rewrite(type, column)
+    const message = `Column ${tableId}.${column.name} is masked here. ${ORIGINAL} does not mask it, because it applies only the truncate or propagate rule that also matches.`
+    const isExposed = followsOriginal(this.#context, message)
+    return first.rewrite(isExposed ? type : hiding.rewrite(type, column), column)
   }
 }
 

@@ -22,6 +22,8 @@ export interface ColumnType<Raw> {
   readonly convert: (raw: Raw) => Value
   /** Fills a required column without a default that a row lacks, as in the old row of a delete. */
   readonly zero: Value
+  /** Whether Debezium has no such value, and fails on the row. */
+  readonly hasNoZero?: boolean
   /** Replaces an `UNAVAILABLE` value. Without it, the value counts as missing. */
   readonly placeholder?: Value
   /** Masks or truncates the final value. */

@@ -127,7 +127,7 @@ export const SHARED_SETTINGS = {
     default: ['t'],
     documentation: 'The operations to omit while streaming: c, u, d and t, or none.',
     check: (value: ConfigValue): string | null =>
-      /^(?:none|[cudt](?:,[cudt])*|)$/i.test(String(value))
+      /^(?:none|[rcudt](?:,[rcudt])*|)$/i.test(String(value))
         ? null
         : invalidValue(
             'skipped.operations',
@@ -285,6 +285,7 @@ export const SHARED_FAMILIES = [
   'snapshot.select.statement.overrides.*',
 ]
 
+/** Older spellings. Debezium 3.7.1 reads none of them. */
 export const SHARED_RENAMED = {
   'database.server.name': 'topic.prefix',
   'table.whitelist': 'table.include.list',
@@ -296,6 +297,13 @@ export const SHARED_RENAMED = {
 } as const
 
 export const SHARED_INEFFECTIVE: readonly MissingSettings[] = [
+  {
+    names: 'source.struct.version',
+    accepted: ['v2'],
+    reason: 'Debezium has removed it, and always writes v2.',
+  },
+  { names: 'notification.http.*', reason: 'There is no http notification channel.' },
+  { names: 'transaction.topic', reason: 'Debezium has removed it. Use topic.transaction.' },
   {
     names: `snapshot.max.threads snapshot.max.threads.multiplier legacy.snapshot.max.threads
       snapshot.fetch.size query.fetch.size snapshot.tables.order.by.row.count`,
@@ -326,8 +334,6 @@ export const SHARED_UNSUPPORTED: readonly MissingSettings[] = [
     ],
     reason: 'It names a Java class.',
   },
-  { names: 'source.struct.version', accepted: ['v2'], reason: 'Only v2 is implemented.' },
-  { names: 'transaction.topic', reason: 'Use topic.transaction.' },
 ]
 
 /** For a connector's `check`. `lists` are the prefixes of its own include and exclude lists. */

@@ -242,7 +242,7 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
       names: 'mongodb.connection.string.shard.params',
       reason: `${ORIGINAL} rejects it too. Put the options in ${URI}.`,
     },
-    ...SHARED_UNSUPPORTED.filter(({ names }) => names !== 'transaction.topic'),
+    ...SHARED_UNSUPPORTED,
   ],
   check: (values, properties) => [
     ...listProblems(values),

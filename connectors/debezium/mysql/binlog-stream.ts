@@ -1,4 +1,5 @@
 import type { Struct } from '../../../connect/api/data/struct.ts'
+import { warnOnce } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
@@ -194,7 +195,11 @@ export class BinlogStream {
         'Partial JSON updates are not supported. Unset binlog_row_value_options.',
       )
     } else if (type === EventType.INCIDENT) {
-      this.#scope.context.warn(`The server reports lost changes at ${event.file}:${event.position}`)
+      // Debezium also logs an incident and continues.
+      warnOnce(
+        this.#scope.context,
+        `The server reports lost changes at ${event.file}:${event.position}`,
+      )
     }
   }
 
@@ -283,14 +288,9 @@ export class BinlogStream {
     const offset =
       open === null ? this.#offsetAfter(event) : this.#offsetOf(event, open, open.events + 1, 0)
     const published = changes.filter((change) => this.#schemaChanges.publishes(change))
-    const names = changes.flatMap(({ name }) => name ?? [])
     for (const change of published) {
-      const source = this.#sourceOf(
-        event,
-        change.database,
-        names.length > 0 ? names.join() : null,
-        0,
-      )
+      const tables = this.#schemaChanges.tableList(changes)
+      const source = this.#sourceOf(event, change.database, tables, 0)
       const message = this.#schemaChanges.create(change, source, emitter.headers)
       emitter.send(message, change === published.at(-1) ? offset : (previous ?? offset))
     }

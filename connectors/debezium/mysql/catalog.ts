@@ -18,6 +18,8 @@ export interface Column {
   readonly members?: readonly string[]
   readonly default?: Literal
   readonly comment?: string
+  /** The comment from before a CHANGE that did not repeat it. Debezium keeps this comment. */
+  readonly formerComment?: string
 }
 
 export interface Literal {

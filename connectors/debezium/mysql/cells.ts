@@ -10,6 +10,8 @@ export type Cell = null | ExactInt64 | string | Buffer | Timestamp
 export interface Timestamp extends DateTime {
   /** Debezium pads the fraction of a TIMESTAMP from the binlog to the column's precision. */
   readonly isPadded?: boolean
+  /** `days` before `enable.time.adjuster` changed it. */
+  readonly storedDays?: number
 }
 
 /** The Gregorian calendar repeats after 400 years. `Date.UTC` would move the years 0 to 99. */
@@ -23,9 +25,13 @@ export function dateCell(
   day: number,
   micros: number,
   adjustsYears: boolean,
-): DateTime | null {
+): Timestamp | null {
   if (month === 0 || day === 0) return null
-  const adjusted = adjustsYears && year < 100 ? year + (year < 70 ? 2000 : 1900) : year
-  const days = Date.UTC(adjusted + CYCLE_YEARS, month - 1, day) / 86_400_000 - CYCLE_DAYS
-  return { days, micros }
+  const days = daysOf(year, month, day)
+  if (!adjustsYears || year >= 100) return { days, micros }
+  return { days: daysOf(year + (year < 70 ? 2000 : 1900), month, day), micros, storedDays: days }
+}
+
+function daysOf(year: number, month: number, day: number): number {
+  return Date.UTC(year + CYCLE_YEARS, month - 1, day) / 86_400_000 - CYCLE_DAYS
 }

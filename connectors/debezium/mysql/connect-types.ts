@@ -93,6 +93,8 @@ function typeOf(column: Column, values: MysqlValues): ColumnType<never> | null {
       return numberType(column.scale === undefined ? FLOAT32_SCHEMA : FLOAT64_SCHEMA)
     case 'double':
       return numberType(FLOAT64_SCHEMA)
+    case 'real':
+      return parsedWith(numberType(FLOAT32_SCHEMA), Math.fround)
     case 'decimal':
       return decimalType(values['decimal.handling.mode'], length, scale)
     case 'bit':

@@ -133,6 +133,15 @@ export class Connections {
     return connection
   }
 
+  /** Like `open`, with the session settings that the parsers of results and definitions expect. */
+  async openForReading(): Promise<Connection> {
+    const connection = await this.open()
+    await connection.query(
+      "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1",
+    )
+    return connection
+  }
+
   destroy(): void {
     this.#isDestroyed = true
     for (const socket of this.#sockets) socket.destroy(new RetriableConnectError('Disconnected'))

@@ -6,6 +6,7 @@ import { requireDrivers } from '../../common/drivers.ts'
 import type { DatabaseAddress } from '../../databases/database-address.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
+import { Reselector } from '../common/reselector.ts'
 import { readSettings } from '../common/shared-settings.ts'
 import type { Signals } from '../signals/signals.ts'
 import { BinlogStream } from './binlog-stream.ts'
@@ -14,6 +15,7 @@ import { CaptureScope } from './capture-scope.ts'
 import { addressOf, Connections, isRetriable, type Connection } from './connections.ts'
 import { mysqlSettings } from './mysql-settings.ts'
 import { isInSnapshot, readOffset, writeOffset } from './offsets.ts'
+import { MysqlRowReader } from './row-reader.ts'
 import { Server } from './server.ts'
 import { MysqlSnapshotSource } from './snapshot-source.ts'
 import { Snapshot } from './snapshot.ts'
@@ -42,7 +44,9 @@ export function createMysqlTask(): SourceTask {
     }
     const createSession = (emitter: ChangeEmitter, signals: Signals): MysqlSession =>
       new MysqlSession(task, emitter, signals)
-    return { connector: 'mysql', values, createSession, isRetriable }
+    const reader = new MysqlRowReader(task.scope, task.address)
+    const postProcessor = new Reselector(properties, task.scope.compiler, reader, context)
+    return { connector: 'mysql', values, postProcessor, createSession, isRetriable }
   })
 }
 
@@ -64,6 +68,7 @@ class MysqlSession implements CaptureSession {
   async run(onConnected: () => void): Promise<void> {
     const server = await Server.inspect(this.#connections)
     onConnected()
+    await this.#task.scope.checkServer(server)
     const mode = this.#task.scope.values['snapshot.mode']
     if (mode !== 'initial_only') server.requireRowBinlog()
     const { offset } = this.#emitter

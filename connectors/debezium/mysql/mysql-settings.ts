@@ -2,8 +2,21 @@ import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import {
   choiceSetting,
   ConnectorSettings,
+  type SettingProblem,
   type SettingTable,
 } from '../../../connect/api/connector-settings.ts'
+import type { Properties } from '../../../connect/api/plugin-types.ts'
+import { COMPONENT_SETTINGS, ComponentSettings } from '../common/component-settings.ts'
+import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
+import {
+  brokenRules,
+  className,
+  integerFrom,
+  matching,
+  oneOf,
+  ORIGINAL,
+  SHARED_RULES,
+} from '../common/original-validation.ts'
 import {
   patternsSetting,
   SHARED_FAMILIES,
@@ -13,11 +26,14 @@ import {
   SHARED_UNSUPPORTED,
   sharedProblems,
 } from '../common/shared-settings.ts'
+import { MYSQL_CONVERTERS } from './converter-settings.ts'
 import { READ_ONLY_SETTING, signalProblems, signalWarnings } from '../signals/signal-settings.ts'
 
 const SETTINGS = {
   ...SHARED_SETTINGS,
   ...READ_ONLY_SETTING,
+  ...COMPONENT_SETTINGS,
+  ...GUARDRAIL_SETTINGS,
   'database.port': {
     type: 'int',
     default: 3306,
@@ -33,7 +49,7 @@ const SETTINGS = {
         ? null
         : 'database.server.id must be between 1 and 4294967295',
     documentation:
-      "The connector's replica ID, which must be unique among the server's replicas. By default it is random.",
+      "The connector's replica ID, which must be unique among the server's replicas. By default it is random, but strict mode requires it.",
   },
   'database.include.list': patternsSetting('Patterns for the databases to capture.'),
   'database.exclude.list': patternsSetting('Patterns for the databases to ignore.'),
@@ -139,6 +155,16 @@ const SETTINGS = {
     default: false,
     documentation: 'Whether source.query has the statement of a change, if the server logs it.',
   },
+  'schema.history.internal.kafka.topic': {
+    type: 'string',
+    default: '',
+    documentation: 'Debezium requires it, and so does strict mode. The history is in the offsets.',
+  },
+  'schema.history.internal.kafka.bootstrap.servers': {
+    type: 'string',
+    default: '',
+    documentation: 'Debezium requires it, and so does strict mode. It is never contacted.',
+  },
   'schema.history.internal.store.only.captured.tables.ddl': {
     type: 'boolean',
     default: false,
@@ -162,11 +188,38 @@ const SETTINGS = {
 
 export type MysqlValues = ValuesOf<typeof SETTINGS>
 
+const COMPONENTS = new ComponentSettings(MYSQL_CONVERTERS)
+const HISTORY = 'schema.history.internal'
+const RULES = [
+  ...SHARED_RULES,
+  matching('snapshot.mode', /^(?!\s*(?:never|schema_only)\s*$)/i, 'a current mode such as no_data'),
+  matching('snapshot.mode', /^(?!\s*schema_only_recovery)/i, 'the newer name recovery'),
+  className('database.jdbc.driver'),
+  matching('event.deserialization.failure.handling.mode', /\S/, 'a value'),
+  integerFrom(
+    `binlog.buffer.size connect.keep.alive.max.reconnect.attempts min.row.count.to.stream.results`,
+    0,
+  ),
+  integerFrom('binlog.net.read.timeout', 0, Infinity),
+  oneOf(
+    `connect.keep.alive use.nongraceful.disconnect gtid.source.filter.dml.events
+    resolve.create.table.like.schema ${HISTORY}.skip.unparseable.ddl
+    snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.start.stream
+    snapshot.mode.configuration.based.snapshot.on.data.error`,
+    'true false',
+  ),
+  oneOf(`${HISTORY}.memory.optimization`, 'off on shared'),
+  matching('tasks.max', /^\s*1\s*$/, 'exactly one task'),
+]
+
 export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSettings({
+  original: ORIGINAL,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
-  renamed: {
+  declares: (name, properties) => COMPONENTS.declares(name, properties),
+  removed: {
     ...SHARED_RENAMED,
+    'sanitize.field.names': 'field.name.adjustment.mode',
     'database.whitelist': 'database.include.list',
     'database.blacklist': 'database.exclude.list',
     'database.history.store.only.captured.tables.ddl':
@@ -192,6 +245,7 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
     {
       names: `database.jdbc.driver database.protocol
         database.characterEncoding database.useUnicode database.server.id.offset connect.keep.alive
+        connect.keep.alive.max.reconnect.attempts
         use.nongraceful.disconnect binlog.net.read.timeout min.row.count.to.stream.results
         gtid.source.filter.dml.events gtid.new.channel.position`,
       reason: 'It tunes the Java implementation.',
@@ -228,6 +282,23 @@ export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSe
   check: (values, properties) => [
     ...sharedProblems(values, properties, ['database']),
     ...signalProblems(values),
+    ...COMPONENTS.problems(properties),
   ],
-  warn: signalWarnings,
+  rejectedByOriginal: (_values, properties) => rejectedByOriginal(properties),
+  warn: (values, properties) => [...signalWarnings(values), ...COMPONENTS.warnings(properties)],
 })
+
+/** Debezium validates the settings of its schema history only when the task starts. */
+function rejectedByOriginal(properties: Properties): SettingProblem[] {
+  const usesTopic = (properties[HISTORY] ?? 'KafkaSchemaHistory')
+    .trim()
+    .endsWith('KafkaSchemaHistory')
+  const history = usesTopic ? [`${HISTORY}.kafka.topic`, `${HISTORY}.kafka.bootstrap.servers`] : []
+  const missing = ['database.server.id', ...history]
+    .filter((name) => (properties[name] ?? '').trim() === '')
+    .map((name) => ({
+      name,
+      message: `${name} is required.`,
+    }))
+  return [...missing, ...brokenRules(RULES, properties)]
+}

@@ -7,8 +7,11 @@ import {
   structSchema,
 } from '../../../connect/api/data/schema.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
+import { followsOriginal } from '../../../connect/api/differences.ts'
+import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import type { Message } from '../common/change-emitter.ts'
 import { structOf } from '../common/envelope.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import type { CaptureScope } from './capture-scope.ts'
 import type { Column, Table, TableName } from './catalog.ts'
 import { COLUMN_TYPES } from './column-types.ts'
@@ -82,13 +85,27 @@ export class SchemaChangeEvents {
     return change.type === 'DATABASE' ? scope.tracksDatabase(change.database) : scope.tracks(change)
   }
 
+  /** The value of `source.table` for the changes of one statement. */
+  tableList(changes: readonly SchemaChange[]): string | null {
+    const tables = changes.filter(({ name }) => name !== undefined)
+    if (tables.length === 0) return null
+    const listOf = (some: readonly SchemaChange[]): string => some.map(({ name }) => name).join()
+    const ids = new Map(tables.map((table) => [`${table.database}.${table.name}`, table]))
+    // The capacity of a HashSet that is created from another set.
+    const order = namesInHashOrder([...ids.keys()], Math.max(16, Math.floor(ids.size / 0.75) + 1))
+    const [ours, original] = [listOf(tables), listOf(order.flatMap((id) => ids.get(id) ?? []))]
+    const message = `For a statement on several tables, source.table lists them in the statement's order. ${ORIGINAL} orders them by a hash.`
+    return ours !== original && followsOriginal(this.#scope.context, message) ? original : ours
+  }
+
   create(change: SchemaChange, source: Struct, headers: Message['headers']): Message {
     const { values, context } = this.#scope
     const { database, ddl } = change
     const tableChanges: Struct[] = []
     if (change.type !== 'DATABASE') {
       const { table } = change
-      const described = table && describeTable(table, values['include.schema.comments'])
+      const described =
+        table && describeTable(this.#scope.asPublished(table), values['include.schema.comments'])
       tableChanges.push(structOf(CHANGE, [change.type, idOf(change), described ?? null]))
     }
     const fields = [source, Math.floor(context.nowMs()), database, null, ddl, tableChanges]

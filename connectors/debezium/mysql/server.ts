@@ -77,11 +77,7 @@ export class Server {
 
   /** Opens a connection whose results do not depend on the server's time zone or SQL mode. */
   async connect(): Promise<Connection> {
-    const connection = await this.#connections.open()
-    await connection.query(
-      "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1",
-    )
-    return connection
+    return await this.#connections.openForReading()
   }
 
   /** Reads the mappings of the table's multi-byte character sets, unless they are known. */

@@ -1,5 +1,7 @@
+import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { CapturedTable } from '../common/captured-table.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import { findMismatch, RowDecoder, wireColumnsOf, type TableMap } from './binlog/row-decoder.ts'
 import type { CaptureScope } from './capture-scope.ts'
 import type { Catalog, Table, TableName } from './catalog.ts'
@@ -56,6 +58,13 @@ export class TableMaps {
   async resolve(map: TableMap, from: BinlogPosition): Promise<void> {
     if ((await this.#join(map)) === null) return
     const [scope, catalog] = [this.#scope, this.#catalog]
+    const subject = `The columns of ${map.database}.${map.name} at ${from.file}:${from.position} are not known.`
+    if (this.#givesUpLikeOriginal(map)) {
+      return this.#skipOrFail(
+        map,
+        `${subject} As in ${ORIGINAL}, the schema history must have the table.`,
+      )
+    }
     catalog.markUnknown(map)
     const isWanted = (table: TableName): boolean =>
       scope.captures(table) && catalog.get(table) === undefined
@@ -63,13 +72,10 @@ export class TableMaps {
     const omitted = await recoverDefinitions(scope, this.#server, catalog, isWanted, start)
     const problem = omitted.get(catalog.idOf(map))?.reason ?? (await this.#join(map))
     if (problem === null) return
-    const message = `The columns of ${map.database}.${map.name} at ${from.file}:${from.position} are not known. The stored offset has no matching definition, and the server's cannot be used, because ${problem}.`
-    const mode = scope.values['inconsistent.schema.handling.mode']
-    if (mode === 'fail') {
-      throw new ConnectError(`${message} Reset the connector's offsets to take a new snapshot.`)
-    }
-    if (mode === 'warn') scope.context.warn(`${message} Its rows are skipped until it changes.`)
-    this.#remember(map, null)
+    this.#skipOrFail(
+      map,
+      `${subject} The stored offset has no matching definition, and the server's cannot be used, because ${problem}.`,
+    )
   }
 
   /** Table IDs are valid within one transaction. */
@@ -80,6 +86,32 @@ export class TableMaps {
   /** Call this after DDL. */
   forgetDefinitions(): void {
     this.#byName.clear()
+  }
+
+  /** Debezium never asks the server. A table is marked unknown where our own parser is at fault. */
+  #givesUpLikeOriginal(map: TableMap): boolean {
+    const { context } = this.#scope
+    if (this.#catalog.isUnknown(map)) return false
+    const subject = `The definition of ${map.database}.${map.name} is read from the server, because the schema history`
+    if (this.#catalog.get(map) === undefined) {
+      const message = `${subject} lacks it. ${ORIGINAL} applies inconsistent.schema.handling.mode, and fails by default.`
+      return followsOriginal(context, message)
+    }
+    rejectDifference(
+      context,
+      `${subject} does not match the binlog. ${ORIGINAL} fails if the number of columns differs, and otherwise uses the old definition.`,
+    )
+    return false
+  }
+
+  #skipOrFail(map: TableMap, message: string): void {
+    const { values, context } = this.#scope
+    const mode = values['inconsistent.schema.handling.mode']
+    if (mode === 'fail') {
+      throw new ConnectError(`${message} Reset the connector's offsets to take a new snapshot.`)
+    }
+    if (mode === 'warn') context.warn(`${message} Its rows are skipped until it changes.`)
+    this.#remember(map, null)
   }
 
   /** Returns the reason for a failure, or null. */

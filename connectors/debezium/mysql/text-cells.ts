@@ -58,7 +58,7 @@ function bytesOf(digits: string, kind: 'hex' | 'bits'): Buffer {
 
 function textParserOf({ type }: Column, adjustsYears: boolean): (text: string) => Cell {
   if (type === 'float') return (text) => Math.fround(Number(text))
-  if (type === 'double') return Number
+  if (type === 'double' || type === 'real') return Number
   if (type === 'time') return parseTime
   if (type === 'year') return (text) => parseInteger(text) || (adjustsYears ? 2000 : 0)
   if (type.endsWith('int') || type === 'boolean') return parseInteger

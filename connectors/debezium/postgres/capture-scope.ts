@@ -1,12 +1,17 @@
 import { optionalSchema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
+import { rejectDifference } from '../../../connect/api/differences.ts'
 import type { Properties, SourceTaskContext } from '../../../connect/api/plugin-types.ts'
-import { TableCompiler, type CapturedTable } from '../common/captured-table.ts'
+import {
+  TableCompiler,
+  type CapturedTable,
+  type TableDefinition,
+} from '../common/captured-table.ts'
 import { SourceBlock } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import { readSettings, type SharedValues } from '../common/shared-settings.ts'
 import { signalTableOf } from '../signals/signal-settings.ts'
-import type { PostgresTable } from './catalog.ts'
-import { POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
+import { differentModes, POSTGRES_SETTINGS, type PostgresValues } from './postgres-settings.ts'
 
 const SYSTEM_SCHEMAS = /^(?:pg_.*|information_schema)$/
 /** PostGIS's table of coordinate systems, which Debezium never captures. */
@@ -29,6 +34,7 @@ export class CaptureScope {
   constructor(properties: Properties, context: SourceTaskContext) {
     const values = readSettings(POSTGRES_SETTINGS, properties)
     const number = optionalSchema('INT64')
+    for (const message of differentModes(values)) rejectDifference(context, message)
     this.values = values
     this.shared = { ...values, 'include.schema.comments': false }
     this.context = context
@@ -42,22 +48,27 @@ export class CaptureScope {
       origin: optionalSchema('STRING'),
       origin_lsn: number,
     })
-    this.tables = new TableCompiler(this.shared, properties, this.source.schema, (text) =>
-      this.warnOnce(text),
-    )
+    this.tables = new TableCompiler(this.shared, properties, this.source.schema, context)
     this.#includesSchema = nameFilter(values['schema.include.list'], values['schema.exclude.list'])
   }
 
-  includes({ namespace, name }: Pick<PostgresTable, 'namespace' | 'name'>): boolean {
+  includes({ namespace, name }: Pick<TableDefinition<string>, 'namespace' | 'name'>): boolean {
     if (this.signalTable?.[0] === namespace && this.signalTable[1] === name) return true
     if (SYSTEM_SCHEMAS.test(namespace) || name === SYSTEM_TABLE) return false
     return this.#includesSchema(namespace) && this.tables.includes(namespace, name)
   }
 
-  compile(table: PostgresTable): CapturedTable<string> {
+  compile(table: TableDefinition<string>): CapturedTable<string> {
     for (const { name, typeName } of table.columns.filter(({ type }) => type === null)) {
       this.warnOnce(
         `Column ${table.namespace}.${table.name}.${name} is omitted, because its type ${typeName} has no mapping`,
+      )
+    }
+    const names = new Set(table.columns.map(({ name }) => name.toLowerCase()))
+    if (names.size < table.columns.length) {
+      rejectDifference(
+        this.context,
+        `Table ${table.namespace}.${table.name} has columns whose names differ only in case. They are captured here, but ${ORIGINAL} fails.`,
       )
     }
     return this.tables.compile(table)

@@ -1,10 +1,14 @@
 import type { Client } from 'pg'
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { Column, TableDefinition } from '../common/captured-table.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
+import type { ColumnType } from '../common/semantic-types.ts'
+import type { CaptureScope } from './capture-scope.ts'
 import { defaultValueOf } from './column-defaults.ts'
-import { sizeOf, type ColumnTypes, type PostgresType } from './column-types.ts'
-import type { Relation, RelationColumn } from './pgoutput.ts'
+import { ColumnTypes, sizeOf, type PostgresType } from './column-types.ts'
+import type { Relation, RelationColumn, Tuple } from './pgoutput.ts'
 
 export interface TableEntry {
   readonly oid: number
@@ -33,6 +37,18 @@ export interface PostgresTable extends TableDefinition<string> {
 interface Attribute extends Omit<RelationColumn, 'isIdentity'> {
   readonly isRequired: boolean
   readonly defaultExpression: string | null
+}
+
+interface Constraints {
+  readonly attributes: readonly Attribute[]
+  readonly key: readonly string[]
+}
+
+type Labels = Map<number, readonly string[]>
+
+interface EnumEntry {
+  readonly oid: number
+  readonly labels: readonly string[]
 }
 
 interface TypeEntry {
@@ -81,6 +97,12 @@ const TYPES = `
     CASE WHEN typtype = 'e' THEN
       ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder) END AS labels
   FROM pg_type t JOIN used ON used.oid = t.oid`
+const ENUMS = `
+  SELECT enumtypid::int8 AS oid, array_agg(enumlabel ORDER BY enumsortorder) AS labels
+  FROM pg_enum GROUP BY enumtypid`
+const BY_NAME = `
+  SELECT c.oid::int8 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE nspname = $1 AND relname = $2`
 const SERIAL_NAMES: Readonly<Record<string, string>> = {
   int2: 'smallserial',
   int4: 'serial',
@@ -119,38 +141,109 @@ export function quoteTable({ namespace, name }: TableName): string {
 /** Reads table definitions from the system catalogs. */
 export class Catalog {
   readonly #client: Client
+  readonly #scope: CaptureScope
   readonly #types: ColumnTypes
+  /** The values of each enum as Debezium knows them, by OID. */
+  readonly #knownLabels: Labels
+  /** The same for an enum within an array or a domain, which Debezium never reads again. */
+  readonly #nestedLabels: Labels
 
-  constructor(client: Client, types: ColumnTypes) {
+  private constructor(
+    client: Client,
+    scope: CaptureScope,
+    types: ColumnTypes,
+    knownLabels: Labels,
+    nestedLabels: Labels,
+  ) {
     this.#client = client
+    this.#scope = scope
     this.#types = types
+    this.#knownLabels = knownLabels
+    this.#nestedLabels = nestedLabels
   }
 
-  async describeTable({ oid, namespace, name }: TableEntry): Promise<PostgresTable> {
+  /** `moneyScale` is the number of fractional digits in the server's `lc_monetary`. */
+  static async open(client: Client, scope: CaptureScope, moneyScale: number): Promise<Catalog> {
+    const types = new ColumnTypes(scope.values, moneyScale, scope.context)
+    const enums = await selectRows<EnumEntry>(client, ENUMS)
+    const labels = new Map(enums.map((entry) => [entry.oid, entry.labels]))
+    return new Catalog(client, scope, types, labels, new Map(labels))
+  }
+
+  /** The same catalog, read through another connection. */
+  on(client: Client): Catalog {
+    return new Catalog(client, this.#scope, this.#types, this.#knownLabels, this.#nestedLabels)
+  }
+
+  async describeTable(
+    table: Pick<TableEntry, 'oid' | 'namespace' | 'name'>,
+  ): Promise<PostgresTable> {
+    const { oid, namespace, name } = table
     const attributes = await selectRows<Attribute>(this.#client, ATTRIBUTES, [oid])
-    const columns = await this.#columns(attributes)
+    const columns = await this.#columns(table, attributes, false)
     return { namespace, name, columns, primaryKey: await this.#key(oid) }
   }
 
-  /**
-   * The relation has the columns at the time of the change. The catalog adds their current
-   * nullability and defaults, unless they have been dropped, renamed or retyped since.
-   */
+  /** The relation has the columns at the time of the change, and the catalog adds the rest. */
   async describeRelation(relation: Relation): Promise<PostgresTable> {
     const { oid, namespace, name } = relation
-    const hasDefaultIdentity = relation.identity === 'd'
-    const current = await selectRows<Attribute>(this.#client, ATTRIBUTES, [oid])
+    const [named] = await selectRows<{ oid: number }>(this.#client, BY_NAME, [namespace, name])
+    const current = await this.#constraints(oid)
+    const ours = constraintsAtChange(relation, current)
+    const original = this.#constraintsByName(
+      relation,
+      named?.oid === oid ? current : await this.#constraints(named?.oid ?? 0),
+    )
+    const message = `The key, optionality and defaults of ${namespace}.${name} are those at the time of a change. ${ORIGINAL} takes them from the included columns of the table that has this name now, and gets another schema.`
+    const oursTable = await this.#tableOf(relation, ours)
+    const isSame = this.#outline(oursTable, ours) === this.#outline(oursTable, original)
+    if (isSame || !followsOriginal(this.#scope.context, message)) return oursTable
+    return await this.#tableOf(relation, original)
+  }
+
+  /**
+   * Debezium reads an enum's values again only when a column of exactly that type has an unknown
+   * value. Returns whether `row` has one.
+   */
+  refreshLabels({ columns }: Relation, row: Tuple): boolean {
+    const stale = columns.filter(({ typeOid }, index) => {
+      const value = row[index]
+      return typeof value === 'string' && this.#knownLabels.get(typeOid)?.includes(value) === false
+    })
+    for (const { typeOid } of stale) this.#knownLabels.delete(typeOid)
+    return stale.length > 0
+  }
+
+  async #tableOf(relation: Relation, { attributes, key }: Constraints): Promise<PostgresTable> {
+    const columns = await this.#columns(relation, attributes, true)
+    return { namespace: relation.namespace, name: relation.name, columns, primaryKey: key }
+  }
+
+  /** The part of `constraints` that shows in the records of `table`. */
+  #outline(table: PostgresTable, { attributes, key }: Constraints): string {
+    const shown = attributes.filter((_, index) =>
+      this.#scope.tables.needsColumn(table, table.columns[index] as PostgresColumn),
+    )
+    return JSON.stringify([key, shown.map((each) => [each.isRequired, each.defaultExpression])])
+  }
+
+  async #constraints(oid: number): Promise<Constraints> {
+    const attributes = await selectRows<Attribute>(this.#client, ATTRIBUTES, [oid])
+    return { attributes, key: await this.#key(oid) }
+  }
+
+  /** Debezium's rule. A column that is excluded or no longer exists is optional. */
+  #constraintsByName(relation: Relation, current: Constraints): Constraints {
     const attributes = relation.columns.map((column) => ({
-      isRequired: column.isIdentity && hasDefaultIdentity,
+      isRequired: false,
       defaultExpression: null,
-      ...current.find((each) => each.name === column.name && each.typeOid === column.typeOid),
+      ...current.attributes.find(
+        ({ name }) => name === column.name && this.#scope.tables.includesColumn(relation, name),
+      ),
       ...column,
     }))
-    const key = await this.#key(oid)
-    const identity = attributes.filter(({ isIdentity }) => isIdentity).map((each) => each.name)
-    const isSameKey = key.length === identity.length && key.every((each) => identity.includes(each))
-    const primaryKey = hasDefaultIdentity && identity.length > 0 && !isSameKey ? identity : key
-    return { namespace, name, columns: await this.#columns(attributes), primaryKey }
+    const key = current.key.filter((name) => attributes.some((each) => each.name === name))
+    return { attributes, key }
   }
 
   async #key(oid: number): Promise<readonly string[]> {
@@ -158,13 +251,23 @@ export class Catalog {
     return index?.columns ?? []
   }
 
-  async #columns(attributes: readonly Attribute[]): Promise<PostgresColumn[]> {
+  async #columns(
+    table: Pick<TableEntry, 'namespace' | 'name'>,
+    attributes: readonly Attribute[],
+    isStreamed: boolean,
+  ): Promise<PostgresColumn[]> {
     const oids = attributes.map(({ typeOid }) => typeOid)
     const rows = await selectRows<TypeEntry>(this.#client, TYPES, [oids])
     const entries = new Map(rows.map((entry) => [entry.oid, entry]))
     return attributes.map(({ name, typeOid, modifier, isRequired, defaultExpression }) => {
-      const resolved = resolveType(entries, typeOid, modifier)
-      const type = this.#types.of(resolved)
+      const id = `${table.namespace}.${table.name}.${name}`
+      const entryOf = (oid: number): TypeEntry | undefined =>
+        this.#withKnownLabels(
+          entries.get(oid),
+          oid === typeOid ? this.#knownLabels : this.#nestedLabels,
+        )
+      const resolved = this.#withOriginalScale(resolveType(entryOf, typeOid, modifier), id)
+      const type = this.#types.of(resolved, id)
       const [length, scale] = sizeOf(resolved)
       const typeName = entries.get(typeOid)?.name ?? resolved.name
       const isSerial = defaultExpression?.includes('nextval(') === true
@@ -175,26 +278,75 @@ export class Catalog {
         length,
         scale,
         comment: null,
-        type,
+        type: type && isStreamed && resolved.name === 'name' ? this.#streamedName(type, id) : type,
         isOptional: !isRequired,
         defaultValue: hasDefault ? defaultValueOf(defaultExpression, resolved, type) : null,
         labels: resolved.labels,
       }
     })
   }
+
+  #withKnownLabels(entry: TypeEntry | undefined, cache: Labels): TypeEntry | undefined {
+    if (entry === undefined || entry.labels === null) return entry
+    const { oid, name, labels } = entry
+    const known = cache.get(oid) ?? labels
+    cache.set(oid, known)
+    if (JSON.stringify(known) === JSON.stringify(labels)) return entry
+    const message = `Schemas list the current values of the enum ${name}. ${ORIGINAL} keeps the old list until a column of exactly that type has a new value.`
+    return followsOriginal(this.#scope.context, message) ? { ...entry, labels: known } : entry
+  }
+
+  #withOriginalScale(type: PostgresType, column: string): PostgresType {
+    const [, scale] = sizeOf(type)
+    if (scale >= 0) return type
+    const message = `Column ${column} has the scale ${scale}. ${ORIGINAL} reads it as ${scale + 2048}.`
+    if (!followsOriginal(this.#scope.context, message)) return type
+    const element = type.element && { ...type.element, hasUnsignedScale: true }
+    return { ...type, element, hasUnsignedScale: true }
+  }
+
+  #streamedName(type: ColumnType<string>, column: string): ColumnType<string> {
+    const { values, context } = this.#scope
+    if (values['include.unknown.datatypes']) return type
+    const message = `Streamed values of ${column}, which has the type name, are kept. ${ORIGINAL} drops them unless include.unknown.datatypes=true.`
+    return { ...type, convert: (text) => (followsOriginal(context, message) ? null : text) }
+  }
+}
+
+/** Uses a column's current constraints unless it has been dropped, renamed or retyped since. */
+function constraintsAtChange(relation: Relation, current: Constraints): Constraints {
+  const hasDefaultIdentity = relation.identity === 'd'
+  const attributes = relation.columns.map((column) => ({
+    isRequired: column.isIdentity && hasDefaultIdentity,
+    defaultExpression: null,
+    ...current.attributes.find(
+      ({ name, typeOid }) => name === column.name && typeOid === column.typeOid,
+    ),
+    ...column,
+  }))
+  const { key } = current
+  const identity = attributes.filter(({ isIdentity }) => isIdentity).map((each) => each.name)
+  const isSameKey = key.length === identity.length && key.every((each) => identity.includes(each))
+  return {
+    attributes,
+    key: hasDefaultIdentity && identity.length > 0 && !isSameKey ? identity : key,
+  }
 }
 
 function resolveType(
-  entries: ReadonlyMap<number, TypeEntry>,
+  entryOf: (oid: number) => TypeEntry | undefined,
   oid: number,
   modifier: number,
 ): PostgresType {
-  const entry = entries.get(oid)
+  const entry = entryOf(oid)
   // The type was dropped after the change. The text of its values is all that remains.
   if (entry === undefined)
     return { name: 'text', modifier: -1, labels: null, element: null, delimiter: ',' }
   const { name, baseOid, elementOid, labels, delimiter } = entry
-  if (baseOid !== 0) return resolveType(entries, baseOid, modifier < 0 ? entry.modifier : modifier)
-  const element = elementOid === 0 ? null : resolveType(entries, elementOid, modifier)
+  if (baseOid !== 0) {
+    const base = resolveType(entryOf, baseOid, modifier < 0 ? entry.modifier : modifier)
+    return { ...base, isDomain: true }
+  }
+  const element = elementOid === 0 ? null : resolveType(entryOf, elementOid, modifier)
   return { name, modifier, labels, element, delimiter }
 }

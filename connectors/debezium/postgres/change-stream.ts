@@ -5,6 +5,7 @@ import {
   type Schema,
 } from '../../../connect/api/data/schema.ts'
 import type { Struct } from '../../../connect/api/data/struct.ts'
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceMap } from '../../../connect/api/plugin-types.ts'
 import { UNAVAILABLE, type CapturedTable, type Row } from '../common/captured-table.ts'
@@ -12,6 +13,7 @@ import type { Change, ChangeEmitter, Operation } from '../common/change-emitter.
 import { structOf, TRANSACTION_BLOCK, type SnapshotMarker } from '../common/envelope.ts'
 import { nameFilter, type NameFilter } from '../common/name-filters.ts'
 import { adjustFieldName } from '../common/names.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import { binaryType, type ColumnType } from '../common/semantic-types.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
@@ -327,12 +329,18 @@ export class ChangeStream {
    */
   async #define(relation: Relation, row: Tuple | null): Promise<StreamedTable | null> {
     const previous = row === null ? null : this.#tableOf(relation.oid)
+    if (row !== null && !this.#catalog.refreshLabels(relation, row)) {
+      const message = `A row of ${relation.namespace}.${relation.name} has a null or an enum value that its schema does not allow, so the schema is adjusted. ${ORIGINAL} keeps the schema, and replaces a null with the default or an empty value.`
+      if (followsOriginal(this.#scope.context, message)) return previous
+    }
     this.#tables.set(relation.oid, null)
     if (!this.#scope.includes(relation)) return null
     const definition = await this.#catalog.describeRelation(relation)
     const columns = definition.columns.map((column, index) => {
       const hasHadNull = row?.[index] === null || previous?.required.includes(index) === false
-      return hasHadNull ? { ...column, isOptional: true } : column
+      return hasHadNull && this.#scope.context.strict !== true
+        ? { ...column, isOptional: true }
+        : column
     })
     const enums = columns.flatMap(({ labels }, index) => {
       const known = previous?.enums.find((each) => each.index === index)?.labels ?? []

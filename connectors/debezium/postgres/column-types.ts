@@ -14,10 +14,14 @@ import {
 } from '../../../connect/api/data/schema.ts'
 import { fieldValuesOf } from '../../../connect/api/data/struct.ts'
 import { isStruct, type Value } from '../../../connect/api/data/value.ts'
+import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
 import { DataError } from '../../../connect/api/errors.ts'
+import type { PluginContext } from '../../../connect/api/plugin-types.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
+import { namesInHashOrder } from '../../../src/base/java-hash-map.ts'
 import { plainInteger } from '../../../src/base/numbers.ts'
 import { structOf } from '../common/envelope.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import {
   binaryType,
   decimalType,
@@ -37,6 +41,7 @@ import {
 import { GEOMETRIC_TYPES } from './geometric-types.ts'
 import type { PostgresValues } from './postgres-settings.ts'
 import {
+  outerLength,
   parseArray,
   parseBits,
   parseDateTime,
@@ -55,6 +60,9 @@ export interface PostgresType {
   readonly element: PostgresType | null
   /** Separates values of this type in an array. */
   readonly delimiter: string
+  readonly isDomain?: boolean
+  /** Debezium reads the scale of a numeric without its sign, so -2 becomes 2046. */
+  readonly hasUnsignedScale?: boolean
 }
 
 type TextType = ColumnType<string>
@@ -85,6 +93,10 @@ const PLAIN_STRINGS =
   int8range numrange tsrange tstzrange daterange`.split(/\s+/)
 /** Debezium omits arrays of these types. */
 const NO_ARRAYS = new Set(['money', 'name', 'interval', 'varbit', 'bit', 'xml', 'point'])
+/** In a multidimensional array of these, Debezium writes null for each inner array. */
+const NULLED_ITEMS = /^(?:int[248]|oid|float[48]|numeric|bool|bytea)$/
+/** A multidimensional array of these cannot be converted by Debezium either. */
+const TEMPORAL_ITEMS = /^(?:date|time|timetz|timestamp|timestamptz)$/
 /** The sizes that the JDBC driver reports for types without a modifier. */
 const FIXED_SIZES: Readonly<Record<string, readonly [length: number, scale: number]>> = {
   int2: [5, 0],
@@ -148,7 +160,8 @@ const FIXED_TYPES: ReadonlyMap<string, TextType> = new Map([
 ])
 
 /** Returns the length and the scale of a column, as the JDBC driver reports them to Debezium. */
-export function sizeOf({ name, modifier, element }: PostgresType): readonly [number, number] {
+export function sizeOf(type: PostgresType): readonly [number, number] {
+  const { name, modifier, element } = type
   if (element !== null) return sizeOf(element)
   if (Object.hasOwn(FIXED_SIZES, name)) return FIXED_SIZES[name] ?? [0, 0]
   if (Object.hasOwn(TIME_LENGTHS, name)) {
@@ -158,32 +171,41 @@ export function sizeOf({ name, modifier, element }: PostgresType): readonly [num
   if (name === 'interval')
     return [49, modifier < 0 || (modifier & 0xffff) > 6 ? 6 : modifier & 0xffff]
   if (modifier < 0) return [name === 'numeric' ? UNLIMITED_DIGITS : UNLIMITED, 0]
-  // The scale of a numeric is a signed 11-bit number.
-  if (name === 'numeric') return [(modifier - HEADER) >> 16, ((modifier - HEADER) << 21) >> 21]
+  if (name === 'numeric') {
+    // The scale is a signed 11-bit number.
+    const bits = (modifier - HEADER) << 21
+    return [(modifier - HEADER) >> 16, type.hasUnsignedScale === true ? bits >>> 21 : bits >> 21]
+  }
   return [name === 'varchar' || name === 'bpchar' ? modifier - HEADER : modifier, 0]
 }
 
 /** Maps PostgreSQL's types to Debezium's schemas and values. */
 export class ColumnTypes {
   readonly #values: PostgresValues
+  readonly #context: PluginContext
   readonly #moneyScale: number
   readonly #placeholder: Buffer
   readonly #binary: ColumnType<Buffer>
+  readonly #unknown: TextType | null
 
   /** `moneyScale` is the number of fractional digits in the server's `lc_monetary`. */
-  constructor(values: PostgresValues, moneyScale: number) {
+  constructor(values: PostgresValues, moneyScale: number, context: PluginContext) {
     const placeholder = values['unavailable.value.placeholder']
     this.#values = values
+    this.#context = context
     this.#moneyScale = moneyScale
     this.#placeholder = placeholder.startsWith('hex:')
       ? Buffer.from(placeholder.slice(4), 'hex')
       : Buffer.from(placeholder)
     this.#binary = binaryType(values['binary.handling.mode'])
+    this.#unknown = values['include.unknown.datatypes']
+      ? parsedWith(this.#binary, (text: string) => Buffer.from(text))
+      : null
   }
 
-  /** Returns null for a type whose columns are omitted. */
-  of(type: PostgresType): TextType | null {
-    const mapped = type.element === null ? this.#scalar(type) : this.#array(type.element)
+  /** Returns null for a type whose columns are omitted. `column` names the column in messages. */
+  of(type: PostgresType, column: string): TextType | null {
+    const mapped = type.element === null ? this.#scalar(type) : this.#array(type.element, column)
     if (mapped === null) return null
     return { placeholder: this.#placeholderFor(mapped.schema), ...mapped }
   }
@@ -228,23 +250,21 @@ export class ColumnTypes {
       case 'hstore':
         return this.#hstore()
       default:
-        return FIXED_TYPES.get(name) ?? this.#unknown()
+        return FIXED_TYPES.get(name) ?? this.#unknown
     }
   }
 
-  #unknown(): TextType | null {
-    if (!this.#values['include.unknown.datatypes']) return null
-    return parsedWith(this.#binary, (text) => Buffer.from(text))
-  }
-
-  #array(element: PostgresType): TextType | null {
-    const item = NO_ARRAYS.has(element.name) ? null : this.#scalar(element)
+  #array(element: PostgresType, column: string): TextType | null {
+    const item = this.#item(element, column)
     if (item === null) return null
-    // Debezium makes the elements of an enum array required.
-    const optional = element.labels === null
+    const message = `The items of ${column}, an array of an unknown type, are optional. In ${ORIGINAL} they are required, so an array with NULL cannot be converted.`
+    // Debezium also makes the elements of an enum array required.
+    const optional =
+      item === this.#unknown ? !followsOriginal(this.#context, message) : element.labels === null
     const valueSchema = item.schema.with({ optional })
     const convertItem = (text: string | null): Value => {
-      if (text === null && !optional) throw new DataError('An enum array cannot contain NULL')
+      if (text === null && !optional)
+        throw new DataError('An array of this type cannot contain NULL')
       const value = text === null ? null : item.convert(text)
       // A struct must have exactly the element schema, which is optional.
       return isStruct(value)
@@ -256,9 +276,30 @@ export class ColumnTypes {
     }
     return {
       schema: new Schema('ARRAY', { valueSchema }),
-      convert: (text) => parseArray(text, element.delimiter).map(convertItem),
+      convert: (text) =>
+        this.#nullsForInnerArrays(text, element, column) ??
+        parseArray(text, element.delimiter).map(convertItem),
       zero: [],
     }
+  }
+
+  #item(element: PostgresType, column: string): TextType | null {
+    const item = NO_ARRAYS.has(element.name) ? null : this.#scalar(element)
+    if (element.isDomain !== true || item === this.#unknown) return item
+    const message = `Column ${column} is an array of a domain, and is mapped like an array of the base type. ${ORIGINAL} treats it as an unknown type, which it omits by default.`
+    return followsOriginal(this.#context, message) ? this.#unknown : item
+  }
+
+  /** Returns null unless the array has several dimensions and Debezium's result applies. */
+  #nullsForInnerArrays(text: string, { name }: PostgresType, column: string): null[] | null {
+    if (text[text.indexOf('{') + 1] !== '{' || TEMPORAL_ITEMS.test(name)) return null
+    const subject = `A multidimensional array in ${column} cannot be converted. For each inner array, ${ORIGINAL} writes`
+    if (!NULLED_ITEMS.test(name)) {
+      rejectDifference(this.#context, `${subject} the address of a Java object.`)
+    } else if (followsOriginal(this.#context, `${subject} null.`)) {
+      return Array.from({ length: outerLength(text) }, () => null)
+    }
+    return null
   }
 
   #money(): TextType {
@@ -284,16 +325,29 @@ export class ColumnTypes {
         keySchema: STRING_SCHEMA,
         valueSchema: optionalSchema('STRING'),
       })
-      return { schema, convert: parseHstore, zero: new Map(), placeholder }
+      const convert = (hstore: string): Value => this.#inHashOrder(parseHstore(hstore))
+      return { schema, convert, zero: new Map(), placeholder }
     }
-    const toJson = (map: Map<string, string | null>): string =>
-      JSON.stringify(Object.fromEntries(map))
+    const toJson = (map: Map<string, string | null>): string => {
+      // As in any JavaScript object, integer keys come first.
+      const members = this.#inHashOrder(new Map(Object.entries(Object.fromEntries(map))), map)
+      return `{${[...members].map((member) => member.map((each) => JSON.stringify(each)).join(':')).join()}}`
+    }
     return {
       schema: semanticSchema('STRING', 'data.Json'),
       convert: (hstore) => toJson(parseHstore(hstore)),
       zero: '{}',
       placeholder: toJson(placeholder),
     }
+  }
+
+  /** Returns `map`, unless strict mode sorts it. `stored` has the order of the server's text. */
+  #inHashOrder<V>(map: Map<string, V>, stored = map): Map<string, V | null> {
+    const keys = namesInHashOrder([...stored.keys()])
+    if ([...map.keys()].every((key, index) => key === keys[index])) return map
+    const message = `The keys of an hstore value are sorted by length. ${ORIGINAL} orders them by a hash.`
+    if (!followsOriginal(this.#context, message)) return map
+    return new Map(keys.map((key) => [key, map.get(key) ?? null]))
   }
 
   #placeholderFor(schema: Schema): Value | undefined {
@@ -347,7 +401,7 @@ function localTimestampType(mode: string, digits: number): TextType {
     if (!/Micro|Nano/.test(type.schema.name ?? '')) return type.convert(infinite)
     return infinite.days > 0 ? 2n ** 63n - 1n : -(2n ** 63n)
   }
-  return { ...type, convert }
+  return { ...type, convert, hasNoZero: mode === 'nanoseconds' }
 }
 
 function zonedTime(text: string): string {

@@ -6,7 +6,17 @@ import {
   type SettingProblem,
   type SettingTable,
 } from '../../../connect/api/connector-settings.ts'
+import { COMPONENT_SETTINGS, ComponentSettings } from '../common/component-settings.ts'
 import { patternListProblem, splitPatterns } from '../common/name-filters.ts'
+import {
+  brokenRules,
+  integerFrom,
+  matching,
+  oneOf,
+  ORIGINAL,
+  SHARED_RULES,
+} from '../common/original-validation.ts'
+import { GUARDRAIL_SETTINGS } from '../common/guardrail.ts'
 import {
   patternsSetting,
   SHARED_FAMILIES,
@@ -31,6 +41,8 @@ const { 'include.schema.comments': _, ...IMPLEMENTED_SHARED_SETTINGS } = SHARED_
 const SETTINGS = {
   ...IMPLEMENTED_SHARED_SETTINGS,
   ...READ_ONLY_SETTING,
+  ...COMPONENT_SETTINGS,
+  ...GUARDRAIL_SETTINGS,
   'database.port': {
     type: 'int',
     default: 5432,
@@ -75,8 +87,8 @@ const SETTINGS = {
       'Statements to run on the connection for snapshots and queries, separated by semicolons. Two semicolons stand for one.',
   },
   'plugin.name': choiceSetting(
-    ['pgoutput', 'decoderbufs'],
-    'The logical decoding plugin. The connector uses pgoutput in either case.',
+    ['decoderbufs', 'pgoutput'],
+    'The logical decoding plugin. The connector uses pgoutput in either case, and strict mode requires it.',
   ),
   'slot.name': {
     type: 'string',
@@ -207,7 +219,7 @@ const SETTINGS = {
   ),
   'snapshot.isolation.mode': choiceSetting(
     ['serializable', 'repeatable_read', 'read_committed', 'read_uncommitted'],
-    'All values read one consistent snapshot, with REPEATABLE READ.',
+    'The isolation level of a snapshot without a new slot. Unless in strict mode, it is always REPEATABLE READ.',
   ),
   'time.precision.mode': choiceSetting(
     [
@@ -240,11 +252,32 @@ const SETTINGS = {
 
 export type PostgresValues = ValuesOf<typeof SETTINGS>
 
+const COMPONENTS = new ComponentSettings()
+const RULES = [
+  ...SHARED_RULES,
+  matching('snapshot.mode', /^(?!\s*never)/i, 'the newer name no_data'),
+  matching('snapshot.mode', /^(?!\s*exported)/i, 'the newer name initial'),
+  matching('replica.identity.autoset.values xmin.fetch.interval.ms', /\S/, 'a value'),
+  {
+    names: 'database.include.list database.exclude.list',
+    accepts: (text: string) => patternListProblem(text) === null,
+    expected: 'valid regular expressions',
+  },
+  integerFrom('lsn.flush.timeout.ms', 1),
+  integerFrom('slot.retry.delay.ms', 0),
+  oneOf('database.tcpKeepAlive', 'true false'),
+  oneOf('lsn.flush.timeout.action', 'fail warn ignore'),
+  oneOf('schema.refresh.mode', 'columns_diff columns_diff_exclude_unchanged_toast'),
+]
+
 export const POSTGRES_SETTINGS = new ConnectorSettings({
+  original: ORIGINAL,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
-  renamed: {
+  declares: (name, properties) => COMPONENTS.declares(name, properties),
+  removed: {
     ...SHARED_RENAMED,
+    'sanitize.field.names': 'field.name.adjustment.mode',
     'schema.whitelist': 'schema.include.list',
     'schema.blacklist': 'schema.exclude.list',
     'slot.drop_on_stop': 'slot.drop.on.stop',
@@ -260,6 +293,11 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
       reason: 'It does not apply to PostgreSQL with pgoutput.',
     },
     {
+      names: 'truncate.handling.mode',
+      accepted: ['skip'],
+      reason: 'Debezium has removed it. Use skipped.operations=none.',
+    },
+    {
       names: 'database.tcpKeepAlive lsn.flush.timeout.ms lsn.flush.timeout.action',
       reason: 'The connector always uses TCP keepalive, and confirming an LSN never blocks.',
     },
@@ -268,7 +306,6 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     ...SHARED_UNSUPPORTED,
     { names: 'slot.stream.params', reason: 'The connector chooses the options of pgoutput.' },
     { names: 'xmin.fetch.interval.ms', accepted: ['0'], reason: 'source.xmin is always null.' },
-    { names: 'truncate.handling.mode', accepted: ['skip'], reason: 'Use skipped.operations=none.' },
     { names: 'database.sslfactory driver.*', reason: 'It configures the JDBC driver.' },
     { names: 'database.ssl', accepted: ['false'], reason: 'Use database.sslmode.' },
   ],
@@ -276,9 +313,32 @@ export const POSTGRES_SETTINGS = new ConnectorSettings({
     ...sharedProblems(values, properties, ['schema', 'message.prefix']),
     ...tlsProblems(values),
     ...signalProblems(values),
+    ...COMPONENTS.problems(properties),
   ],
-  warn: signalWarnings,
+  rejectedByOriginal: (_values, properties) => brokenRules(RULES, properties),
+  warn: (values, properties, { strict }) => [
+    ...signalWarnings(values),
+    ...COMPONENTS.warnings(properties),
+    // Otherwise the task warns of these.
+    ...(strict === true ? differentModes(values) : []),
+  ],
 })
+
+/** Describes valid settings that select behaviour which the connector does not have. */
+export function differentModes(values: PostgresValues): string[] {
+  const messages: string[] = []
+  if (values['plugin.name'].toLowerCase() === 'decoderbufs') {
+    messages.push(
+      `The connector always decodes with pgoutput. Without plugin.name=pgoutput, ${ORIGINAL} uses decoderbufs, and fails unless the server has that extension.`,
+    )
+  }
+  if (values['lsn.flush.mode'].toLowerCase() === 'connector_and_driver') {
+    messages.push(
+      `lsn.flush.mode=connector_and_driver acts like connector. In ${ORIGINAL}, the driver also advances the slot past the stored offset.`,
+    )
+  }
+  return messages
+}
 
 /** PostgreSQL's JDBC driver also needs a root certificate for verify-ca. */
 function tlsProblems(values: PostgresValues): readonly SettingProblem[] {

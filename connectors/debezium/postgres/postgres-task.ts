@@ -8,11 +8,12 @@ import { requireDrivers } from '../../common/drivers.ts'
 import { isPostgresUnavailable, quotePostgresName } from '../../databases/postgres.ts'
 import { CaptureTask, type CaptureSession } from '../common/capture-task.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
+import { checkGuardrail } from '../common/guardrail.ts'
+import { Reselector } from '../common/reselector.ts'
 import type { Signals } from '../signals/signals.ts'
 import { CaptureScope } from './capture-scope.ts'
 import { Catalog, listTables, selectRow } from './catalog.ts'
 import { ChangeStream } from './change-stream.ts'
-import { ColumnTypes } from './column-types.ts'
 import { Connections } from './connections.ts'
 import { formatLsn, parseOffset } from './offsets.ts'
 import {
@@ -24,6 +25,7 @@ import {
 } from './publication.ts'
 import { createSlot, dropSlot, findSlot, SlotInUseError, type Slot } from './replication-slot.ts'
 import { ReplicationStream } from './replication-stream.ts'
+import { PostgresRowReader } from './row-reader.ts'
 import { checkForGap, isSnapshotDue, policyOf } from './snapshot-policy.ts'
 import { PostgresSnapshotSource } from './snapshot-source.ts'
 import { takeSnapshot } from './snapshot.ts'
@@ -55,9 +57,11 @@ export function createPostgresTask(): SourceTask {
   return new CaptureTask((properties, context) => {
     requireDrivers('The PostgreSQL connector', ['pg'])
     const scope = new CaptureScope(properties, context)
+    const reader = new PostgresRowReader(scope.values)
     return {
       connector: 'postgresql',
       values: scope.shared,
+      postProcessor: new Reselector(properties, scope.tables, reader, context),
       createSession: (emitter, signals) => new PostgresSession(scope, emitter, signals),
       isRetriable: (error) =>
         isPostgresUnavailable(error) ||
@@ -103,8 +107,7 @@ class PostgresSession implements CaptureSession {
     if (needsSnapshot) await context.sleep(values['snapshot.delay.ms'])
     const client = (this.#client = await this.#connections.openForQueries())
     const server = await selectRow<Server>(client, SERVER)
-    const types = new ColumnTypes(values, server.moneyScale)
-    const catalog = new Catalog(client, types)
+    const catalog = await Catalog.open(client, scope, server.moneyScale)
     const snapshot = async (lsn: number, exportedName: string | null): Promise<void> => {
       const options = { client, catalog, scope, emitter, signals }
       await notifications.aroundSnapshot(() => takeSnapshot(options, lsn, exportedName))
@@ -147,7 +150,7 @@ class PostgresSession implements CaptureSession {
     })
     const stream = this.#startReplication(replication, server, slot, lsn)
     const source = new PostgresSnapshotSource(
-      { scope, emitter, signals, types, changes },
+      { scope, emitter, signals, catalog, changes },
       this.#connections,
     )
     for await (const messages of signals.interleave(source, stream)) {
@@ -207,6 +210,7 @@ class PostgresSession implements CaptureSession {
       )
     }
     const captured = (await listTables(client)).filter((table) => scope.includes(table))
+    await checkGuardrail(scope.values, scope.context, () => captured.length)
     await setReplicaIdentities(client, scope.values, captured)
     await preparePublication(client, scope.values, captured)
     const warning =

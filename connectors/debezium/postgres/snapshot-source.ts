@@ -12,7 +12,6 @@ import {
   type KeyColumn,
 } from '../signals/sql-table-reader.ts'
 import {
-  Catalog,
   idOf,
   listTables,
   quoteTable,
@@ -21,12 +20,10 @@ import {
   type TableEntry,
 } from './catalog.ts'
 import type { ChangeStream } from './change-stream.ts'
-import type { ColumnTypes } from './column-types.ts'
 import type { Connections } from './connections.ts'
 import { takeBlockingSnapshot, type SnapshotOptions } from './snapshot.ts'
 
-export interface SourceOptions extends Omit<SnapshotOptions, 'client' | 'catalog'> {
-  readonly types: ColumnTypes
+export interface SourceOptions extends Omit<SnapshotOptions, 'client'> {
   readonly changes: ChangeStream
 }
 
@@ -66,7 +63,7 @@ export class PostgresSnapshotSource implements SnapshotSource {
   }
 
   async openTable(request: TableRequest): Promise<OpenedTable> {
-    const { scope, types, changes } = this.#options
+    const { scope, catalog, changes } = this.#options
     const client = await this.#connect()
     if (this.#entry?.request !== request) {
       const table = (await this.#capturedTables()).find((each) => idOf(each) === request.id)
@@ -74,7 +71,7 @@ export class PostgresSnapshotSource implements SnapshotSource {
     }
     const entry = this.#entry.table
     if (entry === undefined) return 'UNKNOWN_SCHEMA'
-    const definition = await new Catalog(client, types).describeTable(entry)
+    const definition = await catalog.on(client).describeTable(entry)
     if (definition.columns.length === 0) return 'UNKNOWN_SCHEMA'
     const recordKey = scope.tables.keyColumnsOf(definition)
     const columns = chunkColumnsOf(definition.columns, recordKey, request.surrogateKey)
@@ -125,11 +122,11 @@ export class PostgresSnapshotSource implements SnapshotSource {
   }
 
   async takeBlockingSnapshot(selection: SnapshotSelection): Promise<void> {
-    const { types, changes } = this.#options
+    const { catalog, changes } = this.#options
     // A failure may leave a query unread, so the connection is not used again.
     const client = await this.#connections.openForQueries()
     try {
-      const options = { ...this.#options, client, catalog: new Catalog(client, types) }
+      const options = { ...this.#options, client, catalog: catalog.on(client) }
       await takeBlockingSnapshot(options, selection, changes)
     } finally {
       client.end().catch(() => undefined)

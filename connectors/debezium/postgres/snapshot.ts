@@ -1,9 +1,11 @@
 import type { Client } from 'pg'
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { quotePostgresName } from '../../databases/postgres.ts'
 import type { CapturedTable, Row, SnapshotSelection } from '../common/captured-table.ts'
 import type { ChangeEmitter } from '../common/change-emitter.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import { SnapshotMarkers } from '../common/snapshot-markers.ts'
 import type { Signals } from '../signals/signals.ts'
 import type { CaptureScope } from './capture-scope.ts'
@@ -34,7 +36,6 @@ interface SnapshotTable {
 
 type Markers = SnapshotMarkers<SnapshotTable, Row<string>>
 
-const BEGIN = 'BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY'
 const TRANSACTION = `SELECT CASE WHEN NOT pg_is_in_recovery() THEN txid_current() END AS "txId",
   (extract(epoch FROM clock_timestamp()) * 1000000)::int8 AS "epochMicros"`
 
@@ -49,7 +50,7 @@ export async function takeSnapshot(
 ): Promise<void> {
   const { client, scope, emitter } = options
   const { values, source, tables } = scope
-  await client.query(BEGIN)
+  await beginSnapshot(options, exportedName)
   if (exportedName !== null) {
     await client.query(`SET TRANSACTION SNAPSHOT ${client.escapeLiteral(exportedName)}`)
   }
@@ -88,7 +89,7 @@ export async function takeBlockingSnapshot(
   const markers: Markers = new SnapshotMarkers(({ entry, captured }, row, marker) =>
     changes.emitSnapshotRow(entry, captured, row, marker),
   )
-  await options.client.query(BEGIN)
+  await beginSnapshot(options, null)
   await readTables(options, selection, markers)
 }
 
@@ -115,6 +116,19 @@ async function readTables(
   )
   await client.query('COMMIT')
   markers.end()
+}
+
+/** PostgreSQL treats READ UNCOMMITTED as READ COMMITTED. An exported snapshot allows neither. */
+async function beginSnapshot(
+  { client, scope }: SnapshotOptions,
+  exportedName: string | null,
+): Promise<void> {
+  const { values, context } = scope
+  const mode = values['snapshot.isolation.mode']
+  const message = `The snapshot reads all tables at one point in time. With snapshot.isolation.mode=${mode} and no new slot, ${ORIGINAL} reads each table at its own.`
+  const isWeaker = exportedName === null && mode.startsWith('read_')
+  const level = isWeaker && followsOriginal(context, message) ? 'READ COMMITTED' : 'REPEATABLE READ'
+  await client.query(`BEGIN ISOLATION LEVEL ${level}, READ ONLY`)
 }
 
 /** Follows the order of `table.include.list`, and then of the names. */

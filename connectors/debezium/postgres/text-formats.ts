@@ -79,6 +79,17 @@ export function parseArray(text: string, delimiter: string): (string | null)[] {
   return items
 }
 
+/** Counts the inner arrays of a multidimensional array whose items contain no braces. */
+export function outerLength(text: string): number {
+  let [depth, length] = [0, 0]
+  for (const character of text) {
+    if (character === '{') depth += 1
+    if (character === '{' && depth === 2) length += 1
+    if (character === '}') depth -= 1
+  }
+  return length
+}
+
 export function parseHstore(text: string): Map<string, string | null> {
   const entries = new Map<string, string | null>()
   for (let at = 0; at < text.length;) {

@@ -2,6 +2,7 @@ import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-conf
 import { invalidValue } from '../../../src/base/config-value.ts'
 import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
 import { ADJUSTMENT_MODES } from '../common/avro-names.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import { checkRegex } from './transform-plugin.ts'
 
 export interface Placement {
@@ -122,8 +123,14 @@ const SETTINGS = {
 export type EventRouterValues = ValuesOf<typeof SETTINGS>
 
 export const eventRouterSettings = new ConnectorSettings({
+  original: ORIGINAL,
   settings: SETTINGS,
-  renamed: { 'debezium.op.invalid.behavior': 'table.op.invalid.behavior' },
+  removed: {
+    'debezium.op.invalid.behavior': 'table.op.invalid.behavior',
+    // This one still applies beside its replacement, for a null key column.
+    'table.field.event.payload.id': 'only table.field.event.key',
+    'table.fields.additional.error.on.missing': 'table.field.additional.missing',
+  },
   ineffective: [
     {
       names: 'table.field.event.type',

@@ -1,6 +1,7 @@
 import { Schema, STRING_SCHEMA } from '../../../connect/api/data/schema.ts'
-import { Struct } from '../../../connect/api/data/struct.ts'
+import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../../../connect/api/data/value.ts'
+import { followsOriginal } from '../../../connect/api/differences.ts'
 import { ConnectError, DataError } from '../../../connect/api/errors.ts'
 import type {
   ConnectRecord,
@@ -9,6 +10,7 @@ import type {
   TransformContext,
 } from '../../../connect/api/plugin-types.ts'
 import { cacheByName, JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import {
   DerivedSchemas,
   envelopeOf,
@@ -36,6 +38,7 @@ const UNITS_PER_MS = new Map([
   ['io.debezium.time.MicroTimestamp', 1000n],
   ['io.debezium.time.NanoTimestamp', 1_000_000n],
 ])
+const MAX_REMEMBERED_ENVELOPES = 256
 const MISSING = 'table.field.additional.missing'
 const OLDER_MISSING = 'table.fields.additional.error.on.missing'
 const KEY = 'table.field.event.key'
@@ -57,22 +60,21 @@ class EventRouter implements Transform {
   readonly #expander: JsonExpander | null
   readonly #topicOf: (route: string) => string
   readonly #envelopeSchemas = new DerivedSchemas<DerivedSchemas>()
+  /** The first envelope schema for each version or, without versions, each payload schema. */
+  readonly #firstEnvelopes: Schema[] = []
 
   constructor(values: EventRouterValues, context: TransformContext, properties: Properties) {
     this.#values = values
     this.#context = context
     this.#placements = values[PLACEMENT].flatMap((text) => parsePlacement(text) ?? [])
     this.#hasEnvelope = this.#placements.some(({ place }) => place === 'envelope')
-    if (MISSING in properties && OLDER_MISSING in properties) {
-      context.warn(`${OLDER_MISSING} has no effect, because ${MISSING} replaces it`)
-    }
     this.#skipsMissing =
       MISSING in properties
         ? values[MISSING].toLowerCase() === 'ignore'
         : values[OLDER_MISSING] === false
     // The key setting had no default in the releases that knew table.field.event.payload.id.
     this.#usesKeyColumn = KEY in properties || values['table.field.event.payload.id'] === null
-    this.#expander = values['table.expand.json.payload'] ? new JsonExpander(values) : null
+    this.#expander = values['table.expand.json.payload'] ? new JsonExpander(values, context) : null
     const pattern = new JavaPattern(values['route.topic.regex'])
     this.#topicOf = cacheByName((route) =>
       pattern.test(route) ? pattern.replaceFirst(route, values['route.topic.replacement']) : route,
@@ -206,8 +208,23 @@ class EventRouter implements Transform {
       }))
       const name = row.schema.name?.split('.').toSpliced(-1, 0, route).join('.') ?? route
       const fields = [{ name: 'payload', schema: payload }, ...added]
-      return new Schema('STRUCT', { name, version, fields })
+      return this.#reuseFirst(new Schema('STRUCT', { name, version, fields }), column !== null)
     })
+  }
+
+  #reuseFirst(schema: Schema, isVersioned: boolean): Schema {
+    const payload = schema.field('payload')?.schema ?? null
+    const first = this.#firstEnvelopes.find((each) =>
+      isVersioned
+        ? each.version === schema.version
+        : sameSchema(each.field('payload')?.schema ?? null, payload),
+    )
+    if (first === undefined && this.#firstEnvelopes.push(schema) > MAX_REMEMBERED_ENVELOPES) {
+      this.#firstEnvelopes.shift()
+    }
+    if (first === undefined || sameSchema(first, schema)) return schema
+    const message = `Each outbox envelope has its own schema, named after its route. ${ORIGINAL} reuses the schema of the first event with the same ${isVersioned ? 'version' : 'payload schema'}.`
+    return followsOriginal(this.#context, message) ? first : schema
   }
 }
 

@@ -21,7 +21,6 @@ import {
 import {
   deleteHandlingOf,
   extractStateSettings,
-  overriddenSettings,
   type DeleteHandling,
   type ExtractStateValues,
 } from './extract-state-settings.ts'
@@ -40,10 +39,7 @@ const OLDER_HEADER = '__debezium-operation'
 export const extractNewRecordStatePlugin = debeziumTransformPlugin(
   'ExtractNewRecordState',
   extractStateSettings,
-  (values, context) => {
-    for (const warning of overriddenSettings(values)) context.warn(warning)
-    return new ExtractNewRecordState(values)
-  },
+  (values) => new ExtractNewRecordState(values),
 )
 
 /** Replaces a change event with the row that it contains. */

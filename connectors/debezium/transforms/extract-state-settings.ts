@@ -1,6 +1,7 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
 import { invalidValue } from '../../../src/base/config-value.ts'
 import { ConnectorSettings } from '../../../connect/api/connector-settings.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 
 export interface DeleteHandling {
   /** `null-value` keeps the row's schema, whereas a `tombstone` has no schema. */
@@ -107,7 +108,16 @@ const SETTINGS = {
 
 export type ExtractStateValues = ValuesOf<typeof SETTINGS>
 
-export const extractStateSettings = new ConnectorSettings({ settings: SETTINGS })
+export const extractStateSettings = new ConnectorSettings({
+  original: ORIGINAL,
+  settings: SETTINGS,
+  removed: {
+    'delete.handling.mode': MODE,
+    'drop.tombstones': MODE,
+    'add.source.fields': 'add.fields',
+    'operation.header': 'add.headers',
+  },
+})
 
 /** The older pair of settings applies if either is set and the current setting is not. */
 export function deleteHandlingOf(values: ExtractStateValues): DeleteHandling {
@@ -118,23 +128,6 @@ export function deleteHandlingOf(values: ExtractStateValues): DeleteHandling {
   const name = older?.toLowerCase()
   const deletes = name === 'none' ? 'null-value' : name === 'rewrite' ? 'rewrite' : 'drop'
   return { deletes, keepsTombstones: drops === false }
-}
-
-/** Describes the older settings that are set together with their replacements. */
-export function overriddenSettings(values: ExtractStateValues): string[] {
-  const isSet = (name: keyof ExtractStateValues): boolean => {
-    const value = values[name]
-    return Array.isArray(value) ? value.length > 0 : value !== SETTINGS[name].default
-  }
-  const replacements = [
-    ['delete.handling.mode', MODE],
-    ['drop.tombstones', MODE],
-    ['add.source.fields', 'add.fields'],
-    ['operation.header', 'add.headers'],
-  ] as const
-  return replacements
-    .filter((names) => names.every(isSet))
-    .map(([old, name]) => `${old} has no effect, because ${name} replaces it`)
 }
 
 function checkReferences(name: string): SettingOptions['check'] {

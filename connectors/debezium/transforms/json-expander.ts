@@ -1,7 +1,9 @@
 import { optionalSchema, Schema } from '../../../connect/api/data/schema.ts'
 import { Struct } from '../../../connect/api/data/struct.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
+import { followsOriginal, rejectDifference } from '../../../connect/api/differences.ts'
 import { DataError } from '../../../connect/api/errors.ts'
+import type { PluginContext } from '../../../connect/api/plugin-types.ts'
 import {
   ExactNumber,
   isJsonArray,
@@ -12,6 +14,7 @@ import {
 import { findJsonLimitViolation } from '../../../src/base/json-limits.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { adjustFieldName } from '../common/avro-names.ts'
+import { ORIGINAL } from '../common/original-validation.ts'
 import type { EventRouterValues } from './event-router-settings.ts'
 
 /** An inferred type. BYTES stands for a value that has only been seen as null. */
@@ -33,25 +36,33 @@ const MAX_CACHED_SCHEMAS = 256
 const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"?(\s*:)?/gs
 /** JavaScript moves integer keys to the front of an object. With a prefix, no key is an integer. */
 const NAME_PREFIX = '_'
+const DIFFERENCES = {
+  renamed: `JSON expansion keeps the value of a member that field.name.adjustment.mode renames. ${ORIGINAL} loses it.`,
+  nested: `JSON expansion merges the nested types of all items in an array. ${ORIGINAL} takes them from one item, and loses the members that only other items have.`,
+  trailing: `An outbox payload with text after its JSON object is not expanded. ${ORIGINAL} discards that text.`,
+  deep: `An outbox payload with more than ${MAX_DEPTH} levels is not expanded. ${ORIGINAL} expands it.`,
+}
 
 /** Converts JSON text to a struct with an inferred schema (`table.expand.json.payload`). */
 export class JsonExpander {
   readonly #values: EventRouterValues
+  readonly #context: PluginContext
   readonly #nullShape: Shape | null
   readonly #emptyArrayShape: Shape | null
   readonly #schemas = new Map<string, Schema>()
 
-  constructor(values: EventRouterValues) {
+  constructor(values: EventRouterValues, context: PluginContext) {
     const keeps = (kind: 'null' | 'empty.array'): boolean =>
       values[`table.json.payload.${kind}.behavior`].toLowerCase() !== 'ignore'
     this.#values = values
+    this.#context = context
     this.#nullShape = keeps('null') ? 'BYTES' : null
     this.#emptyArrayShape = keeps('empty.array') ? EMPTY_ARRAY : null
   }
 
   /** Throws `DataError`, whose message quotes no value, if the payload cannot be expanded. */
   expand(payload: Value): Struct {
-    const json = parseObject(payload)
+    const json = parseObject(payload, this.#context)
     const shape = this.#shapeOf(json, 0) ?? { members: [] }
     const key = JSON.stringify(shape)
     const name = this.#values['table.field.event.payload']
@@ -63,7 +74,10 @@ export class JsonExpander {
 
   /** Returns null for a value that is omitted. */
   #shapeOf(json: Json, depth: number): Shape | null {
-    if (depth > MAX_DEPTH) throw new DataError(`The payload has more than ${MAX_DEPTH} levels.`)
+    if (depth > MAX_DEPTH) {
+      rejectDifference(this.#context, DIFFERENCES.deep)
+      throw new DataError(`The payload has more than ${MAX_DEPTH} levels.`)
+    }
     if (json === null) return this.#nullShape
     if (isJsonArray(json))
       return json.length === 0 ? this.#emptyArrayShape : this.#arrayShapeOf(json, depth)
@@ -77,7 +91,12 @@ export class JsonExpander {
 
   #arrayShapeOf(array: readonly Json[], depth: number): Shape {
     const shapes = array.flatMap((item) => (item === null ? [] : [this.#shapeOf(item, depth + 1)]))
-    const items = shapes.reduce(merge, this.#nullShape)
+    let items = shapes.reduce(merge, this.#nullShape)
+    if (typeof items === 'object' && shapes.length > 1) {
+      const original = shapes.reduce(mergeOneLevel)
+      const differs = JSON.stringify(original) !== JSON.stringify(items)
+      if (differs && followsOriginal(this.#context, DIFFERENCES.nested)) items = original
+    }
     if (items === null) throw new DataError('The type of the items in an array is unknown.')
     if (typeof items === 'string' || 'items' in items) return { items }
     // Debezium's schema for objects that differ is not optional.
@@ -101,7 +120,12 @@ export class JsonExpander {
         schema: this.#schemaOf(inner, name === null ? field : `${name}.${field}`),
       }
     })
-    return new Schema('STRUCT', { optional: shape.isRequired !== true, name, fields })
+    const firsts = [...Map.groupBy(fields, (field) => field.name).values()].flatMap((same) =>
+      same.slice(0, 1),
+    )
+    const collides = firsts.length < fields.length
+    const kept = collides && followsOriginal(this.#context, DIFFERENCES.renamed) ? firsts : fields
+    return new Schema('STRUCT', { optional: shape.isRequired !== true, name, fields: kept })
   }
 
   #valueOf(json: Json, schema: Schema): Value {
@@ -112,7 +136,10 @@ export class JsonExpander {
     const struct = new Struct(schema)
     for (const [name, member] of Object.entries(json)) {
       const field = member === null ? null : schema.field(this.#fieldName(name))
-      if (field !== null) struct.put(field.name, this.#valueOf(member, field.schema))
+      if (field === null) continue
+      const isRenamed = field.name !== name.slice(NAME_PREFIX.length)
+      if (isRenamed && followsOriginal(this.#context, DIFFERENCES.renamed)) continue
+      struct.put(field.name, this.#valueOf(member, field.schema))
     }
     return struct
   }
@@ -123,19 +150,38 @@ export class JsonExpander {
   }
 }
 
-function parseObject(payload: Value): Json {
+function parseObject(payload: Value, context: PluginContext): Json {
   if (typeof payload !== 'string') throw new DataError('The payload column is not a string.')
   if (!payload.startsWith('{')) throw new DataError('The payload does not start with "{".')
   const violation = findJsonLimitViolation(payload)
   if (violation !== null) throw new DataError(violation)
+  const whole = parseOrNull(payload)
+  if (whole !== null) return whole
+  const first = parseOrNull(payload.slice(0, endOfFirstObject(payload)))
+  if (first !== null && followsOriginal(context, DIFFERENCES.trailing)) return first
+  throw new DataError('The payload is not valid JSON.')
+}
+
+function parseOrNull(json: string): Json {
   try {
-    const prefixed = payload.replaceAll(JSON_STRING, (text, colon: string | undefined) =>
+    const prefixed = json.replaceAll(JSON_STRING, (text, colon: string | undefined) =>
       colon === undefined ? text : `"${NAME_PREFIX}${text.slice(1)}`,
     )
     return parseExactJson(prefixed, true)
   } catch {
-    throw new DataError('The payload is not valid JSON.')
+    return null
   }
+}
+
+/** Returns 0 if the object is not closed. */
+function endOfFirstObject(text: string): number {
+  const outline = text.replaceAll(JSON_STRING, (string) => ' '.repeat(string.length))
+  let depth = 0
+  for (const { 0: brace, index } of outline.matchAll(/[{}]/g)) {
+    depth += brace === '{' ? 1 : -1
+    if (depth === 0) return index + 1
+  }
+  return 0
 }
 
 function scalarShapeOf(json: Json): Shape {
@@ -145,6 +191,20 @@ function scalarShapeOf(json: Json): Shape {
   if (typeof json !== 'bigint') return 'FLOAT64'
   if (BigInt.asIntN(64, json) === json) return 'INT64'
   throw new DataError('An integer does not fit in 64 bits.')
+}
+
+/** Debezium's `merge`: only objects combine, and each member keeps its first known type. */
+function mergeOneLevel(left: Shape | null, right: Shape | null): Shape | null {
+  if (!isObjectShape(left) || !isObjectShape(right)) return left
+  const members = new Map(left.members)
+  for (const [name, shape] of right.members) {
+    if ((members.get(name) ?? 'BYTES') === 'BYTES') members.set(name, shape)
+  }
+  return { ...left, members: [...members] }
+}
+
+function isObjectShape(shape: Shape | null): shape is Extract<Shape, { members: unknown }> {
+  return shape !== null && typeof shape === 'object' && 'members' in shape
 }
 
 /** Returns the type of an array that has items of both types. */

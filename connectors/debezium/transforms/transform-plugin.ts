@@ -1,5 +1,6 @@
 import type { SettingOptions, ValuesOf } from '../../../connect/api/defined-config.ts'
 import { CONNECT_VERSION } from '../../../connect/api/connect-version.ts'
+import { warnOnce } from '../../../connect/api/differences.ts'
 import type {
   Properties,
   Transform,
@@ -28,7 +29,7 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
     notices: (properties, mode) => settings.notices(properties, mode),
     create: (properties, context = QUIET) => {
       const values = settings.read(properties, context)
-      for (const warning of settings.warnings(properties, context)) context.warn(warning)
+      for (const warning of settings.warnings(properties, context)) warnOnce(context, warning)
       return create(values, context, settings.effective(properties, context))
     },
   }

@@ -38,14 +38,17 @@ const MODES: Readonly<Record<string, ConnectorSettings>> = {
 /** Each connector takes its snapshot at the binlog position of the moment. */
 const SNAPSHOT_POSITION = ['value.payload.source.pos']
 
-function runOnBoth({ server, workers }: JavaSetup, database: string, more: ConnectorSettings) {
-  return workers.run(database, () => ({
+export function settingsWithHistory(server: ExternalServer, database: string): ConnectorSettings {
+  return {
     ...settingsFor(server, database),
     'schema.history.internal.kafka.bootstrap.servers': '',
     'schema.history.internal.kafka.topic': `${database}-history`,
     'schema.history.internal.kafka.recovery.poll.interval.ms': 10,
-    ...more,
-  }))
+  }
+}
+
+function runOnBoth({ server, workers }: JavaSetup, database: string, more: ConnectorSettings) {
+  return workers.run(database, () => ({ ...settingsWithHistory(server, database), ...more }))
 }
 
 export function compareTypesWithJava(setup: () => JavaSetup): void {

@@ -12,6 +12,7 @@ import {
   testTls,
 } from './mysql-cases.ts'
 import { testColumnChanges, testPositions, testPurgedBinlog, testValues } from './shared-cases.ts'
+import { compareStrictMode } from './strict-cases.ts'
 
 let running: Setup
 const setup = () => running
@@ -46,6 +47,7 @@ describe('beside a Java worker', () => {
 
   compareTypesWithJava(withJava)
   compareEventsWithJava(withJava)
+  compareStrictMode(withJava)
 })
 
 testServerCrash(setup)

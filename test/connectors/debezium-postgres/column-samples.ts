@@ -100,7 +100,7 @@ const nameOf = ([type, ordinary]: Sample) =>
   `c_${type.replace('[]', '_array').replaceAll(/\W/g, '_')}${ordinary === 'infinity' ? '_infinite' : ''}`
 const quote = (text: string) => `'${text.replaceAll("'", "''")}'`
 
-/** Adds `constraint` to all but timestamps: Java fails on a delete if one of those is NOT NULL. */
+/** Adds `constraint` to all but timestamps: in nanoseconds, a delete fails if one is NOT NULL. */
 export function createTypesTable(table: string, constraint = ''): string {
   const columns = SAMPLES.map(
     (sample) =>

@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { startPostgres } from '../../../launch/servers/database-servers.ts'
 import type { ExternalServer } from '../../../launch/servers/external-server.ts'
-import { jsonText } from '../../../src/base/exact-json.ts'
 import { WorkerPair, type ConnectorPair } from '../support/java-debezium.ts'
 import { differencesBetween, valueAt } from '../support/record-differences.ts'
 import {
@@ -15,6 +14,7 @@ import {
   TYPE_SETUP,
 } from './column-samples.ts'
 import { Database, WAIT } from './database.ts'
+import { compareStrictMode } from './strict-cases.ts'
 
 type Settings = Record<string, string>
 
@@ -61,11 +61,6 @@ async function expectSame(pair: ConnectorPair, topic: string, count: number) {
   const isSnapshot = (index: number) => valueAt(java[index], 'value.payload.op') === 'r'
   const differences = java.flatMap((record, index) => {
     const masks = isSnapshot(index) ? [/^value\.payload\.source\.(?:lsn|txId|sequence)$/] : []
-    // Java lists a transaction's tables in hash order, so both lists are sorted.
-    for (const each of [record, ours[index]]) {
-      const tables = valueAt(each, 'value.payload.data_collections')
-      if (Array.isArray(tables)) tables.sort((a, b) => jsonText(a).localeCompare(jsonText(b)))
-    }
     return differencesBetween([record], ours.slice(index, index + 1), masks).map(
       (line) => `${index}: ${line}`,
     )
@@ -189,6 +184,8 @@ describe('the records equal those of Java Debezium', () => {
     )
   })
 })
+
+compareStrictMode(() => [server, workers])
 
 test('the comparison reports the fields that differ between the two workers', async () => {
   await using directory = await mkdtempDisposable(join(tmpdir(), 'kafkette-lines-'))

@@ -17,10 +17,14 @@ import { differencesBetween, parseRecord, type ChangeRecord } from './record-dif
 
 const POLL = { interval: 50, timeout: 60_000 }
 const MAX_SHOWN_DIFFERENCES = 60
-const BROKER_PROPERTIES = {
-  'auto.create.topics.enable': true,
-  'group.initial.rebalance.delay.ms': 0,
-}
+export const CLUSTER_OPTIONS = {
+  properties: {
+    'auto.create.topics.enable': true,
+    'group.initial.rebalance.delay.ms': 0,
+  },
+  requestLog: false,
+  leaks: 'ignore',
+} as const
 
 export type SideName = 'java' | 'ours'
 
@@ -126,7 +130,10 @@ export class ConnectorPair implements AsyncDisposable {
   }
 }
 
-/** Both workers use JsonConverter with schemas, and both clusters create topics on demand. */
+/**
+ * Kafkette's worker is in strict mode. Both workers use JsonConverter with schemas, and both clusters
+ * create topics on demand.
+ */
 export class WorkerPair {
   readonly java: Side
   readonly ours: Side
@@ -142,9 +149,11 @@ export class WorkerPair {
     await using resources = new AsyncDisposableStack()
     const directory = createServerDirectory('debezium')
     resources.defer(() => rmSync(directory, { recursive: true, force: true }))
-    const options = { properties: BROKER_PROPERTIES, requestLog: false, leaks: 'ignore' } as const
-    const ours = resources.adopt(await startCluster({ ...options, connect: {} }), (k) => k.stop())
-    const java = resources.adopt(await startCluster(options), (k) => k.stop())
+    const ours = resources.adopt(
+      await startCluster({ ...CLUSTER_OPTIONS, connect: { strict: true } }),
+      (k) => k.stop(),
+    )
+    const java = resources.adopt(await startCluster(CLUSTER_OPTIONS), (k) => k.stop())
     const worker = await startJavaWorker(java, directory, jars)
     resources.defer(() => worker.stop('SIGKILL'))
     return new WorkerPair(

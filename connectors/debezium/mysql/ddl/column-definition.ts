@@ -17,6 +17,7 @@ const SPELLINGS = Object.entries(COLUMN_TYPES)
   .flatMap(([type, { names }]) =>
     names.split(',').map((name) => ({ name, type: type as ColumnType })),
   )
+  .filter(({ name }) => name !== '')
   .toSorted((a, b) => b.name.length - a.name.length)
 const BINARY_TYPES: Partial<Record<ColumnType, ColumnType>> = {
   char: 'binary',

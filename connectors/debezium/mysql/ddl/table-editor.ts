@@ -223,8 +223,11 @@ export class TableEditor {
     const replaces = isRenamed ? tokens.name() : tokens.current.text
     const definition = readColumnDefinition(tokens)
     if (mayBeMissing && !this.#has(replaces)) return
-    positionOf(this.#table.columns, replaces)
-    this.#definitions.push({ ...definition, replaces })
+    const position = positionOf(this.#table.columns, replaces)
+    const { comment, formerComment = comment } = this.#table.columns[position] as Column
+    const keepsComment = isRenamed && definition.column.comment === undefined
+    const column = keepsComment ? { ...definition.column, formerComment } : definition.column
+    this.#definitions.push({ ...definition, column, replaces })
   }
 }
 

@@ -197,7 +197,7 @@ describe('a check', () => {
     ],
     [{ ...POSTGRES, 'database.port': '${DB_PORT}' }, 'database.port'],
     [{ ...POSTGRES, 'database.socketFactory': 'a.B' }, 'database.socketFactory'],
-    [{ ...POSTGRES, 'post.processors': 'own' }, 'post.processors'],
+    [{ ...POSTGRES, 'post.processors': 'own', 'own.type': 'com.example.Mine' }, 'post.processors'],
     [{ ...JDBC_SINK, 'connection.url': 'jdbc:sqlserver://db.invalid' }, 'connection.url'],
   ])('is incomplete for %j', async (settings, name) => {
     const report = await check([settings])

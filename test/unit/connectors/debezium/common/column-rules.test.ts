@@ -11,7 +11,9 @@ const DIGEST = createHash('sha256').update('pepperplaintext').digest('hex')
 
 /** Every rule matches the column. */
 function apply(names: readonly string[], value: string | Buffer, length: number | null = null) {
-  const rules = new ColumnRules(Object.fromEntries(names.map((name) => [name, '.*'])))
+  const rules = new ColumnRules(Object.fromEntries(names.map((name) => [name, '.*'])), {
+    warn: () => undefined,
+  })
   const column = { name: 'c', typeName: 'text', length, scale: null, comment: null }
   const schema = typeof value === 'string' ? STRING_SCHEMA : BYTES_SCHEMA
   const type = rules.apply('d.t', column, { schema, convert: () => null, zero: null })

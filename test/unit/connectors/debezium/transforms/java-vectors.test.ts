@@ -27,6 +27,8 @@ interface Vectors {
 
 describe.each(['3.7.1', '3.6.1', '3.1.3', '1.9.7', '1.1.2'])('Debezium %s', (release) => {
   const { records, cases, schemas } = readVectors<Vectors>(`transforms/debezium-${release}`)
+  // Strict mode follows 3.7.1. Otherwise removed settings have their last meaning.
+  const context = { strict: release === '3.7.1', warn: () => undefined }
   const reader = new VectorReader(schemas)
   const titled = cases.map((each) => [each.className, JSON.stringify(each.config), each] as const)
 
@@ -34,11 +36,11 @@ describe.each(['3.7.1', '3.6.1', '3.1.3', '1.9.7', '1.1.2'])('Debezium %s', (rel
   const accepted = titled.filter((each) => !rejected.includes(each))
 
   it.each(rejected)('%s rejects %s', (className, _settings, { config }) => {
-    expect(() => pluginOf(className).create(config)).toThrow(ConfigError)
+    expect(() => pluginOf(className).create(config, context)).toThrow(ConfigError)
   })
 
   it.each(accepted)('%s %s', (className, _settings, { config, results }) => {
-    const transform = pluginOf(className).create(config)
+    pluginOf(className).create(config, context)
     const ours: Record<string, unknown> = {}
     const theirs: Record<string, unknown> = {}
     for (const [name, result] of Object.entries(results!)) {
@@ -46,7 +48,8 @@ describe.each(['3.7.1', '3.6.1', '3.1.3', '1.9.7', '1.1.2'])('Debezium %s', (rel
       theirs[name] =
         result && ('error' in result ? 'an error' : recordTexts(reader.record(result, input)))
       try {
-        const output = transform.apply(input)
+        // As in the recording, each record gets a new instance.
+        const output = pluginOf(className).create(config, context).apply(input)
         ours[name] = output && recordTexts(output)
       } catch (error) {
         if (!(error instanceof ConnectError || error instanceof PatternError)) throw error

@@ -28,10 +28,10 @@ function event(payload: string, aggregatetype: string | null = 'order', op = 'c'
   return sourceRecord({ ...position, topic: 'shop.outbox', valueSchema: ENVELOPE, value })
 }
 
-function create(name: string, properties: Properties = {}) {
+function create(name: string, properties: Properties = {}, strict = false) {
   const warnings: string[] = []
   const plugin = debeziumTransformPlugins.find(({ className }) => className.endsWith(name))!
-  const transform = plugin.create(properties, { warn: (message) => warnings.push(message) })
+  const transform = plugin.create(properties, { strict, warn: (message) => warnings.push(message) })
   return { apply: (record: ConnectRecord) => transform.apply(record), warnings }
 }
 
@@ -127,10 +127,14 @@ describe('derived schemas', () => {
     expect(apply(event('{"a":1}'))!.valueSchema).not.toBe(first)
   })
 
-  it('are named after the route of each event', () => {
-    const { apply } = create('EventRouter', inEnvelope)
+  it.each([
+    ['each event', false, 'refund'],
+    ['the first event in strict mode', true, 'order'],
+  ])('are named after the route of %s', (_title, strict, second) => {
+    const { apply, warnings } = create('EventRouter', inEnvelope, strict)
     const names = ['order', 'refund'].map((route) => apply(event('{}', route))!.valueSchema!.name)
-    expect(names).toEqual(['shop.outbox.order.Value', 'shop.outbox.refund.Value'])
+    expect(names).toEqual(['shop.outbox.order.Value', `shop.outbox.${second}.Value`])
+    expect(warnings).toHaveLength(strict ? 0 : 1)
   })
 })
 
@@ -159,8 +163,31 @@ describe('JSON expansion', () => {
       'field.name.adjustment.mode': 'avro',
     })
     expect(apply(event(payload))).toMatchObject({ valueSchema: TEXT, value: payload })
-    expect(warnings).toEqual([expect.stringContaining(reason)])
-    expect(warnings[0]).not.toContain('private')
+    expect(warnings.at(-1)).toContain(reason)
+    expect(warnings.join()).not.toContain('private')
+  })
+
+  it.each([
+    ['a renamed member', '{"a-b":1}', '{"a_b":null}'],
+    ['trailing text', '{"a":1} more', '{"a":1}'],
+    [
+      'nested members',
+      '{"l":[{"o":{"a":1}},{"o":{"b":2}}]}',
+      '{"l":[{"o":{"a":1}},{"o":{"a":null}}]}',
+    ],
+  ])('loses %s in strict mode, and otherwise warns once', (_title, payload, expected) => {
+    const properties = { ...EXPAND, 'field.name.adjustment.mode': 'avro' }
+    const [strict, usual] = [true, false].map((mode) => create('EventRouter', properties, mode))
+    expect(jsonOf(strict!.apply(event(payload)))).toBe(expected)
+    for (const _ of [1, 2]) expect(jsonOf(usual!.apply(event(payload)))).not.toBe(expected)
+    expect(usual!.warnings.filter((text) => text.includes('Debezium 3.7.1'))).toHaveLength(1)
+  })
+
+  it('rejects 101 levels in strict mode, because Debezium expands them', () => {
+    const payload = `${'{"a":'.repeat(101)}1${'}'.repeat(101)}`
+    expect(() => create('EventRouter', EXPAND, true).apply(event(payload))).toThrow(
+      'Strict mode rejects',
+    )
   })
 
   it.each([
