@@ -99,7 +99,10 @@ export class ComponentSettings {
   problems(properties: Properties): SettingProblem[] {
     return this.#all(properties).flatMap(({ list, prefix, className, options, settings }) => {
       if (className === '')
-        return { name: list, message: `${prefix}type is not set, but ${list} needs it.` }
+        return {
+          name: list,
+          message: `${prefix}type is not set, but ${list} needs it.${list === 'converters' ? ` Debezium does not read converters.${prefix}type.` : ''}`,
+        }
       if (settings === undefined) {
         const classes = [...this.#builtIns[list].keys()].filter((name) => !name.includes('.mysql.'))
         const message = `${prefix}type names the Java class ${className}, which is not supported. The built-in classes are: ${classes.join(', ') || 'none'}.`

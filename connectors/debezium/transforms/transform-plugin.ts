@@ -29,7 +29,10 @@ export function debeziumTransformPlugin<Table extends SettingTable>(
     notices: (properties, mode) => settings.notices(properties, mode),
     create: (properties, context = QUIET) => {
       const values = settings.read(properties, context)
-      for (const warning of settings.warnings(properties, context)) warnOnce(context, warning)
+      for (const { kind, message } of settings.notices(properties, context)) {
+        if (kind === 'removed') warnOnce(context, message)
+        else context.warn(message)
+      }
       return create(values, context, settings.effective(properties, context))
     },
   }
