@@ -1,4 +1,5 @@
 import type { Db, Document, Long } from 'mongodb'
+import { warnOnce } from '../../../connect/api/differences.ts'
 import { ConnectError } from '../../../connect/api/errors.ts'
 import type { SourceTaskContext } from '../../../connect/api/plugin-types.ts'
 import { messageOf } from '../../../src/base/errors.ts'
@@ -34,7 +35,6 @@ export class ChangeStream {
   #token: Buffer | null
   #reader: BatchReader | null = null
   #outageSinceMs: number | null = null
-  #lastWarning = ''
 
   constructor(options: Options, token: Buffer | null) {
     const { database } = options.values
@@ -140,13 +140,16 @@ export class ChangeStream {
       this.#outageSinceMs ??= context.nowMs()
       const timeoutMs = connection.client.options.serverSelectionTimeoutMS
       if (context.nowMs() - this.#outageSinceMs >= timeoutMs) throw failure(error)
-      this.#warn(`Resuming the change stream after an error: ${messageOf(error)}`)
+      context.warn(`Resuming the change stream after an error: ${messageOf(error)}`)
     } else if (code !== null && CANNOT_RESUME.has(code)) {
       this.#abandonToken(error, toleratesErrors || code === INVALID_RESUME_TOKEN)
     } else if (code === null || (hasOpened ? !toleratesErrors : FATAL.has(code))) {
       throw failure(error)
     } else {
-      this.#warn(`Cannot read the change stream, and will keep trying: ${messageOf(error)}`)
+      warnOnce(
+        context,
+        `Cannot read the change stream. As in the original, the task keeps trying: ${messageOf(error)}`,
+      )
     }
     await context.sleep(RETRY_BACKOFF_MS)
   }
@@ -170,14 +173,10 @@ export class ChangeStream {
       )
     }
     this.#token = null
-    this.#options.context.warn(
+    warnOnce(
+      this.#options.context,
       `Restarting the change stream without a resume token, which may lose changes: ${messageOf(error)}`,
     )
-  }
-
-  #warn(message: string): void {
-    if (message !== this.#lastWarning) this.#options.context.warn(message)
-    this.#lastWarning = message
   }
 }
 

@@ -16,7 +16,7 @@ const setup = () => running
 beforeAll(async () => {
   const pluginPath = await serverJars('mongodb')
   const [server, k, java] = await Promise.all([
-    startMongo().then((started) => resources.use(started)),
+    startMongo(['--setParameter=enableTestCommands=1']).then((started) => resources.use(started)),
     startConnectCluster().then((started) => resources.use(started)),
     startConnectCluster({ java: { pluginPath } }).then((started) => resources.use(started)),
   ])

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Cluster, ConnectorSettings, ReadRecord } from '../../../fixture/index.ts'
+import { mongoUri } from '../../../launch/servers/database-servers.ts'
 import { failureOf } from '../../support/fixture/connector-runs.ts'
 import { Connector, mongoSettings, startConnectCluster, type Setup } from './mongo-setup.ts'
 
@@ -81,6 +82,42 @@ export function sourceCases(setup: () => Setup): void {
     const uri = `mongodb://app:wrong-secret@127.0.0.1:${server.port}`
     await using denied = await start('denied', { 'connection.uri': uri })
     expect(await failureOf(k, denied.name)).toMatch(/^(?!.*wrong-secret).*Authentication failed/s)
+  })
+
+  it('fails if the oplog has lost its position, unless errors are tolerated', async () => {
+    const { k, client, server } = setup()
+    const admin = client.db('admin')
+    const loseHistory = async (appName: string) => {
+      const data = { failCommands: ['getMore'], errorCode: 286, appName }
+      const { count } = await admin.command({
+        configureFailPoint: 'failCommand',
+        mode: { times: 1 },
+        data,
+      })
+      await admin.command({
+        waitForFailPoint: 'failCommand',
+        timesEntered: count + 1,
+        maxTimeMS: 60_000,
+      })
+    }
+    const named = (name: string) => ({
+      'connection.uri': `${mongoUri(server.port)}&appName=${name}`,
+    })
+    await using strict = await start('lost', named('lost'))
+    await loseHistory('lost')
+    expect(await failureOf(k, strict.name)).toContain('change offset.partition.name')
+
+    await using tolerant = await start('tolerant', {
+      ...named('tolerant'),
+      'mongo.errors.tolerance': 'all',
+    })
+    await loseHistory('tolerant')
+    // The new stream starts at an unknown time, so only a later insert is certain to be in it.
+    let id = 0
+    await tolerant.waitUntil(async () => {
+      await insert('tolerant', [(id += 1)])
+      return (await k.read('tolerant.c').catch(() => [])).length > 0
+    })
   })
 
   it('with exactly-once, repeats and loses nothing when the worker is killed', async () => {
