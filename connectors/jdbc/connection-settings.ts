@@ -78,7 +78,8 @@ export type ConnectionValues = ValuesOf<typeof CONNECTION_SETTINGS>
 /** What both connectors say about their original. */
 export const ORIGINAL = {
   original: "Confluent's JDBC connector 10.9.7",
-  removed: { 'query.timeout.ms': null },
+  // Confluent merged the complex types, and reverted them before this release.
+  removed: { 'query.timeout.ms': null, 'sql.complex.types.enable': null },
 }
 
 export const CREDENTIALS_PROVIDER: MissingSettings = {
@@ -95,6 +96,14 @@ export function targetOf(values: ConnectionValues, properties: Properties): Jdbc
     .filter(([name]) => isLogin(name) || !Object.hasOwn(CONNECTION_SETTINGS, name))
     .map(([name, value]) => [name.slice(PREFIX.length), value.trim()] as const)
   return parseJdbcUrl(values['connection.url'], driverProperties, values['db.timezone'])
+}
+
+export function complexTypeWarnings(
+  values: Readonly<{ 'connection.url': string; 'sql.complex.types.enable': boolean }>,
+): string[] {
+  const applies = values['connection.url'].startsWith('jdbc:postgresql:')
+  if (applies || !values['sql.complex.types.enable']) return []
+  return ['sql.complex.types.enable has no effect, because it applies only to PostgreSQL']
 }
 
 export function connectionProblems(

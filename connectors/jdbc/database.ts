@@ -4,7 +4,7 @@ import { ConnectionError, isError, messageOf } from '../../src/base/errors.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import { within } from '../../src/real/until.ts'
 import { targetOf, type ConnectionValues } from './connection-settings.ts'
-import type { Dialect, Session } from './dialect.ts'
+import type { Dialect, Row, Session } from './dialect.ts'
 import { MysqlDialect } from './dialects/mysql-dialect.ts'
 import { OracleDialect } from './dialects/oracle-dialect.ts'
 import { PostgresDialect } from './dialects/postgres-dialect.ts'
@@ -16,6 +16,7 @@ import { calendarOf, type SqlCalendar } from './sql-calendar.ts'
 const DEFAULT_TIMEOUT_MS = 600_000
 /** The extra time to connect, if the URL has no connect timeout. */
 const CONNECT_MS = 30_000
+const SMALL_RESULT_ROWS = 100
 /** How long a stopping task lets its last transaction run. */
 const STOP_GRACE_MS = 2000
 
@@ -129,6 +130,15 @@ export class Database {
       },
     }
   }
+}
+
+/** Runs a query whose result is small, outside a transaction. */
+export async function selectAll(session: Session, sql: string): Promise<readonly Row[]> {
+  const cursor = await session.openCursor(sql, SMALL_RESULT_ROWS)
+  const all: Row[] = []
+  for (let rows = await cursor.read(); rows.length > 0; rows = await cursor.read())
+    all.push(...rows)
+  return all
 }
 
 /** A database's message may quote SQL or values, so a masked error shows only its code. */

@@ -37,17 +37,23 @@ export interface TableDefinition {
   readonly columns: readonly TableColumn[]
 }
 
-export interface ResultColumn {
-  readonly name: string
+/** How the values of a column, or the elements of an array, are read. */
+export interface ColumnMapping {
   /** Only NUMERIC follows `numeric.mapping`. Null if the type has no Connect equivalent. */
   readonly type: ValueType | 'NUMERIC' | null
-  readonly isOptional: boolean
+  /** What `sql.complex.types.enable` reads instead. For an array, it describes the elements. */
+  readonly complex?: 'json' | 'hstore' | ColumnMapping
   readonly precision?: number
   readonly scale?: number
   /** How the original reads the column differently. It continues "The column NAME". */
   readonly difference?: string
   /** Converts the database's notation for a value to the common one. */
   readonly normalize?: (cell: Exclude<Cell, null>) => Cell
+}
+
+export interface ResultColumn extends ColumnMapping {
+  readonly name: string
+  readonly isOptional: boolean
 }
 
 export interface Cursor {

@@ -104,13 +104,6 @@ export function structField(value: Value, name: string): Value {
   throw new DataError(`Expected a struct with the field ${name}`)
 }
 
-export function variableDecimalOf(value: Value): Decimal {
-  const bytes = structField(value, 'value')
-  if (!Buffer.isBuffer(bytes) || bytes.length === 0) throw new DataError('The decimal is empty')
-  const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`))
-  return new Decimal(unscaled, Number(structField(value, 'scale')))
-}
-
 /** The arguments of ST_GeomFromWKB. PostGIS's extended format has the SRID after the type. */
 export function geometryOf(value: Value): readonly [wkb: Buffer, srid: number] {
   const wkb = structField(value, 'wkb')

@@ -4,6 +4,7 @@ import { DECIMAL_NAME, TIME_NAME } from '../../../connect/api/data/logical.ts'
 import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
 import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
+import { fromVariableDecimal } from '../../jdbc/complex-types.ts'
 import type { Parameter, WrittenColumn } from '../../jdbc/dialect.ts'
 import {
   bitText,
@@ -17,7 +18,6 @@ import {
   sourceColumn,
   sourceLength,
   sourceTextKind,
-  variableDecimalOf,
   vectorText,
   type ColumnType,
   type TypeMapping,
@@ -129,7 +129,7 @@ export class MysqlTypes implements TypeMapping {
       case DECIMAL_NAME:
         return plainType(schema, () => decimalSql('decimal', schema))
       case 'io.debezium.data.VariableScaleDecimal':
-        return { ...plainType(schema, () => 'float(53)'), bind: variableDecimalOf }
+        return { ...plainType(schema, () => 'float(53)'), bind: fromVariableDecimal }
       case 'io.debezium.time.Year':
         return plainType(schema, () => 'year')
       case 'io.debezium.data.Bits': {

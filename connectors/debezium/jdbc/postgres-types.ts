@@ -5,6 +5,7 @@ import { Decimal, DECIMAL_NAME, TIME_NAME } from '../../../connect/api/data/logi
 import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
 import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
+import { fromVariableDecimal } from '../../jdbc/complex-types.ts'
 import type { Parameter, WrittenColumn } from '../../jdbc/dialect.ts'
 import {
   bitText,
@@ -20,7 +21,6 @@ import {
   sourceTextKind,
   structField,
   UNLIMITED,
-  variableDecimalOf,
   vectorText,
   type ColumnType,
   type TypeMapping,
@@ -153,7 +153,7 @@ export class PostgresTypes implements TypeMapping {
         return {
           ...base,
           sql: () => 'double precision',
-          bind: variableDecimalOf,
+          bind: fromVariableDecimal,
           sentAs: 'numeric',
         }
       case 'io.debezium.time.MicroDuration':

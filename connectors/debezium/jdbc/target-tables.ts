@@ -4,7 +4,7 @@ import { warnOnce } from '../../../connect/api/differences.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import type { TaskContext } from '../../../connect/api/plugin-types.ts'
 import { findTimeZone, UTC } from '../../common/time-zone.ts'
-import type { Database } from '../../jdbc/database.ts'
+import { selectAll, type Database } from '../../jdbc/database.ts'
 import type {
   Parameter,
   Session,
@@ -179,15 +179,12 @@ export class TargetTables {
     const { dialect, target } = this.#database
     if (target.kind === 'mysql' && target.listsOnlyCurrentDatabase) return session.schema
     const literal = this.#isPostgres ? dialect.defaultLiteral(name, 'STRING') : mysqlLiteral(name)
-    const cursor = await session.openCursor(
-      `SELECT table_schema, table_name FROM information_schema.tables
-      WHERE table_name = ${literal} ORDER BY table_type, table_schema`,
-      100,
+    const rows = await selectAll(
+      session,
+      `SELECT table_schema FROM information_schema.tables WHERE table_name = ${literal}
+      ORDER BY table_type, table_schema`,
     )
-    const schemas: string[] = []
-    for (let rows = await cursor.read(); rows.length > 0; rows = await cursor.read()) {
-      for (const [schema] of rows) schemas.push(String(schema))
-    }
+    const schemas = rows.map(([schema]) => String(schema))
     // On MySQL the statements go to the connection's database, wherever the table was found.
     if (!this.#isPostgres && schemas.includes(session.schema ?? '')) return session.schema
     return schemas[0] ?? null

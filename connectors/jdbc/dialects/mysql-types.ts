@@ -1,6 +1,6 @@
 // Maps the types of a MySQL result as Connector/J does.
 import type { FieldPacket } from 'mysql2/promise'
-import type { Cell, ResultColumn } from '../dialect.ts'
+import type { Cell, ColumnMapping, ResultColumn } from '../dialect.ts'
 import type { MysqlTarget } from '../jdbc-url.ts'
 import { BIT_STRING } from './common-sql.ts'
 
@@ -27,8 +27,6 @@ const TYPE = {
   decimal: 246,
 } as const
 
-type Mapping = Omit<ResultColumn, 'name' | 'isOptional'>
-
 export function describeMysqlField(
   field: FieldPacket,
   target: MysqlTarget,
@@ -43,7 +41,7 @@ export function describeMysqlField(
   }
 }
 
-function mappingOf(field: FieldPacket, target: MysqlTarget): Mapping {
+function mappingOf(field: FieldPacket, target: MysqlTarget): ColumnMapping {
   const { columnLength: length = 0, decimals } = field
   const isUnsigned = (Number(field.flags) & UNSIGNED_FLAG) !== 0
   const normalize = (cell: Cell): Cell => normalizeZeroDate(String(cell), target)

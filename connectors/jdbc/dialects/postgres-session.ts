@@ -4,6 +4,7 @@ import { hasDriverCode } from '../../common/driver-errors.ts'
 import {
   UNSET_SCALE,
   type Cell,
+  type ColumnMapping,
   type Cursor,
   type ListedTable,
   type Parameter,
@@ -69,10 +70,11 @@ const RESULT_TYPES = new Map<string | null, ResultColumn['type']>([
   ['timetz', 'TIME'],
   ['timestamp', 'TIMESTAMP'],
   ['timestamptz', 'TIMESTAMP'],
-  ...'text varchar bpchar char name xml json jsonb uuid'
-    .split(' ')
-    .map((name) => [name, 'STRING'] as const),
+  ...'text varchar bpchar char name xml uuid'.split(' ').map((name) => [name, 'STRING'] as const),
 ])
+/** The arrays that Confluent's source maps. */
+const ARRAY_TYPES =
+  /^_(?:text|(?:var|bp)?char|int[248]|float[48]|bool|bytea|uuid|numeric|jsonb?|hstore|date|time|timestamp(?:tz)?)$/
 
 export class PostgresSession implements Session {
   readonly schema: string | null
@@ -190,11 +192,16 @@ export class PostgresSession implements Session {
   }
 }
 
-function resultTypeOf(
-  name: string | null,
-  modifier: number,
-): Omit<ResultColumn, 'name' | 'isOptional'> {
+function resultTypeOf(name: string | null, modifier: number): ColumnMapping {
+  if (name !== null && ARRAY_TYPES.test(name)) {
+    return { type: null, complex: resultTypeOf(name.slice(1), -1) }
+  }
   switch (name) {
+    case 'json':
+    case 'jsonb':
+      return { type: 'STRING', complex: 'json' }
+    case 'hstore':
+      return { type: null, complex: 'hstore' }
     case 'numeric':
       if (modifier < 0) return { type: 'NUMERIC', precision: 0, scale: UNSET_SCALE }
       // The scale is a signed 11-bit number.

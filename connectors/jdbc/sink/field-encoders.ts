@@ -8,9 +8,10 @@ import {
 } from '../../../connect/api/data/logical.ts'
 import type { Schema } from '../../../connect/api/data/schema.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
-import { DataError } from '../../../connect/api/errors.ts'
-import type { Database } from '../database.ts'
-import type { NewColumn, Parameter, ValueType } from '../dialect.ts'
+import { ConnectError, DataError } from '../../../connect/api/errors.ts'
+import { fromVariableDecimal, JSON_SCHEMA, VARIABLE_DECIMAL_SCHEMA } from '../complex-types.ts'
+import { selectAll, type Database } from '../database.ts'
+import type { NewColumn, Parameter, Session, ValueType } from '../dialect.ts'
 import {
   timestampOfMs,
   timestampOfNanos,
@@ -36,6 +37,10 @@ const DEBEZIUM_TYPES = new Map<string | null, readonly [TemporalType, bigint]>([
   ['io.debezium.time.MicroTimestamp', ['TIMESTAMP', 1000n]],
   ['io.debezium.time.NanoTimestamp', ['TIMESTAMP', 1n]],
 ])
+/** The name is qualified if the extension's schema is not on the search path. */
+const FIND_HSTORE = `SELECT t.oid::regtype::text FROM pg_catalog.pg_type t
+  JOIN pg_catalog.pg_extension e ON e.extnamespace = t.typnamespace
+  WHERE e.extname = 'hstore' AND t.typname = 'hstore'`
 
 export interface FieldEncoder {
   /** For an array, the type of its elements. */
@@ -44,15 +49,30 @@ export interface FieldEncoder {
   readonly encode: (value: Value) => Parameter
   /** Set if the original does not convert the field. It is the type that the original sends. */
   readonly unconverted?: ValueType
+  /** The column type that `sql.complex.types.enable` gives to a string or its array's elements. */
+  readonly complex?: 'hstore' | 'jsonb'
 }
 
 export class FieldEncoders {
   readonly #values: SinkValues
   readonly #database: Database
+  /** Whether `sql.complex.types.enable` is set and applies. */
+  readonly hasComplexTypes: boolean
+  /** Null if the extension is missing or has not been needed. */
+  #hstoreType: string | null = null
 
   constructor(values: SinkValues, database: Database) {
     this.#values = values
     this.#database = database
+    this.hasComplexTypes = values['sql.complex.types.enable'] && database.target.kind === 'postgres'
+  }
+
+  /** Must precede `definitionOf`. Throws `DataError` for a field that no column can hold. */
+  async prepare(fields: readonly RecordField[], session: Session): Promise<void> {
+    const encoders = fields.map((field) => this.encoderOf(field))
+    if (!encoders.some(({ complex }) => complex === 'hstore')) return
+    const [row] = await selectAll(session, FIND_HSTORE)
+    this.#hstoreType = row === undefined ? null : String(row[0])
   }
 
   /** `columnType` is the type of the existing column, if there is one. Throws `DataError`. */
@@ -75,10 +95,19 @@ export class FieldEncoders {
         return { type: 'TIMESTAMP', encode, unconverted: 'STRING' }
       }
     }
-    if (schema.type !== 'ARRAY' || !dialect.hasArrays) return this.#scalarEncoder(name, schema)
-    const { type, encode } = this.#scalarEncoder(name, schema.valueSchema)
+    const isArray = schema.type === 'ARRAY' && dialect.hasArrays
+    const element = isArray ? schema.valueSchema : schema
+    const encoder = this.#complexEncoder(element, isArray) ?? this.#scalarEncoder(name, element)
+    const { type, encode, complex } = encoder
+    if (complex === 'hstore' && !['', isArray ? '_hstore' : 'hstore'].includes(columnType)) {
+      throw new DataError(
+        `The field ${name} needs a column of the type hstore${isArray ? '[]' : ''}, but its column has the type ${columnType}`,
+      )
+    }
+    if (!isArray) return encoder
     return {
       type,
+      complex,
       encode: (list) => (list as Value[]).map((item) => (item === null ? null : encode(item))),
     }
   }
@@ -87,7 +116,7 @@ export class FieldEncoders {
   definitionOf(field: RecordField): string {
     const { schema, isKey } = field
     const { dialect } = this.#database
-    const { type, encode } = this.encoderOf(field)
+    const { type, encode, complex } = this.encoderOf(field)
     const epochDigits = this.#isNanos ? 9 : 6
     const column: NewColumn = {
       type,
@@ -95,10 +124,18 @@ export class FieldEncoders {
       scale: Math.trunc(Number(schema.parameters?.scale)) || 0,
       fractionDigits: this.#isEpochField(field) ? epochDigits : 3,
     }
-    const sqlType = dialect.columnType(column) + (schema.type === 'ARRAY' ? '[]' : '')
+    const elementType =
+      complex === 'hstore' ? this.#hstoreType : (complex ?? dialect.columnType(column))
+    if (elementType === null) {
+      throw new ConnectError(
+        `The field ${field.name} needs the hstore extension. Install it with CREATE EXTENSION hstore.`,
+      )
+    }
+    const sqlType = elementType + (schema.type === 'ARRAY' ? '[]' : '')
     if (schema.defaultValue === null)
       return `${sqlType} ${schema.isOptional && !isKey ? 'NULL' : 'NOT NULL'}`
-    return `${sqlType} DEFAULT ${dialect.defaultLiteral(encode(schema.defaultValue), type)}`
+    const literal = dialect.defaultLiteral(encode(schema.defaultValue), type)
+    return `${sqlType} DEFAULT ${complex === undefined ? literal : `${literal}::${sqlType}`}`
   }
 
   get #isNanos(): boolean {
@@ -109,6 +146,21 @@ export class FieldEncoders {
     const isCount =
       schema.type === 'STRING' || (schema.type === 'INT64' && schema.name !== TIMESTAMP_NAME)
     return isCount && this.#values['timestamp.fields.list'].includes(name)
+  }
+
+  #complexEncoder(schema: Schema, isElement: boolean): FieldEncoder | null {
+    if (!this.hasComplexTypes) return null
+    if (schema.name === JSON_SCHEMA.name) {
+      return { type: 'STRING', complex: 'jsonb', encode: (value) => value as Parameter }
+    }
+    if (schema.name === VARIABLE_DECIMAL_SCHEMA.name && isElement) {
+      return { type: 'DECIMAL', encode: fromVariableDecimal }
+    }
+    const isHstore =
+      schema.type === 'MAP' &&
+      schema.keySchema.type === 'STRING' &&
+      schema.valueSchema.type === 'STRING'
+    return isHstore ? { type: 'STRING', complex: 'hstore', encode: hstoreText } : null
   }
 
   #scalarEncoder(name: string, schema: Schema): FieldEncoder {
@@ -151,4 +203,13 @@ export class FieldEncoders {
     }
     return { type, encode }
   }
+}
+
+function hstoreText(value: Value): string {
+  const quote = (text: string): string => `"${text.replaceAll(/["\\]/g, '\\$&')}"`
+  const pairs = [...(value as ReadonlyMap<string | null, string | null>)].map(([key, item]) => {
+    if (key === null) throw new DataError('An hstore key cannot be null')
+    return `${quote(key)}=>${item === null ? 'NULL' : quote(item)}`
+  })
+  return pairs.join()
 }

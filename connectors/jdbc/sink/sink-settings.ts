@@ -1,6 +1,7 @@
 import type { ValuesOf } from '../../../connect/api/defined-config.ts'
 import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
 import {
+  complexTypeWarnings,
   CONNECTION_SETTINGS,
   connectionProblems,
   CREDENTIALS_PROVIDER,
@@ -59,6 +60,12 @@ const SETTINGS = {
     type: 'list',
     default: [],
     documentation: 'The value fields to write besides the key. By default all are written.',
+  },
+  'sql.complex.types.enable': {
+    type: 'boolean',
+    default: false,
+    documentation:
+      "Whether PostgreSQL gets hstore for maps of strings, and jsonb for the source's JSON type.",
   },
   'replace.null.with.default': {
     type: 'boolean',
@@ -125,6 +132,7 @@ export const sinkSettings = new ConnectorSettings({
     ...connectionProblems(values, properties),
     ...keyProblems(values),
   ],
+  warn: complexTypeWarnings,
 })
 
 function keyProblems(values: SinkValues): readonly SettingProblem[] {

@@ -7,16 +7,12 @@ import type {
   SinkTask,
   SinkTaskContext,
 } from '../../../connect/api/plugin-types.ts'
-import { clearTimeout, setTimeout } from '../../../src/real/system-timers.ts'
 import { BadRecords } from '../../common/bad-records.ts'
 import { Database, describeError, QueryTimeoutError } from '../database.ts'
 import type { Parameter, Session, WriteStatement } from '../dialect.ts'
 import { RejectedRowError } from './original-writes.ts'
 import { sinkSettings, type SinkValues } from './sink-settings.ts'
 import { WritePlanner, type WritePlan } from './write-planner.ts'
-
-/** How long a stopping task lets its last transaction run. */
-const STOP_GRACE_MS = 2000
 
 interface Write {
   readonly record: SinkRecord
@@ -51,10 +47,7 @@ export class JdbcSinkTask implements SinkTask {
     this.#badRecords = new BadRecords(properties, context, 'reports')
     for (const warning of this.#database.target.warnings) warnOnce(context, warning)
     this.#closed.signal.addEventListener('abort', () => this.#database.close())
-    context.signal.addEventListener('abort', () => {
-      const timer = setTimeout(() => this.stop(), STOP_GRACE_MS).unref()
-      this.#closed.signal.addEventListener('abort', () => clearTimeout(timer))
-    })
+    this.#database.closeSoonAfter(context.signal)
     // A wrong password fails the task now. An unavailable server is retried when records arrive.
     await this.#database.session().catch((error: unknown) => {
       if (!context.signal.aborted && !this.#database.isTransient(error)) throw error

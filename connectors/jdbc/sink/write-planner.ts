@@ -19,6 +19,7 @@ import type { SinkValues } from './sink-settings.ts'
 
 const MAX_TOPICS = 1000
 const MAX_PLANS_PER_TOPIC = 16
+const PRIMITIVE_ELEMENTS = /^(?:INT|FLOAT|BOOLEAN|STRING)/
 
 /** How the records of one topic with one pair of schemas are written. */
 export interface WritePlan {
@@ -82,7 +83,7 @@ export class WritePlanner {
   async plan(record: SinkRecord, session: Session): Promise<WritePlan | null> {
     const fields = fieldsOf(record, this.#values)
     // An unsupported type is a clearer error than the missing column that it would cause.
-    for (const field of fields) this.#encoders.encoderOf(field)
+    await this.#encoders.prepare(fields, session)
     const table = this.#tableOf(record.topic, session)
     if (this.#values['quote.sql.identifiers'].toLowerCase() === 'never') {
       await this.#original.checkUnquoted(session, [table.name, ...fields.map(({ name }) => name)])
@@ -254,7 +255,14 @@ export class WritePlanner {
     isCompared: boolean,
     session: Session,
   ): Promise<string | null> {
-    const { name, schema, type, unconverted } = column
+    const { name, schema, type, typeName, unconverted, complex } = column
+    const { hasComplexTypes } = this.#encoders
+    // With complex types, the original casts to these.
+    if (hasComplexTypes && (complex === 'hstore' || /^_(?:uuid|jsonb?)$/.test(typeName)))
+      return null
+    if (!hasComplexTypes && schema.type === 'ARRAY' && !PRIMITIVE_ELEMENTS.test(type)) {
+      return `An array of ${type} is written to the column ${name} of ${table} here, but the original writes only arrays of numbers, booleans and strings`
+    }
     // PostgreSQL can parse the string, if the original sends it without a type.
     const mayBeParsed = unconverted === 'STRING' && this.#database.target.kind === 'postgres'
     if (unconverted !== undefined && !mayBeParsed) {

@@ -164,10 +164,23 @@ export class PolledQuery {
     // Line breaks end any comment in the user's SQL.
     const cursor = await session.openCursor(parts.join('\n'), values['batch.max.rows'])
     if (this.#mapping?.isFor(cursor.columns) !== true) {
-      this.#mapping = new RowMapping(table?.name ?? null, cursor.columns, values, database)
-      for (const { name, type, difference } of cursor.columns) {
-        const column = `The column ${name} of ${this.description}`
-        if (type === null) warnOnce(context, `${column} has an unsupported type and is omitted`)
+      const describe = (name: string): string => `The column ${name} of ${this.description}`
+      this.#mapping = new RowMapping(
+        table?.name ?? null,
+        cursor.columns,
+        values,
+        database,
+        (name) =>
+          warnOnce(
+            context,
+            `${describe(name)} has a nested array, whose elements are read as null`,
+          ),
+      )
+      for (const { name, difference } of cursor.columns) {
+        const column = describe(name)
+        if (this.#mapping.schema.field(name) === null) {
+          warnOnce(context, `${column} has an unsupported type and is omitted`)
+        }
         if (difference !== undefined) rejectDifference(context, `${column} ${difference}`)
       }
     }

@@ -8,7 +8,6 @@ import {
 } from '../../../connect/api/data/logical.ts'
 import { Schema } from '../../../connect/api/data/schema.ts'
 import { Struct } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { splitDays } from '../../../src/base/dates/calendar.ts'
 import { isInt64 } from '../../../src/base/int64.ts'
@@ -16,6 +15,7 @@ import type { Database } from '../database.ts'
 import { UNSET_SCALE, type Cell, type ResultColumn, type Row, type ValueType } from '../dialect.ts'
 import { dateTextOf, epochMicrosOf, epochNanosOf, type Timestamp } from '../sql-calendar.ts'
 import { UTC } from '../../common/time-zone.ts'
+import { complexConverter, type Converter, type Decode } from './complex-columns.ts'
 import type { SourceValues } from './source-settings.ts'
 
 const MAX_INTEGER_DIGITS = 18
@@ -24,9 +24,6 @@ const INFINITIES = new Map<Cell, Instant>([
   ['infinity', new Instant(9_223_372_036_825_200_000n)],
   ['-infinity', new Instant(-9_223_372_036_832_400_000n)],
 ])
-
-type Decode = (cell: Exclude<Cell, null>) => Value
-type Converter = readonly [schema: Schema, decode: Decode]
 
 interface MappedField extends Pick<ResultColumn, 'name' | 'normalize'> {
   readonly index: number
@@ -45,13 +42,24 @@ export class RowMapping {
     columns: readonly ResultColumn[],
     values: SourceValues,
     database: Database,
+    onNestedArray: (column: string) => void,
   ) {
     this.#signature = JSON.stringify(columns)
     this.#fields = columns.flatMap((column, index) => {
       const type = column.type === 'NUMERIC' ? numericTypeOf(column, values) : column.type
-      if (type === null) return []
-      const [required, decode] = converterOf(type, column, values, database)
-      const schema = required.with({ optional: column.isOptional })
+      const scalarConverter = (scalar: ValueType): Converter =>
+        converterOf(scalar, column, values, database)
+      const complex = values['sql.complex.types.enable']
+        ? complexConverter(column, {
+            hstoreMode: values['hstore.handling.mode'].toLowerCase(),
+            scalarConverter,
+            onNestedArray: () => onNestedArray(column.name),
+          })
+        : null
+      const converter = complex ?? (type === null ? null : scalarConverter(type))
+      if (converter === null) return []
+      const [base, decode] = converter
+      const schema = base.with({ optional: column.isOptional || base.isOptional })
       return [{ name: column.name, normalize: column.normalize, index, schema, decode }]
     })
     const fields = this.#fields.map((field) => ({ name: field.name, schema: field.schema }))

@@ -4,6 +4,7 @@ import { invalidValue, type ConfigValue } from '../../../src/base/config-value.t
 import { ConnectorSettings, type SettingProblem } from '../../../connect/api/connector-settings.ts'
 import {
   CONNECTION_SETTINGS,
+  complexTypeWarnings,
   connectionProblems,
   CREDENTIALS_PROVIDER,
   ORIGINAL,
@@ -144,6 +145,17 @@ const SETTINGS = {
       '(case insensitive) [connect_logical, micros_long, micros_string, micros_iso_datetime_string, nanos_long, nanos_string, nanos_iso_datetime_string]',
     documentation: 'The representation of timestamps. connect_logical keeps only milliseconds.',
   },
+  'sql.complex.types.enable': {
+    type: 'boolean',
+    default: false,
+    documentation: "Whether PostgreSQL's arrays are read, and JSON columns get a logical type.",
+  },
+  'hstore.handling.mode': {
+    type: 'string',
+    default: 'none',
+    valid: '(case insensitive) [none, map, json]',
+    documentation: 'With sql.complex.types.enable, how hstore columns are read. none omits them.',
+  },
   'validate.non.null': {
     type: 'boolean',
     default: true,
@@ -184,6 +196,7 @@ export type SourceValues = ValuesOf<typeof SETTINGS>
 
 export const sourceSettings = new ConnectorSettings({
   ...ORIGINAL,
+  removed: { ...ORIGINAL.removed, 'hstore.handling.mode': null },
   settings: SETTINGS,
   families: ['connection.*'],
   ineffective: [
@@ -199,6 +212,10 @@ export const sourceSettings = new ConnectorSettings({
     ...combinationProblems(values),
   ],
   rejectedByOriginal: tableSelectionProblems,
+  warn: (values) =>
+    values['hstore.handling.mode'].toLowerCase() !== 'none' && !values['sql.complex.types.enable']
+      ? ['hstore.handling.mode has no effect without sql.complex.types.enable=true']
+      : complexTypeWarnings(values),
 })
 
 /** Empty if the connector copies tables. */

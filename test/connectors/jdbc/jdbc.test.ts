@@ -12,6 +12,7 @@ import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
 import { debeziumSinkCases, startDebeziumCopy } from '../debezium-jdbc/debezium-sink-cases.ts'
 import { chaosSinkCases } from './chaos-sink-cases.ts'
+import { complexTypeCases } from './complex-type-cases.ts'
 import { connectionCases, writeCertificates, type CertificateFiles } from './connection-cases.ts'
 import { sampleCases } from './sample-cases.ts'
 import { postgresSinkCases, sinkCases } from './sink-cases.ts'
@@ -111,6 +112,9 @@ describe('JDBC connectors', () => {
   })
   describe.concurrent('sink in strict mode', () => {
     strictCases(get('postgresql'), get('mysql'))
+  })
+  describe.concurrent('sql.complex.types.enable', () => {
+    complexTypeCases(get('postgresql'))
   })
   describe.concurrent('samples', () => {
     sampleCases(get('postgresql'), get('mysql'), get('mariadb'))

@@ -15,7 +15,13 @@ const MICROS = new Schema('INT64', { name: 'io.debezium.time.MicroTimestamp' })
 const ZONED = new Schema('STRING', { name: 'io.debezium.time.ZonedTimestamp' })
 const NO_DIFFERENCE = { differences: [], deadLetters: [], error: '' }
 
-function sinkCase(db: TestDatabase, table: string, schema: Schema, field: Value, settings = {}) {
+export function sinkCase(
+  db: TestDatabase,
+  table: string,
+  schema: Schema,
+  field: Value,
+  settings = {},
+) {
   const value = structOf(['c', schema, field])
   return {
     sink: 'io.confluent.connect.jdbc.JdbcSinkConnector',
