@@ -110,7 +110,8 @@ export class TargetTables {
     const rows = changes.map((change) =>
       valuesOf(change).map((value, index) => {
         const { bind } = types[index] as ColumnType
-        return value === null || bind === undefined ? (value as Parameter) : bind(value)
+        if (value === null || bind === undefined) return value as Parameter
+        return forField(fields[index] as Field, () => bind(value))
       }),
     )
     const columns = fields.map((field, index): WrittenColumn => {
@@ -209,17 +210,18 @@ export class TargetTables {
   }
 
   #definitionOf(name: string, field: Field, isKey: boolean, isOptional: boolean): string {
-    const { sql, literal } = this.#typeOf(field, isKey)
+    const type = this.#typeOf(field, isKey)
+    const sql = forField(field, type.sql)
     const { defaultValue } = field.schema
-    const initial = defaultValue === null ? null : literal(defaultValue)
+    const initial = defaultValue === null ? null : forField(field, () => type.literal(defaultValue))
     const constraint = `${initial === null ? '' : `DEFAULT ${initial} `}${isOptional ? '' : 'NOT '}NULL`
-    if (sql().endsWith(',-1)')) {
+    if (sql.endsWith(',-1)')) {
       warnOnce(
         this.#context,
-        `As in the original, the column ${name} is declared as ${sql()}, which rounds to tens or is rejected. Create the column beforehand.`,
+        `As in the original, the column ${name} is declared as ${sql}, which rounds to tens or is rejected. Create the column beforehand.`,
       )
     }
-    return `${this.#identifier(name)} ${sql()} ${constraint}`
+    return `${this.#identifier(name)} ${sql} ${constraint}`
   }
 
   #typeOf({ name, schema }: Field, isKey: boolean): ColumnType {
@@ -238,6 +240,14 @@ export class TargetTables {
   #identifier(name: string, isQuoted = this.#values['quote.identifiers']): string {
     if (name.includes('\0')) throw new DataError(`${JSON.stringify(name)} is not a valid name`)
     return !isQuoted && PLAIN_NAME.test(name) ? name : this.#database.dialect.quote(name)
+  }
+}
+
+function forField<T>({ name }: Field, convert: () => T): T {
+  try {
+    return convert()
+  } catch (error) {
+    throw error instanceof DataError ? new DataError(`Field ${name}: ${error.message}`) : error
   }
 }
 
