@@ -47,6 +47,13 @@ type Replacement = Pick<MappedColumn<never>, 'type' | 'defaultValue'>
 /** Returns null for a column that it does not convert. */
 type Converter = (candidate: Candidate) => Replacement | null
 
+/** Debezium passes a converter the binlog's signed value, and then reads at most 32 bits. */
+const INTEGER_BITS: Partial<Record<Column['type'], number>> = {
+  tinyint: 8,
+  smallint: 16,
+  mediumint: 24,
+}
+
 /** Applies `converters`. The first converter that accepts a column converts it. */
 export class ColumnConverters {
   readonly #converters: readonly Converter[]
@@ -96,9 +103,8 @@ function jdbcSinkConverter(options: Properties, context: PluginContext): Convert
   const real: ColumnType<Cell> = values['treat.real.as.double']
     ? { schema: FLOAT64_SCHEMA, convert: Number, zero: 0 }
     : { schema: FLOAT32_SCHEMA, convert: (cell) => Math.fround(Number(cell)), zero: 0 }
-  const bit = { schema: INT16_SCHEMA, convert: (cell: Cell) => Number(Number(cell) > 0), zero: 0 }
   const kinds = [
-    { name: 'boolean', types: /^boolean$|int$/, typeOf: () => bit },
+    { name: 'boolean', types: /^boolean$|int$/, typeOf: (at: Candidate) => flagType(at, context) },
     { name: 'real', types: /^(?:float|double|real|decimal)$/, typeOf: () => real },
     { name: 'string', types: /char$|^text$/, typeOf: (at: Candidate) => textType(at, context) },
   ] as const
@@ -114,6 +120,22 @@ function jdbcSinkConverter(options: Properties, context: PluginContext): Convert
     )
     return null
   }
+}
+
+function flagType({ id, column }: Candidate, context: PluginContext): ColumnType<Cell> {
+  const bits = column.isUnsigned ? INTEGER_BITS[column.type] : undefined
+  const limit = 2 ** ((bits ?? 32) - 1)
+  const convert = (cell: Cell): number => {
+    const value = Number(cell)
+    if (value >= limit || value < -limit) {
+      rejectDifference(
+        context,
+        `JdbcSinkDataTypesConverter gives 1 for every positive value of ${id}. In ${ORIGINAL}, a large value overflows and can give 0.`,
+      )
+    }
+    return Number(value > 0)
+  }
+  return { schema: INT16_SCHEMA, convert, zero: 0 }
 }
 
 function textType({ id, column }: Candidate, context: PluginContext): ColumnType<Cell> {
