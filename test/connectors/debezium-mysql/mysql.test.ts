@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe } from 'vitest'
 import { startMysql } from '../../../launch/servers/database-servers.ts'
 import { WorkerPair } from '../support/java-debezium.ts'
+import { compareSignalsWithJava } from '../support/signal-comparison.ts'
+import { createMysql } from '../support/signal-database.ts'
 import { startConnectCluster, type Setup } from './capture.ts'
 import { testServerCrash, testWorkerCrash } from './crash-cases.ts'
 import { compareEventsWithJava, compareTypesWithJava } from './java-comparison.ts'
@@ -13,6 +15,7 @@ import {
 } from './mysql-cases.ts'
 import { testColumnChanges, testPositions, testPurgedBinlog, testValues } from './shared-cases.ts'
 import { compareStrictMode } from './strict-cases.ts'
+import { testSignals } from './signal-cases.ts'
 
 let running: Setup
 const setup = () => running
@@ -36,6 +39,7 @@ testBinlogFormats(setup)
 testFailures(setup)
 testTls(setup)
 testWorkerCrash(setup)
+testSignals(setup)
 
 describe('beside a Java worker', () => {
   let workers: WorkerPair
@@ -45,6 +49,10 @@ describe('beside a Java worker', () => {
   })
   afterAll(() => workers.stop())
 
+  compareSignalsWithJava(
+    () => workers,
+    (name) => createMysql(running.server, name),
+  )
   compareTypesWithJava(withJava)
   compareEventsWithJava(withJava)
   compareStrictMode(withJava)

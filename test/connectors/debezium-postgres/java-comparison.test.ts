@@ -7,6 +7,8 @@ import { startPostgres } from '../../../launch/servers/database-servers.ts'
 import type { ExternalServer } from '../../../launch/servers/external-server.ts'
 import { WorkerPair, type ConnectorPair } from '../support/java-debezium.ts'
 import { differencesBetween, valueAt } from '../support/record-differences.ts'
+import { compareSignalsWithJava } from '../support/signal-comparison.ts'
+import { createPostgres } from '../support/signal-database.ts'
 import {
   createDefaultsTable,
   createTypesTable,
@@ -186,6 +188,10 @@ describe('the records equal those of Java Debezium', () => {
 })
 
 compareStrictMode(() => [server, workers])
+compareSignalsWithJava(
+  () => workers,
+  (name) => createPostgres(server, name),
+)
 
 test('the comparison reports the fields that differ between the two workers', async () => {
   await using directory = await mkdtempDisposable(join(tmpdir(), 'kafkette-lines-'))

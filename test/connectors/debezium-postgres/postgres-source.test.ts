@@ -6,6 +6,7 @@ import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { createConnector, waitUntil } from '../../support/fixture/connector-runs.ts'
 import { localize, samplesOf } from '../support/samples.ts'
 import { CLASS_NAME, Database, WAIT } from './database.ts'
+import { testSignals } from './signal-cases.ts'
 import { enableTls, STREAMS, TLS_CASES, tlsSettings } from './tls-cases.ts'
 
 type Settings = Record<string, string>
@@ -520,6 +521,11 @@ describe.concurrent('while Kafka and PostgreSQL are up', () => {
     await request('DELETE', `connectors/${name}`)
   })
 })
+
+testSignals(
+  () => k,
+  () => server,
+)
 
 test('killing PostgreSQL, a broker and the worker mid-stream loses nothing', async () => {
   const database = await start('kills', TABLE, {
