@@ -215,16 +215,18 @@ export function compareSignalsWithJava(
       async (side) => new SignalRun(side, await create(`signals_${side.name}`)),
     )
     await using cleanup = new AsyncDisposableStack()
-    cleanup.defer(async () => void (await Promise.allSettled([runs.java.remove(), runs.ours.remove()])))
-      const progress = await workers().onBoth((side) => playSqlSignals(runs[side.name]))
+    cleanup.defer(
+      async () => void (await Promise.allSettled([runs.java.remove(), runs.ours.remove()])),
+    )
+    const progress = await workers().onBoth((side) => playSqlSignals(runs[side.name]))
 
-      const { isPostgres } = runs.ours.database
-      // InnoDB's estimate of the number of rows changes in the background.
-      const estimates = isPostgres
-        ? []
-        : [/additional_data\.(?:total_rows|total_chunks|chunk_index)$/]
-      const estimate = isPostgres ? {} : { incremental_snapshot_total_rows: expect.any(String) }
-      expect(progress.ours).toEqual({ ...progress.java, ...estimate })
-      await expectSameTables(runs, ['notes', 'signals', 'a', 'b', 'keyless', 'later'], estimates)
+    const { isPostgres } = runs.ours.database
+    // InnoDB's estimate of the number of rows changes in the background.
+    const estimates = isPostgres
+      ? []
+      : [/additional_data\.(?:total_rows|total_chunks|chunk_index)$/]
+    const estimate = isPostgres ? {} : { incremental_snapshot_total_rows: expect.any(String) }
+    expect(progress.ours).toEqual({ ...progress.java, ...estimate })
+    await expectSameTables(runs, ['notes', 'signals', 'a', 'b', 'keyless', 'later'], estimates)
   })
 }
