@@ -4,6 +4,7 @@ import { startCluster } from '../../../fixture/index.ts'
 import { mongoUri, startMongo } from '../../../launch/servers/database-servers.ts'
 import type { Setup } from './capture.ts'
 import { testAgainstJava } from './java-comparison.ts'
+import { testSignals } from './signal-cases.ts'
 import { testCrashes, testSource } from './source-cases.ts'
 
 let setup: Setup
@@ -43,6 +44,10 @@ describe('compared with Debezium 3.6.1', () => {
 
 describe('the source', () => {
   testSource(() => setup)
+})
+
+describe('signals', () => {
+  testSignals(() => setup)
 })
 
 describe('crashes', () => {

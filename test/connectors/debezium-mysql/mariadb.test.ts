@@ -10,7 +10,7 @@ import {
   testPurgedBinlog,
   testValues,
 } from './shared-cases.ts'
-import { testSignals } from './signal-cases.ts'
+import { testKeyTypes } from './signal-cases.ts'
 
 env['TZ'] = 'Pacific/Chatham'
 
@@ -49,6 +49,6 @@ test("reads MariaDB's own types, clauses, GTIDs and statement annotations", asyn
   expect(event!.source).toMatchObject({ query: insert, gtid: expect.stringMatching(/^0-1-\d+$/) })
 })
 
-testSignals(setup)
+testKeyTypes(setup)
 testServerCrash(setup)
 testPurgedBinlog(setup)

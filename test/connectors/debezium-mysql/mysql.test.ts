@@ -15,7 +15,7 @@ import {
 } from './mysql-cases.ts'
 import { testColumnChanges, testPositions, testPurgedBinlog, testValues } from './shared-cases.ts'
 import { compareStrictMode } from './strict-cases.ts'
-import { testSignals } from './signal-cases.ts'
+import { testKeyTypes, testSignalCrash } from './signal-cases.ts'
 
 let running: Setup
 const setup = () => running
@@ -39,7 +39,8 @@ testBinlogFormats(setup)
 testFailures(setup)
 testTls(setup)
 testWorkerCrash(setup)
-testSignals(setup)
+testKeyTypes(setup)
+testSignalCrash(setup)
 
 describe('beside a Java worker', () => {
   let workers: WorkerPair

@@ -19,10 +19,17 @@ const KEY_TYPES = [
   ['year', '2000', '2155', '1901'],
 ] as const
 
+export function testKeyTypes(setup: () => Setup): void {
+  testChunkKeys(
+    () => setup().k,
+    (name) => createMysql(setup().server, name),
+    KEY_TYPES,
+  )
+}
+
 /** This kills the worker, so no other case may be running. */
-export function testSignals(setup: () => Setup): void {
+export function testSignalCrash(setup: () => Setup): void {
   const cluster = () => setup().k
   const create = (name: string) => createMysql(setup().server, name)
-  testChunkKeys(cluster, create, KEY_TYPES)
-  testSnapshotCrash(cluster, () => createSqlTables(create))
+  testSnapshotCrash(cluster, () => createSqlTables(cluster(), create))
 }

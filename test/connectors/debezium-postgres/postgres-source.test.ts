@@ -6,7 +6,7 @@ import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { createConnector, waitUntil } from '../../support/fixture/connector-runs.ts'
 import { localize, samplesOf } from '../support/samples.ts'
 import { CLASS_NAME, Database, WAIT } from './database.ts'
-import { testSignals } from './signal-cases.ts'
+import { ABSENT_STANDBY, testSignals } from './signal-cases.ts'
 import { enableTls, STREAMS, TLS_CASES, tlsSettings } from './tls-cases.ts'
 
 type Settings = Record<string, string>
@@ -32,6 +32,7 @@ beforeAll(async () => {
     'timezone=Asia/Kathmandu',
     'datestyle=German',
     'wal_sender_timeout=4s',
+    ...ABSENT_STANDBY,
   ])
   await enableTls(server)
   await Database.main(server).run(`CREATE USER reader REPLICATION PASSWORD '${PASSWORD}'`)

@@ -1,7 +1,18 @@
+import { expect, test } from 'vitest'
 import type { Cluster } from '../../../fixture/index.ts'
 import type { ExternalServer } from '../../../launch/servers/external-server.ts'
-import { createSqlTables, testChunkKeys, testSnapshotCrash } from '../support/signal-cases.ts'
-import { createPostgres } from '../support/signal-database.ts'
+import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import {
+  createSqlTables,
+  deliveriesOf,
+  start,
+  testChunkKeys,
+  testSnapshotCrash,
+} from '../support/signal-cases.ts'
+import { countNotes, createPostgres } from '../support/signal-database.ts'
+
+/** A transaction with synchronous_commit=on is then streamed, but stays invisible. */
+export const ABSENT_STANDBY = ['synchronous_standby_names=absent', 'synchronous_commit=local']
 
 const KEY_TYPES = [
   ['int', '0', '2147483647', '-2147483648'],
@@ -20,5 +31,38 @@ const KEY_TYPES = [
 export function testSignals(cluster: () => Cluster, server: () => ExternalServer): void {
   const create = (name: string) => createPostgres(server(), name)
   testChunkKeys(cluster, create, KEY_TYPES)
-  testSnapshotCrash(cluster, () => createSqlTables(create))
+  testSnapshotCrash(cluster, () => createSqlTables(cluster(), create))
+
+  test('an incremental snapshot waits for a streamed transaction, and survives a reconnect', async () => {
+    const [k, database] = [cluster(), await create('invisible')]
+    const { name } = database
+    const backends = (text: string) =>
+      `FROM pg_stat_activity WHERE datname = '${name}' AND pid <> pg_backend_pid() AND query LIKE '%${text}%'`
+    const isComplete = async () => (await countNotes(k, name, 'COMPLETED')) > 0
+    await database.sql(
+      'CREATE TABLE t (id int PRIMARY KEY, version int); INSERT INTO t VALUES (1, 0)',
+    )
+    await start(k, database)
+    const update = database.sql('SET synchronous_commit = on; UPDATE t SET version = 1')
+    await waitWhileRunning(k, name, async () => (await deliveriesOf(k, database)).length > 0)
+
+    await database.signal(['load', 'execute-snapshot', { 'data-collections': ['public.t'] }])
+    await waitWhileRunning(k, name, async () => {
+      const ended = await database.sql(
+        `SELECT pg_terminate_backend(pid) ${backends('txid_snapshot_xip')}`,
+      )
+      return ended.length > 0 || (await isComplete())
+    })
+    await database.sql(`SELECT pg_cancel_backend(pid) ${backends('SET version')}`)
+    await update
+    await waitWhileRunning(k, name, isComplete)
+
+    await expect
+      .poll(() => deliveriesOf(k, database))
+      .toMatchObject([
+        { version: 1, isRead: false },
+        { version: 1, isRead: true },
+      ])
+    await k.connect.remove(name)
+  })
 }

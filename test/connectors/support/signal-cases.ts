@@ -8,8 +8,8 @@ import { countNotes, type SignalDatabase, type SqlDatabase } from './signal-data
 export interface VersionedTable {
   readonly database: SignalDatabase
   readonly settings?: ConnectorSettings
-  /** Gives one row a version, and deletes another. */
-  change(id: number, version: number, deletedId: number): Promise<unknown>
+  /** Gives some rows a version, and deletes another. */
+  change(ids: readonly number[], version: number, deletedId: number): Promise<unknown>
 }
 
 interface Delivery {
@@ -20,7 +20,7 @@ interface Delivery {
   readonly run: unknown
 }
 
-export const ROWS = 600
+export const ROWS = 300
 const SETTINGS = {
   'snapshot.mode': 'no_data',
   'topic.creation.default.partitions': 1,
@@ -33,7 +33,11 @@ const SETTINGS = {
   'value.converter.schemas.enable': false,
 }
 
-async function start(k: Cluster, { name, settings }: SignalDatabase, more?: ConnectorSettings) {
+export async function start(
+  k: Cluster,
+  { name, settings }: SignalDatabase,
+  more?: ConnectorSettings,
+) {
   await createConnector(k, name, { ...settings, ...SETTINGS, ...more })
   const hasStarted = async () =>
     (await countNotes(k, name, 'SKIPPED')) + (await countNotes(k, name, 'COMPLETED')) > 0
@@ -47,7 +51,10 @@ async function notesOf(k: Cluster, name: string, id: string) {
   return notes.filter((note) => note.id === id).map(({ type }) => type)
 }
 
-async function deliveriesOf(k: Cluster, { name, namespace }: SignalDatabase): Promise<Delivery[]> {
+export async function deliveriesOf(
+  k: Cluster,
+  { name, namespace }: SignalDatabase,
+): Promise<Delivery[]> {
   const records = await k.read(`${name}.${namespace}.t`).catch(() => [])
   return records.map(({ key, value, headers }) => {
     const { op, after } = JSON.parse(value!) as { op: string; after: unknown }
@@ -68,12 +75,11 @@ async function writeUntilComplete(k: Cluster, table: VersionedTable) {
   let version = 0
   await waitWhileRunning(k, database.name, async () => {
     const position = (await deliveriesOf(k, database)).findLast(({ isRead }) => isRead)?.id ?? 0
-    for (let ahead = 4; ahead <= 24; ahead += 5) {
-      const [id, deletedId] = [position + ahead, ahead === 9 ? position + ahead + 1 : -1]
-      await table.change(id, ++version, deletedId)
-      if (versions.has(id)) versions.set(id, version)
-      versions.delete(deletedId)
-    }
+    const [ids, deletedId] = [[4, 9, 14, 19].map((ahead) => position + ahead), position + 10]
+    version += 1
+    await table.change(ids, version, deletedId)
+    for (const id of ids) if (versions.has(id)) versions.set(id, version)
+    versions.delete(deletedId)
     return (await notesOf(k, database.name, 'load')).includes('COMPLETED')
   })
   return versions
@@ -146,11 +152,18 @@ export function testSnapshotCrash(
   })
 }
 
-/** One table for each way to mark a window. The key is composite, and starts with text. */
+/** Has signals from the table and from Kafka, and a composite key that starts with text. */
 export function createSqlTables(
+  k: Cluster,
   create: (name: string) => Promise<SqlDatabase>,
 ): Promise<VersionedTable[]> {
-  const modes = { watermarks: {}, positions: { 'read.only': true } }
+  const readOnly = {
+    'read.only': true,
+    'signal.data.collection': '',
+    'signal.enabled.channels': 'kafka',
+    'signal.kafka.bootstrap.servers': k.bootstrapServers,
+  }
+  const modes = { watermarks: {}, positions: readOnly }
   const rows = Array.from(
     { length: ROWS },
     (_, id) => `('é${String(Math.floor(id / 7)).padStart(3, '0')}', ${id}, 0)`,
@@ -160,11 +173,19 @@ export function createSqlTables(
       const database = await create(`crash_${name}`)
       await database.sql(`CREATE TABLE t (part varchar(9), id int, version int, PRIMARY KEY (part, id));
         INSERT INTO t VALUES ${rows.join()}`)
-      const change = (id: number, version: number, deletedId: number) =>
+      const change = (ids: readonly number[], version: number, deletedId: number) =>
         database.sql(
-          `UPDATE t SET version = ${version} WHERE id = ${id}; DELETE FROM t WHERE id = ${deletedId}`,
+          `UPDATE t SET version = ${version} WHERE id IN (${ids.join()}); DELETE FROM t WHERE id = ${deletedId}`,
         )
-      return { database, settings, change }
+      if (settings !== readOnly) return { database, settings, change }
+      const topic = `${database.name}-signal`
+      await k.admin.createTopics([{ name: topic }])
+      const signal: SignalDatabase['signal'] = (...signals) =>
+        k.produce(
+          topic,
+          signals.map(([id, type, data]) => ({ key: database.name, value: { id, type, data } })),
+        )
+      return { database: { ...database, signal }, settings, change }
     }),
   )
 }

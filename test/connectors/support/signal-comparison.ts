@@ -48,7 +48,7 @@ export class SignalRun<Database extends SignalDatabase> {
     }, WAIT)
   }
 
-  /** Once a marker has come through the stream, all earlier watermarks have too. */
+  /** Once a marker has come through the stream, the last watermark has been written. */
   async drain(id: string): Promise<void> {
     const { name, namespace } = this.database
     await this.database.signal([id, 'log', { message: 'drained' }])
@@ -58,8 +58,8 @@ export class SignalRun<Database extends SignalDatabase> {
     }, WAIT)
   }
 
-  /** Waits for an offset that has the key of a chunk's last row. */
-  progress(): Promise<Record<string, unknown>> {
+  /** Waits for an offset of the signal `id` whose last key ends in these hexadecimal digits. */
+  progress(id: string, ending: string): Promise<Record<string, unknown>> {
     return vi.waitFor(async () => {
       const path = `connectors/${this.database.name}/offsets`
       const { offsets } = (await this.#side.request('GET', path)) as {
@@ -67,7 +67,10 @@ export class SignalRun<Database extends SignalDatabase> {
       }
       const entries = Object.entries(offsets[0]?.offset ?? {})
       const own = Object.fromEntries(entries.filter(([name]) => name.startsWith('incremental')))
-      expect(own['incremental_snapshot_primary_key']).toMatch(/^aced000575/)
+      expect(own).toMatchObject({
+        incremental_snapshot_correlation_id: id,
+        incremental_snapshot_primary_key: expect.stringMatching(`${ending}$`),
+      })
       return JSON.parse(this.#normalize(JSON.stringify(own))) as Record<string, unknown>
     }, WAIT)
   }
@@ -76,7 +79,11 @@ export class SignalRun<Database extends SignalDatabase> {
   async read(table: string): Promise<ChangeRecord[]> {
     const { name, namespace } = this.database
     const topic = table === 'notes' ? `${name}.notes` : `${name}.${namespace}.${table}`
-    const text = this.#normalize(JSON.stringify(await this.#side.cluster.read(topic)))
+    // A marker may come before or after the last watermark, which follows COMPLETED.
+    const records = (await this.#side.cluster.read(topic)).filter(
+      ({ value }) => !value?.includes('drained'),
+    )
+    const text = this.#normalize(JSON.stringify(records))
     return (JSON.parse(text) as ReadRecord[]).map(parseRecord)
   }
 
@@ -94,6 +101,8 @@ export class SignalRun<Database extends SignalDatabase> {
         .replaceAll(this.database.name, 'NAME')
         .replaceAll(/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g, 'UUID')
         .replaceAll(/(?<=WindowTimestamp\W+)\d[\d:.T-]+Z/g, 'TIME')
+        // Java may start a blocking snapshot before or after the signal's commit.
+        .replaceAll(/(?<=snapshot\W+(?:first|true|last)[^}]*thread\W+:)\d+/g, 'null')
         // Java lists the tables of an initial snapshot in hash order.
         .replaceAll(/(?<=Initial Snapshot[^}]*data_collections\W+)\w[\w.,]+/g, (list) =>
           list.split(',').toSorted().join(),
@@ -159,7 +168,7 @@ async function playSqlSignals(run: SignalRun<SqlDatabase>): Promise<Record<strin
 
   const paused = run.about(['b', 'bare', 'a'], run.filtered('a', "v <> 'x'"))
   await database.signal(['paused', 'execute-snapshot', paused], ['p', 'pause-snapshot', {}])
-  const progress = await run.progress()
+  const progress = await run.progress('paused', '0002')
   await database.signal(['s', 'stop-snapshot', run.about(['bare'])], ['r', 'resume-snapshot', {}])
   await run.waitFor('COMPLETED', 3)
   await run.drain('second')
