@@ -102,9 +102,11 @@ export class BinlogStream {
 
   /** Whether all transactions before a position have been processed. */
   hasReached({ file, position }: BinlogPosition): boolean {
-    const last = this.#lastEvent
-    if (this.#transaction !== null) return false
-    return last.file === file ? last.end >= position : isLaterFile(last.file, file)
+    const last = { file: this.#lastEvent.file, position: this.#lastEvent.end }
+    // A dump by GTID starts at the top of a file, and omits the transactions before the offset.
+    const isReached = (at: BinlogPosition): boolean =>
+      at.file === file ? at.position >= position : isLaterFile(at.file, file)
+    return this.#transaction === null && (isReached(last) || isReached(this.#position))
   }
 
   /** The `source` of a record of an incremental or blocking snapshot, at the stream's position. */

@@ -86,9 +86,12 @@ export class Snapshot {
       this.#stream = stream
       this.#incomplete = this.#complete = this.#emitter.offset ?? {}
       await this.#publish(reader, this.#inListOrder(this.#catalog.tables), selection)
-    } finally {
-      reader.close()
+    } catch (error) {
+      // Unread rows would keep the transaction and its metadata locks.
+      reader.socket.destroy()
+      throw error
     }
+    reader.close()
   }
 
   /** Without a selection, only the schema changes are sent. */

@@ -24,8 +24,7 @@ export class KafkaChannel implements SignalChannel {
   readonly #context: SourceTaskContext
   readonly #consumer: Consumer
   readonly #partition: TopicPartition
-  /** The position in the stored source offset, until the consumer has moved there. */
-  #stored: number | null
+  #hasPosition = false
 
   constructor(
     values: SignalValues,
@@ -56,18 +55,18 @@ export class KafkaChannel implements SignalChannel {
       topic: values['signal.kafka.topic'] || `${this.#name}-signal`,
       partition: 0,
     }
-    this.#stored = this.#positionIn(emitter.signalPosition ?? {})
     this.#consumer = new Consumer(settings, context.ports)
     this.#consumer.assign([this.#partition])
   }
 
   async read(): Promise<readonly Signal[]> {
-    const stored = this.#stored
-    if (stored !== null) {
-      const position = await this.#consumer.position(this.#partition)
-      if (stored > position) this.#consumer.seek(this.#partition, stored)
+    if (!this.#hasPosition) {
+      // Unlike `poll`, this rejects if the brokers or the topic cannot be reached.
+      const committed = await this.#consumer.position(this.#partition)
+      const stored = this.#positionIn(this.#emitter.signalPosition ?? {}) ?? 0
+      if (stored > committed) this.#consumer.seek(this.#partition, stored)
       else this.#emitter.signalPosition = null
-      this.#stored = null
+      this.#hasPosition = true
     }
     const records = await this.#consumer.poll(POLL_TIMEOUT_MS)
     return records.flatMap((record) => this.#signalOf(record) ?? [])
@@ -75,8 +74,7 @@ export class KafkaChannel implements SignalChannel {
 
   committed(offset: SourceMap): void {
     const position = this.#positionIn(offset)
-    if (position === null || this.#stored !== null) return
-    if (this.#emitter.signalPosition === null) return
+    if (position === null || !this.#hasPosition || this.#emitter.signalPosition === null) return
     this.#consumer.commitAsync([{ ...this.#partition, offset: position }], (error) => {
       if (error !== null || position !== this.#positionIn(this.#emitter.signalPosition ?? {}))
         return

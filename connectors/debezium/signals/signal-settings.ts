@@ -11,7 +11,7 @@ function channelCheck(name: string, ...known: string[]): (value: ConfigValue) =>
   return (value) => {
     const channel = String(value ?? '')
       .split(',')
-      .find((each) => each !== '' && !known.includes(each))
+      .find((each) => each !== '' && !known.includes(each.toLowerCase()))
     if (channel === undefined) return null
     const reason = channel === 'jmx' ? 'Kafkette has no JMX' : 'it would need a Java class'
     return `Channel "${channel}" in ${name} is not supported, because ${reason}. The channels are ${known.join(', ')}.`
@@ -154,6 +154,10 @@ export function signalWarnings(values: SignalValues): readonly string[] {
   const warnings = (['kafka.topic', 'kafka.bootstrap.servers'] as const)
     .filter((name) => values[`signal.${name}`] !== '' && !channels.includes('kafka'))
     .map((name) => `signal.${name} has no effect, because signal.enabled.channels omits kafka`)
+  for (const channel of [...channels, ...values['notification.enabled.channels']]) {
+    if (channel !== channel.toLowerCase())
+      warnings.push(`Channel "${channel}" has no effect, because its name must be in lower case`)
+  }
   if (table === undefined) return warnings
   if (signalTableOf(values) === null) {
     return [

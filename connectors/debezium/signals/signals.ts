@@ -160,7 +160,7 @@ export class Signals {
     const signal = {
       id: id ?? null,
       type: isClosing ? WINDOW_CLOSE : (type ?? ''),
-      data: data ?? null,
+      data: isClosing ? null : (data ?? null),
     }
     await this.#execute(signal, emit)
     await this.run()

@@ -1,5 +1,14 @@
-import { createSqlTables, testChunkKeys, testSnapshotCrash } from '../support/signal-cases.ts'
-import { createMysql } from '../support/signal-database.ts'
+import { expect, test } from 'vitest'
+import { waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import {
+  createSqlTables,
+  deliveriesOf,
+  start,
+  withKafkaSignals,
+  testChunkKeys,
+  testSnapshotCrash,
+} from '../support/signal-cases.ts'
+import { countNotes, createMysql } from '../support/signal-database.ts'
 import type { Setup } from './capture.ts'
 
 const KEY_TYPES = [
@@ -32,4 +41,23 @@ export function testSignalCrash(setup: () => Setup): void {
   const cluster = () => setup().k
   const create = (name: string) => createMysql(setup().server, name)
   testSnapshotCrash(cluster, () => createSqlTables(cluster(), create))
+
+  test('read.only finishes on an idle server after a restart', async () => {
+    const k = cluster()
+    const database = await withKafkaSignals(k, await create('idle'))
+    const { name } = database
+    await database.sql(
+      'CREATE TABLE t (id int PRIMARY KEY, version int); INSERT INTO t VALUES (1, 0)',
+    )
+    await start(k, database)
+    await k.connect.request('POST', `connectors/${name}/tasks/0/restart`)
+    await waitWhileRunning(k, name, async () => (await countNotes(k, name, 'SKIPPED')) > 0)
+
+    await database.signal(['load', 'execute-snapshot', { 'data-collections': [`${name}.t`] }])
+
+    await expect
+      .poll(() => deliveriesOf(k, database), { timeout: 25_000 })
+      .toMatchObject([{ id: 1, isRead: true }])
+    await k.connect.remove(name)
+  })
 }

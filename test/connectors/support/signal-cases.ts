@@ -152,40 +152,47 @@ export function testSnapshotCrash(
   })
 }
 
+/** Returns the database with a `signal` that produces to Kafka, and read-only settings for it. */
+export async function withKafkaSignals(k: Cluster, database: SqlDatabase): Promise<SqlDatabase> {
+  const topic = `${database.name}-signal`
+  await k.admin.createTopics([{ name: topic }])
+  return {
+    ...database,
+    settings: {
+      ...database.settings,
+      'read.only': true,
+      'signal.data.collection': '',
+      'signal.enabled.channels': 'kafka',
+      'signal.kafka.bootstrap.servers': k.bootstrapServers,
+    },
+    signal: (...rows) =>
+      k.produce(
+        topic,
+        rows.map(([id, type, data]) => ({ key: database.name, value: { id, type, data } })),
+      ),
+  }
+}
+
 /** Has signals from the table and from Kafka, and a composite key that starts with text. */
 export function createSqlTables(
   k: Cluster,
   create: (name: string) => Promise<SqlDatabase>,
 ): Promise<VersionedTable[]> {
-  const readOnly = {
-    'read.only': true,
-    'signal.data.collection': '',
-    'signal.enabled.channels': 'kafka',
-    'signal.kafka.bootstrap.servers': k.bootstrapServers,
-  }
-  const modes = { watermarks: {}, positions: readOnly }
   const rows = Array.from(
     { length: ROWS },
     (_, id) => `('é${String(Math.floor(id / 7)).padStart(3, '0')}', ${id}, 0)`,
   )
   return Promise.all(
-    Object.entries(modes).map(async ([name, settings]) => {
-      const database = await create(`crash_${name}`)
+    ['table', 'kafka'].map(async (channel) => {
+      const created = await create(`crash_${channel}`)
+      const database = channel === 'kafka' ? await withKafkaSignals(k, created) : created
       await database.sql(`CREATE TABLE t (part varchar(9), id int, version int, PRIMARY KEY (part, id));
         INSERT INTO t VALUES ${rows.join()}`)
       const change = (ids: readonly number[], version: number, deletedId: number) =>
         database.sql(
           `UPDATE t SET version = ${version} WHERE id IN (${ids.join()}); DELETE FROM t WHERE id = ${deletedId}`,
         )
-      if (settings !== readOnly) return { database, settings, change }
-      const topic = `${database.name}-signal`
-      await k.admin.createTopics([{ name: topic }])
-      const signal: SignalDatabase['signal'] = (...signals) =>
-        k.produce(
-          topic,
-          signals.map(([id, type, data]) => ({ key: database.name, value: { id, type, data } })),
-        )
-      return { database: { ...database, signal }, settings, change }
+      return { database, change }
     }),
   )
 }
