@@ -44,7 +44,7 @@ export function testSignalCrash(setup: () => Setup): void {
 
   test('read.only finishes on an idle server after a restart', async () => {
     const k = cluster()
-    const database = await withKafkaSignals(k, await create('idle'))
+    const database = await withKafkaSignals(k, await create('quiet'))
     const { name } = database
     await database.sql(
       'CREATE TABLE t (id int PRIMARY KEY, version int); INSERT INTO t VALUES (1, 0)',
