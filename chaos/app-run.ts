@@ -162,7 +162,7 @@ class AppRun {
     const warnings = [
       ...judge.warnings,
       ...(this.#session.supervisor?.warnings ?? []),
-      ...findRiskySettings(this.#traffic.evidence),
+      ...findRiskySettings(this.#traffic.evidence, this.#session.connectors !== null),
     ]
     const outcome: RunOutcome = {
       seed,
@@ -234,6 +234,7 @@ class AppRun {
     const { scenario, faults } = this.#options
     const { outputs, progress, feed } = this.#session
     if (flow !== null && hasKinds(faults)) await this.#checks.warmUp(flow, supervisor)
+    await this.#session.connectors?.awaitSourceOffsets()
     if (this.#judge.violation !== null) return
     await new Schedule({
       ...{ scenario, supervisor, outputs, progress, feed },
@@ -372,6 +373,7 @@ class AppRun {
       evidence: this.#traffic.evidence,
       faults: this.#faults,
       hasRequests,
+      isConnect: this.#session.connectors !== null,
       extras: feed?.extras,
       acceptedMs: workload?.acceptedMs,
       shutdowns: supervisor?.shutdowns,

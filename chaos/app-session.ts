@@ -3,6 +3,7 @@ import { describeRebalances } from '../fixture/internal.ts'
 import { KafketteError } from '../src/base/errors.ts'
 import type { Baseline } from './verdict/baseline.ts'
 import { CatchUp } from './watch/catch-up.ts'
+import { ConnectorApp } from './connect/connector-app.ts'
 import type { RunEnvironment } from './environment.ts'
 import type { HookContext } from './external/hook-command.ts'
 import { InputFeed, type Source } from './input/input-feed.ts'
@@ -14,7 +15,7 @@ import { Progress } from './watch/progress.ts'
 import { quote, type Item } from './record-id.ts'
 import type { ScenarioStep } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
-import { deliveriesOf, inputOf, isInline, isRemote } from './scenario-fields.ts'
+import { connectorAppOf, deliveriesOf, inputOf, isInline, isRemote } from './scenario-fields.ts'
 import type { Input, Scenario } from './scenario.ts'
 import { Supervisor, type SupervisorOptions } from './app/supervisor.ts'
 import type { Traffic } from './watch/traffic.ts'
@@ -26,6 +27,10 @@ const ASSIGNMENT_MS = 2000
 const FINAL_GRACE_MS = 200
 /** Unless the scenario has a timeout: how long a consumer may send no requests at all. */
 const SILENCE_MS = 20_000
+
+/** The sink of a connector is slower to read than most, and connectors work in batches anyway. */
+const CONNECT_POLL_MS = 350
+const CONNECT_BACKLOG = { records: 150, quietMs: 10_000 }
 
 export interface SessionOptions {
   readonly scenario: Scenario
@@ -52,6 +57,7 @@ export class AppSession {
   readonly outputs: Outputs
   readonly progress: Progress
   supervisor: Supervisor | null = null
+  connectors: ConnectorApp | null = null
   feed: InputFeed | null = null
   workload: WorkloadFeed | null = null
   readonly #options: SessionOptions
@@ -83,14 +89,20 @@ export class AppSession {
     const { scenario, environment, clock, timeoutMs, plan, baseline } = this.#options
     const input = inputOf(scenario)
     const firstId = input === null || isGenerated(input) ? plan.firstId : null
+    const app = connectorAppOf(scenario)
+    const connectors =
+      app && new ConnectorApp(app, { cluster: environment.cluster, clock, timeoutMs })
+    this.connectors = connectors
+    await connectors?.prepare(context.run())
     await this.outputs.open(context, (index) => ({
       firstId,
+      needsWholeWords: connectors !== null && input === null,
       isBaseline: baseline === 'learning',
       model: baseline === 'learning' ? null : baseline?.models[index],
       ...(input === null && { assigned: this.#assigned, aliases: this.#aliases }),
     }))
     const env = { ...context.env, ...this.outputs.env }
-    const common = { scenario, environment, clock, timeoutMs }
+    const common = { scenario, environment, clock, timeoutMs, connectors }
     const supervisor = new Supervisor({ ...common, ...supervision, run: context.run(), env })
     this.supervisor = supervisor
     await supervisor.start()
@@ -111,6 +123,7 @@ export class AppSession {
     await this.workload?.close().catch(onError)
     await this.supervisor?.stop(FINAL_GRACE_MS).catch(onError)
     await this.outputs.close().catch(onError)
+    await this.connectors?.stop().catch(onError)
   }
 
   async #awaitConnection(supervisor: Supervisor): Promise<void> {
@@ -139,11 +152,13 @@ export class AppSession {
       this.#assigned.set(assignedId, id)
       this.#aliases.set(id, assignedId)
     }
+    const countBacklog = this.#backlogCounter(() => this.workload?.items ?? [])
     return (this.workload = new WorkloadFeed(scenario.workload, context, {
       clock,
       plan,
       ports,
       onAssigned,
+      isBehind: () => this.connectors !== null && countBacklog() > 0,
     }))
   }
 
@@ -162,16 +177,7 @@ export class AppSession {
     await clock.until(ASSIGNMENT_MS, async () =>
       (await Promise.all(partitions.map(({ partition }) => hasFetched(partition)))).every(Boolean),
     )
-    let [backlog, seen] = [[] as readonly Item[], 0]
-    const countBacklog = (): number => {
-      if (!this.hasRequests || this.outputs.targets.length === 0) return 0
-      this.progress.update()
-      backlog = [...backlog, ...feed.items.slice(seen)].filter(
-        (item) => !this.progress.isDone(item),
-      )
-      seen = feed.items.length
-      return backlog.length
-    }
+    const countBacklog = this.#backlogCounter(() => feed.items)
     const options = { cluster, clock, input, plan, countBacklog }
     const feed: InputFeed = new InputFeed({
       ...options,
@@ -181,12 +187,41 @@ export class AppSession {
     return (this.feed = feed)
   }
 
+  /** Returns a function that counts the unprocessed inputs, or 0 if the input should not slow down. */
+  #backlogCounter(items: () => readonly Item[]): () => number {
+    const { clock } = this.#options
+    let [backlog, seen, progressMs] = [[] as readonly Item[], 0, 0]
+    return () => {
+      if (!this.hasRequests || this.outputs.targets.length === 0) return 0
+      this.progress.update()
+      const before = [...backlog, ...items().slice(seen)]
+      backlog = before.filter((item) => !this.progress.isDone(item))
+      seen = items().length
+      if (backlog.length < before.length) progressMs = clock.nowMs()
+      if (this.connectors === null) return backlog.length
+      // A connector without progress may be waiting for a full batch, which less input would delay.
+      const isSlow =
+        backlog.length > CONNECT_BACKLOG.records &&
+        clock.nowMs() - progressMs < CONNECT_BACKLOG.quietMs
+      return isSlow ? backlog.length : 0
+    }
+  }
+
   #flowOf(source: Source, supervisor: Supervisor): Flow {
     const { scenario, environment, clock, timeoutMs, traffic, onProgress } = this.#options
     const { outputs, progress } = this
     const onWaiting = (text: string): void => onProgress(text, { kind: 'waiting' })
-    const common = { clock, source, timeoutMs, onWaiting }
+    const isConnect = this.connectors !== null
+    const common = {
+      clock,
+      source,
+      timeoutMs,
+      onWaiting,
+      ...(isConnect && { pollMs: CONNECT_POLL_MS }),
+    }
+    // The other topics of a connector have only its offsets, heartbeats and the like.
     const isStage = (topic: string): boolean =>
+      !isConnect &&
       !outputs.targets.some(
         (target) => topic === target.place || (target.covers(topic) && !traffic.fetched.has(topic)),
       )
@@ -194,6 +229,7 @@ export class AppSession {
       ...common,
       environment,
       outputs,
+      isConnect,
       isSingleStage: () => this.hasRequests && ![...traffic.written].some(isStage),
       areStagesDrained: async () => {
         if (!this.hasRequests) return null

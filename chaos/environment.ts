@@ -8,7 +8,14 @@ import { wrapSeed } from './limits.ts'
 import type { Item } from './record-id.ts'
 import type { RecordPosition } from './report.ts'
 import type { Scenario } from './scenario.ts'
-import { aliasesOf, comparisonsOf, deliveriesOf, inputOf, isRemote } from './scenario-fields.ts'
+import {
+  aliasesOf,
+  comparisonsOf,
+  connectorAppOf,
+  deliveriesOf,
+  inputOf,
+  isRemote,
+} from './scenario-fields.ts'
 import type { HeldRecords } from './watch/held-records.ts'
 
 const DEFAULT_BROKERS = 3
@@ -16,6 +23,12 @@ const DEFAULT_PARTITIONS = 3
 const MAX_REPLICAS = 3
 /** The client IDs, group IDs and transactional IDs of Connect workers and their tasks. */
 const CONNECT_IDS = 'connect(or)?($|-)'
+/** The client IDs of Connect tasks. */
+const TASK_IDS = /^connector-(consumer|producer|dlq-producer)-/
+/** Limit the time that each fault of a worker takes. */
+const SESSION_MS = { own: 2000, java: 4000 }
+const HEARTBEAT_MS = 300
+const COMMIT_INTERVAL_MS = 500
 /** MirrorMaker names its clients after the flow, and its group after the source cluster. */
 const MIRROR_IDS = '.*->|.*-mm2($|-)'
 
@@ -40,6 +53,7 @@ export class RunEnvironment {
     const others = links.length > 0 ? `${CONNECT_IDS}|${MIRROR_IDS}` : CONNECT_IDS
     this.#scenario = scenario
     this.appIds = app !== undefined && hasConnect ? new RegExp(`^(?!${others})`) : undefined
+    if (connectorAppOf(scenario) !== null) this.appIds = TASK_IDS
   }
 
   /** The scenario's `cluster`. */
@@ -203,7 +217,10 @@ export class RunEnvironment {
     return true
   }
 
-  /** Returns the records that none of the application's groups has committed past. */
+  /**
+   * Returns the records that none of the application's groups has committed past. Each sink connector
+   * needs every record, so with connectors it returns those that any group has yet to commit.
+   */
   async findUncommitted<T extends RecordPosition>(all: readonly T[]): Promise<readonly T[]> {
     // Nothing delivers the input of a workload again.
     const records = all.filter(({ partition }) => partition >= 0)
@@ -219,11 +236,13 @@ export class RunEnvironment {
       )
     }
     const offsets = await Promise.all((await this.#groups()).map(offsetsOf))
-    return records.filter(({ topic, partition, offset }) =>
-      offsets.every(
+    const isConnect = connectorAppOf(this.#scenario) !== null
+    return records.filter(({ topic, partition, offset }) => {
+      const behind = offsets.filter(
         (each) => (each.get(topicPartitionKey(topic, partition))?.offset ?? 0) <= offset,
-      ),
-    )
+      )
+      return behind.length === offsets.length || (isConnect && behind.length > 0)
+    })
   }
 
   async #groups(): Promise<readonly Group[]> {
@@ -234,7 +253,7 @@ export class RunEnvironment {
   }
 
   #isApp(id: string): boolean {
-    return this.appIds?.test(id) ?? true
+    return connectorAppOf(this.#scenario) !== null || (this.appIds?.test(id) ?? true)
   }
 }
 
@@ -249,7 +268,33 @@ function mainOptions(scenario: Scenario): StartClusterOptions {
   return {
     ...(connectors.length > 0 && { connect: {} }),
     ...cluster,
+    ...(connectorAppOf(scenario) !== null && { connect: workerOptions(scenario) }),
     topics: { ...Object.fromEntries(named.flat().map((name) => [name, {}])), ...scenario.topics },
+  }
+}
+
+function workerOptions(scenario: Scenario): StartClusterOptions['connect'] {
+  const given = scenario.cluster?.connect || {}
+  const session = {
+    'session.timeout.ms': given.java === undefined ? SESSION_MS.own : SESSION_MS.java,
+    'heartbeat.interval.ms': HEARTBEAT_MS,
+  }
+  // With the consumer protocol (KIP-848), the broker has these settings, and a client rejects them.
+  const isClassic = ![given.properties ?? {}, ...(connectorAppOf(scenario)?.connectors ?? [])]
+    .flatMap((settings) => Object.entries(settings))
+    .some(([name, value]) => name.endsWith('group.protocol') && /consumer/i.test(String(value)))
+  const ofConsumers = Object.entries(session).map(
+    ([name, value]) => [`consumer.${name}`, value] as const,
+  )
+  return {
+    ...given,
+    workers: given.workers ?? 2,
+    properties: {
+      ...session,
+      ...(isClassic && Object.fromEntries(ofConsumers)),
+      'offset.flush.interval.ms': COMMIT_INTERVAL_MS,
+      ...given.properties,
+    },
   }
 }
 

@@ -6,6 +6,8 @@
 export { defineScenario } from './validate.ts'
 export { assertScenario, runScenario, type RunOptions } from './run-scenario.ts'
 export { productionFaults, type ProductionFaultOptions } from './faults/production-faults.ts'
+export { connectorFaults, type ConnectorFaultOptions } from './faults/connector-faults.ts'
+export { connectorScenario, type ConnectorScenarioOptions } from './connect/connector-scenario.ts'
 export type { FaultKind } from './faults/fault-kinds.ts'
 export { randomFaults, type RandomFaultKind } from './faults/random-faults.ts'
 export { readRecordsFile } from './input/records-file.ts'

@@ -74,6 +74,8 @@ export interface FaultReport {
   readonly endedMs: number | null
   /** The affected broker, if there is one. */
   readonly broker: number | null
+  /** With connectors as the application: how many records were in flight during the fault. */
+  readonly inFlight?: number
   /** Why the fault did not fire. */
   readonly missed: string | null
 }
@@ -137,6 +139,10 @@ export type Cause =
   | 'marked-before-processing'
   | 'duplicate-input'
   | 'undecodable-input'
+  | 'commit-before-flush'
+  | 'source-offset-ahead'
+  | 'source-ack-before-write'
+  | 'task-replay'
   | 'unknown'
 
 export interface Violation {

@@ -12,7 +12,10 @@ import type { Judge } from './verdict/judge.ts'
 import { mismatchError } from './watch/output-watch.ts'
 import type { FaultReport } from './report.ts'
 import { formatMs, type RunClock } from './run-clock.ts'
+import { isGenerated } from './input/input-records.ts'
+import { inputOf } from './scenario-fields.ts'
 import type { Scenario, ScheduledFault } from './scenario.ts'
+import { BURST_RECORDS } from './faults/firing.ts'
 import { hasKinds, type NumberedFault } from './faults/schedule.ts'
 import type { Supervisor } from './app/supervisor.ts'
 import type { Traffic } from './watch/traffic.ts'
@@ -124,12 +127,24 @@ export class RunChecks {
 
   /** After the last fault: feeds the remaining input, and compares all outputs. */
   async drain({ source, watch }: Flow, supervisor: Supervisor): Promise<void> {
-    const { session, judge, timeoutMs } = this.#options
-    await source.finish()
+    const { scenario, session, judge, timeoutMs } = this.#options
+    const input = inputOf(scenario)
+    const isConnect = session.connectors !== null
+    // Only further input makes a connector write a batch that is not full.
+    if (isConnect && (input === null || isGenerated(input))) {
+      // These show that the connectors still work after the last fault.
+      await source.burst(BURST_RECORDS)
+      await session.workload?.awaitAccepted(source.items.length + 1)
+      await watch.requireInputSoFar()
+    } else await source.finish()
     const { deliveries, isStalled } = await watch.drain()
     if (isStalled) judge.fail('stalled', supervisor.withOutput(describeStall(timeoutMs)))
     judge.checkDeliveries(deliveries)
     if (judge.violation !== null) return
+    const rejecting = deliveries.find((each) => each.deadLettered >= each.delivered.length)
+    if (isConnect && rejecting !== undefined && !rejecting.target.isFinal) {
+      judge.doubt ??= `every record went to a dead letter topic instead of ${rejecting.target.name}; pass --records with input that the connector accepts`
+    }
     const hasCopies = session.feed?.extras.some(({ isAborted }) => !isAborted) === true
     const allowsCopies = ({ target }: Delivery): boolean =>
       !target.isFinal && target.comparison.guarantee !== 'exactly-once'
@@ -166,7 +181,7 @@ export class RunChecks {
       judge.doubt ??= `the application never committed an offset, so no fault could test its commits. ${allowHint('commits')}`
       return
     }
-    if (!hasKinds(faults)) return
+    if (!hasKinds(faults) || session.connectors !== null) return
     const countLag = async (): Promise<number> =>
       (await environment.findUncommitted(feed.items)).length
     if (await clock.until(LAG_MS, async () => (await countLag()) === 0)) return

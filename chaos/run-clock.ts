@@ -57,10 +57,14 @@ export class RunClock {
   }
 
   /** Polls a condition, and returns false after `limitMs`. A rejection counts as not met. */
-  async until(limitMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+  async until(
+    limitMs: number,
+    isMet: () => boolean | Promise<boolean>,
+    everyMs = POLL_MS,
+  ): Promise<boolean> {
     const options = {
       timeoutMs: limitMs,
-      everyMs: POLL_MS,
+      everyMs,
       signal: this.#signal,
       abandonsProbe: true,
     }

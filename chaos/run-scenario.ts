@@ -25,7 +25,7 @@ import type {
   Verdict,
 } from './report.ts'
 import type { NegativeControl, Scenario } from './scenario.ts'
-import { needsBaseline } from './scenario-fields.ts'
+import { connectorAppOf, needsBaseline } from './scenario-fields.ts'
 import { numberFaults } from './faults/schedule.ts'
 import { listFaults, shrinkSchedule } from './shrink-schedule.ts'
 import { duration, fn, scheduleOf } from './validate-faults.ts'
@@ -95,6 +95,9 @@ export async function runScenario<State = unknown>(
   defineScenario(scenario)
   assertValid(optionsSchema, options as unknown, 'options')
   const own = options.html === undefined ? undefined : await createViewer(options.html)
+  for (const text of connectorAppOf(scenario)?.notes ?? []) {
+    options.onProgress?.({ kind: 'log', text, atMs: null })
+  }
   const run = options.negativeControls === true ? runControls : runSeeds
   const { verdict, runs } = await run(scenario, { ...options, viewer: own ?? options.viewer })
   await own?.publish()

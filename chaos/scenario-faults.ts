@@ -41,15 +41,16 @@ export interface FaultTiming {
 }
 
 /**
- * Kills a broker or the application, stops it gracefully, or pauses it, and then brings it back.
- * By default a broker stays away until its leaderships have moved.
+ * Kills a broker, the application or a Connect worker, stops it gracefully, or pauses it, and then
+ * brings it back. By default a broker stays away until its leaderships have moved, and a worker stays
+ * paused until its tasks have.
  */
 export interface ProcessFault extends FaultTiming {
   readonly fault: 'kill' | 'stop' | 'pause'
   /**
-   * `app`, a broker ID, or a selector such as `leaderOf('orders', 0)` or `CONTROLLER`. Default: the
-   * broker that received the triggering request. `app` is the instance that sent that request, or
-   * else the first.
+   * `app`, `worker`, a broker ID, or a selector such as `leaderOf('orders', 0)` or `CONTROLLER`.
+   * Default: the broker that received the triggering request. `app` is the instance that sent that
+   * request, or else the first. `worker` is the worker whose task sent it, or else one with a task.
    */
   readonly target?: string | number
   /** For killing a broker: blocks its replication for 300 ms first, so its last writes are lost. */
@@ -102,6 +103,13 @@ export interface RequestFault extends FaultTiming {
  */
 export interface WorkloadFault extends Omit<FaultTiming, 'for'> {
   readonly fault: 'rebalance' | 'aborted-input' | 'duplicate-input'
+  /** For `rebalance`: removes the Connect workers from their group instead. */
+  readonly target?: 'workers'
+}
+
+/** Restarts the Connect task that sent the triggering request, or else every task. */
+export interface TaskFault extends Omit<FaultTiming, 'for'> {
+  readonly fault: 'restart-task'
 }
 
 /**
@@ -168,6 +176,7 @@ export type ScheduledFault<State = unknown> =
   | MachineFault
   | RequestFault
   | WorkloadFault
+  | TaskFault
   | ErrorFault
   | ClusterFault
   | RollingRestart

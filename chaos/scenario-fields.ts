@@ -1,6 +1,8 @@
 // Reads the fields of a scenario that can be given in several forms.
+import type { ConnectorSettings } from '../fixture/index.ts'
 import type {
   AppCommand,
+  AppConnectors,
   CustomFault,
   DeliveryExpectation,
   Expectation,
@@ -17,8 +19,18 @@ export function inputOf({ input }: Scenario): Input | null {
 }
 
 export function commandOf({ app }: Scenario): AppCommand | null {
-  if (app === undefined || typeof app === 'function') return null
+  if (app === undefined || typeof app === 'function' || 'connectors' in app) return null
   return 'command' in app ? app : { command: app }
+}
+
+/** Null unless the application under test consists of connectors. */
+export function connectorAppOf({ app }: Scenario): AppConnectors | null {
+  return typeof app === 'object' && 'connectors' in app ? app : null
+}
+
+/** The connectors under test, or else those that run beside the application. */
+export function connectorsOf(scenario: Scenario): readonly ConnectorSettings[] {
+  return connectorAppOf(scenario)?.connectors ?? scenario.connectors ?? []
 }
 
 export function expectationsOf({ expect }: Scenario): readonly Expectation[] {
@@ -80,6 +92,11 @@ export function isHttpSink(each: Expectation): boolean {
 export function dependencyNames(scenario: Scenario): readonly string[] {
   const names = Object.keys(scenario.dependencies ?? {})
   return expectationsOf(scenario).some(isHttpSink) ? [...names, SINK_URL] : names
+}
+
+export function actsOnWorkers(fault: ScheduledFault): boolean {
+  const target = 'target' in fault && fault.fault !== 'dependency' ? fault.target : undefined
+  return fault.fault === 'restart-task' || target === 'worker' || target === 'workers'
 }
 
 /** Whether the fault signals or starts the application's processes. */

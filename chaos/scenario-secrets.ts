@@ -1,13 +1,13 @@
 import { Redactor } from '../src/base/redaction.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario.ts'
-import { commandOf, expectationsOf } from './scenario-fields.ts'
+import { commandOf, connectorsOf, expectationsOf } from './scenario-fields.ts'
 
 type Findings = Pick<RunReport, 'error' | 'violation' | 'checks'>
 
 /** Knows the secrets that the application is given, and may therefore print. */
 export function createRedactor(scenario: Scenario): Redactor {
-  const { cluster = {}, clusters = {}, links = [], connectors = [] } = scenario
+  const { cluster = {}, clusters = {}, links = [] } = scenario
   const app = commandOf(scenario)
   const redactor = new Redactor()
   const all = [cluster, ...Object.values(clusters)]
@@ -15,7 +15,7 @@ export function createRedactor(scenario: Scenario): Redactor {
   redactor.addCommand(app?.command ?? [])
   const sinks = expectationsOf(scenario).flatMap((each) => ('sink' in each ? each.sink : []))
   for (const hook of [scenario.setup, scenario.workload, ...sinks]) {
-    if (typeof hook !== 'object') continue
+    if (typeof hook !== 'object' || 'list' in hook) continue
     if ('command' in hook)
       redactor.addCommand([hook.command].flat().flatMap((text) => text.split(' ')))
     for (const part of [hook, 'env' in hook && hook.env, 'headers' in hook && hook.headers]) {
@@ -28,7 +28,7 @@ export function createRedactor(scenario: Scenario): Redactor {
     scenario.dependencies,
     ...all.flatMap(({ properties, connect }) => [properties, connect?.properties]),
     ...links.map(({ properties }) => properties),
-    ...connectors,
+    ...connectorsOf(scenario),
   ]) {
     redactor.addSettings(settings ?? {})
   }

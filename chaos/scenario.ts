@@ -50,7 +50,11 @@ export interface Scenario<State = unknown> {
    */
   readonly setup?: Hook<undefined, State | Promise<State>> | HookCommand
   /** The application under test. It may be omitted if there are connectors or links. */
-  readonly app?: readonly string[] | AppCommand | AppFunction<NoInfer<State>>
+  readonly app?:
+    | readonly string[]
+    | AppCommand
+    | AppFunction<NoInfer<State>>
+    | AppConnectors<NoInfer<State>>
   /** Delays the schedule until it resolves, for an application that takes a while to get going. */
   readonly ready?: Hook<NoInfer<State>>
   /** Records to feed to the application. A string is the topic for generated records. */
@@ -59,7 +63,8 @@ export interface Scenario<State = unknown> {
   readonly workload?: Workload<NoInfer<State>>
   /**
    * Databases and APIs by environment variable, each as a URL or `host:port`. The application gets
-   * the address of a TCP proxy in that variable, so that faults can affect its connections.
+   * the address of a TCP proxy in that variable, so that faults can affect its connections. Connectors
+   * get it through a placeholder in their settings.
    */
   readonly dependencies?: Readonly<Record<string, string>>
   /**
@@ -126,6 +131,24 @@ export interface AppCommand {
    * `scale-out` tries a second. An explicit 1 declares that the application must run alone.
    */
   readonly instances?: number
+}
+
+/**
+ * Connectors as the application: a source that `workload` feeds, sinks that `input` feeds, or both.
+ * They run on two workers with short timeouts, unless `cluster.connect` says otherwise, and a failed
+ * task is restarted. `connectorScenario` derives all of this from connector configs.
+ */
+export interface AppConnectors<State = unknown> {
+  /**
+   * In a value, `{NAME}`, `{NAME.host}` and `{NAME.port}` stand for the proxy of a dependency,
+   * `{SINK_URL}` for the HTTP sink, `{bootstrap}` for the bootstrap servers, `{registry}` for the
+   * registry's URL and `{first-id}` for the run's first ID.
+   */
+  readonly connectors: readonly ConnectorSettings[]
+  /** Called in each run, after `setup`. A function that it returns is called once the workers have stopped. */
+  readonly prepare?: Hook<State, Promise<Cleanup | void> | Cleanup | void>
+  /** Sentences for the user, such as what the runs write outside Kafka. They precede the first run. */
+  readonly notes?: readonly string[]
 }
 
 /**

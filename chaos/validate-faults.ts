@@ -23,7 +23,10 @@ import { didYouMean } from '../src/base/nearest-name.ts'
 import { ErrorCode } from '../src/wire/error-codes.ts'
 import { isMachineFault } from './faults/machine-faults.ts'
 import {
+  actsOnWorkers,
   commandOf,
+  connectorAppOf,
+  connectorsOf,
   dependencyNames,
   expectationsOf,
   isCustom,
@@ -57,7 +60,10 @@ const requests = v.lazy((input) =>
   Array.isArray(input) ? v.pipe(array(string), v.minLength(1, expected('a request name'))) : string,
 )
 const target = optional(
-  v.custom(isTarget, expected("'app', a broker ID or a selector such as leaderOf('orders', 0)")),
+  v.custom(
+    isTarget,
+    expected("'app', 'worker', a broker ID or a selector such as leaderOf('orders', 0)"),
+  ),
 )
 
 const trigger = {
@@ -84,7 +90,8 @@ export const FAULT_SCHEMAS: Record<Extract<ScheduledFault['fault'], string>, v.G
   'lost-request': object(trigger),
   'lost-response': object(trigger),
   delay: object(lasting),
-  rebalance: object(trigger),
+  rebalance: object({ ...trigger, target: optional(oneOf(['workers'])) }),
+  'restart-task': object(trigger),
   'aborted-input': object(trigger),
   'duplicate-input': object(trigger),
   error: object({ ...lasting, api: requests, error: string }),
@@ -190,6 +197,10 @@ function triggerProblem(fault: ScheduledFault, scenario: Scenario): string | nul
 
 function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null {
   const hasRequest = requestsOf(fault).length > 0
+  if (actsOnWorkers(fault) && connectorsOf(scenario).length === 0) {
+    return 'a fault of a Connect worker or task requires connectors'
+  }
+  if (fault.fault === 'kill-if-ahead' && connectorAppOf(scenario) !== null) return null
   switch (fault.fault) {
     case 'lost-request':
       return fault.before === undefined ? '"lost-request" requires "before"' : null
@@ -201,6 +212,7 @@ function effectProblem(fault: ScheduledFault, scenario: Scenario): string | null
     case 'duplicate-input':
       return scenario.input === undefined ? `"${fault.fault}" requires an "input"` : null
     case 'rebalance':
+    case 'restart-task':
     case 'error':
     case 'slow-brokers':
     case 'min-isr':
@@ -235,6 +247,11 @@ function targetProblem(
   if (fault.target === undefined && requestsOf(fault).length === 0) {
     return `"${fault.fault}" requires a "target", unless a request triggers it`
   }
+  if (fault.target === 'worker') {
+    if (fault.fault === 'cut' || isMachineFault(fault))
+      return `"${fault.fault}" applies only to brokers`
+    if ('unreplicated' in fault) return '"unreplicated" applies only to brokers'
+  }
   if (fault.target !== 'app') return 'evict' in fault ? '"evict" requires target "app"' : null
   if (fault.fault === 'cut') return "cut a broker off from peers: 'clients' instead of the app"
   if (isMachineFault(fault)) return `"${fault.fault}" applies only to brokers`
@@ -256,5 +273,9 @@ function isDuration(value: unknown): boolean {
 
 function isTarget(value: unknown): boolean {
   if (typeof value !== 'string') return Number.isInteger(value)
-  return value === 'app' || !['name', 'all', undefined].includes(parseTarget(value)?.kind)
+  return (
+    value === 'app' ||
+    value === 'worker' ||
+    !['name', 'all', undefined].includes(parseTarget(value)?.kind)
+  )
 }

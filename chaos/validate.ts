@@ -23,6 +23,7 @@ import {
   aliasesOf,
   commandOf,
   comparisonsOf,
+  connectorAppOf,
   deliveriesOf,
   expectationsOf,
   inputOf,
@@ -74,6 +75,13 @@ const app = v.lazy((input) => {
   if (typeof input === 'function') return fn
   if (!isObject(input)) {
     return Array.isArray(input) ? command : v.never(expected("a function or ['node', 'app.js']"))
+  }
+  if ('connectors' in input) {
+    return object({
+      connectors: v.pipe(array(plainObject), v.minLength(1, expected('at least one connector'))),
+      prepare: optional(fn),
+      notes: optional(array(string)),
+    })
   }
   const cwd = v.union([string, v.instance(URL)], expected('a path or a file URL'))
   return object({
@@ -141,6 +149,11 @@ export function defineScenario<State = unknown>(scenario: Scenario<State>): Scen
   if (given === undefined && connectors.length + links.length === 0) {
     throw new ConfigError('scenario: expected an "app" or "connectors" to test, or "links"')
   }
+  if (connectorAppOf(scenario) !== null && (connectors.length > 0 || !isInline(scenario))) {
+    throw new ConfigError(
+      'scenario: "app.connectors" cannot be combined with "connectors" or isolation "process"',
+    )
+  }
   const problem = inputProblem(scenario) ?? comparisonProblem(scenario)
   if (problem !== null) throw new ConfigError(`scenario: ${problem}`)
   for (const delivery of deliveriesOf(scenario)) {
@@ -176,9 +189,13 @@ function inputProblem(scenario: Scenario): string | null {
   if ((keySchema ?? valueSchema) !== undefined && (scenario.cluster?.registry ?? false) === false) {
     return 'input with a schema requires cluster.registry'
   }
-  return scenario.dependencies !== undefined && commandOf(scenario) === null
-    ? '"dependencies" requires an app that is a command'
+  return scenario.dependencies !== undefined && !takesAddresses(scenario)
+    ? '"dependencies" requires an app that is a command, or "app.connectors"'
     : null
+}
+
+function takesAddresses(scenario: Scenario): boolean {
+  return (commandOf(scenario) ?? connectorAppOf(scenario)) !== null
 }
 
 function comparisonProblem(scenario: Scenario): string | null {
@@ -194,8 +211,8 @@ function comparisonProblem(scenario: Scenario): string | null {
   if (needsBaseline(scenario) && !isInline(scenario))
     return 'a baseline requires isolation "inline"'
   const endpoints = all.filter(isHttpSink).length
-  if (endpoints > 0 && commandOf(scenario) === null)
-    return 'an HTTP sink requires an app that is a command'
+  if (endpoints > 0 && !takesAddresses(scenario))
+    return 'an HTTP sink requires an app that is a command, or "app.connectors"'
   if (endpoints + Number(SINK_URL in (scenario.dependencies ?? {})) > 1) {
     return `only one HTTP sink or dependency can use ${SINK_URL}`
   }

@@ -252,6 +252,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   dashboard: ['observer/model'],
   launch: ['src', 'fixture'],
   chaos: ['src', 'observer', 'simulator/plan', 'simulator/shrink/subsets.ts', 'fixture', 'launch'],
+  'chaos/connect/systems': ['src', 'chaos', 'fixture', 'connectors', 'registry/formats'],
   'chaos/external/sql-sink.ts': ['src', 'chaos', 'connectors/jdbc', 'connectors/common'],
   campaigns: ['src', 'simulator', 'fixture'],
   compose: ['src', 'fixture', 'launch', 'registry', 'connectors', ...CONNECT_ENTRIES],

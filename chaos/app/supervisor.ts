@@ -2,13 +2,14 @@ import { exponentialBackoffMs } from '../../src/base/backoff.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { FunctionApp } from './app.ts'
+import type { ConnectorApp } from '../connect/connector-app.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { Shutdown } from '../watch/evidence.ts'
 import { Instance } from './instance.ts'
 import { InstanceTracker } from './instance-tracker.ts'
 import { quote } from '../record-id.ts'
 import { formatMs, type RunClock } from '../run-clock.ts'
-import { commandOf, isInline } from '../scenario-fields.ts'
+import { commandOf, dependencyNames, isInline } from '../scenario-fields.ts'
 import type { AppCommand, RunContext, Scenario } from '../scenario.ts'
 
 const MAX_CRASHES_IN_A_ROW = 5
@@ -24,6 +25,9 @@ const CLIENT_HANG =
   'The client hung after AddOffsetsToTxn and had to be restarted. librdkafka 2.10 and later can do that when the group ' +
   'coordinator goes down (https://github.com/confluentinc/librdkafka/issues/5511), so production needs a liveness check'
 
+const FAILED_TASK =
+  'A task failed and had to be restarted. Connect does not restart failed tasks, so production needs something that does'
+
 /** The application cannot continue. This is a violation if a fault has fired before it. */
 export class AppFailure extends KafketteError {
   constructor(message: string) {
@@ -38,6 +42,8 @@ export interface SupervisorOptions {
   readonly run: RunContext
   readonly env: Readonly<Record<string, string>>
   readonly timeoutMs: number
+  /** Null unless the application consists of connectors. */
+  readonly connectors: ConnectorApp | null
   /** Whether a function that rejects is called again, as a command would be. */
   readonly restartsFunction: boolean
   readonly hasFaultFired: () => boolean
@@ -75,7 +81,8 @@ export class Supervisor {
   }
 
   async start(): Promise<void> {
-    const { scenario, environment, run, env, onOutput, clock } = this.#options
+    const { scenario, environment, run, env, onOutput, clock, connectors } = this.#options
+    if (connectors !== null) return this.#startConnectors(connectors)
     const command = commandOf(scenario)
     if (command !== null && isInline(scenario))
       this.tracker.watch(environment.cluster, environment.appIds)
@@ -199,6 +206,8 @@ export class Supervisor {
 
   /** Appends the end of the application's output to a message. */
   withOutput(message: string, instance = this.#lastToExit ?? this.instances[0]): string {
+    const trace = this.#options.connectors?.lastTrace ?? ''
+    if (trace !== '') return `${message}\nThe last failure was:\n${trace.replaceAll(/^/gm, '  ')}`
     const output = instance?.app.output ?? ''
     return output === ''
       ? message
@@ -208,6 +217,24 @@ export class Supervisor {
   /** A new fault may cause a new crash, which is not part of a crash loop. */
   onFault(): void {
     for (const each of [...this.instances, this.#functionLife]) each.crashesInARow = 0
+  }
+
+  async #startConnectors(connectors: ConnectorApp): Promise<void> {
+    const { scenario, env, clock, hasFaultFired, isUnderFault, log } = this.#options
+    await connectors.start(env, dependencyNames(scenario))
+    const onFailure = async (text: string, isLast: boolean): Promise<void> => {
+      if (!(await clock.until(LOG_DELAY_MS, hasFaultFired))) {
+        throw new AppFailure(this.withOutput(`${text} before the first fault`))
+      }
+      this.crashes += 1
+      this.exits += 1
+      if (isLast) throw new AppFailure(this.withOutput(`${text}, and again after each restart`))
+      this.warnings.add(FAILED_TASK)
+      log(`Unexpectedly, ${text} (${connectors.lastTrace.split('\n', 1)[0]}); it is restarted`)
+    }
+    connectors
+      .restartFailed({ isUnderFault, onFailure })
+      .catch((error: unknown) => clock.abort(error))
   }
 
   /** The instances would fence each other, so the application is meant to run alone. */

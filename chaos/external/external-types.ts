@@ -16,9 +16,16 @@ export interface HookCommand {
  */
 export type Sink<State = unknown> =
   | Hook<State, Iterable<SinkEntry> | Promise<Iterable<SinkEntry>>>
+  | NamedSink<State>
   | HookCommand
   | SqlSink
   | HttpSink
+
+/** A function, with a name for messages, such as `the index`. */
+export interface NamedSink<State = unknown> {
+  readonly name: string
+  readonly list: Hook<State, Iterable<SinkEntry> | Promise<Iterable<SinkEntry>>>
+}
 
 export type SinkEntry =
   | string

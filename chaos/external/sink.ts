@@ -36,6 +36,7 @@ export async function openSink(sink: Sink, context: HookContext): Promise<OpenSi
   if (typeof sink === 'function') {
     return new PolledSink('the sink function', context, readFunction.bind(null, sink))
   }
+  if ('list' in sink) return new PolledSink(sink.name, context, readFunction.bind(null, sink.list))
   if ('command' in sink) {
     return new PolledSink('the sink command', context, readCommand.bind(null, sink))
   }

@@ -49,11 +49,15 @@ export function createSqlReader({ sql, database }: SqlSink): Reader {
   return (name, context) => query.read(name, context)
 }
 
-function parseDatabase(database: string): Exclude<JdbcTarget, { kind: 'oracle' }> {
+/** Throws `ConfigError`, which starts with `subject`. */
+export function parseDatabase(
+  database: string,
+  subject = "the SQL sink's database",
+): Exclude<JdbcTarget, { kind: 'oracle' }> {
   const url = database.startsWith('jdbc:') ? database : toJdbcUrl(database)
   if (!/^jdbc:(?:sqlite|postgresql|mysql|mariadb):/.test(url)) {
     throw new ConfigError(
-      "the SQL sink's database must start with sqlite:, postgres://, mysql:// or their jdbc: forms",
+      `${subject} must start with sqlite:, postgres://, mysql:// or their jdbc: forms`,
     )
   }
   try {
@@ -63,7 +67,7 @@ function parseDatabase(database: string): Exclude<JdbcTarget, { kind: 'oracle' }
     return isPlainMysql ? { ...target, allowPublicKeyRetrieval: true } : target
   } catch (error) {
     const problem = messageOf(error).replace('connection.url', 'The URL')
-    throw new ConfigError(`the SQL sink's database is invalid. ${problem}`)
+    throw new ConfigError(`${subject} is invalid. ${problem}`)
   }
 }
 

@@ -49,6 +49,7 @@ const httpWorkload = object({
 export const sink = v.lazy((input) => {
   if (typeof input === 'function') return fn
   if (hasField(input, 'command')) return hookCommand
+  if (hasField(input, 'list')) return object({ name: nonEmptyString, list: fn })
   if (hasField(input, 'sql') || hasField(input, 'database')) return sqlSink
   if (hasField(input, 'http')) return httpSink
   return v.never(expected('a function, { command }, { sql, database } or { http }'))

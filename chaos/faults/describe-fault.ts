@@ -64,7 +64,9 @@ export function describeEffect(fault: ScheduledFault): string {
     case 'delay':
       return 'Stall the connection'
     case 'rebalance':
-      return 'Force a rebalance'
+      return `Force a rebalance${fault.target === undefined ? '' : ' of the workers'}`
+    case 'restart-task':
+      return 'Restart the task'
     case 'aborted-input':
       return 'Abort a transaction on the input topic'
     case 'duplicate-input':
@@ -97,5 +99,6 @@ export function describeEffect(fault: ScheduledFault): string {
 function describeTarget(target: string | number | undefined): string {
   if (typeof target === 'number') return `broker ${target}`
   if (target === 'controller') return 'the active controller'
+  if (target === 'worker') return 'the worker'
   return target === 'app' ? 'the application' : (target ?? 'the receiving broker')
 }

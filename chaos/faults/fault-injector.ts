@@ -25,6 +25,7 @@ import type {
   ScheduledFault,
 } from '../scenario.ts'
 import { ServiceFaults } from './service-faults.ts'
+import { WorkerFaults } from './worker-faults.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 
 const UNREPLICATED_MS = 300
@@ -44,6 +45,7 @@ type BrokerLog = (step: FaultStep, text: string) => void
 /** Applies faults to the cluster and the application, and undoes them. */
 export class FaultInjector {
   readonly app: AppFaults
+  readonly workers: WorkerFaults
   readonly #services: ServiceFaults
   readonly #options: InjectorOptions
   readonly #clock: RunClock
@@ -53,6 +55,7 @@ export class FaultInjector {
 
   constructor(options: InjectorOptions) {
     this.app = new AppFaults(options)
+    this.workers = new WorkerFaults(options)
     this.#services = new ServiceFaults(options)
     this.#options = options
     this.#clock = options.clock
@@ -66,6 +69,7 @@ export class FaultInjector {
       case 'kill':
       case 'stop':
       case 'pause':
+        if (fault.target === 'worker') return this.workers.signal(fault, firing)
         return fault.target === 'app'
           ? this.app.signal(fault, firing)
           : this.#onBroker(fault, firing)
@@ -76,7 +80,9 @@ export class FaultInjector {
       case 'delay':
         return this.#onRequest(fault, firing)
       case 'rebalance':
-        return this.app.rebalance(fault, firing)
+        return (fault.target === 'workers' ? this.workers : this.app).rebalance(fault, firing)
+      case 'restart-task':
+        return this.workers.restartTasks(fault, firing)
       case 'aborted-input':
       case 'duplicate-input':
         return this.#onInput(fault.fault === 'aborted-input', firing)

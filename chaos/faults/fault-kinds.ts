@@ -40,11 +40,31 @@ const KINDS = {
   'http-error': ['dependency', 'The HTTP sink responds with 429 and 5xx.'],
 } as const satisfies Record<string, readonly [FaultClass, string]>
 
-export type FaultKind = keyof typeof KINDS
+const WORKER_KINDS = {
+  'worker-kill': ['application', 'A Connect worker is killed around a write or a commit.'],
+  'worker-stop': ['application', 'A Connect worker shuts down and restarts.'],
+  'worker-pause': ['application', 'A Connect worker is paused until its tasks have moved.'],
+  'task-restart': ['application', 'A Connect task is restarted through the REST API.'],
+} as const satisfies Record<string, readonly [FaultClass, string]>
+
+export type FaultKind = keyof typeof KINDS | keyof typeof WORKER_KINDS
 
 /** The kinds of fault that `productionFaults` has. */
+export const APPLICATION_KINDS: readonly string[] = Object.keys(KINDS)
+
+/** The kinds of fault that `connectorFaults` has. */
+export const CONNECTOR_KINDS: readonly string[] = [
+  ...Object.keys(WORKER_KINDS),
+  'rebalance',
+  'dependency',
+  'http-error',
+]
+
 export const FAULT_KINDS: Readonly<
   Record<string, { readonly class: FaultClass; readonly effect: string }>
 > = Object.fromEntries(
-  Object.entries(KINDS).map(([kind, [group, effect]]) => [kind, { class: group, effect }]),
+  Object.entries({ ...KINDS, ...WORKER_KINDS }).map(([kind, [group, effect]]) => [
+    kind,
+    { class: group, effect },
+  ]),
 )

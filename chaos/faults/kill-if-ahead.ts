@@ -3,6 +3,7 @@
 import type { AppFaults } from './app-faults.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { quote, type Item } from '../record-id.ts'
+import { connectorAppOf } from '../scenario-fields.ts'
 
 const MAX_KILLS = 3
 const MAX_STALLS = 5
@@ -17,8 +18,8 @@ const STALL_MS = 1200
  * with null, or with the reason why there was no kill.
  */
 export async function killIfAhead(
-  { source, progress, clock, outputs, traffic }: InjectorOptions,
-  app: AppFaults,
+  { source, progress, clock, outputs, traffic, scenario }: InjectorOptions,
+  app: Pick<AppFaults, 'killAll'>,
   firing: Firing,
   { until, onKilled }: { readonly until: Promise<unknown>; readonly onKilled: () => void },
 ): Promise<string | null> {
@@ -47,7 +48,9 @@ export async function killIfAhead(
     progress.update()
     return suspects.find((item) => progress.isAhead(item))
   }
-  for (; !state.isOver && state.kills < MAX_KILLS; await clock.sleep(POLL_MS)) {
+  // Connect workers take long to restart, and their schedule has other kills.
+  const maxKills = connectorAppOf(scenario) === null ? MAX_KILLS : 1
+  for (; !state.isOver && state.kills < maxKills; await clock.sleep(POLL_MS)) {
     if (findAhead().length === 0) continue
     if (hasSink && hasTopic && (await findStuck(0)) === undefined) {
       await clock.sleep(SINK_POLL_MS)

@@ -4,7 +4,7 @@ import type { Duration } from '../../src/base/duration.ts'
 import { checkOptionNames } from '../../src/base/option-checks.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
-import { FAULT_KINDS, type FaultKind } from './fault-kinds.ts'
+import { APPLICATION_KINDS, type FaultKind } from './fault-kinds.ts'
 import { kindsNamed, pick, shuffle } from './random-faults.ts'
 import { commandOf, comparisonsOf, dependencyNames, inputOf, SINK_URL } from '../scenario-fields.ts'
 import type {
@@ -36,9 +36,9 @@ const COMMITS = ['OffsetCommit', 'EndTxn', 'ShareAcknowledge'] as const
 const FETCHES = ['Fetch', 'ShareFetch'] as const
 
 /** A fault with its kind. It is left out if the scenario does not support it. */
-type Entry = readonly [FaultKind, ScheduledFault | false]
+export type Entry = readonly [FaultKind, ScheduledFault | false]
 /** Entries that overlap. */
-type Step = readonly Entry[]
+export type Step = readonly Entry[]
 /** Steps that stay together when the schedule is shuffled. */
 type Block = readonly Step[]
 
@@ -59,9 +59,8 @@ interface Shape {
  */
 export function productionFaults(options: ProductionFaultOptions = {}): FaultGenerator {
   checkOptionNames('of productionFaults', options, ['kinds', 'skip', 'duplicateInput', 'outage'])
-  const known = Object.keys(FAULT_KINDS)
-  const resolve = (name: string): readonly string[] => kindsNamed(name, known)
-  const kinds = new Set(options.kinds?.flatMap(resolve) ?? known)
+  const resolve = (name: string): readonly string[] => kindsNamed(name, APPLICATION_KINDS)
+  const kinds = new Set(options.kinds?.flatMap(resolve) ?? APPLICATION_KINDS)
   if (options.duplicateInput === true) kinds.add('duplicate-input')
   else if (options.kinds === undefined) kinds.delete('duplicate-input')
   for (const kind of options.skip?.flatMap(resolve) ?? []) kinds.delete(kind)
@@ -80,16 +79,24 @@ export function productionFaults(options: ProductionFaultOptions = {}): FaultGen
       // Many clients read uncommitted records by default, which must not hide their other bugs.
       [['aborted-input', shape.input !== null && { fault: 'aborted-input' }]],
     ]
-    return steps.flatMap((step) =>
-      step
-        .flatMap(([kind, fault]) => (fault !== false && kinds.has(kind) ? { ...fault, kind } : []))
-        .map((fault, index, { length }) => ({
-          ...fault,
-          optional: true,
-          ...(index < length - 1 && { overlaps: true }),
-        })),
-    )
+    return selectFaults(steps, kinds)
   }
+}
+
+/** The faults of these kinds, as a schedule. */
+export function selectFaults(
+  steps: readonly Step[],
+  kinds: ReadonlySet<string>,
+): readonly ScheduledFault[] {
+  return steps.flatMap((step) =>
+    step
+      .flatMap(([kind, fault]) => (fault !== false && kinds.has(kind) ? { ...fault, kind } : []))
+      .map((fault, index, { length }) => ({
+        ...fault,
+        optional: true,
+        ...(index < length - 1 && { overlaps: true }),
+      })),
+  )
 }
 
 function shapeOf(scenario: Scenario, random: Random, outage: Duration): Shape {

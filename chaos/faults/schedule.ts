@@ -5,9 +5,9 @@ import { FAULT_KINDS } from './fault-kinds.ts'
 import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
 import { killIfAhead } from './kill-if-ahead.ts'
 import { saveLeaders } from './replica-sizes.ts'
-import type { FaultReport, ScenarioStep } from '../report.ts'
+import type { FaultReport, FaultStep, ScenarioStep } from '../report.ts'
 import { formatMs } from '../run-clock.ts'
-import { actsOnApp, requestsOf } from '../scenario-fields.ts'
+import { actsOnApp, actsOnWorkers, connectorAppOf, requestsOf } from '../scenario-fields.ts'
 import type { ScheduledFault } from '../scenario.ts'
 import type { Triggered } from '../watch/traffic.ts'
 
@@ -100,9 +100,11 @@ export class Schedule {
     const rest = Promise.all(ends)
     const watches = standing.map(async ({ fault, report }) => {
       const until = others.length > 0 ? rest : clock.sleep(timeoutOf(fault))
-      const firing = this.#firingOf(report, null)
+      const firing = this.#firingOf(fault, report, null)
       const onKilled = (): void => void (report.endedMs = clock.nowMs())
-      report.missed = await killIfAhead(this.#options, this.#injector.app, firing, {
+      const { app, workers } = this.#injector
+      const victim = connectorAppOf(this.#options.scenario) === null ? app : workers
+      report.missed = await killIfAhead(this.#options, victim, firing, {
         until,
         onKilled,
       })
@@ -147,7 +149,10 @@ export class Schedule {
         triggered = { held: null }
       if (typeof triggered === 'string') missed = triggered
       else {
-        missed = await this.#injector.inject(aimed, this.#firingOf(report, triggered.held, onFired))
+        missed = await this.#injector.inject(
+          aimed,
+          this.#firingOf(fault, report, triggered.held, onFired),
+        )
         triggered.held?.release()
       }
       if (missed !== null) skipped.push(missed)
@@ -165,12 +170,20 @@ export class Schedule {
 
   /** An application that commits rarely or never must still be killed, unless that would hide a stall. */
   async #firesAnyway(fault: ScheduledFault): Promise<boolean> {
-    if (fault.kind === undefined || fault.optional !== true || !actsOnApp(fault)) return false
+    if (fault.kind === undefined || fault.optional !== true) return false
+    if (!actsOnApp(fault) && !actsOnWorkers(fault)) return false
     return (await this.#options.catchUp?.wait()) === null
   }
 
-  #firingOf(report: OpenReport, held: Triggered['held'], onFired?: () => void): Firing {
-    const { clock, supervisor, log } = this.#options
+  #firingOf(
+    fault: ScheduledFault,
+    report: OpenReport,
+    held: Triggered['held'],
+    onFired?: () => void,
+  ): Firing {
+    const { scenario, clock, supervisor, progress, source, log } = this.#options
+    // An outage also affects the records that arrive while it lasts.
+    const affects = (step: FaultStep): boolean => step === 'injected' || !actsOnWorkers(fault)
     return {
       number: report.number,
       held,
@@ -179,6 +192,10 @@ export class Schedule {
         report.firedMs ??= clock.nowMs()
         report.broker ??= broker ?? null
         report.missed = null
+        if (connectorAppOf(scenario) !== null && source !== null && affects(step)) {
+          const count = progress.countInFlight(source.items, held?.api)
+          report.inFlight = Math.max(report.inFlight ?? 0, count)
+        }
         if (step === 'undone') report.undoneMs = clock.nowMs()
         log(text, { kind: 'fault', fault: report.number, step, broker: report.broker })
         onFired?.()

@@ -16,10 +16,13 @@ import {
 import { quote } from '../record-id.ts'
 import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
 import { formatMs } from '../run-clock.ts'
+import { connectorAppOf } from '../scenario-fields.ts'
 import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
 
 const ERROR_MS = 300
 const DELAY_MS = 300
+/** A source that follows a log sends no requests, so most resets wait for it in vain. */
+const CONNECT_HIT_MS = 4000
 const ALWAYS = { times: Infinity, optional: true }
 
 export class ServiceFaults {
@@ -134,10 +137,11 @@ export class ServiceFaults {
     { held, log }: Firing,
     texts: Readonly<Record<'injected' | 'undone' | 'missed', string>>,
   ): Promise<string | null> {
-    const { clock, supervisor } = this.#options
+    const { scenario, clock, supervisor } = this.#options
     let crashes = supervisor.crashes
     held?.release()
-    const hasHit = await clock.until(TRIGGER_TIMEOUT_MS, () => {
+    const limitMs = connectorAppOf(scenario) === null ? TRIGGER_TIMEOUT_MS : CONNECT_HIT_MS
+    const hasHit = await clock.until(limitMs, () => {
       if (effects.some(({ hits }) => hits > 0)) return true
       crashes = supervisor.crashes
       return false
@@ -148,6 +152,6 @@ export class ServiceFaults {
       log('undone', texts.undone)
     }
     for (const effect of effects) effect.remove()
-    return hasHit ? null : `${texts.missed} within ${formatMs(TRIGGER_TIMEOUT_MS)}`
+    return hasHit ? null : `${texts.missed} within ${formatMs(limitMs)}`
   }
 }

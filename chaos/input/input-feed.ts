@@ -17,7 +17,7 @@ const TICK_MS = 100
 /** After a stall, such as a failover, the feed makes up for at most this much time. */
 const CATCH_UP_MS = 200
 /** A slow application would otherwise build a backlog that takes minutes to process at the end. */
-const BACKLOG = { limitMs: 400, slowdown: 10 }
+export const BACKLOG = { limitMs: 400, slowdown: 10 }
 const CHUNK = 1000
 /** Generated records per partition that follow the last fault. */
 const FINAL_RECORDS = 3

@@ -1,7 +1,7 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import type { HookContext } from '../external/hook-command.ts'
 import { openWorkload, type OpenWorkload } from '../external/workload.ts'
-import { DEFAULT_RATE, type Source } from './input-feed.ts'
+import { BACKLOG, DEFAULT_RATE, type Source } from './input-feed.ts'
 import type { InputPlan } from './input-records.ts'
 import { MAX_RECORDS } from '../limits.ts'
 import { externalItem, type Item } from '../record-id.ts'
@@ -14,6 +14,8 @@ export interface WorkloadFeedOptions {
   readonly ports: () => readonly number[]
   /** Called if the service gives an ID of its own to an input. */
   readonly onAssigned: (id: string, assignedId: string) => void
+  /** Whether the application lags, so that the rate should drop. */
+  readonly isBehind?: () => boolean
 }
 
 /** Offers IDs to a service at a steady rate. The IDs that it accepts are the run's inputs. */
@@ -25,6 +27,7 @@ export class WorkloadFeed implements Source {
   readonly #clock: RunClock
   readonly #plan: InputPlan
   readonly #timeoutMs: number
+  readonly #isBehind: WorkloadFeedOptions['isBehind']
   #offered = 0
   #isFinishing = false
 
@@ -32,6 +35,7 @@ export class WorkloadFeed implements Source {
     const { clock, plan, ports, onAssigned } = options
     this.#clock = clock
     this.#plan = plan
+    this.#isBehind = options.isBehind
     this.#timeoutMs = context.timeoutMs
     this.#workload = openWorkload(workload, context, {
       ports,
@@ -53,7 +57,9 @@ export class WorkloadFeed implements Source {
   async run(): Promise<void> {
     while (!this.#isFinishing) {
       this.#offer(1)
-      await this.#clock.sleep(1000 / DEFAULT_RATE)
+      await this.#clock.sleep(
+        (1000 / DEFAULT_RATE) * (this.#isBehind?.() === true ? BACKLOG.slowdown : 1),
+      )
     }
   }
 

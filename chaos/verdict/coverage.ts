@@ -1,6 +1,7 @@
 // Decides whether a run without a violation has tested enough to pass.
 import { FAULT_KINDS } from '../faults/fault-kinds.ts'
 import type { FaultReport, KindReport } from '../report.ts'
+import { connectorAppOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
 import type { NumberedFault } from '../faults/schedule.ts'
 
@@ -48,6 +49,26 @@ export function findUntested(
   )
   if (unused !== undefined && !allowUntested.includes('dependency')) {
     return `no fault fired for the dependency ${unused.target}. ${allowHint('dependency')}`
+  }
+  return connectorAppOf(scenario) === null ? null : findIdle(scenario, faults, reports)
+}
+
+/** A connector survives any fault while it has nothing to do, so each kind must hit it at work. */
+function findIdle(
+  { allowUntested = [] }: Scenario,
+  faults: readonly NumberedFault[],
+  reports: readonly FaultReport[],
+): string | null {
+  const all = faults.flatMap(({ fault }, index) =>
+    fault.fault === 'kill-if-ahead' ? [] : { kind: fault.kind, ...(reports[index] as FaultReport) },
+  )
+  for (const [kind, group] of Map.groupBy(all, (each) => each.kind)) {
+    if (group.some(({ missed, inFlight = 1 }) => missed === null && inFlight > 0)) continue
+    const name = FAULT_KINDS[kind ?? '']?.class
+    if (name !== undefined && allowUntested.includes(name)) continue
+    const reason = group.find(({ missed }) => missed !== null)?.missed ?? 'the tasks were idle'
+    const text = `no fault${kind === undefined ? '' : ` of the kind "${kind}"`} hit records in flight (${reason})`
+    return name === undefined ? text : `${text}. ${allowHint(name)}`
   }
   return null
 }

@@ -64,6 +64,14 @@ export const REMEDIES: Readonly<Record<Cause, string | null>> = {
     'The input had the record twice, and both copies were processed. Store the IDs of processed records together with the results, and skip those that are known.',
   'undecodable-input':
     'The application does not get past a record that it cannot decode. Catch the error, and send the record to a dead letter topic.',
+  'commit-before-flush':
+    'The sink task let the worker commit a record that it had not stored. Store buffered records in flush or preCommit, or return only the offsets of stored records from preCommit.',
+  'source-offset-ahead':
+    'The source task resumed after a record that had not reached Kafka. Give each record its own source offset, not that of its batch, and resume with the first record after the stored offset.',
+  'source-ack-before-write':
+    'The source task released the record in the external system before Kafka had acknowledged it. Delete or acknowledge a record there only in commitRecord or commit.',
+  'task-replay':
+    'A task repeated its work since the last committed offset, as at-least-once delivery allows. For exactly-once delivery, a source needs exactly.once.source.support=enabled on the workers, and a sink must write idempotently or store its offsets with the data.',
   unknown: null,
 }
 
@@ -105,6 +113,21 @@ export function diagnoseLoss(history: RecordHistory, context: LossContext): Diag
   if (context.isAccepted) return ['accepted-before-ack']
   if (last === undefined && fetches.length === 0) return ['offset-reset']
   return diagnoseEarlyCommit(history, context)
+}
+
+/** The worker sends and commits for a task, so the task's bugs are in what it tells the worker. */
+export function diagnoseConnectorLoss(history: RecordHistory, context: LossContext): Diagnosis {
+  const { isSink, hadDependencyErrors } = context
+  if (isSink && history.fetches.length === 0) return ['offset-reset']
+  if (isSink) {
+    return hadDependencyErrors
+      ? ['ignored-send-error', 'commit-before-flush']
+      : ['commit-before-flush']
+  }
+  const last = history.produces.at(-1)
+  if (last === undefined) return ['source-offset-ahead', 'source-ack-before-write']
+  if (isAcknowledged(last) || last.acks === 0) return diagnoseLoss(history, context)
+  return ['source-ack-before-write', 'source-offset-ahead']
 }
 
 function diagnoseEarlyCommit(

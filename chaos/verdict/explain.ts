@@ -7,6 +7,7 @@ import {
   type Delivery,
 } from './delivery.ts'
 import {
+  diagnoseConnectorLoss,
   diagnoseDuplicate,
   diagnoseLoss,
   isAcknowledged,
@@ -33,6 +34,8 @@ export interface RunEvidence {
   readonly faults: readonly FaultReport[]
   /** False if the evidence lacks requests, because brokers ran in other processes or clusters. */
   readonly hasRequests: boolean
+  /** Whether the application consists of connectors, whose bugs have other causes. */
+  readonly isConnect?: boolean
   readonly extras?: readonly ExtraRecord[]
   /** When a service accepted each ID of its workload. */
   readonly acceptedMs?: ReadonlyMap<string, number>
@@ -129,19 +132,21 @@ class Explanation {
     count: number,
     diagnosis: Diagnosis,
   ): Violation {
-    const { faults, acceptedMs, hasRequests, shutdowns = [] } = this.#run
+    const { faults, acceptedMs, hasRequests, shutdowns = [], isConnect = false } = this.#run
     const { id, input, outputs } = record
     const histories = new Map([record, ...others].map((each) => [each.id, this.#historyOf(each)]))
     const isExtra = diagnosis[0] === 'read-uncommitted' || diagnosis[0] === 'duplicate-input'
     const culprit = isExtra ? this.#extraOf(input)?.fault : undefined
     const found = this.#index.timelineOf(histories, faults, culprit, {
       acceptedMs: acceptedMs?.get(id),
+      acceptor: isConnect ? 'The source system' : 'The service',
       exitsMs:
         kind === 'lost' && diagnosis[0] !== 'weak-acks'
           ? shutdowns.map(({ fromMs }) => fromMs)
           : [],
     })
-    const origin = input.partition < 0 ? 'accepted by the service' : describePosition(input)
+    const accepted = isConnect ? 'written to the source system' : 'accepted by the service'
+    const origin = input.partition < 0 ? accepted : describePosition(input)
     return {
       kind,
       summary: `Record ${quote(id)} (${origin}) ${problem}`,
@@ -156,6 +161,7 @@ class Explanation {
     if (this.#extraOf(record.input)?.isAborted === false) return 'duplicate-input'
     const history = this.#historyOf(record)
     const cause = diagnoseDuplicate(history)
+    if (this.#run.isConnect === true && cause !== 'non-idempotent-retry') return 'task-replay'
     if (cause !== 'unknown' || !this.#delivery.target.isSink) return cause
     return history.fetches.length > 1 ? 'redelivery' : 'sink-retry'
   }
@@ -209,10 +215,9 @@ class Explanation {
       const [topic] = record.missing
       samples.set(topic, samples.get(topic) ?? sample(topic))
       const history = this.#historyOf(record)
-      return diagnoseLoss(history, {
-        ...this.#contextOf(record, history, samples.get(topic) ?? []),
-        isConcurrent,
-      })
+      const context = this.#contextOf(record, history, samples.get(topic) ?? [])
+      const diagnoser = this.#run.isConnect === true ? diagnoseConnectorLoss : diagnoseLoss
+      return diagnoser(history, { ...context, isConcurrent })
     }
     // A record that reached a broker says more about the cause than those that were queued behind it.
     // If its cause is unknown, though, it may have been acknowledged after the output was read.
@@ -229,7 +234,8 @@ class Explanation {
     const violation = this.#explain('lost', [record], problem, lost.length, diagnose(record))
     const mayBeFiltered =
       !this.#index.wasSent(record.id) && (target.model === null || lost.length === 1)
-    if (violation.remedy === null || !mayBeFiltered) return violation
+    if (violation.remedy === null || !mayBeFiltered || this.#run.isConnect === true)
+      return violation
     const hint = target.model === null ? FILTER_HINT : RARE_FILTER_HINT
     return { ...violation, remedy: `${violation.remedy} ${hint}` }
   }

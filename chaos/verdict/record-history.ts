@@ -112,7 +112,11 @@ export class EvidenceIndex {
     histories: ReadonlyMap<string, RecordHistory>,
     faults: readonly FaultReport[],
     culprit: number | undefined,
-    { acceptedMs, exitsMs = [] }: { acceptedMs?: number; exitsMs?: readonly number[] } = {},
+    {
+      acceptedMs,
+      acceptor = 'The service',
+      exitsMs = [],
+    }: { acceptedMs?: number; acceptor?: string; exitsMs?: readonly number[] } = {},
   ): { readonly timeline: readonly TimelineEntry[]; readonly suspects: readonly number[] } {
     const texts = new Map<Evidence, string>()
     for (const [id, history] of histories) {
@@ -156,7 +160,7 @@ export class EvidenceIndex {
       return text === undefined ? [] : [{ atMs: entry.atMs, text }]
     })
     if (acceptedMs !== undefined) {
-      const text = `The service accepts record ${quote([...histories.keys()][0] ?? '')}`
+      const text = `${acceptor} accepts record ${quote([...histories.keys()][0] ?? '')}`
       timeline.splice(timeline.findLastIndex(({ atMs }) => atMs <= acceptedMs) + 1, 0, {
         atMs: acceptedMs,
         text,

@@ -2,14 +2,19 @@ import type { Evidence } from '../watch/evidence.ts'
 import { quote } from '../record-id.ts'
 
 /** Lists the client settings in the application's requests that can lose or duplicate records. */
-export function findRiskySettings(evidence: readonly Evidence[]): readonly string[] {
-  return [...new Set(evidence.flatMap((entry) => riskOf(entry) ?? []))]
+export function findRiskySettings(
+  evidence: readonly Evidence[],
+  isConnect = false,
+): readonly string[] {
+  return [...new Set(evidence.flatMap((entry) => riskOf(entry, isConnect) ?? []))]
 }
 
-function riskOf(entry: Evidence): string | null {
+function riskOf(entry: Evidence, isConnect: boolean): string | null {
   if (entry.kind === 'produce' && entry.acks !== -1) {
     return `The producer for ${quote(entry.topic)} uses acks=${entry.acks}, so a leader failure can lose acknowledged records`
   }
+  // The other settings are the defaults of every worker.
+  if (isConnect) return null
   if (entry.kind === 'produce' && entry.producerId < 0) {
     return `The producer for ${quote(entry.topic)} is not idempotent, so a retry can duplicate or reorder records`
   }

@@ -8,6 +8,9 @@ export const DEAD_LETTER = /(^|[^a-z])(dlt|dlq|dead.?letters?)($|[^a-z])/i
 /** Kafka Streams keeps its state and its intermediate records in these topics. */
 const STREAMS_INTERNAL = /-(changelog|repartition)$/
 
+const ID_AS_NUMBER = /(?<!\d)[1-9]\d{7,9}(?!\d)/g
+const ID_AS_WORD = /(?<![\da-z])[1-9]\d{7,9}(?![\da-z])/gi
+
 /** An output, with only the fields that are compared. */
 export interface Output {
   readonly topic: string
@@ -43,6 +46,8 @@ export interface TargetOptions {
   readonly isBaseline?: boolean
   /** The first ID, if the inputs are generated with IDs that are unique per run. */
   readonly firstId?: number | null
+  /** Whether an ID must not adjoin a letter, because the outputs may have hexadecimal tokens. */
+  readonly needsWholeWords?: boolean
   /** The IDs of a workload, by the IDs that the service assigned to them. */
   readonly assigned?: ReadonlyMap<string, string>
   /** The reverse of `assigned`. */
@@ -103,7 +108,9 @@ export class Target {
 
   /** An output that batches several inputs has several IDs. */
   outputIds(record: RecordContent): readonly string[] {
-    const found = this.#searches() ? findIds(record, this.#options.firstId ?? 0) : []
+    const found = this.#searches()
+      ? findIds(record, this.#options.firstId ?? 0, this.#options.needsWholeWords)
+      : []
     const id = found.length > 0 ? null : idOf(record, this.#outputMatch())
     return id === null ? found : [this.#options.assigned?.get(id) ?? id]
   }
@@ -147,10 +154,15 @@ export class Target {
 }
 
 /** Finds the run's IDs in the key, or else in the value, or else in the headers. */
-export function findIds(record: RecordContent, firstId: number): readonly string[] {
+export function findIds(
+  record: RecordContent,
+  firstId: number,
+  needsWholeWords = false,
+): readonly string[] {
+  const pattern = needsWholeWords ? ID_AS_WORD : ID_AS_NUMBER
   const { keyBytes, bytes, headers } = record
   for (const part of [keyBytes, bytes, Object.values(headers).join(' ')]) {
-    const numbers = part?.toString('latin1').match(/(?<!\d)[1-9]\d{7,9}(?!\d)/g) ?? []
+    const numbers = part?.toString('latin1').match(pattern) ?? []
     const ids = numbers.filter((text) => +text >= firstId && +text < firstId + IDS_PER_RUN)
     if (ids.length > 0) return [...new Set(ids)]
   }

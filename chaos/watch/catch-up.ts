@@ -26,6 +26,8 @@ export interface CatchUpOptions {
   readonly timeoutMs: number
   /** Replaces `timeoutMs` if a consumer has also stopped sending requests. */
   readonly silenceMs: number
+  /** The shortest pause between two reads of a sink. */
+  readonly pollMs?: number
   readonly lastFetchMs: () => number
   /** Names the members that rebalances are waiting for. */
   readonly rebalances: () => Promise<readonly string[]>
@@ -115,10 +117,10 @@ export class CatchUp {
 
   /** Pauses and updates the progress. A slow sink is read less often. */
   async #refresh(): Promise<void> {
-    const { clock, progress } = this.#options
+    const { clock, progress, pollMs = POLL_MS } = this.#options
     const startedMs = clock.nowMs()
     await progress.refresh()
-    await clock.sleep(Math.max(POLL_MS, clock.nowMs() - startedMs))
+    await clock.sleep(Math.max(pollMs, clock.nowMs() - startedMs))
     progress.update()
   }
 

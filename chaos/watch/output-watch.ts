@@ -1,5 +1,6 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { poll } from '../../src/real/until.ts'
+import { findNotOvertaken, refineDeliveries } from '../connect/pipeline-deliveries.ts'
 import { isFilteredTail, isUniform, type Observation } from '../verdict/baseline-model.ts'
 import { HeldRecords } from './held-records.ts'
 import { QuietTimer } from './quiet-timer.ts'
@@ -31,6 +32,10 @@ export interface OutputWatchOptions {
   readonly source: Source
   readonly outputs: Outputs
   readonly timeoutMs: number
+  /** Whether the application consists of connectors. */
+  readonly isConnect?: boolean
+  /** The pause between two comparisons. */
+  readonly pollMs?: number
   /** False if a record may be waiting in an intermediate topic although its offset is committed. */
   readonly isSingleStage: () => boolean
   /** Whether the application has committed everything that it wrote to intermediate topics; null if unknown. */
@@ -45,15 +50,24 @@ export interface OutputWatchOptions {
 /** Compares the outputs with the input while the application runs. */
 export class OutputWatch {
   readonly #options: OutputWatchOptions
+  #required: ReadonlySet<string> | null = null
 
   constructor(options: OutputWatchOptions) {
     this.#options = options
   }
 
   async compare(): Promise<readonly Delivery[]> {
-    return (await this.#observe()).map(({ target, inputs, outputs }) =>
-      compareDelivery(target, inputs, outputs, this.#options.aborted()),
+    const { aborted, isConnect = false } = this.#options
+    const deliveries = (await this.#observe()).map(({ target, inputs, outputs }) =>
+      compareDelivery(target, inputs, outputs, aborted()),
     )
+    return isConnect ? refineDeliveries(deliveries, this.#required) : deliveries
+  }
+
+  /** For connectors, whose input continues: later inputs need not have outputs. */
+  async requireInputSoFar(): Promise<void> {
+    const { source, timeoutMs } = this.#options
+    this.#required = new Set((await source.read(timeoutMs)).map(describePosition))
   }
 
   /**
@@ -61,10 +75,10 @@ export class OutputWatch {
    * although the application has committed past it.
    */
   async compareSoFar(mayBeLost: boolean): Promise<readonly Delivery[]> {
-    const { environment, isSingleStage } = this.#options
+    const { isSingleStage } = this.#options
     let deliveries = await this.compare()
     const missing = mayBeLost && isSingleStage() ? missingIn(deliveries) : []
-    const uncommitted = new Set(await environment.findUncommitted(missing))
+    const uncommitted = new Set(await this.#findPending(missing, deliveries))
     const overdue = new Set(missing.filter((each) => !uncommitted.has(each)).map(describePosition))
     const withOverdue = (): readonly Delivery[] =>
       deliveries.map((delivery) => ({
@@ -131,7 +145,7 @@ export class OutputWatch {
         awaited: isOpaque ? source.items : missing,
         isComplete: missing.length + wrong === 0,
         isBroken: deliveries.some((delivery) => definiteViolation(delivery) !== null),
-        delivered: deliveries.flatMap((each) => each.delivered.map(({ input }) => input)),
+        deliveries,
       }
     })
     return { deliveries, isStalled: !isDone }
@@ -177,21 +191,20 @@ export class OutputWatch {
       readonly awaited: readonly Item[]
       readonly isComplete: boolean
       readonly isBroken: boolean
-      readonly delivered?: readonly Item[]
+      readonly deliveries?: readonly Delivery[]
       readonly looksSkipped?: (uncommitted: readonly Item[]) => boolean
     }>,
   ): Promise<boolean> {
-    const { environment, clock, timeoutMs, areStagesDrained, lacksCommits, onWaiting } =
-      this.#options
+    const { clock, timeoutMs, areStagesDrained, lacksCommits, onWaiting } = this.#options
     const timer = new QuietTimer(clock, onWaiting)
     let isDone = false
     // This is not progress, or a record that circles through a retry topic would never time out.
     let inTransitMs = -Infinity
     await this.#poll(Infinity, async () => {
-      const { state, awaited, isComplete, isBroken, delivered, looksSkipped } = await probe()
+      const { state, awaited, isComplete, isBroken, deliveries = [], looksSkipped } = await probe()
       const uncommitted = lacksCommits()
-        ? notPassed(awaited, delivered)
-        : await environment.findUncommitted(awaited)
+        ? notPassed(awaited, deliveries)
+        : await this.#findPending(awaited, deliveries)
       const isCertain = isComplete && (awaited.length === 0 || !lacksCommits())
       if (!isCertain && (await areStagesDrained()) !== true) inTransitMs = clock.nowMs()
       const isSkipped = uncommitted.length > 0 && looksSkipped?.(uncommitted) === true
@@ -204,6 +217,16 @@ export class OutputWatch {
       return isBroken || quietMs >= limitMs
     })
     return isDone
+  }
+
+  /** The records that the application has not passed yet, and may therefore still deliver. */
+  async #findPending(
+    records: readonly Item[],
+    deliveries: readonly Delivery[],
+  ): Promise<readonly Item[]> {
+    const { environment, isConnect = false } = this.#options
+    const uncommitted = await environment.findUncommitted(records)
+    return isConnect ? [...uncommitted, ...findNotOvertaken(deliveries)] : uncommitted
   }
 
   /** A service that stores what it accepts, as with an outbox table, may send it seconds later. */
@@ -226,7 +249,8 @@ export class OutputWatch {
   }
 
   #poll(timeoutMs: number, probe: () => Promise<boolean>): Promise<boolean | null> {
-    return poll({ timeoutMs, everyMs: POLL_MS, signal: this.#options.clock.signal }, probe)
+    const { clock, pollMs = POLL_MS } = this.#options
+    return poll({ timeoutMs, everyMs: pollMs, signal: clock.signal }, probe)
   }
 }
 
@@ -245,7 +269,8 @@ function missingIn(deliveries: readonly Delivery[]): readonly Item[] {
 }
 
 /** Without commits, the application has passed a record if it has delivered a later one. */
-function notPassed(records: readonly Item[], delivered: readonly Item[] = []): readonly Item[] {
+function notPassed(records: readonly Item[], deliveries: readonly Delivery[]): readonly Item[] {
+  const delivered = deliveries.flatMap((each) => each.delivered.map(({ input }) => input))
   if (delivered.length === 0) return []
   const last = new Map(delivered.map(({ partition, offset }) => [partition, offset]))
   return records.filter(({ partition, offset }) => offset > (last.get(partition) ?? -1))

@@ -86,6 +86,26 @@ export class Progress {
     return [...this.#tails.values()].filter(({ topic }) => topics.includes(topic))
   }
 
+  /**
+   * Counts the records that connectors must not lose in a crash: those that a sink has fetched and
+   * not committed, and those of a source that Kafka has not acknowledged. `api` is a request that is
+   * being held, and selects one of the two.
+   */
+  countInFlight(items: readonly Item[], api?: string): number {
+    this.update()
+    let count = 0
+    if (api !== 'Produce') {
+      for (const [key, next] of this.#fetched)
+        count += Math.max(0, next - (this.#committed.get(key) ?? 0))
+    }
+    const topic = this.#outputs.targets.find(({ isSink }) => !isSink)
+    if (topic === undefined || (api !== undefined && api !== 'Produce')) return count
+    const written = this.#countsOf(topic)
+    const unwritten =
+      items.length - 1 - items.findLastIndex((item) => written.has(topic.inputId(item) ?? ''))
+    return count + Math.max(unwritten, Number(api === 'Produce'))
+  }
+
   isFetched(item: Item): boolean {
     return isPast(this.#fetched, item)
   }

@@ -23,6 +23,7 @@ import { requestsOf } from '../scenario-fields.ts'
 export interface HeldRequest {
   readonly api: RequestName
   readonly broker: number
+  readonly clientId: string | null
   readonly clientPort: number
   /** Resolves when it has been released or dropped. */
   readonly ended: Promise<unknown>
@@ -193,7 +194,7 @@ export class Traffic {
 
   /** Holds the request if it completes a trigger. Another trigger then takes a later request. */
   #hold(moment: 'before' | 'after', info: ObservedRequest): Promise<Decision> | undefined {
-    const { api, broker, clientPort, topics } = info
+    const { api, broker, clientId, clientPort, topics } = info
     const apis = this.#apisOf(info)
     for (const trigger of this.#armed) {
       const { timing } = trigger
@@ -209,6 +210,7 @@ export class Traffic {
       const held = {
         api,
         broker,
+        clientId,
         clientPort,
         ended: promise,
         release: () => end(undefined),

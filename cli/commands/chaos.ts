@@ -1,8 +1,14 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { FAULT_CLASSES, FAULT_KINDS } from '../../chaos/faults/fault-kinds.ts'
+import {
+  APPLICATION_KINDS,
+  CONNECTOR_KINDS,
+  FAULT_CLASSES,
+  FAULT_KINDS,
+} from '../../chaos/faults/fault-kinds.ts'
 import { MAX_INSTANCES, MAX_KEYS } from '../../chaos/limits.ts'
 import { isRecordMatch } from '../../chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { strictOption } from '../connect/worker-options.ts'
 import { parsePort } from '../http-flags.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { collect, duration, integer, single } from '../option-values.ts'
@@ -14,18 +20,20 @@ import {
 } from '../scenario/app-flags.ts'
 import type { ChaosFlags } from '../scenario/chaos-flags.ts'
 import { parseSeed, runOptions, viewOptions } from '../scenario/run-flags.ts'
+import { javaPluginPathOption } from '../start/cluster-flags.ts'
 
 export function chaosCommand(): Command {
   const command = new Command('chaos')
     .description(
-      'Run an application under faults, and check that it loses or duplicates no record.',
+      'Run an application or connectors under faults, and check that they lose or duplicate no record.',
     )
-    .usage('--input TOPIC [options] -- COMMAND...')
-    .argument('<command...>', 'the application; it must read KAFKA_BOOTSTRAP_SERVERS')
+    .usage('(--input TOPIC [options] -- COMMAND... | --connector FILE [options])')
+    .argument('[command...]', 'the application; it must read KAFKA_BOOTSTRAP_SERVERS')
   const groups = {
     'Input:': [...inputOptions(), ...sourceOptions()],
     'Output:': outputOptions(),
     'Application:': [...appOptions(), ...processOptions()],
+    'Connectors:': connectorOptions(),
     'Faults:': faultOptions(),
     'Cluster:': clusterOptions(),
     'Runs and reports:': [
@@ -43,6 +51,19 @@ export function chaosCommand(): Command {
   return command
     .addHelpText('after', help())
     .action(async (words: readonly string[], flags: ChaosFlags) => {
+      if (flags.connector !== undefined) {
+        if (words.length > 0) {
+          throw new ConfigError(
+            `unexpected argument "${words[0]}"; repeat --connector for each file, and give no command`,
+          )
+        }
+        // Connectors claim a guarantee of their own.
+        const expect =
+          command.getOptionValueSource('expect') === 'default' ? undefined : flags.expect
+        const { runConnectorChaos } = await import('../scenario/run-connector-chaos.ts')
+        return await runConnectorChaos({ ...flags, expect })
+      }
+      if (words.length === 0) throw new ConfigError('expected "-- COMMAND" or --connector FILE')
       // Without the separator, the application's own flags would be taken for ours.
       const [first] = words
       const separator = -words.length - 1
@@ -51,7 +72,7 @@ export function chaosCommand(): Command {
       }
       const typed = process.argv.slice(process.argv.indexOf('chaos') + 1, separator)
       // Imported lazily to keep --help and usage errors fast.
-      await (await import('../scenario/run-chaos.ts')).runChaos(words, flags, typed)
+      return await (await import('../scenario/run-chaos.ts')).runChaos(words, flags, typed)
     })
 }
 
@@ -92,18 +113,17 @@ function outputOptions(): readonly Option[] {
     singleOption('--sink-sql <query>', 'a query whose first column is the stored IDs'),
     singleOption(
       '--database <url>',
-      'the database of that query: sqlite:PATH, postgres://... or mysql://...',
+      "the database of that query, or of a source connector's table: sqlite:PATH, postgres://... or mysql://...",
     ),
     new Option(
       '--sink-http [port]',
       "record the application's requests to SINK_URL (default: any free port)",
     ).argParser(parsePort),
-    choiceOption('--expect <guarantee>', 'the delivery guarantee to check', [
-      'at-least-once',
-      'exactly-once',
-      'ordered',
-      'final-value',
-    ]).default('at-least-once'),
+    choiceOption(
+      '--expect <guarantee>',
+      'the delivery guarantee to check; connectors default to the one that they claim',
+      ['at-least-once', 'exactly-once', 'ordered', 'final-value'],
+    ).default('at-least-once'),
     new Option(
       '--match <id>',
       'identify records by key, value, header:NAME or json:PATH (default: a generated ID anywhere, else the key)',
@@ -139,8 +159,30 @@ function appOptions(): readonly Option[] {
     ).argParser(integer(1, MAX_INSTANCES)),
     new Option(
       '--proxy <name[=address]>',
-      'inject faults into the connections to the database or API in this variable; may be repeated',
+      'inject faults into the connections to the database or API in this variable or connector setting; may be repeated',
     ).argParser(collect),
+  ]
+}
+
+function connectorOptions(): readonly Option[] {
+  return [
+    new Option(
+      '--connector <file>',
+      'instead of a command: the connectors in this file; repeat it for a pipeline of a source and its sinks',
+    ).argParser(collect),
+    new Option('--workers <count>', 'number of Connect workers (default: 2)').argParser(
+      integer(1, MAX_INSTANCES),
+    ),
+    singleOption(
+      '--worker-config <file>',
+      "take the converters and config providers from this worker's properties",
+    ),
+    new Option(
+      '--plugin-path <path>',
+      'load JavaScript or TypeScript plugins from this file, directory or package; may be repeated',
+    ).argParser(collect),
+    javaPluginPathOption(),
+    strictOption(),
   ]
 }
 
@@ -153,7 +195,7 @@ function faultOptions(): readonly Option[] {
     new Option('--skip-faults <kinds>', 'omit these kinds of fault').argParser(addNames),
     new Option(
       '--outage <time>',
-      'how long an outage of Kafka, the registry or a dependency lasts (default: 11s)',
+      'how long an outage of Kafka, the registry or a dependency lasts (default: 11s, or 2s with --connector)',
     ).argParser(duration(1)),
     new Option(
       '--allow-untested <list>',
@@ -201,11 +243,15 @@ function help(): string {
     `  ${name}`,
     ...Object.entries(FAULT_KINDS)
       .filter(([, kind]) => kind.class === name)
+      .filter(([kind]) => APPLICATION_KINDS.includes(kind))
       .map(([kind, { effect }]) => `    ${kind.padEnd(18)} ${effect}`),
   ])
   return `
 Kinds of fault, by class:
 ${kinds.join('\n')}
+
+Kinds of fault with --connector:
+${CONNECTOR_KINDS.map((kind) => `    ${kind.padEnd(18)} ${FAULT_KINDS[kind]?.effect}`).join('\n')}
 
 ${VARIABLES_HELP}
 
@@ -216,5 +262,7 @@ Examples:
   kafkette chaos --input orders --output invoices --expect exactly-once --runs 10 -- python app.py
   kafkette chaos --input orders --output invoices --records orders.jsonl --match json:id -- npm start
   kafkette chaos --input orders --sink-sql 'SELECT id FROM ledger' --database sqlite:app.db -- ./app
-  kafkette chaos --workload-http 'http://localhost:{port}/orders' --output orders -- npm start`
+  kafkette chaos --workload-http 'http://localhost:{port}/orders' --output orders -- npm start
+  kafkette chaos --connector postgres-source.json --connector s3-sink.json
+  kafkette chaos --connector sink.json --java-plugin-path target/sink.jar --sink ./list-ids.sh`
 }

@@ -20,7 +20,8 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly sinkSql?: string
   readonly database?: string
   readonly sinkHttp?: number | true
-  readonly expect: Guarantee
+  /** Undefined for the guarantee that connectors claim. */
+  readonly expect?: Guarantee
   readonly match?: RecordMatch
   readonly outputMatch?: RecordMatch
   readonly deadLetter?: readonly string[]
@@ -32,6 +33,12 @@ export interface ChaosFlags extends RunFlags, AppFlags {
   readonly instances?: number
   /** Each is `NAME=ADDRESS` or `NAME`. */
   readonly proxy?: readonly string[]
+  readonly connector?: readonly string[]
+  readonly workers?: number
+  readonly workerConfig?: string
+  readonly pluginPath?: readonly string[]
+  readonly javaPluginPath?: readonly string[]
+  readonly strict?: boolean
   readonly schedule?: '1' | '2' | '1,2'
   readonly faults?: readonly FaultKind[]
   readonly skipFaults?: readonly FaultKind[]
@@ -52,12 +59,15 @@ const REQUIRED_BY: readonly (readonly [Name, readonly Name[]])[] = [
   ['workloadHttp', ['workloadMethod', 'workloadHeader', 'workloadBody']],
   ['sinkSql', ['database']],
   ['database', ['sinkSql']],
+  ['connector', ['workers', 'workerConfig', 'pluginPath', 'javaPluginPath', 'strict']],
 ]
 
 const CONFLICTS: readonly (readonly [Name, readonly Name[]])[] = [
   ['input', ['workload', 'workloadHttp']],
   ['workload', ['workloadHttp']],
   ['records', ['keys', 'undecodableInput']],
+  ['connector', ['env', 'instances', 'schedule', 'duplicateInput']],
+  ['pluginPath', ['javaPluginPath']],
 ]
 
 /** The flags that defined a scenario before `--schedule` existed, in their order in a Rerun line. */
@@ -99,7 +109,8 @@ const RUN_FLAGS: Readonly<Record<keyof RunFlags, true>> = {
 /** Throws `ConfigError` for a flag that needs another flag or conflicts with one. */
 export function checkFlags(flags: ChaosFlags): void {
   const has = (name: Name): boolean => flags[name] !== undefined
-  if (!has('input') && !has('workload') && !has('workloadHttp')) {
+  const isConnect = has('connector')
+  if (!isConnect && !has('input') && !has('workload') && !has('workloadHttp')) {
     throw new ConfigError(
       'expected --input TOPIC, or --workload or --workload-http for a service that consumes no topic',
     )
@@ -111,6 +122,8 @@ export function checkFlags(flags: ChaosFlags): void {
     }
   }
   for (const [name, others] of REQUIRED_BY) {
+    // Connectors name their topic and their database themselves.
+    if (isConnect && (name === 'input' || name === 'sinkSql')) continue
     const other = others.find(has)
     if (!has(name) && other !== undefined) {
       throw new ConfigError(`${flagOf(other)} requires ${flagOf(name)}`)
@@ -136,7 +149,7 @@ export function checkFlags(flags: ChaosFlags): void {
     const flag = flags.expect === 'final-value' ? '--expect final-value' : '--values baseline'
     throw new ConfigError(`--no-baseline and ${flag} cannot be combined`)
   }
-  if (!has('output') && !has('sink') && !has('sinkSql') && !has('sinkHttp')) {
+  if (!isConnect && !has('output') && !has('sink') && !has('sinkSql') && !has('sinkHttp')) {
     throw new ConfigError('--no-baseline requires --output or a sink')
   }
 }

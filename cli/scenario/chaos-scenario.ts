@@ -1,4 +1,4 @@
-import type { Expectation, Scenario, Sink, Workload } from '../../chaos/index.ts'
+import type { Comparison, Expectation, Scenario, Sink, Workload } from '../../chaos/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { redactCommand } from '../../src/base/redaction.ts'
 import type { AppSettings } from './app-settings.ts'
@@ -30,7 +30,7 @@ export function chaosScenario(
   }
 }
 
-function workloadOf(flags: ChaosFlags): Workload | undefined {
+export function workloadOf(flags: ChaosFlags): Workload | undefined {
   const { workload, workloadHttp: url } = flags
   if (workload !== undefined) return { command: workload }
   if (url === undefined) return undefined
@@ -66,14 +66,23 @@ function dependenciesOf(
   return dependencies
 }
 
-function expectationsOf(flags: ChaosFlags): readonly Expectation[] {
-  const { expect: guarantee, match, outputMatch, values, sink, sinkSql, database, sinkHttp } = flags
+export function comparisonOf(flags: ChaosFlags): Partial<Comparison> {
+  const { expect: guarantee, match, outputMatch, values } = flags
   const { deadLetter: deadLetters, ignoreField: ignoreFields } = flags
-  const comparison = { guarantee, match, outputMatch, deadLetters, values, ignoreFields }
+  return { guarantee, match, outputMatch, deadLetters, values, ignoreFields }
+}
+
+export function sinksOf({ sink, sinkSql, database, sinkHttp }: ChaosFlags): readonly Sink[] {
   const sinks: Sink[] = []
   if (sink !== undefined) sinks.push({ command: sink })
   if (sinkSql !== undefined && database !== undefined) sinks.push({ sql: sinkSql, database })
   if (sinkHttp !== undefined) sinks.push({ http: sinkHttp === true ? 0 : sinkHttp })
+  return sinks
+}
+
+function expectationsOf(flags: ChaosFlags): readonly Expectation[] {
+  const comparison = { ...comparisonOf(flags), guarantee: flags.expect ?? 'at-least-once' }
+  const sinks = sinksOf(flags)
   const outputs = new Set(flags.output ?? (sinks.length === 0 ? ['*'] : []))
   return [
     ...[...outputs].map((output) => ({ output, ...comparison })),

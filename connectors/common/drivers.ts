@@ -47,6 +47,12 @@ export async function loadDriver<Module>(
   return (await import(resolve(name + subpath) ?? name + subpath)) as Module
 }
 
+/** The URL of a driver's entry point. Throws like `requireDrivers`. */
+export function resolveDriver(user: string, name: DriverName): string {
+  requireDrivers(user, [name])
+  return resolve(name) ?? name
+}
+
 /** Looks beside Kafkette first, and then in the working directory, for a global installation. */
 function resolve(specifier: string): string | null {
   try {

@@ -188,7 +188,7 @@ function parseBody({ text }: Response): ResponseBody {
 }
 
 /** As in Hadoop's client. A container's user may have no name. */
-function findUserName(): string {
+export function findUserName(): string {
   try {
     return process.env['HADOOP_USER_NAME'] ?? userInfo().username
   } catch {

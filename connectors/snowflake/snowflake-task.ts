@@ -235,7 +235,7 @@ class SnowflakeSink {
   }
 }
 
-function loginOf(values: SharedValues): Login {
+export function loginOf(values: SharedValues): Login {
   const passphrase = values['snowflake.private.key.passphrase']
   return {
     ...parseAccountUrl(values['snowflake.url.name']),

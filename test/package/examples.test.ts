@@ -96,6 +96,7 @@ it('every example has a test', () => {
     'java',
     'python',
     'chaos',
+    'chaos-connectors',
     'postgres-cdc',
   ]
   expect(readdirSync(join(ROOT, 'examples')).sort()).toEqual(

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { isNotCreatedYet, openSink } from '../../../chaos/external/sink.ts'
+import { assertScenario, connectorScenario } from '../../../chaos/index.ts'
 import { PASSWORD, USER } from '../../../launch/servers/external-server.ts'
 import { hookContext } from '../../unit/chaos/external/hook-context.ts'
 import type { TestDatabase } from './test-database.ts'
@@ -33,6 +34,39 @@ export function chaosSinkCases(get: () => TestDatabase): void {
       db.isPostgres ? `SELECT pg_terminate_backend(${before?.id}, 60000)` : `KILL ${before?.id}`,
     )
     expect(await self.read()).not.toEqual([before])
+  })
+
+  it("leaves the user's table and slot alone, and removes its own", async ({ skip }) => {
+    skip(!get().isPostgres)
+    const db = await get().createDatabase('chaos_pipeline')
+    await db.query(
+      'CREATE TABLE orders (id INT PRIMARY KEY)',
+      "SELECT pg_create_logical_replication_slot('users_slot', 'pgoutput')",
+      'INSERT INTO orders VALUES (1)',
+    )
+    const inventory = () =>
+      db.query(`SELECT 'row ' || id FROM orders
+        UNION SELECT tablename FROM pg_tables WHERE schemaname = 'public'
+        UNION SELECT pubname FROM pg_publication
+        UNION SELECT slot_name || confirmed_flush_lsn FROM pg_replication_slots WHERE database = '${db.name}'
+        ORDER BY 1`)
+    const before = await inventory()
+    const source = {
+      name: 'source',
+      'connector.class': 'PostgresConnector',
+      'database.hostname': '127.0.0.1',
+      'database.port': db.server.port,
+      'database.user': USER,
+      'database.password': PASSWORD,
+      'database.dbname': db.name,
+      'topic.prefix': 'shop',
+      'slot.name': 'users_slot',
+      'table.include.list': 'public.orders',
+    }
+    const target = 'source.database.hostname'
+    const faults = [{ fault: 'dependency', target, effect: 'refuse', for: '300ms' }] as const
+    await assertScenario(await connectorScenario({ connectors: [source], faults }))
+    expect(await inventory()).toEqual(before)
   })
 
   it('rejects a write, a wrong password and a slow query', async () => {

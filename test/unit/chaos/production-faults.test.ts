@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS } from '../../../chaos/faults/fault-kinds.ts'
+import { APPLICATION_KINDS } from '../../../chaos/faults/fault-kinds.ts'
 import { productionFaults } from '../../../chaos/index.ts'
 import type { ProductionFaultOptions, Scenario } from '../../../chaos/index.ts'
 import { scheduleOf } from '../../../chaos/validate-faults.ts'
@@ -33,9 +33,7 @@ it.each(Object.entries(SHAPES))('depends only on the seed, and is valid for %s',
 })
 
 it('has every kind, but duplicates the input only on request', () => {
-  expect(kindsOf(SHAPES.sink, 1, { duplicateInput: true })).toEqual(
-    new Set(Object.keys(FAULT_KINDS)),
-  )
+  expect(kindsOf(SHAPES.sink, 1, { duplicateInput: true })).toEqual(new Set(APPLICATION_KINDS))
   expect(kindsOf(SHAPES.sink)).not.toContain('duplicate-input')
 })
 

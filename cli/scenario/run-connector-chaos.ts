@@ -1,0 +1,50 @@
+import { connectorFaults, connectorScenario } from '../../chaos/index.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { readAppSettings } from './app-settings.ts'
+import { checkFlags, scenarioWords, type ChaosFlags } from './chaos-flags.ts'
+import { comparisonOf, sinksOf, workloadOf } from './chaos-scenario.ts'
+import { runAndReport } from './run-and-report.ts'
+
+export async function runConnectorChaos(flags: ChaosFlags): Promise<void> {
+  checkFlags(flags)
+  const { workers, strict, pluginPath, javaPluginPath, rate, keys, setup, outage } = flags
+  const [topic, otherTopic] = new Set([flags.input ?? [], flags.output ?? []].flat())
+  const [sink, otherSink] = sinksOf(flags)
+  if (otherTopic !== undefined)
+    throw new ConfigError('--connector takes one topic, in --input or --output')
+  if (otherSink !== undefined) {
+    throw new ConfigError('--connector takes one of --sink, --sink-sql and --sink-http')
+  }
+  // The text may contain a password.
+  if (flags.proxy?.some((text) => text.includes('=')) === true) {
+    throw new ConfigError('--proxy: with --connector, expected only the name of a setting')
+  }
+  const { cluster, ...content } = readAppSettings(flags)
+  const scenario = await connectorScenario({
+    connectors: flags.connector ?? [],
+    workerConfig: flags.workerConfig,
+    cluster: {
+      ...cluster,
+      ...(flags.verbose === true && { logLevel: 'info' }),
+      connect: {
+        workers,
+        strict,
+        java: javaPluginPath && { pluginPath: javaPluginPath },
+        properties: pluginPath && { 'plugin.path': pluginPath.join() },
+      },
+    },
+    topics: Object.fromEntries((flags.topic ?? []).map((name) => [name, {}])),
+    setup: setup === undefined ? undefined : { command: setup },
+    topic,
+    input: { ...content, rate, keys, undecodable: flags.undecodableInput },
+    workload: workloadOf(flags),
+    sink,
+    database: flags.sinkSql === undefined ? flags.database : undefined,
+    proxies: flags.proxy,
+    allowUntested: flags.allowUntested,
+    faults: connectorFaults({ kinds: flags.faults, skip: flags.skipFaults, outage }),
+    expect: comparisonOf(flags),
+    timeout: flags.timeout,
+  })
+  await runAndReport(scenario, flags, ['chaos', ...scenarioWords(flags)])
+}

@@ -1,0 +1,103 @@
+// Runs connectors under faults. tools/chaos-connectors.ts runs the full schedule on real servers.
+import { existsSync } from 'node:fs'
+import { describe, it } from 'vitest'
+import { connectorScenario, runScenario, type Scenario } from '../../chaos/index.ts'
+import { connectorAppOf } from '../../chaos/scenario-fields.ts'
+import { defineConfig, type SinkConnectorPlugin } from '../../connect/plugin-api.ts'
+
+const STRING = 'org.apache.kafka.connect.storage.StringConverter'
+const CONNECT = { workers: 1, properties: { 'key.converter': STRING, 'value.converter': STRING } }
+const FILE_SOURCE = { name: 'lines', 'connector.class': 'FileStreamSource', topic: 'lines' }
+
+/** A sink that stores full batches. `onFlush` is what it does with the rest before a commit. */
+function batchingSink(onFlush: 'store' | 'keep' | 'throw', more: Partial<Scenario>) {
+  const stored: string[] = []
+  const plugin: SinkConnectorPlugin = {
+    kind: 'sink',
+    className: 'test.BatchingSink',
+    version: '1',
+    config: defineConfig({}),
+    create: () => ({ start: () => undefined, taskConfigs: () => [{}] }),
+    createTask: () => {
+      const batch: string[] = []
+      return {
+        start: () => undefined,
+        put: (records) => {
+          if (onFlush === 'throw' && records.length > 0) throw new Error('no such column')
+          if (batch.length >= 30) stored.push(...batch.splice(0, batch.length - 1))
+          batch.push(...records.map(({ key }) => key as string))
+        },
+        flush: () => void (onFlush === 'store' && stored.push(...batch.splice(0))),
+        stop: () => undefined,
+      }
+    },
+  }
+  return connectorScenario({
+    connectors: [{ name: 'batches', 'connector.class': 'test.BatchingSink', topics: 'orders' }],
+    cluster: { connect: { ...CONNECT, plugins: [plugin] } },
+    sink: () => stored,
+    faults: more.faults,
+  })
+}
+
+describe.concurrent('connectors under faults', { timeout: 120_000 }, () => {
+  const faults = [
+    { fault: 'kill-if-ahead', optional: true },
+    { fault: 'restart-task', before: 'OffsetCommit' },
+  ] as const
+
+  it('explains a sink that commits before it flushes, and passes its correct twin', async ({
+    expect,
+  }) => {
+    const [buggy, correct] = await Promise.all(
+      (['keep', 'store'] as const).map(async (onFlush) => {
+        return (await runScenario(await batchingSink(onFlush, { faults }), { shrink: 0 })).runs[0]
+      }),
+    )
+    expect(buggy?.violation).toMatchObject({ kind: 'lost', cause: 'commit-before-flush' })
+    expect(correct).toMatchObject({ verdict: 'pass', error: null })
+    expect(correct?.faults[1]?.inFlight).toBeGreaterThan(0)
+  })
+
+  it("reports a task that fails without a fault as an error, with the task's trace", async ({
+    expect,
+  }) => {
+    const { runs } = await runScenario(await batchingSink('throw', { faults }))
+    expect(runs[0]).toMatchObject({
+      verdict: 'error',
+      error: expect.stringMatching(
+        /task 0 of "batches" failed before the first fault[^]*no such column/,
+      ),
+    })
+  })
+
+  it("finds a source's duplicates only if they are not allowed, and removes its file", async ({
+    expect,
+  }) => {
+    const scenario = await connectorScenario({
+      connectors: [FILE_SOURCE],
+      cluster: { connect: CONNECT },
+      faults: [{ fault: 'kill', target: 'worker', after: 'Produce' }],
+      expect: { guarantee: 'exactly-once' },
+    })
+    const { runs } = await runScenario(scenario, { shrink: 0 })
+    expect(runs[0]?.violation).toMatchObject({ kind: 'duplicated', cause: 'task-replay' })
+    expect(existsSync(String(connectorAppOf(scenario)?.connectors[0]?.['file']))).toBe(false)
+  })
+
+  it('is inconclusive if a fault finds the tasks idle', async ({ expect }) => {
+    const scenario = await connectorScenario({
+      connectors: [{ name: 'file', 'connector.class': 'FileStreamSink', topics: 'orders' }],
+      cluster: { connect: CONNECT },
+      input: { records: [{ key: 'only', value: 'only', partition: 0 }] },
+      expect: { match: 'value', outputMatch: 'value' },
+      ready: (k) =>
+        k.until.offsetsCommitted('connect-file', [{ topic: 'orders', partition: 0, offset: 1 }]),
+      faults: [{ fault: 'restart-task' }],
+    })
+    expect((await runScenario(scenario)).runs[0]).toMatchObject({
+      verdict: 'inconclusive',
+      error: 'no fault hit records in flight (the tasks were idle)',
+    })
+  })
+})

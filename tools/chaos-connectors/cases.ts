@@ -1,0 +1,325 @@
+// The connectors of the campaign, configured as their users would.
+import { execFileSync } from 'node:child_process'
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Cause } from '../../chaos/index.ts'
+import { connectJarsDirectory } from '../../launch/apache-kafka/jars.ts'
+import { findJava } from '../../launch/apache-kafka/requirements.ts'
+import {
+  mongoUri,
+  startMongo,
+  startMysql,
+  startPostgres,
+} from '../../launch/servers/database-servers.ts'
+import { PASSWORD, USER, type ExternalServer } from '../../launch/servers/external-server.ts'
+import { startFakesnow } from '../../launch/servers/fakesnow.ts'
+import { startHdfs, startMinio, startOpenSearch } from '../../launch/servers/storage-servers.ts'
+import { ROOT } from '../build/manifest.ts'
+
+const EXAMPLES = join(ROOT, 'examples/chaos-connectors')
+const KEYS = generateKeyPairSync('rsa', { modulusLength: 2048 })
+const STRING = 'org.apache.kafka.connect.storage.StringConverter'
+const STRINGS = { 'key.converter': STRING, 'value.converter': STRING }
+const AVRO = 'io.confluent.connect.avro.AvroConverter'
+const PLAIN_JSON = {
+  'key.converter': STRING,
+  'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+  'value.converter.schemas.enable': 'false',
+}
+
+export const SERVERS = {
+  postgres: () => startPostgres(['max_connections=300']),
+  mysql: async () => {
+    const server = await startMysql()
+    const { createConnection } = await import('mysql2/promise')
+    const login = { host: '127.0.0.1', port: server.port, user: USER, password: PASSWORD }
+    const connection = await createConnection({ ...login, ssl: { rejectUnauthorized: false } })
+    await connection.query('CREATE DATABASE shop').finally(() => connection.end())
+    return server
+  },
+  mongodb: () => startMongo(),
+  minio: async () => {
+    const server = await startMinio()
+    mkdirSync(join(server.directory, 'data/archive'))
+    return server
+  },
+  hdfs: () => startHdfs(),
+  opensearch: () => startOpenSearch(),
+  fakesnow: () => startFakesnow(KEYS.publicKey),
+} as const satisfies Record<string, () => Promise<ExternalServer>>
+
+export type ServerName = keyof typeof SERVERS
+type Settings = Readonly<Record<string, string>>
+
+export interface Case {
+  readonly servers?: readonly ServerName[]
+  /** Gets the ports of `servers`. */
+  readonly connectors: (...ports: number[]) => readonly Settings[]
+  /** Gets a directory that all runs of the campaign share. */
+  readonly flags?: (directory: string) => readonly string[] | Promise<readonly string[]>
+  /** The cause of a planted bug. */
+  readonly cause?: Cause
+}
+
+const sink = (className: string, more: Settings): Settings => ({
+  name: 'sink',
+  'connector.class': className,
+  topics: 'orders',
+  'tasks.max': '2',
+  ...more,
+})
+const source = (className: string, more: Settings): Settings => ({
+  name: 'source',
+  'connector.class': className,
+  ...more,
+})
+const jdbc = (port: number): Settings => ({
+  'connection.url': `jdbc:postgresql://127.0.0.1:${port}/postgres`,
+  'connection.password': PASSWORD,
+})
+const debezium = (port: number): Settings => ({
+  'database.hostname': '127.0.0.1',
+  'database.port': `${port}`,
+  'database.user': USER,
+  'database.password': PASSWORD,
+  'topic.prefix': 'shop',
+})
+const postgresSource = (port: number, more: Settings = {}): Settings =>
+  source('io.debezium.connector.postgresql.PostgresConnector', {
+    ...debezium(port),
+    'database.dbname': 'postgres',
+    'table.include.list': 'public.orders',
+    ...more,
+  })
+const jdbcSink = (port: number): Settings =>
+  sink('io.confluent.connect.jdbc.JdbcSinkConnector', {
+    ...jdbc(port),
+    'connection.user': USER,
+    'insert.mode': 'upsert',
+    'pk.mode': 'record_value',
+    'pk.fields': 'id',
+  })
+
+const BUNDLED: Readonly<Record<string, Case>> = {
+  'file-source': {
+    connectors: () => [source('FileStreamSource', { file: 'in.txt', topic: 'orders' })],
+  },
+  'file-sink': {
+    connectors: () => [sink('FileStreamSink', { file: 'out.txt', 'tasks.max': '1' })],
+  },
+  'http-sink': {
+    connectors: () => [
+      sink('HttpSink', { 'http.api.url': 'http://127.0.0.1/orders', 'batch.max.size': '10' }),
+    ],
+  },
+  datagen: {
+    connectors: () => [source('Datagen', { 'kafka.topic': 'orders', quickstart: 'orders' })],
+  },
+  'jdbc-source': {
+    servers: ['postgres'],
+    connectors: (port) => [
+      source('io.confluent.connect.jdbc.JdbcSourceConnector', {
+        ...jdbc(port),
+        'connection.user': USER,
+        'table.whitelist': 'orders',
+        mode: 'timestamp+incrementing',
+        'timestamp.column.name': 'updated_at',
+        'topic.prefix': 'shop-',
+      }),
+    ],
+  },
+  'jdbc-sink': { servers: ['postgres'], connectors: (port) => [jdbcSink(port)] },
+  'debezium-postgres': {
+    servers: ['postgres'],
+    connectors: (port) => [postgresSource(port, { 'exactly.once.support': 'required' })],
+  },
+  'debezium-mysql': {
+    servers: ['mysql'],
+    connectors: (port) => [
+      source('io.debezium.connector.mysql.MySqlConnector', {
+        ...debezium(port),
+        'database.server.id': '2',
+        'table.include.list': 'shop.orders',
+      }),
+    ],
+  },
+  'debezium-mongodb': {
+    servers: ['mongodb'],
+    connectors: (port) => [
+      source('io.debezium.connector.mongodb.MongoDbConnector', {
+        'mongodb.connection.string': `${mongoUri(port)}&replicaSet=rs0`,
+        'collection.include.list': 'shop.orders',
+        'topic.prefix': 'shop',
+      }),
+    ],
+  },
+  'debezium-jdbc-sink': {
+    servers: ['postgres'],
+    connectors: (port) => [
+      sink('io.debezium.connector.jdbc.JdbcSinkConnector', {
+        ...jdbc(port),
+        'connection.username': USER,
+        'insert.mode': 'upsert',
+        'primary.key.mode': 'record_key',
+      }),
+    ],
+  },
+  'mongodb-source': {
+    servers: ['mongodb'],
+    connectors: (port) => [
+      source('com.mongodb.kafka.connect.MongoSourceConnector', {
+        'connection.uri': mongoUri(port),
+        database: 'shop',
+        collection: 'orders',
+      }),
+    ],
+  },
+  'mongodb-sink': {
+    servers: ['mongodb'],
+    connectors: (port) => [
+      sink('com.mongodb.kafka.connect.MongoSinkConnector', {
+        ...PLAIN_JSON,
+        'connection.uri': mongoUri(port),
+        database: 'shop',
+      }),
+    ],
+  },
+  s3: {
+    servers: ['minio'],
+    connectors: (port) => [
+      sink('io.confluent.connect.s3.S3SinkConnector', {
+        ...PLAIN_JSON,
+        'store.url': `http://127.0.0.1:${port}`,
+        's3.bucket.name': 'archive',
+        's3.region': 'us-east-1',
+        'aws.access.key.id': USER,
+        'aws.secret.access.key': PASSWORD,
+        'format.class': 'io.confluent.connect.s3.format.json.JsonFormat',
+        'flush.size': '1000',
+      }),
+    ],
+  },
+  hdfs: {
+    servers: ['hdfs'],
+    connectors: (port) => [
+      sink('io.confluent.connect.hdfs.HdfsSinkConnector', {
+        'key.converter': STRING,
+        'value.converter': AVRO,
+        'value.converter.schema.registry.url': 'http://127.0.0.1:8081',
+        'hdfs.url': `webhdfs://127.0.0.1:${port}`,
+        'flush.size': '1000',
+      }),
+    ],
+  },
+  opensearch: {
+    servers: ['opensearch'],
+    connectors: (port) => [
+      sink('io.aiven.kafka.connect.opensearch.OpensearchSinkConnector', {
+        ...PLAIN_JSON,
+        'connection.url': `http://127.0.0.1:${port}`,
+        'schema.ignore': 'true',
+        'behavior.on.version.conflict': 'ignore',
+      }),
+    ],
+  },
+  elasticsearch: {
+    servers: ['opensearch'],
+    connectors: (port) => [
+      sink('io.confluent.connect.elasticsearch.ElasticsearchSinkConnector', {
+        'connection.url': `http://127.0.0.1:${port}`,
+        'key.ignore': 'true',
+      }),
+    ],
+  },
+  snowflake: {
+    servers: ['fakesnow'],
+    connectors: (port) => [
+      sink('com.snowflake.kafka.connector.SnowflakeSinkConnector', {
+        'tasks.max': '1',
+        'snowflake.url.name': `http://127.0.0.1:${port}`,
+        'snowflake.user.name': USER,
+        'snowflake.private.key': KEYS.privateKey
+          .export({ format: 'der', type: 'pkcs8' })
+          .toString('base64'),
+        'snowflake.database.name': 'APP',
+        'snowflake.schema.name': 'PUBLIC',
+        'key.converter': STRING,
+        'value.converter': 'com.snowflake.kafka.connector.records.SnowflakeJsonConverter',
+      }),
+    ],
+  },
+  pipeline: {
+    servers: ['postgres'],
+    connectors: (port) => [
+      postgresSource(port, {
+        transforms: 'unwrap',
+        'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
+      }),
+      jdbcSink(port),
+    ],
+  },
+}
+
+const webhook = (className: string, bug: string): readonly Settings[] => [
+  sink(className, { ...STRINGS, 'webhook.url': '{SINK_URL}/orders', bug }),
+]
+const typescriptSink = (bug: string, cause?: Cause): Case => ({
+  connectors: () => webhook('example.WebhookSinkConnector', bug),
+  flags: () => ['--plugin-path', join(EXAMPLES, 'webhook-sink.ts'), '--sink-http'],
+  cause,
+})
+const typescriptSource = (bug: string, cause?: Cause): Case => ({
+  connectors: () => [
+    source('example.JournalSourceConnector', {
+      ...STRINGS,
+      journal: 'journal.txt',
+      topic: 'orders',
+      bug,
+    }),
+  ],
+  flags: () => [
+    '--plugin-path',
+    join(EXAMPLES, 'journal-source.ts'),
+    '--workload',
+    'tee -a journal.txt',
+  ],
+  cause,
+})
+const javaSink = (bug: string, cause?: Cause): Case => ({
+  connectors: () => webhook('WebhookSinkConnector', bug),
+  flags: async (directory) => [
+    '--java-plugin-path',
+    await (classes ??= compile(directory)),
+    '--sink-http',
+  ],
+  cause,
+})
+
+let classes: Promise<string> | undefined
+
+async function compile(directory: string): Promise<string> {
+  const jars = await connectJarsDirectory(process.env, console.error)
+  const output = join(directory, 'classes')
+  const services = join(output, 'META-INF/services')
+  mkdirSync(services, { recursive: true })
+  writeFileSync(
+    join(services, 'org.apache.kafka.connect.sink.SinkConnector'),
+    'WebhookSinkConnector\n',
+  )
+  const file = join(EXAMPLES, 'WebhookSinkConnector.java')
+  execFileSync(`${findJava(process.env)}c`, ['-proc:none', '-cp', `${jars}/*`, '-d', output, file])
+  return output
+}
+
+export const CASES: Readonly<Record<string, Case>> = {
+  ...BUNDLED,
+  'ts-sink': typescriptSink('none'),
+  'ts-sink-commit-before-flush': typescriptSink('commit-before-flush', 'commit-before-flush'),
+  'ts-sink-ignored-status': typescriptSink('ignored-status', 'ignored-send-error'),
+  'ts-source': typescriptSource('none'),
+  'ts-source-own-bookmark': typescriptSource('own-bookmark', 'source-ack-before-write'),
+  'ts-source-off-by-one': typescriptSource('off-by-one', 'source-offset-ahead'),
+  'java-sink': javaSink('none'),
+  'java-sink-commit-before-flush': javaSink('commit-before-flush', 'commit-before-flush'),
+}
