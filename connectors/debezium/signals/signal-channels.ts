@@ -43,14 +43,20 @@ export class FileChannel implements SignalChannel {
     if ((bytes[0] ?? 0) >= 0xef && followsOriginal(this.#context, difference)) {
       lines[0] = `\uFEFF${lines[0]}`
     }
-    return lines.flatMap((line, index) => {
+    const problems: string[] = []
+    const signals = lines.flatMap((line, index) => {
       try {
         return /^[ \t]*$/.test(line) ? [] : parseSignal(line, true)
       } catch (error) {
-        const place = `${path}:${index + 1}`
-        this.#context.warn(`The signal at ${place} is ignored, because ${messageOf(error)}`)
+        problems.push(`The signal at ${path}:${index + 1} is ignored, because ${messageOf(error)}`)
         return []
       }
     })
+    const more =
+      problems.length > 1
+        ? `. ${problems.length} lines are invalid; write each signal on one line`
+        : ''
+    if (problems.length > 0) this.#context.warn(`${problems[0]}${more}`)
+    return signals
   }
 }

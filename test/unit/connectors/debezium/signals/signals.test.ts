@@ -205,10 +205,14 @@ describe('a signal', () => {
     })
 
     expect(task.infos).toEqual(strict ? ['last'] : ['first', 'last'])
-    expect(task.warnings).toEqual([
-      expect.stringContaining(strict ? `${path}:1 is ignored` : 'byte order mark'),
-      `The signal at ${path}:3 is ignored, because it has no "id"`,
-    ])
+    expect(task.warnings).toEqual(
+      strict
+        ? [expect.stringMatching(/:1 is ignored.* 2 lines are invalid/)]
+        : [
+            expect.stringContaining('byte order mark'),
+            `The signal at ${path}:3 is ignored, because it has no "id"`,
+          ],
+    )
     expect(readFileSync(path, 'utf8')).toBe('')
   })
 })
