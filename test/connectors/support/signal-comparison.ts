@@ -120,7 +120,7 @@ export async function expectSameTables<Database extends SignalDatabase>(
   for (const table of tables) {
     const java = arrange(await runs.java.read(table), table)
     const ours = arrange(await runs.ours.read(table), table)
-    expect(java.length, table).toBeGreaterThan(0)
+    expect(java, `${table} in Java`).not.toHaveLength(0)
     expect
       .soft(differencesBetween(java, ours, [...MASKS, ...masks]).slice(0, 20), table)
       .toEqual([])
@@ -234,8 +234,8 @@ export function compareSignalsWithJava(
     const estimates = isPostgres
       ? []
       : [/additional_data\.(?:total_rows|total_chunks|chunk_index)$/]
-    const estimate = isPostgres ? {} : { incremental_snapshot_total_rows: expect.any(String) }
-    expect(progress.ours).toEqual({ ...progress.java, ...estimate })
+    const anyTotal = { incremental_snapshot_total_rows: expect.any(String) }
+    expect(progress.ours).toEqual({ ...progress.java, ...(!isPostgres && anyTotal) })
     await expectSameTables(runs, ['notes', 'signals', 'a', 'b', 'keyless', 'later'], estimates)
   })
 }

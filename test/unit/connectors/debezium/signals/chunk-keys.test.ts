@@ -58,7 +58,11 @@ it.for(JAVA_KEYS)('writes and reads a key of class %s as Java does', ([kind, tex
 })
 
 it('reads every key that it writes', () => {
-  fc.assert(fc.property(anyKey, (key) => void expect(decodeKey(encodeKey(key))).toEqual(key)))
+  fc.assert(
+    fc.property(anyKey, (key) => {
+      expect(decodeKey(encodeKey(key))).toEqual(key)
+    }),
+  )
   const long = [{ kind: 'String', text: '\0😀'.repeat(9000) }] as const
   expect(decodeKey(encodeKey(long))).toEqual(long)
   expect(decodeKey(encodeKey(null))).toBeNull()

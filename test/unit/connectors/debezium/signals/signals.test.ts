@@ -72,8 +72,9 @@ describe('an incremental snapshot', () => {
       const position = new Map<number, number>()
       for (const { id, version, isRead } of [...delivered, ...task.rows]) {
         // Versions are log positions, so a row is neither older nor newer than the stream.
-        if (version !== null) expect(version).toBeGreaterThanOrEqual(position.get(id) ?? 0)
-        if (isRead) expect(latest.get(id)).not.toBeNull()
+        expect(version ?? Infinity).toBeGreaterThanOrEqual(position.get(id) ?? 0)
+        const isAfterDelete = isRead && latest.get(id) === null
+        expect(isAfterDelete).toBe(false)
         if (version !== null) position.set(id, version)
         latest.set(id, version)
       }
@@ -205,14 +206,10 @@ describe('a signal', () => {
     })
 
     expect(task.infos).toEqual(strict ? ['last'] : ['first', 'last'])
-    expect(task.warnings).toEqual(
-      strict
-        ? [expect.stringMatching(/:1 is ignored.* 2 lines are invalid/)]
-        : [
-            expect.stringContaining('byte order mark'),
-            `The signal at ${path}:3 is ignored, because it has no "id"`,
-          ],
-    )
+    const warnings = strict
+      ? [/:1 is ignored.* 2 lines are invalid/]
+      : [/byte order mark/, /:3 is ignored, because it has no "id"$/]
+    expect(task.warnings).toEqual(warnings.map((pattern) => expect.stringMatching(pattern)))
     expect(readFileSync(path, 'utf8')).toBe('')
   })
 })
