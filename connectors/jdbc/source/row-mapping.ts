@@ -42,7 +42,7 @@ export class RowMapping {
     columns: readonly ResultColumn[],
     values: SourceValues,
     database: Database,
-    onNestedArray: (column: string) => void,
+    onNestedArray?: (column: string) => void,
   ) {
     this.#signature = JSON.stringify(columns)
     this.#fields = columns.flatMap((column, index) => {
@@ -53,7 +53,7 @@ export class RowMapping {
         ? complexConverter(column, {
             hstoreMode: values['hstore.handling.mode'].toLowerCase(),
             scalarConverter,
-            onNestedArray: () => onNestedArray(column.name),
+            onNestedArray: () => onNestedArray?.(column.name),
           })
         : null
       const converter = complex ?? (type === null ? null : scalarConverter(type))

@@ -1,10 +1,12 @@
 // These cases run in jdbc.test.ts, which has a server of each kind.
 import { it } from 'vitest'
+import { INT32_SCHEMA } from '../../../connect/plugin-api.ts'
 import { PASSWORD, USER } from '../../../launch/servers/external-server.ts'
 import { Recording } from '../../../tools/recording.ts'
+import { writeOnce } from '../../support/connectors/both-modes.ts'
 import { createConnector, failureOf } from '../../support/fixture/connector-runs.ts'
 import { Database } from '../debezium-postgres/database.ts'
-import { expectRows, type Kind, type TestDatabase } from '../jdbc/test-database.ts'
+import { expectRows, structOf, type Kind, type TestDatabase } from '../jdbc/test-database.ts'
 import { modeCases } from './mode-cases.ts'
 import { runCases, runOnJava, runOnKafkette, type Outcome, type SinkCase } from './sink-runs.ts'
 import {
@@ -80,6 +82,34 @@ export function debeziumSinkCases(get: (kind: Kind) => () => TestDatabase): void
       expect(written.length).toBeGreaterThan(cases.length / 2)
     },
   )
+
+  it('retries lock errors, and a lost connection only on request', async ({ expect }) => {
+    const [postgres, mariadb] = [get('postgresql')(), get('mariadb')()]
+    await postgres.query(
+      'CREATE TABLE cut (id int PRIMARY KEY CHECK (id < 0 OR pg_terminate_backend(pg_backend_pid())))',
+    )
+    await mariadb.query(
+      'CREATE TABLE locked (id int PRIMARY KEY)',
+      `CREATE TRIGGER deadlock BEFORE INSERT ON locked FOR EACH ROW
+        SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213`,
+    )
+    const errorOf = async (db: TestDatabase, topic: string, mayReconnect: boolean) => {
+      const row = structOf(['id', INT32_SCHEMA, 1])
+      const { 'connector.class': sink, ...settings } = sinkSettings(db, topic)
+      const retries = {
+        'flush.max.retries': '2',
+        'connection.restart.on.errors': String(mayReconnect),
+      }
+      const records = [
+        { topic, key: row, keySchema: row.schema, value: row, valueSchema: row.schema },
+      ]
+      return (await writeOnce({ sink, settings: { ...settings, ...retries }, records }, false))
+        .error
+    }
+    expect(await errorOf(postgres, 'cut', false)).toContain('set connection.restart.on.errors=true')
+    expect(await errorOf(postgres, 'cut', true)).toContain('All 2 retries')
+    expect(await errorOf(mariadb, 'locked', false)).toContain('All 2 retries')
+  })
 
   it('follows a table through a worker, and fails despite errors.tolerance', async ({ expect }) => {
     const [postgres, db] = [get('postgresql')(), await get('mariadb')().createDatabase('zoo')]
