@@ -17,6 +17,7 @@ it.each(GUIDES.filter(({ needsPython }) => needsPython))('$path runs as written'
 })
 
 it(`${JAVA_WORKER_GUIDE} runs as written`, async () => {
-  await compilePlugins(join((await UserProject.shared()).path, 'target'), LINE_SINK)
-  await expect(runGuide(readPage(JAVA_WORKER_GUIDE))).resolves.toBeUndefined()
+  const project = await UserProject.shared()
+  await compilePlugins(join(project.path, 'target'), LINE_SINK)
+  await expect(runGuide(readPage(JAVA_WORKER_GUIDE), project)).resolves.toBeUndefined()
 })

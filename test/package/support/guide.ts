@@ -41,8 +41,8 @@ export function writeFiles(page: Page, project: UserProject, directory = '.') {
 }
 
 /** Rejects if any of the guide's tests or scripts fails. */
-export async function runGuide(page: Page) {
-  const project = await UserProject.shared()
+export async function runGuide(page: Page, prepared?: UserProject) {
+  const project = prepared ?? (await UserProject.shared())
   writeFiles(page, project)
   const tests = page.blocks.filter(
     ({ file }) =>
