@@ -110,7 +110,7 @@ export async function installServers(): Promise<void> {
   mariadbProgram('mariadbd')
   const downloadAllJars = async (): Promise<void> => {
     // Maven's local repository is not safe for concurrent use.
-    for (const name of ['opensearch', 'hdfs', 'mongodb', 'debezium', 'debezium-mongodb'] as const)
+    for (const name of ['opensearch', 'hdfs', 'debezium', 'debezium-mongodb'] as const)
       await serverJars(name)
   }
   await Promise.all([

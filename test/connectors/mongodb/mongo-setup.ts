@@ -11,7 +11,11 @@ import {
 } from '../../../fixture/index.ts'
 import { mongoUri } from '../../../launch/servers/database-servers.ts'
 import type { ExternalServer } from '../../../launch/servers/external-server.ts'
-import { createConnector, waitWhileRunning } from '../../support/fixture/connector-runs.ts'
+import {
+  createConnector,
+  waitUntil,
+  waitWhileRunning,
+} from '../../support/fixture/connector-runs.ts'
 
 export const PACKAGE = 'com.mongodb.kafka.connect'
 export const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
@@ -22,8 +26,8 @@ export interface Setup {
   readonly server: ExternalServer
   readonly client: driver.MongoClient
   readonly k: Cluster
-  /** A cluster whose worker is Apache Kafka's, with MongoDB's jars. */
-  readonly java: Cluster
+  /** Starts a cluster whose worker is Apache Kafka's, with MongoDB's jars, on the first call. */
+  startJava(): Promise<Cluster>
 }
 
 /** A document with every type that the driver can write, in Extended JSON. */
@@ -94,7 +98,7 @@ export class Connector implements AsyncDisposable {
   /** Resolves when the tasks have started or failed. */
   static async start(k: Cluster, name: string, settings: ConnectorSettings): Promise<Connector> {
     await createConnector(k, name, settings)
-    await waitWhileRunning(k, name, async () => {
+    await waitUntil(async () => {
       const status = await k.connect.status(name).catch(() => null)
       return status?.tasks.some(({ state }) => state !== 'UNASSIGNED') ?? false
     })

@@ -1,5 +1,6 @@
 import { MongoClient } from 'mongodb'
 import { afterAll, beforeAll, describe } from 'vitest'
+import type { Cluster } from '../../../fixture/index.ts'
 import { mongoUri, startMongo } from '../../../launch/servers/database-servers.ts'
 import { serverJars } from '../../../launch/servers/server-software.ts'
 import { startConnectCluster, type Setup } from './mongo-setup.ts'
@@ -13,14 +14,19 @@ const resources = new AsyncDisposableStack()
 let running: Setup
 const setup = () => running
 
-beforeAll(async () => {
+async function startJavaCluster(): Promise<Cluster> {
   const pluginPath = await serverJars('mongodb')
-  const [server, k, java] = await Promise.all([
+  return resources.use(await startConnectCluster({ java: { pluginPath } }))
+}
+
+beforeAll(async () => {
+  const [server, k] = await Promise.all([
     startMongo(['--setParameter=enableTestCommands=1']).then((started) => resources.use(started)),
     startConnectCluster().then((started) => resources.use(started)),
-    startConnectCluster({ java: { pluginPath } }).then((started) => resources.use(started)),
   ])
-  running = { server, k, java, client: resources.use(new MongoClient(mongoUri(server.port))) }
+  let java: Promise<Cluster> | undefined
+  const client = resources.use(new MongoClient(mongoUri(server.port)))
+  running = { server, k, client, startJava: () => (java ??= startJavaCluster()) }
 })
 afterAll(() => resources.disposeAsync())
 

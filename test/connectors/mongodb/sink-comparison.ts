@@ -1,6 +1,7 @@
 // Both sinks write the same records to their own database, and reject the same ones.
-import { expect, it } from 'vitest'
+import { expect } from 'vitest'
 import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
+import { compareWithJava } from './java-comparison.ts'
 import {
   Connector,
   JSON_CONVERTER,
@@ -16,19 +17,23 @@ const SCHEMALESS = {
   'key.converter.schemas.enable': false,
   'value.converter.schemas.enable': false,
 }
+/** The topics and the converters of each connector. */
+const CONNECTORS: Readonly<
+  Record<string, readonly [Readonly<Record<string, TopicCase>>, ConnectorSettings]>
+> = {
+  text: [TEXT_CASES, {}],
+  schemaless: [SCHEMALESS_CASES, { ...JSON_CONVERTERS, ...SCHEMALESS }],
+  structs: [SCHEMA_CASES, JSON_CONVERTERS],
+}
 /** The values that a sink generates: IDs other than those in the input, and the time of a write. */
 const GENERATED =
   /(?<="\$oid": "|"base64": "|TS": \{"\$date": \{"\$numberLong": ")(?!0123|ABEi|AQID)[^"]+/g
 
 export function compareSinks(setup: () => Setup): void {
-  async function run(
-    k: Cluster,
-    name: string,
-    cases: Readonly<Record<string, TopicCase>>,
-    converters: ConnectorSettings,
-  ) {
-    const { client, server, java } = setup()
-    const database = client.db(`${name}-${k === java ? 'java' : 'ours'}`)
+  async function run(k: Cluster, name: string) {
+    const [cases, converters] = CONNECTORS[name]!
+    const { client, server } = setup()
+    const database = client.db(`${name}-${k === setup().k ? 'ours' : 'java'}`)
     const overrides = Object.entries(cases).flatMap(([topic, { settings = {} }]) =>
       Object.entries(settings).map(([setting, value]) => [
         `topic.override.${topic}.${setting}`,
@@ -71,17 +76,9 @@ export function compareSinks(setup: () => Setup): void {
     const rejected = (await k.read(`${name}-rejected`)).map(
       ({ headers }) => `${headers['__connect.errors.topic']} ${headers['__connect.errors.offset']}`,
     )
+    expect(Object.keys(collections).length).toBeGreaterThanOrEqual(Object.keys(cases).length)
     return { collections, rejected: rejected.toSorted() }
   }
 
-  it.each([
-    ['text', TEXT_CASES, {}],
-    ['schemaless', SCHEMALESS_CASES, { ...JSON_CONVERTERS, ...SCHEMALESS }],
-    ['structs', SCHEMA_CASES, JSON_CONVERTERS],
-  ] as const)('writes the same documents as Java: %s', async (name, cases, converters) => {
-    const sides = [setup().k, setup().java]
-    const [ours, java] = await Promise.all(sides.map((k) => run(k, name, cases, converters)))
-    expect(ours).toEqual(java)
-    expect(Object.keys(ours!.collections).length).toBeGreaterThanOrEqual(Object.keys(cases).length)
-  })
+  compareWithJava(setup, { kind: 'sink', names: Object.keys(CONNECTORS), run })
 }

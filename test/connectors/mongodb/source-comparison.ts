@@ -1,7 +1,8 @@
 // Both sources replay the same changes from a timestamp, so their records must have the same bytes.
 import type { Timestamp } from 'mongodb'
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll } from 'vitest'
 import type { Cluster, ConnectorSettings } from '../../../fixture/index.ts'
+import { compareWithJava } from './java-comparison.ts'
 import {
   ALL_TYPES,
   bson,
@@ -20,6 +21,9 @@ const WITH_SCHEMAS = {
   'key.converter': JSON_CONVERTER,
   'value.converter': JSON_CONVERTER,
 }
+/** Resume tokens, times since 2023, the IDs of sessions and collections, and the server's port. */
+const VARYING =
+  /82[\dA-F]{20,}|20(?!20)\d\d-[\d:.T-]+Z|\b(?:1[7-9]|2\d)\d{8}(?:\d{3}\b|, \\?"i\\?": \d+)|(?<=")(?!ABEi)[\w+/]{22}(?:==|[\w+/]{21}=)|(?<=127\.0\.0\.1:)\d+/g
 const ITEMS = { database: 'shop', collection: 'items' }
 
 function record(name: string, fields: Record<string, unknown>, more: object[] = []) {
@@ -131,7 +135,7 @@ export function compareSources(setup: () => Setup): void {
     )
     await items.deleteOne({ n: 3 })
     const log = client.db('audit').collection('log')
-    await log.insertOne({ n: 1 })
+    await log.insertOne(bson('{_id: 1, n: 1}'))
     await log.createIndex({ n: 1 })
     await client.db('audit').dropDatabase()
   })
@@ -160,10 +164,7 @@ export function compareSources(setup: () => Setup): void {
     return { topics, offsets: await connector.offsets() }
   }
 
-  it.each(Object.keys(CASES))('publishes the same records as Java: %s', async (name) => {
-    const [ours, java] = await Promise.all([run(setup().k, name), run(setup().java, name)])
-    expect(ours).toEqual(java)
-  })
+  compareWithJava(setup, { kind: 'source', names: Object.keys(CASES), run, varying: VARYING })
 }
 
 function timeOf({ t, i }: Timestamp) {
