@@ -55,8 +55,7 @@ export function parseMongoUri(text: string): MongoUri {
     options.has(name),
   )
   if (!isSrv && hosts.length === 1 && !discovers) options.set('directconnection', 'true')
-  // Java decodes the credentials as form data, in which a plus sign is a space.
-  const credentials = login === undefined ? '' : `${login.replaceAll('+', '%20')}@`
+  const credentials = login === undefined ? '' : `${login}@`
   const driverUri = `${scheme}://${credentials}${hostList}/${path}?${options.toString()}`
   const usesTls = (options.get('tls') ?? String(isSrv)) === 'true'
   return { scheme, hosts, driverUri, usesTls, ignoredOptions }
@@ -70,6 +69,7 @@ function readOptions(query: string): { options: URLSearchParams; ignoredOptions:
   for (const [given, value] of new URLSearchParams(query.replaceAll(';', '&'))) {
     const name = ALIASES.get(given.toLowerCase()) ?? given.toLowerCase()
     if (name === 'readpreferencetags') options.append(name, value)
+    else if (name === 'tls') options.set(name, String(/^(?:true|yes|1)$/i.test(value)))
     else if (SHARED_OPTIONS.has(name) && value !== '') options.set(name, value)
     else if (!TUNING_OPTIONS.has(name)) ignoredOptions.push(given)
   }

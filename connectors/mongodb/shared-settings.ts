@@ -112,6 +112,13 @@ function withLiteralBackslashes<T>(text: string, parse: (text: string) => T): T 
   return parse(needsEscapes ? escaped : text)
 }
 
+/** The original's driver is older than the one that made this slash optional. */
+function checkUri(text: string): void {
+  parseMongoUri(text)
+  if (/^[^/]+\/\/[^/]*\?/.test(text))
+    throw new ConfigError('The connection string needs a slash between the hosts and the options')
+}
+
 export function connectionSettings(defaultUri: string) {
   return {
     'connection.uri': {
@@ -119,7 +126,7 @@ export function connectionSettings(defaultUri: string) {
       default: defaultUri,
       importance: 'high',
       documentation: 'The MongoDB connection string.',
-      check: (value) => failureOf(() => parseMongoUri(String(value))),
+      check: (value) => failureOf(() => checkUri(String(value))),
     },
     'server.api.version': optionalChoice(['1'], 'The version of the Stable API.'),
     'server.api.deprecation.errors': flagSetting('Whether the server rejects deprecated commands.'),

@@ -6,6 +6,8 @@ import { DataError } from '../../../connect/api/errors.ts'
 const EXPONENT_BIAS = 6176
 const MAX_EXPONENT = 6111
 const SIGNIFICAND_LIMIT = 10n ** 34n
+/** Bounds the work of removing trailing zeros. */
+const INPUT_LIMIT = 10n ** 1000n
 const SIGN = 1n << 63n
 const INFINITY = 0x78n << 56n
 const NAN = 0x7cn << 56n
@@ -39,7 +41,9 @@ export function encodeDecimal128(decimal: Decimal, isNegative = decimal.unscaled
     significand *= 10n
   const needsFewerDigits = (): boolean =>
     significand >= SIGNIFICAND_LIMIT || exponent < -EXPONENT_BIAS
-  for (; needsFewerDigits() && significand % 10n === 0n; exponent += 1) significand /= 10n
+  const canShrink = significand < INPUT_LIMIT
+  for (; canShrink && needsFewerDigits() && significand % 10n === 0n; exponent += 1)
+    significand /= 10n
   if (needsFewerDigits() || exponent > MAX_EXPONENT)
     throw new DataError('A decimal does not fit in a Decimal128, which has 34 digits')
   const high = (BigInt(exponent + EXPONENT_BIAS) << 49n) | (significand >> 64n)

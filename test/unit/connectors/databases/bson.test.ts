@@ -101,6 +101,12 @@ describe('connection strings', () => {
     })
   })
 
+  it('keeps a plus sign in a password, and reads any spelling of true', () => {
+    expect(parseMongoUri('mongodb://u:a+b@a,b/?ssl=YES').driverUri).toBe(
+      'mongodb://u:a+b@a,b/?tls=true',
+    )
+  })
+
   it('connects directly to a single host, unless it names a replica set', () => {
     expect(parseMongoUri('mongodb://a').driverUri).toBe('mongodb://a/?directconnection=true')
     expect(parseMongoUri('mongodb://a/?replicaSet=r').driverUri).toBe('mongodb://a/?replicaset=r')

@@ -18,6 +18,7 @@ function schemaWith(type: unknown, more: object = {}): Properties {
 describe('MongoDB source settings', () => {
   it.each<[Properties, string]>([
     [{ 'connection.uri': 'localhost' }, 'must start with mongodb://'],
+    [{ 'connection.uri': 'mongodb://a?w=1' }, 'needs a slash'],
     [{ collection: 'c' }, 'Missing database configuration'],
     [{ pipeline: '{"$match": {}}' }, 'Expected a JSON array'],
     [{ pipeline: '[{"$match": }]' }, 'expected a value at position 12'],
