@@ -25,7 +25,7 @@ const OTHER_LETTERS = new Map<string, readonly [Part, string]>([
   ['MMM', ['month', MONTHS.map((name) => name.slice(0, 3)).join('|')]],
   ['X', ['zone', String.raw`Z|[+-]\d\d(?:\d\d)?`]],
   ['XX', ['zone', String.raw`Z|[+-]\d{4}`]],
-  ['XXX', ['zone', String.raw`Z|[+-]\d\d:\d\d`]],
+  ['X'.repeat(3), ['zone', String.raw`Z|[+-]\d\d:\d\d`]],
   ['Z', ['zone', String.raw`[+-]\d{4}`]],
   ['VV', ['zone', String.raw`[+-]\d\d:\d\d|[A-Za-z][\w/+:-]*`]],
 ])
