@@ -56,7 +56,7 @@ export async function planConnector(given: Settings, options: PlanOptions): Prom
   const flag = isSink(given) ? '--sink, --sink-sql or --sink-http' : '--workload or --workload-http'
   const describe = await findSystem(classOf(given))?.()
   const scratchName = `kafkette_chaos_${randomBytes(6).toString('hex')}`
-  const system = describe?.({ ...options, settings: given, scratch: scratchName }) ?? null
+  const system = describe?.({ ...options, settings: trimmed(given), scratch: scratchName }) ?? null
   if (system === null && !hasHook) {
     const need = isSink(given) ? 'list what it has stored' : 'write to its source system'
     throw new ConfigError(
@@ -124,6 +124,16 @@ function clusterChanges(settings: Settings): Changes {
 
 function classOf(settings: Settings): string {
   return settings['connector.class']?.trim() ?? ''
+}
+
+/** The values as a connector's `ConfigDef` reads them. */
+export function trimmed(settings: Settings): Settings {
+  return Object.fromEntries(
+    Object.entries(settings).map(([name, value]) => [
+      name,
+      name.endsWith('.separator') ? value : value.trim(),
+    ]),
+  )
 }
 
 function apply(settings: Settings, changes: Changes): Settings {

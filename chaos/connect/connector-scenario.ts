@@ -6,7 +6,7 @@ import { isGenerated } from '../input/input-records.ts'
 import type { Cleanup, Comparison, Expectation, Input, Scenario, Sink } from '../scenario.ts'
 import { defineScenario } from '../validate.ts'
 import { isSink } from './connector-app.ts'
-import { isBundled, planConnector, type ConnectorPlan } from './connector-plan.ts'
+import { isBundled, planConnector, trimmed, type ConnectorPlan } from './connector-plan.ts'
 import { readConfigs } from './read-configs.ts'
 import { findFields, sampleInput } from './sample-records.ts'
 import type { Settings } from './systems/external-system.ts'
@@ -66,14 +66,14 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
   const { source, sinks } = rolesOf(configs, options)
   const worker = {
     ...(requiresTransactions(source) && { 'exactly.once.source.support': 'enabled' }),
-    ...read.worker,
+    ...trimmed(read.worker),
   }
   const pipeline = {
     source,
     sinks,
     worker,
     topic: options.topic ?? topicOf(source, sinks),
-    fields: findFields(configs),
+    fields: findFields(configs.map(trimmed)),
   }
   const plans = await planPipeline(pipeline, options)
   const usesRegistry = [worker, ...configs].some((settings) =>
@@ -138,7 +138,7 @@ function inputFor(
   return {
     topic,
     ...given,
-    ...sampleInput(plans[0]?.settings ?? {}, worker, fields, needsStructKey),
+    ...sampleInput(trimmed(plans[0]?.settings ?? {}), worker, fields, needsStructKey),
   }
 }
 
@@ -225,7 +225,8 @@ function expectationsOf(
     }
     const isolation =
       settings['consumer.override.isolation.level'] ?? worker['consumer.isolation.level']
-    const seesNoCopies = source === undefined || (isExactInTopic && isolation === 'read_committed')
+    const seesNoCopies =
+      source === undefined || (isExactInTopic && isolation?.trim() === 'read_committed')
     const { deadLetters = [], ...rest } = comparison(system?.isExactlyOnce === true && seesNoCopies)
     const queue = settings['errors.deadletterqueue.topic.name']?.trim() || []
     return {

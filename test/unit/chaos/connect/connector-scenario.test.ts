@@ -215,6 +215,16 @@ it('generates input with the fields that the sink requires', async () => {
   })
 })
 
+it('reads properties with a BOM, CRLF and trailing spaces like clean ones', async () => {
+  const path = join(directory, 'sink.properties')
+  const lines = Object.entries(S3).map(([name, value]) => `${name}=${value} \r\n`)
+  writeFileSync(path, `\ufeff${lines.join('')}`)
+  const [messy, clean] = [await derive([path]), await derive([S3])]
+  const firstNote = ({ notes }: typeof clean) => notes.split('\n')[0]?.replace(SCRATCH, '')
+  expect(firstNote(messy)).toBe(firstNote(clean))
+  expect(messy.scenario.dependencies).toEqual(clean.scenario.dependencies)
+})
+
 it('resolves config provider references', async () => {
   vi.stubEnv('CHAOS_TEST_FILE', 'mine')
   const own = { ...OWN_SINK, file: '${env:CHAOS_TEST_FILE}' }
