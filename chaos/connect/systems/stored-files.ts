@@ -47,7 +47,7 @@ export class StoredFiles {
 }
 
 /** Returns each record as text. */
-export async function readRecords(
+async function readRecords(
   path: string,
   bytes: Buffer,
   separator: string,
