@@ -1,9 +1,8 @@
-import { env } from 'node:process'
 import { test } from 'vitest'
 import { WorkerPair } from '../support/java-debezium.ts'
 import { valueAt, type ChangeRecord } from '../support/record-differences.ts'
 import { ROWS, testSnapshotCrash } from '../support/signal-cases.ts'
-import { expectSameTables, SignalRun } from '../support/signal-comparison.ts'
+import { COMPARES_ALL, expectSameTables, SignalRun } from '../support/signal-comparison.ts'
 import { signalSettings, type SignalDatabase } from '../support/signal-database.ts'
 import type { Setup } from './capture.ts'
 import { collectionOf, insertJson, settingsFor } from './database.ts'
@@ -61,23 +60,19 @@ function sortDocuments(records: ChangeRecord[], table: string): ChangeRecord[] {
 }
 
 export function testSignals(setup: () => Setup): void {
-  // This needs a Java worker of its own, so it runs only when the recordings are renewed.
-  test.runIf(env['KAFKETTE_RECORD'] === '1')(
-    'signals and notifications match Debezium',
-    async () => {
-      const workers = await WorkerPair.start('debezium-mongodb')
-      try {
-        const runs = await workers.onBoth(async (side) => {
-          const run = new SignalRun(side, databaseOf(setup(), `signals_${side.name}`))
-          await playSignals(setup(), run)
-          return run
-        })
-        await expectSameTables(runs, ['notes', 'signals', ...Object.keys(IDS)], [], sortDocuments)
-      } finally {
-        await workers.stop()
-      }
-    },
-  )
+  test.runIf(COMPARES_ALL)('signals and notifications match Debezium', async () => {
+    const workers = await WorkerPair.start('debezium-mongodb')
+    try {
+      const runs = await workers.onBoth(async (side) => {
+        const run = new SignalRun(side, databaseOf(setup(), `signals_${side.name}`))
+        await playSignals(setup(), run)
+        return run
+      })
+      await expectSameTables(runs, ['notes', 'signals', ...Object.keys(IDS)], [], sortDocuments)
+    } finally {
+      await workers.stop()
+    }
+  })
 
   testSnapshotCrash(
     () => setup().k,

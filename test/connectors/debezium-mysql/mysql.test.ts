@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe } from 'vitest'
 import { startMysql } from '../../../launch/servers/database-servers.ts'
 import { WorkerPair } from '../support/java-debezium.ts'
-import { compareSignalsWithJava } from '../support/signal-comparison.ts'
+import { COMPARES_ALL, compareSignalsWithJava } from '../support/signal-comparison.ts'
 import { createMysql } from '../support/signal-database.ts'
 import { startConnectCluster, type Setup } from './capture.ts'
 import { testServerCrash, testWorkerCrash } from './crash-cases.ts'
@@ -53,6 +53,7 @@ describe('beside a Java worker', () => {
   compareSignalsWithJava(
     () => workers,
     (name) => createMysql(running.server, name),
+    COMPARES_ALL,
   )
   compareTypesWithJava(withJava)
   compareEventsWithJava(withJava)

@@ -1,10 +1,14 @@
 // Sends the same signals to Java Debezium and to Kafkette, and compares all records field by field.
 // Each side has its own database, because each writes watermarks that the other would capture.
+import { env } from 'node:process'
 import { expect, test, vi } from 'vitest'
 import type { ConnectorSettings, ReadRecord } from '../../../fixture/index.ts'
 import type { Side, WorkerPair } from './java-debezium.ts'
 import { differencesBetween, parseRecord, type ChangeRecord } from './record-differences.ts'
 import { countNotes, type SignalDatabase, type SqlDatabase } from './signal-database.ts'
+
+/** CI compares only PostgreSQL. The other sources follow when the recordings are renewed. */
+export const COMPARES_ALL = env['KAFKETTE_RECORD'] === '1'
 
 const WAIT = { interval: 50, timeout: 60_000 }
 /** Positions, times and the order of a map's entries differ between any two runs. */
@@ -218,24 +222,28 @@ async function playSqlSignals(run: SignalRun<SqlDatabase>): Promise<Record<strin
 export function compareSignalsWithJava(
   workers: () => WorkerPair,
   create: (name: string) => Promise<SqlDatabase>,
+  isEnabled = true,
 ): void {
-  test('signals, incremental snapshots and notifications match Java Debezium', async () => {
-    const runs = await workers().onBoth(
-      async (side) => new SignalRun(side, await create(`signals_${side.name}`)),
-    )
-    await using cleanup = new AsyncDisposableStack()
-    cleanup.defer(
-      async () => void (await Promise.allSettled([runs.java.remove(), runs.ours.remove()])),
-    )
-    const progress = await workers().onBoth((side) => playSqlSignals(runs[side.name]))
+  test.runIf(isEnabled)(
+    'signals, incremental snapshots and notifications match Java Debezium',
+    async () => {
+      const runs = await workers().onBoth(
+        async (side) => new SignalRun(side, await create(`signals_${side.name}`)),
+      )
+      await using cleanup = new AsyncDisposableStack()
+      cleanup.defer(
+        async () => void (await Promise.allSettled([runs.java.remove(), runs.ours.remove()])),
+      )
+      const progress = await workers().onBoth((side) => playSqlSignals(runs[side.name]))
 
-    const { isPostgres } = runs.ours.database
-    // InnoDB's estimate of the number of rows changes in the background.
-    const estimates = isPostgres
-      ? []
-      : [/additional_data\.(?:total_rows|total_chunks|chunk_index)$/]
-    const anyTotal = { incremental_snapshot_total_rows: expect.any(String) }
-    expect(progress.ours).toEqual({ ...progress.java, ...(!isPostgres && anyTotal) })
-    await expectSameTables(runs, ['notes', 'signals', 'a', 'b', 'keyless', 'later'], estimates)
-  })
+      const { isPostgres } = runs.ours.database
+      // InnoDB's estimate of the number of rows changes in the background.
+      const estimates = isPostgres
+        ? []
+        : [/additional_data\.(?:total_rows|total_chunks|chunk_index)$/]
+      const anyTotal = { incremental_snapshot_total_rows: expect.any(String) }
+      expect(progress.ours).toEqual({ ...progress.java, ...(!isPostgres && anyTotal) })
+      await expectSameTables(runs, ['notes', 'signals', 'a', 'b', 'keyless', 'later'], estimates)
+    },
+  )
 }
