@@ -60,13 +60,20 @@ export class RecordTrace {
   async throughSource(sample: SampleRecord, topic: string): Promise<StoredRecord | null> {
     const { timestampMs } = sample
     const traits = sourceTraits(this.#connector)
-    const hasDocuments = this.#connector.plugin.className.includes('.mongodb.')
+    const { plugin, transforms, converters } = this.#connector
+    const hasDocuments = plugin.className.includes('.mongodb.')
     const hasDocumentKey = hasDocuments && traits.value === 'envelope'
-    const sampleKey = sample.key ?? (hasDocumentKey ? toDocumentKey(sample.value) : null)
+    const sampleKey = hasDocumentKey ? toDocumentKey(sample) : sample.key
     const dataOf = (side: Side): ReturnType<typeof toData> => {
       const [json, shape] = [side === 'key' ? sampleKey : sample.value, traits[side]]
       const isText = shape === 'string' && json !== null && typeof json !== 'string'
-      if (shape === 'bytes') return { schema: optionalSchema('BYTES'), value: toBytes(json, false) }
+      // An unknown source with ByteArrayConverter can only emit bytes.
+      const isRaw =
+        shape === 'unknown' &&
+        transforms.length === 0 &&
+        formatOf(converters[`${side}.converter`]) === 'bytes'
+      if (shape === 'bytes' || isRaw)
+        return { schema: optionalSchema('BYTES'), value: toBytes(json, false) }
       if (isText) return toData(String(toBytes(json, true)), '')
       const data =
         shape === 'envelope' ? toChangeEvent(json, { topic, timestampMs, hasDocuments }) : json
@@ -235,7 +242,8 @@ export class RecordTrace {
     error: Error,
   ): false {
     const { findings, redactor } = this.#connector
-    const reason = redactor.redact(messageOf(error))
+    const cause = error.message.endsWith(': ') ? messageOf(error.cause) : ''
+    const reason = redactor.redact(error.message + cause)
     if (involved.some(({ plugin }) => plugin !== null && isStandIn(plugin))) {
       this.steps.push({ stage, name, outcome: 'unchecked', message: reason })
       return false

@@ -141,8 +141,10 @@ export function toChangeEvent(json: Json, { topic, timestampMs, hasDocuments }: 
 }
 
 /** Every event of Debezium's MongoDB connector has a key, which its transforms depend on. */
-export function toDocumentKey(document: Json): Json {
-  return { id: jsonText((isJsonObject(document) ? document['_id'] : null) ?? 1) }
+export function toDocumentKey({ key, value }: SampleRecord): Json {
+  const given = isJsonObject(key) ? key.id : key
+  if (typeof given === 'string' && isJsonObject(key)) return key
+  return { id: jsonText(given ?? (isJsonObject(value) ? value['_id'] : null) ?? 1) }
 }
 
 /** The bytes of a key, value or header. A string is written without quotes unless `isJson`. */

@@ -1,7 +1,6 @@
 // Finds the settings that are unknown, misspelled, removed or ignored.
 import { distance } from 'fastest-levenshtein'
 import { nearestName } from '../../src/base/nearest-name.ts'
-import { warnAboutUnknownSettings } from '../config/connector-config.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import { findReason } from '../config/ignored-settings.ts'
 import { clientsOf } from '../config/override-validation.ts'
@@ -67,7 +66,6 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
   const common = connectorSettings[plugin.kind]
   const original = originalSettings(plugin.className).keys
   if (common.keys.has(name) || original.has(name)) return
-  if (!isStandIn(plugin) && plugin.knowsSetting?.(name, connector.properties) === true) return
   if (isStandIn(plugin)) {
     // The plugin may have a setting with a similar name.
     const near = [...common.keys.keys()].find(
@@ -76,9 +74,8 @@ function checkConnectorSetting(connector: CheckedConnector, name: string): void 
     if (near !== undefined) findings.add('doubtful', name, `${name} is similar to "${near}"`)
     return
   }
-  let isUnknown = false
-  warnAboutUnknownSettings({ [name]: '' }, common, plugin, { emit: () => (isUnknown = true) })
-  if (!isUnknown) return
+  const isKnown = plugin.config.keys.has(name) || plugin.knowsSetting?.(name, connector.properties)
+  if (isKnown === true || name === 'task.isolation') return
   const other = plugin.kind === 'sink' ? 'source' : 'sink'
   if (connectorSettings[other].keys.has(name)) {
     findings.add('ignored', name, `${name} is ignored because it applies only to ${other}s`)

@@ -9,6 +9,7 @@ import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
 /** The new topic depends only on the old one. */
 const TOPIC_ROUTER = /\.(?:RegexRouter|ByLogicalTableRouter|ToLogicalTopicRouter)$/
 const KEEPS_TOPIC = /^org\.apache\.kafka\.connect\.transforms\.(?!\w+Router)|\.ExtractNew\w+State$/
+const MAX_GUESSED_CHARS = 1000
 
 export interface Link {
   readonly source: CheckedConnector
@@ -56,6 +57,7 @@ export function subscriptionOf({ properties }: CheckedConnector): (topic: string
 export function namedTopics({ properties }: CheckedConnector): readonly string[] {
   const guess = (properties['topics.regex'] ?? '')
     .trim()
+    .slice(0, MAX_GUESSED_CHARS)
     .replaceAll(/\(([\w.\\-]+)\|[^()]*\)/g, '$1')
     .replaceAll(/(?:(?<!\\)\.|\\w|\[[^\]]*\])[*+]/g, 'sample')
     .replaceAll(/[\\^$()]/g, '')

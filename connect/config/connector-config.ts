@@ -116,7 +116,7 @@ function errorSettings(config: Config): ErrorSettings {
   }
 }
 
-export function warnAboutUnknownSettings(
+function warnAboutUnknownSettings(
   properties: Properties,
   common: ConfigDef,
   plugin: ConnectorPlugin,

@@ -121,6 +121,14 @@ describe('the settings of a connector', () => {
     ],
     [{ ...MONGODB, 'topic.prefix': 'shop ' }, 'invalid topic.prefix'],
     [{ ...MONGODB, 'mongodb.user': 'app' }, 'invalid mongodb.user'],
+    [{ ...POSTGRES, 'column.blacklist': 'public.users.ssn' }, 'removed column.blacklist'],
+    [
+      {
+        ...POSTGRES,
+        ...transforms({ u: { type: 'ExtractNewRecordState', 'drop.tombstones': 'false' } }),
+      },
+      'removed transforms.u.drop.tombstones',
+    ],
     [{ ...MONGODB, 'mongodb.name': 'shop' }, 'removed mongodb.name'],
     [{ ...POSTGRES, 'database.history.kafka.topic': 'a' }, 'removed database.history.kafka.topic'],
     [{ ...FILE_SINK, 'no.such.setting': 'x' }, 'unknown no.such.setting'],
