@@ -7,7 +7,7 @@ const definitions = new Map<string, ConfigDef>()
 
 /**
  * `owner` is `producer`, `consumer`, `admin`, `topic` or a plugin class. For a class, the result
- * has only the settings that Kafkette's plugin does not define.
+ * omits the settings that Kafkette's plugin defines, unless they have a range or choices.
  */
 export function originalSettings(owner: string): ConfigDef {
   const known = definitions.get(owner)

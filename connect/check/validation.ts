@@ -7,17 +7,18 @@ import { validateConnector } from '../config/validate-connector.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { creationGroups } from '../runtime/source/topic-creation.ts'
 import { closeConverters } from '../runtime/task-plugins.ts'
-import { CONVERTERS, type CheckedConnector, type Component } from './checked-connector.ts'
+import { CONVERTERS, listOf, type CheckedConnector, type Component } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
 import type { FindingKind } from './findings.ts'
 import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
-import { originalProblem } from './original-rules.ts'
+import { originalProblem, originalSettings } from './original-rules.ts'
 
 export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/
 
 /** Errors that say nothing about production: a limit of Kafkette, or a file that it cannot read. */
 const LIMITATION =
   /\b(?:is|are) not (?:supported|implemented)\b|\bsupports only\b|\bOnly \w+ is supported|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
+const NUMBER_TYPE = /^(?:int|short|long)$/
 const OTHER_DATABASE = /^jdbc:(?!postgresql:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
@@ -38,25 +39,15 @@ export async function validate(connector: CheckedConnector): Promise<void> {
     report(connector, 'invalid', null, messageOf(error))
     return
   }
-  for (const { plugin: own, prefix, settings } of [
-    { plugin, prefix: '', settings: properties },
-    ...connector.transforms,
-  ]) {
-    for (const [name, text] of Object.entries(settings)) {
-      const problem = originalProblem(own?.className ?? '', name, text)
-      const isReported = findings.has(
-        (each) => each.kind === 'invalid' && each.setting === prefix + name,
-      )
-      if (problem !== null && !isReported) report(connector, 'invalid', prefix + name, problem)
-    }
-  }
-  for (const name of ['connector.class', ...CONVERTERS]) {
-    const text = properties[name] ?? ''
-    if (text.trim() === text || text.trim() === '') continue
-    const message = `${name} has white space around the class name, so the Java worker cannot load the class`
-    findings.add(pluginMode(worker.config).strict ? 'invalid' : 'doubtful', name, message)
-  }
-  checkReplicaSet(connector)
+  checkOriginalRules(connector, {
+    plugin,
+    prefix: '',
+    setting: 'connector.class',
+    settings: properties,
+  })
+  for (const transform of connector.transforms) checkOriginalRules(connector, transform)
+  checkWhiteSpace(connector)
+  checkDebeziumNames(connector)
   checkTopicCreation(connector)
   for (const name of CONVERTERS) {
     const { [name]: _, ...others } = NEUTRAL_CONVERTERS
@@ -67,8 +58,37 @@ export async function validate(connector: CheckedConnector): Promise<void> {
   }
 }
 
+function checkOriginalRules(
+  connector: CheckedConnector,
+  { plugin, prefix, settings }: Component,
+): void {
+  const { findings, worker } = connector
+  for (const [name, text] of Object.entries(settings)) {
+    // An original may accept more names than the choices that it recommends.
+    if (plugin === null || plugin.config.keys.get(name)?.type === 'string') continue
+    const problem = originalProblem(plugin.className, name, text)
+    if (
+      problem === null ||
+      findings.has(({ kind, setting }) => kind === 'invalid' && setting === prefix + name)
+    )
+      continue
+    report(
+      connector,
+      pluginMode(worker.config).strict ? 'invalid' : 'doubtful',
+      prefix + name,
+      problem,
+    )
+  }
+}
+
+/** Whether the value is one of the original's choices, which Kafkette lacks. */
+function isOriginalChoice({ className }: AnyPlugin, name: string, text: string): boolean {
+  const { type, valid = null } = originalSettings(className).keys.get(name) ?? {}
+  return type === 'string' && valid !== null && originalProblem(className, name, text) === null
+}
+
 function report(
-  { properties, findings, redactor }: CheckedConnector,
+  { plugin, properties, findings, redactor }: CheckedConnector,
   kind: FindingKind,
   name: string | null,
   error: string,
@@ -80,6 +100,12 @@ function report(
   const message = prefix + redactor.redact(error)
   if (OTHER_DATABASE.test(text ?? '')) {
     findings.add('unchecked', name, `${name} was not checked: Kafkette has no dialect for it`)
+  } else if (error.includes('must be one of') && isOriginalChoice(plugin, name ?? '', text ?? '')) {
+    findings.add(
+      'unchecked',
+      name,
+      `${name} was not checked: Kafkette does not implement this value`,
+    )
   } else if (LIMITATION.test(error) && !/\brejects (?:it too|this configuration)\b/.test(error)) {
     findings.add('unchecked', name, `not checked, because Kafkette cannot run it here: ${message}`)
   } else findings.add(kind, name, message)
@@ -88,7 +114,7 @@ function report(
 /** A plugin checks combinations of settings only if each is valid, so this one gets its default. */
 function isUnknownNumber({ config }: AnyPlugin, name: string, text: string): boolean {
   const { type = '', defaultValue } = config.keys.get(name) ?? {}
-  return /^(?:int|short|long)$/.test(type) && defaultValue !== undefined && hasPlaceholder(text)
+  return NUMBER_TYPE.test(type) && defaultValue !== undefined && hasPlaceholder(text)
 }
 
 /** Returns false for a client override whose value is invalid or not known. */
@@ -108,16 +134,51 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
   return !hasPlaceholder(text) || type === 'string' || type === 'password'
 }
 
-/** Only the server can tell whether it is a sharded cluster, which needs no such option. */
-function checkReplicaSet({ properties, findings }: CheckedConnector): void {
-  const name = 'mongodb.connection.string'
-  const text = properties[name]?.trim() ?? ''
-  if (!text.startsWith('mongodb:') || /[?&]replicaSet=/i.test(text) || hasPlaceholder(text)) return
-  findings.add(
-    'doubtful',
-    name,
-    `${name} has no replicaSet option, which Debezium requires for a replica set`,
-  )
+/** Kafka trims most values. Java's class loader and Debezium get them as they are written. */
+function checkWhiteSpace({ plugin, properties, worker, findings }: CheckedConnector): void {
+  const isDebezium = plugin.kind === 'source' && plugin.className.startsWith('io.debezium.')
+  const original = originalSettings(plugin.className).keys
+  for (const [name, text] of Object.entries(properties)) {
+    if (text.trim() === text || text.trim() === '') continue
+    const { type = '' } = plugin.config.keys.get(name) ?? original.get(name) ?? {}
+    const isRejected =
+      /^(?:connector\.class|\w+\.converter)$/.test(name) ||
+      (isDebezium && (NUMBER_TYPE.test(type) || /^(?:topic\.prefix|slot\.name)$/.test(name)))
+    const message = `${name} starts or ends with white space, which`
+    if (
+      isRejected &&
+      !findings.has(({ kind, setting }) => kind === 'invalid' && setting === name)
+    ) {
+      findings.add(
+        pluginMode(worker.config).strict ? 'invalid' : 'doubtful',
+        name,
+        `${message} the Java worker rejects`,
+      )
+    } else if (isDebezium && /^database\.(?:user|password|dbname)$/.test(name)) {
+      findings.add('doubtful', name, `${message} Debezium sends to the database`)
+    }
+  }
+}
+
+function checkDebeziumNames({ properties, findings }: CheckedConnector): void {
+  const { 'mongodb.connection.string': uri = '', 'signal.data.collection': tables = '' } =
+    properties
+  // Only the server can tell whether it is a sharded cluster, which needs no such option.
+  if (uri.trim().startsWith('mongodb:') && !/[?&]replicaSet=/i.test(uri) && !hasPlaceholder(uri)) {
+    const name = 'mongodb.connection.string'
+    findings.add(
+      'doubtful',
+      name,
+      `${name} has no replicaSet option, which Debezium requires for a replica set`,
+    )
+  }
+  if (
+    !hasPlaceholder(tables) &&
+    listOf(tables).some((table) => /^[^"'`[]*[^\s.]\s+[^\s.]/.test(table))
+  ) {
+    const name = 'signal.data.collection'
+    findings.add('invalid', name, `${name} has a name with white space, which must be quoted`)
+  }
 }
 
 function checkTopicCreation(connector: CheckedConnector): void {

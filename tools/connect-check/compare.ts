@@ -17,10 +17,12 @@ interface Case {
   readonly config: Properties
 }
 
-/** Only `agrees` and `not checked` are correct. `stricter` may predict a failure of the task. */
-type Outcome = 'agrees' | 'not checked' | 'stricter' | 'FALSE PASS'
+/** `stricter`: only the check rejects a value, which may fail later in Java. */
+type Outcome = 'agrees' | 'not checked' | 'needs a server' | 'stricter' | 'FALSE PASS'
 
 const SAMPLES = join(import.meta.dirname, '../../test/connectors/samples.json')
+const CONNECTION_ERROR =
+  /Unable to connect|Error (?:while validating connector config|during connection validation)/
 const NUMBERS = ['-2', '-1', '0', 'x', '3000000000']
 /** Settings of the framework, which are added to one connector. */
 const ADDITIONS: readonly Properties[] = [
@@ -51,13 +53,18 @@ const ADDITIONS: readonly Properties[] = [
   { predicates: 'p', 'predicates.p.type': 'TopicNameMatches' },
 ]
 
+/** No offline check can verify an address or a login. */
+function isAboutServer(name: string): boolean {
+  return ADDRESS_SETTING.test(name) || /^database\.(?:user|password|dbname)$/.test(name)
+}
+
 /** Removes, empties and corrupts each setting, unless an earlier sample had the same one. */
 function* mutateSample({ title, config }: Case, seen: Set<string>): Generator<Case> {
   yield { title, config }
   for (const [name, text] of Object.entries(config)) {
     const type = config[name.replace(/^(transforms\.[^.]+)\..*/, '$1.type')]
     const key = `${config['connector.class']} ${name} ${name.startsWith('transforms.') ? type : ''}`
-    if (name === 'connector.class' || ADDRESS_SETTING.test(name) || seen.has(key)) continue
+    if (name === 'connector.class' || isAboutServer(name) || seen.has(key)) continue
     seen.add(key)
     const { [name]: _, ...rest } = config
     yield { title: `${title} without ${name}`, config: rest }
@@ -82,7 +89,7 @@ async function* mutateBaseline(java: JavaValidator, config: Properties): AsyncGe
     const isCommon =
       name !== 'tasks.max' &&
       (connectorSettings.source.keys.has(name) || connectorSettings.sink.keys.has(name))
-    if (isCommon || /[^\w.-]|^$/.test(name) || ADDRESS_SETTING.test(name)) continue
+    if (isCommon || /[^\w.-]|^$/.test(name) || isAboutServer(name)) continue
     const values = ['INT', 'LONG', 'SHORT'].includes(type)
       ? NUMBERS
       : ['no such ( value', ...(value?.recommended_values ?? [])]
@@ -110,6 +117,7 @@ function outcomeOf(errors: readonly string[], findings: readonly Finding[]): Out
     findings.some(({ kind }) => kinds.includes(kind))
   if (errors.length === 0) return has('invalid') ? 'stricter' : 'agrees'
   if (has('invalid', 'task-fails')) return 'agrees'
+  if (errors.every((error) => CONNECTION_ERROR.test(error))) return 'needs a server'
   return has('unchecked') ? 'not checked' : 'FALSE PASS'
 }
 

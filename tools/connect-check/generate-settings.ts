@@ -1,9 +1,9 @@
-// Writes the names and rules of the settings that Java has and Kafkette's plugins do not define.
+// Writes the names and rules of the settings of Kafka's clients and of the Java originals.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Properties } from '../../connect/api/plugin-types.ts'
-import type { SettingDefinition, SettingValue } from '../../connect/config/config-infos.ts'
+import type { SettingDefinition } from '../../connect/config/config-infos.ts'
 import { connectorSettings } from '../../connect/config/connector-settings.ts'
 import { bundledPlugins } from '../../connectors/index.ts'
 import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
@@ -27,25 +27,21 @@ async function inferRule(
   java: JavaValidator,
   baseline: Properties,
   { name, type }: SettingDefinition,
+  choices: readonly string[],
 ): Promise<string | null> {
-  const submit = async (text: string): Promise<SettingValue | undefined> => {
+  const rejects = async (text: string): Promise<boolean> => {
     const result = await java.validate({ ...baseline, [name]: text })
-    return typeof result === 'string'
-      ? undefined
-      : result.configs.find(({ value }) => value?.name === name)?.value
+    return typeof result === 'string' || result.error_count > 0
   }
-  const rejects = async (text: string): Promise<boolean> =>
-    ((await submit(text))?.errors.length ?? 0) > 0
   if (ADDRESS_SETTING.test(name)) return null
   if (['INT', 'LONG', 'SHORT'].includes(type)) {
     if (!(await rejects('-2'))) return null
-    for (const min of ['-1', '0', '1']) if (!(await rejects(min))) return `[${min},...]`
+    const max = type === 'LONG' && (await rejects('2147483648')) ? ',2147483647' : ''
+    for (const min of ['-1', '0', '1']) if (!(await rejects(min))) return `[${min},...${max}]`
     return null
   }
-  const result = type === 'STRING' ? await submit('no_such_value') : undefined
-  if (result === undefined || result.errors.length === 0 || result.recommended_values.length === 0)
-    return null
-  return `(case insensitive) [${result.recommended_values.toSorted().join(', ')}]`
+  const hasChoices = type === 'STRING' && choices.length > 0 && (await rejects('no_such_value'))
+  return hasChoices ? `(case insensitive) [${choices.toSorted().join(', ')}]` : null
 }
 
 const [program, ...args] = (await ApacheKafka.find()).javaCommand(
@@ -59,18 +55,18 @@ for (const line of execFileSync(program, args, { encoding: 'utf8' }).trim().spli
 await using java = await startJavaValidator()
 for (const { className, config } of bundledPlugins) {
   const baseline = java.baselines.find((each) => each['connector.class'] === className)
+  const infos = baseline === undefined ? '' : await java.validate(baseline)
+  const values = typeof infos === 'string' ? [] : infos.configs.map(({ value }) => value)
   for (const definition of (await java.definitions(className)) ?? []) {
     const { name, type } = definition
     const isCommon =
       connectorSettings.sink.keys.has(name) || connectorSettings.source.keys.has(name)
     // Debezium writes a name with a variable part as a regular expression.
-    if (isCommon || config.keys.has(name) || /[^\w.-]/.test(name)) continue
-    add(
-      className,
-      name,
-      type,
-      baseline === undefined ? null : await inferRule(java, baseline, definition),
-    )
+    if (isCommon || /[^\w.-]/.test(name)) continue
+    const choices = values.find((value) => value?.name === name)?.recommended_values ?? []
+    const rule =
+      baseline === undefined ? null : await inferRule(java, baseline, definition, choices)
+    if (rule !== null || !config.keys.has(name)) add(className, name, type, rule)
   }
 }
 

@@ -120,6 +120,8 @@ describe('the settings of a connector', () => {
       'task-fails topic.creation.default.replication.factor',
     ],
     [{ ...MONGODB, 'topic.prefix': 'shop ' }, 'invalid topic.prefix'],
+    [{ ...POSTGRES, 'max.batch.size': '100 ', 'tasks.max': '1 ' }, 'invalid max.batch.size'],
+    [{ ...MONGODB, 'poll.interval.ms': '3000000000' }, 'invalid poll.interval.ms'],
     [{ ...MONGODB, 'mongodb.user': 'app' }, 'invalid mongodb.user'],
     [{ ...POSTGRES, 'column.blacklist': 'public.users.ssn' }, 'removed column.blacklist'],
     [
@@ -204,6 +206,7 @@ describe('a check', () => {
       'value.converter.schema.registry.url',
     ],
     [{ ...POSTGRES, 'database.port': '${DB_PORT}' }, 'database.port'],
+    [{ ...POSTGRES, 'time.precision.mode': 'structured' }, 'time.precision.mode'],
     [{ ...POSTGRES, 'database.socketFactory': 'a.B' }, 'database.socketFactory'],
     [{ ...POSTGRES, 'post.processors': 'own', 'own.type': 'com.example.Mine' }, 'post.processors'],
     [{ ...JDBC_SINK, 'connection.url': 'jdbc:sqlserver://db.invalid' }, 'connection.url'],
