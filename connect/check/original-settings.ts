@@ -35,12 +35,25 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
   },
   'com.mongodb.kafka.connect.MongoSinkConnector': {
     boolean: 'mongo.errors.log.enable',
+    'int [0,...]': 'max.batch.size rate.limiting.every.n rate.limiting.timeout',
+    'long [0,...,2147483647]': 'timeseries.expire.after.seconds',
     string: 'provider',
+    'string (case insensitive) [allowlist, blacklist, blocklist, none, whitelist]':
+      'document.id.strategy.partial.key.projection.type document.id.strategy.partial.value.projection.type key.projection.type value.projection.type',
+    'string (case insensitive) [binary, string]': 'document.id.strategy.uuid.format',
   },
   'com.mongodb.kafka.connect.MongoSourceConnector': {
+    'int [0,...]': 'batch.size',
     'int [1,...]':
-      'copy.existing.max.threads copy.existing.queue.size startup.mode.copy.existing.max.threads startup.mode.copy.existing.queue.size',
+      'copy.existing.max.threads copy.existing.queue.size poll.max.batch.size startup.mode.copy.existing.max.threads startup.mode.copy.existing.queue.size',
+    'long [0,...]': 'heartbeat.interval.ms',
+    'long [1,...]': 'poll.await.time.ms',
     string: 'provider',
+    'string (case insensitive) [bson, json, schema]': 'output.format.key output.format.value',
+    'string (case insensitive) [default, off, required, whenAvailable]':
+      'change.stream.full.document.before.change',
+    'string (case insensitive) [default, required, updateLookup, whenAvailable]':
+      'change.stream.full.document',
   },
   consumer: {
     boolean:
@@ -90,14 +103,27 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
     boolean:
       'internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable internal.mongodb.allow.offset.invalidation legacy.snapshot.max.threads openlineage.integration.enabled snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema statistics.metrics.enabled',
     class: 'sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
-    'int [0,...]': 'guardrail.collections.max query.fetch.size',
-    'int [1,...]': 'snapshot.max.threads snapshot.max.threads.multiplier',
+    'int [0,...]':
+      'guardrail.collections.max heartbeat.interval.ms mongodb.connect.timeout.ms mongodb.socket.timeout.ms query.fetch.size snapshot.fetch.size',
+    'int [1,...]':
+      'max.batch.size max.queue.size snapshot.max.threads snapshot.max.threads.multiplier',
     list: 'custom.metric.tags openlineage.integration.job.owners openlineage.integration.job.tags',
+    'long [0,...]': 'max.queue.size.in.bytes snapshot.delay.ms streaming.delay.ms',
+    'long [1,...,2147483647]': 'mongodb.poll.interval.ms poll.interval.ms signal.poll.interval.ms',
     'long [1,...]':
-      'connection.validation.timeout.ms executor.shutdown.timeout.ms mongodb.poll.interval.ms',
+      'connection.validation.timeout.ms executor.shutdown.timeout.ms retriable.restart.connector.wait.ms',
     string:
       'converters custom.sanitize.pattern heartbeat.topics.prefix openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors snapshot.mode.custom.name',
+    'string (case insensitive) [always, configuration_based, custom, initial, initial_only, no_data, when_needed]':
+      'snapshot.mode',
+    'string (case insensitive) [avro, avro_unicode, none]': 'schema.name.adjustment.mode',
+    'string (case insensitive) [change_streams, change_streams_update_full, change_streams_update_full_with_pre_image, change_streams_with_pre_image]':
+      'capture.mode',
+    'string (case insensitive) [fail, ignore, skip, warn]':
+      'event.processing.failure.handling.mode',
     'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
+    'string (case insensitive) [insert_delete, insert_insert]':
+      'incremental.snapshot.watermarking.strategy',
   },
   'io.debezium.connector.mongodb.transforms.ExtractNewDocumentState': {
     string: 'route.by.field',
@@ -111,23 +137,41 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
       'connect.keep.alive gtid.source.filter.dml.events incremental.snapshot.allow.schema.changes internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable internal.snapshot.scan.all.columns.force legacy.snapshot.max.threads notification.http.allow.private.networks openlineage.integration.enabled resolve.create.table.like.schema schema.history.internal.skip.unparseable.ddl snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.snapshot.on.data.error snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema snapshot.mode.configuration.based.start.stream statistics.metrics.enabled use.nongraceful.disconnect',
     class:
       'database.jdbc.driver memory.management.schemas.class memory.management.tables.class sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
-    int: 'database.query.timeout.ms',
     'int [0,...]':
-      'binlog.buffer.size connect.keep.alive.max.reconnect.attempts guardrail.collections.max min.row.count.to.stream.results notification.http.retries query.fetch.size snapshot.fetch.size',
+      'binlog.buffer.size connect.keep.alive.max.reconnect.attempts database.query.timeout.ms guardrail.collections.max heartbeat.interval.ms incremental.snapshot.chunk.size min.row.count.to.stream.results notification.http.retries query.fetch.size signal.emit.failure.max.retries snapshot.fetch.size',
     'int [1,...]':
-      'internal.signal.synchronous.batch.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier',
+      'connect.timeout.ms internal.signal.synchronous.batch.size max.batch.size max.queue.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier',
     list: 'custom.metric.tags gtid.source.includes openlineage.integration.job.owners openlineage.integration.job.tags',
-    'long [0,...]': 'binlog.net.read.timeout internal.offset.activity.monitor.interval.ms',
+    'long [0,...]':
+      'binlog.net.read.timeout binlog.net.write.timeout internal.offset.activity.monitor.interval.ms max.queue.size.in.bytes snapshot.delay.ms streaming.delay.ms',
+    'long [1,...,2147483647]':
+      'connect.keep.alive.interval.ms internal.signal.processor.semaphore.wait.ms poll.interval.ms signal.emit.failure.backoff.ms signal.poll.interval.ms',
     'long [1,...]':
-      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms',
+      'connection.validation.timeout.ms database.server.id executor.shutdown.timeout.ms retriable.restart.connector.wait.ms',
     string:
-      'converters custom.sanitize.pattern database.protocol gtid.source.excludes notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors schema.history.internal snapshot.mode.custom.name snapshot.query.mode.custom.name',
+      'custom.sanitize.pattern database.protocol gtid.source.excludes notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace schema.history.internal snapshot.mode.custom.name snapshot.query.mode.custom.name',
+    'string (case insensitive) [adaptive, adaptive_time_microseconds, connect, isostring, microseconds, nanoseconds, structured]':
+      'time.precision.mode',
+    'string (case insensitive) [always, configuration_based, custom, initial, initial_only, no_data, recovery, when_needed]':
+      'snapshot.mode',
     'string (case insensitive) [ascending, descending, disabled]':
       'snapshot.tables.order.by.row.count',
+    'string (case insensitive) [avro, avro_unicode, none]':
+      'field.name.adjustment.mode schema.name.adjustment.mode',
+    'string (case insensitive) [base64, base64-url-safe, bytes, hex]': 'binary.handling.mode',
+    'string (case insensitive) [custom, extended, minimal, minimal_percona, minimal_percona_no_table_locks, none]':
+      'snapshot.locking.mode',
     'string (case insensitive) [custom, select_all]': 'snapshot.query.mode',
+    'string (case insensitive) [disabled, preferred, required, verify_ca, verify_identity]':
+      'database.ssl.mode',
+    'string (case insensitive) [double, precise, string]': 'decimal.handling.mode',
     'string (case insensitive) [fail, ignore, skip, warn]':
-      'event.deserialization.failure.handling.mode',
+      'event.deserialization.failure.handling.mode event.processing.failure.handling.mode inconsistent.schema.handling.mode',
+    'string (case insensitive) [fail, skip, warn]': 'event.converting.failure.handling.mode',
     'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
+    'string (case insensitive) [insert_delete, insert_insert]':
+      'incremental.snapshot.watermarking.strategy',
+    'string (case insensitive) [long, precise]': 'bigint.unsigned.handling.mode',
     'string (case insensitive) [off, on, shared]': 'schema.history.internal.memory.optimization',
   },
   'io.debezium.connector.postgresql.PostgresConnector': {
@@ -135,24 +179,50 @@ export const ORIGINAL_SETTINGS: Readonly<Record<string, Readonly<Record<string, 
       'database.tcpKeepAlive include.schema.comments incremental.snapshot.allow.schema.changes internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable internal.snapshot.scan.all.columns.force legacy.snapshot.max.threads notification.http.allow.private.networks openlineage.integration.enabled snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema statistics.metrics.enabled table.ignore.builtin',
     class:
       'memory.management.schemas.class memory.management.tables.class sourceinfo.struct.maker topic.naming.strategy transaction.metadata.factory',
-    int: 'database.query.timeout.ms',
     'int [0,...]':
-      'guardrail.collections.max notification.http.retries query.fetch.size snapshot.fetch.size',
+      'database.query.timeout.ms guardrail.collections.max heartbeat.interval.ms incremental.snapshot.chunk.size notification.http.retries query.fetch.size signal.emit.failure.max.retries snapshot.fetch.size',
     'int [1,...]':
-      'internal.signal.synchronous.batch.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier',
+      'internal.signal.synchronous.batch.size max.batch.size max.queue.size notification.http.timeout.ms snapshot.max.threads snapshot.max.threads.multiplier status.update.interval.ms',
     list: 'custom.metric.tags database.exclude.list database.include.list openlineage.integration.job.owners openlineage.integration.job.tags',
-    'long [0,...]': 'internal.offset.activity.monitor.interval.ms xmin.fetch.interval.ms',
+    'long [0,...]':
+      'internal.offset.activity.monitor.interval.ms max.queue.size.in.bytes snapshot.delay.ms streaming.delay.ms xmin.fetch.interval.ms',
+    'long [1,...,2147483647]':
+      'internal.signal.processor.semaphore.wait.ms lsn.flush.timeout.ms poll.interval.ms signal.emit.failure.backoff.ms signal.poll.interval.ms',
     'long [1,...]':
-      'connection.validation.timeout.ms executor.shutdown.timeout.ms internal.signal.processor.semaphore.wait.ms lsn.flush.timeout.ms',
+      'connection.validation.timeout.ms executor.shutdown.timeout.ms retriable.restart.connector.wait.ms',
     string:
-      'converters custom.sanitize.pattern database.sslfactory notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace post.processors slot.stream.params snapshot.locking.mode.custom.name snapshot.mode.custom.name snapshot.query.mode.custom.name',
+      'custom.sanitize.pattern database.sslfactory notification.http.url openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers openlineage.integration.job.description openlineage.integration.job.namespace slot.stream.params snapshot.locking.mode.custom.name snapshot.mode.custom.name snapshot.query.mode.custom.name',
+    'string (case insensitive) [adaptive, adaptive_time_microseconds, connect, isostring, microseconds, nanoseconds, structured]':
+      'time.precision.mode',
+    'string (case insensitive) [all_tables, disabled, filtered, no_tables]':
+      'publication.autocreate.mode',
+    'string (case insensitive) [allow, disable, prefer, require, verify-ca, verify-full]':
+      'database.sslmode',
+    'string (case insensitive) [always, configuration_based, custom, initial, initial_only, no_data, when_needed]':
+      'snapshot.mode',
     'string (case insensitive) [ascending, descending, disabled]':
       'snapshot.tables.order.by.row.count',
+    'string (case insensitive) [avro, avro_unicode, none]':
+      'field.name.adjustment.mode schema.name.adjustment.mode',
+    'string (case insensitive) [base64, base64-url-safe, bytes, hex]': 'binary.handling.mode',
     'string (case insensitive) [columns_diff, columns_diff_exclude_unchanged_toast]':
       'schema.refresh.mode',
+    'string (case insensitive) [connector, connector_and_driver, manual]': 'lsn.flush.mode',
+    'string (case insensitive) [custom, none, shared]': 'snapshot.locking.mode',
     'string (case insensitive) [custom, select_all]': 'snapshot.query.mode',
+    'string (case insensitive) [decoderbufs, pgoutput]': 'plugin.name',
+    'string (case insensitive) [double, precise, string]': 'decimal.handling.mode',
+    'string (case insensitive) [fail, ignore, skip, warn]':
+      'event.processing.failure.handling.mode',
     'string (case insensitive) [fail, ignore, warn]': 'lsn.flush.timeout.action',
+    'string (case insensitive) [fail, skip, warn]': 'event.converting.failure.handling.mode',
     'string (case insensitive) [fail, warn]': 'guardrail.collections.limit.action',
+    'string (case insensitive) [insert_delete, insert_insert]':
+      'incremental.snapshot.watermarking.strategy',
+    'string (case insensitive) [json, map]': 'hstore.handling.mode',
+    'string (case insensitive) [numeric, string]': 'interval.handling.mode',
+    'string (case insensitive) [read_committed, read_uncommitted, repeatable_read, serializable]':
+      'snapshot.isolation.mode',
   },
   'io.debezium.transforms.ByLogicalTableRouter': {
     int: 'logical.destination.cache.size',

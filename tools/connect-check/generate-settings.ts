@@ -37,8 +37,8 @@ async function inferRule(
   if (['INT', 'LONG', 'SHORT'].includes(type)) {
     if (!(await rejects('-2'))) return null
     const max = type === 'LONG' && (await rejects('2147483648')) ? ',2147483647' : ''
-    for (const min of ['-1', '0', '1']) if (!(await rejects(min))) return `[${min},...${max}]`
-    return null
+    for (const min of ['-1', '0']) if (!(await rejects(min))) return `[${min},...${max}]`
+    return `[1,...${max}]`
   }
   const hasChoices = type === 'STRING' && choices.length > 0 && (await rejects('no_such_value'))
   return hasChoices ? `(case insensitive) [${choices.toSorted().join(', ')}]` : null
