@@ -22,7 +22,7 @@ const NUMBER_TYPE = /^(?:int|short|long)$/
 const OTHER_DATABASE = /^jdbc:(?!postgresql:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
-  const { worker, plugins, plugin, properties, findings } = connector
+  const { worker, plugins, plugin, properties } = connector
   const context = { worker: worker.config, plugins, distributed: worker.distributed }
   // The worker stops at the first override of the wrong type, so these are checked one by one.
   const usable = Object.entries(properties).filter(
@@ -120,9 +120,10 @@ function isUnknownNumber({ config }: AnyPlugin, name: string, text: string): boo
 /** Returns false for a client override whose value is invalid or not known. */
 function checkOverride(connector: CheckedConnector, name: string, text: string): boolean {
   const [, client, own = ''] = OVERRIDE.exec(name) ?? []
+  if (client === undefined) return true
   const { plugin, properties, worker } = connector
   const used: readonly string[] = clientsOf(plugin, properties, worker.distributed.isExactlyOnce)
-  if (client === undefined || !used.includes(client)) return true
+  if (!used.includes(client)) return true
   const problem = originalProblem(client, own, text)
   if (problem !== null) {
     // Validation parses an override, but only the client applies the validator.

@@ -178,7 +178,6 @@ describe('a sample record', () => {
 
   it.each([
     '{',
-    ,
     '[]',
     '{"value":1,"headers":[]}',
     '{"value":1,"header":{}}',
