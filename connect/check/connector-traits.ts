@@ -99,7 +99,11 @@ export function sinkRequirements({
         need: `${name} needs a struct to write several columns`,
         isDoubtful: !is('pk.mode', 'record_value'),
       },
-      ...when(is('pk.mode', 'record_key'), keyWithSchema('pk.mode')),
+      ...when(is('pk.mode', 'record_key'), {
+        side: 'key',
+        rejects: ['schemaless', 'null'],
+        need: `pk.mode=record_key needs a key ${SCHEMAS}`,
+      }),
     ]
   }
   if (className === 'io.debezium.connector.jdbc.JdbcSinkConnector') {
@@ -109,7 +113,11 @@ export function sinkRequirements({
         rejects: ['schemaless', ...PRIMITIVES],
         need: `${name} needs a struct ${SCHEMAS}`,
       },
-      ...when(is('primary.key.mode', 'record_key'), keyWithSchema('primary.key.mode')),
+      ...when(is('primary.key.mode', 'record_key'), {
+        side: 'key',
+        rejects: ['schemaless', 'null', ...PRIMITIVES],
+        need: `primary.key.mode=record_key needs a struct as the key, ${SCHEMAS}`,
+      }),
     ]
   }
   if (/^io\.(?:confluent|aiven)\..*\.(?:Elastic|Open)[sS]earchSinkConnector$/.test(className)) {
@@ -136,14 +144,6 @@ export function sinkRequirements({
   return /^io\.confluent\.connect\.(?:s3|hdfs)/.test(className)
     ? storageRequirements(properties)
     : []
-}
-
-function keyWithSchema(setting: string): Requirement {
-  return {
-    side: 'key',
-    rejects: ['schemaless', 'null'],
-    need: `${setting}=record_key needs a key ${SCHEMAS}`,
-  }
 }
 
 function storageRequirements(properties: Properties): readonly Requirement[] {

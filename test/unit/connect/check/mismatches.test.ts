@@ -32,6 +32,25 @@ describe('the converters and transforms of a connector', () => {
   it.each<[Settings, ...string[]]>([
     [{ ...JDBC_SINK, ...SCHEMALESS }, 'mismatch value.converter'],
     [{ ...JDBC_SINK, ...STRINGS }, 'doubtful value.converter'],
+    [
+      {
+        ...JDBC_SINK,
+        'pk.mode': 'record_key',
+        'pk.fields': 'id',
+        'key.converter': 'StringConverter',
+      },
+    ],
+    [
+      {
+        ...JDBC_SINK,
+        'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+        'connection.username': 'app',
+        'connection.password': 'secret',
+        'primary.key.mode': 'record_key',
+        'key.converter': 'StringConverter',
+      },
+      'mismatch key.converter',
+    ],
     [{ ...JDBC_SINK, ...STRINGS, ...transforms({ h: { type: 'HoistField$Value', field: 'a' } }) }],
     [
       { ...READER, ...SCHEMALESS, ...transforms({ u: { type: UNWRAP } }) },
