@@ -82,29 +82,7 @@ export function sinkRequirements({
     properties[name]?.trim().toLowerCase() === value
   const name = simpleName(className)
   if (className === 'io.confluent.connect.jdbc.JdbcSinkConnector') {
-    return [
-      {
-        side: 'value',
-        rejects: ['schemaless', 'bytes', 'number'],
-        need: `${name} needs a struct ${SCHEMAS}`,
-      },
-      {
-        side: 'value',
-        rejects: ['envelope'],
-        need: `${name} needs flat rows (add ExtractNewRecordState)`,
-      },
-      {
-        side: 'value',
-        rejects: ['string'],
-        need: `${name} needs a struct to write several columns`,
-        isDoubtful: !is('pk.mode', 'record_value'),
-      },
-      ...when(is('pk.mode', 'record_key'), {
-        side: 'key',
-        rejects: ['schemaless', 'null'],
-        need: `pk.mode=record_key needs a key ${SCHEMAS}`,
-      }),
-    ]
+    return jdbcRequirements(name, is)
   }
   if (className === 'io.debezium.connector.jdbc.JdbcSinkConnector') {
     return [
@@ -144,6 +122,35 @@ export function sinkRequirements({
   return /^io\.confluent\.connect\.(?:s3|hdfs)/.test(className)
     ? storageRequirements(properties)
     : []
+}
+
+function jdbcRequirements(
+  name: string,
+  is: (setting: string, value: string) => boolean,
+): readonly Requirement[] {
+  return [
+    {
+      side: 'value',
+      rejects: ['schemaless', 'bytes', 'number'],
+      need: `${name} needs a struct ${SCHEMAS}`,
+    },
+    {
+      side: 'value',
+      rejects: ['envelope'],
+      need: `${name} needs flat rows (add ExtractNewRecordState)`,
+    },
+    {
+      side: 'value',
+      rejects: ['string'],
+      need: `${name} needs a struct to write several columns`,
+      isDoubtful: !is('pk.mode', 'record_value'),
+    },
+    ...when(is('pk.mode', 'record_key'), {
+      side: 'key',
+      rejects: ['schemaless', 'null'],
+      need: `pk.mode=record_key needs a key ${SCHEMAS}`,
+    }),
+  ]
 }
 
 function storageRequirements(properties: Properties): readonly Requirement[] {

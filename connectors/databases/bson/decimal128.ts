@@ -41,9 +41,9 @@ export function encodeDecimal128(decimal: Decimal, isNegative = decimal.unscaled
     significand *= 10n
   const needsFewerDigits = (): boolean =>
     significand >= SIGNIFICAND_LIMIT || exponent < -EXPONENT_BIAS
-  const canShrink = significand < INPUT_LIMIT
-  for (; canShrink && needsFewerDigits() && significand % 10n === 0n; exponent += 1)
-    significand /= 10n
+  if (significand < INPUT_LIMIT) {
+    for (; needsFewerDigits() && significand % 10n === 0n; exponent += 1) significand /= 10n
+  }
   if (needsFewerDigits() || exponent > MAX_EXPONENT)
     throw new DataError('A decimal does not fit in a Decimal128, which has 34 digits')
   const high = (BigInt(exponent + EXPONENT_BIAS) << 49n) | (significand >> 64n)
