@@ -72,9 +72,11 @@ func (e *engine) start() error {
 	e.cmd.Env = append(slices.DeleteFunc(os.Environ(), configuresEngine), "KAFKETTE_CONTROL_TOKEN="+e.token)
 	e.cmd.Stderr, e.cmd.WaitDelay = &e.stderr, exitDelay
 	stdin, stdinErr := e.cmd.StdinPipe()
-	stdout, stdoutErr := e.cmd.StdoutPipe()
+	// Wait would close a StdoutPipe before the last output of the process has been read.
+	stdout, stdoutWriter := io.Pipe()
+	e.cmd.Stdout = stdoutWriter
 	e.stdin = stdin
-	if err := errors.Join(writeErr, config.Close(), randErr, stdinErr, stdoutErr); err != nil {
+	if err := errors.Join(writeErr, config.Close(), randErr, stdinErr); err != nil {
 		return err
 	}
 	if err := e.cmd.Start(); err != nil {
@@ -82,6 +84,7 @@ func (e *engine) start() error {
 	}
 	go func() {
 		_ = e.cmd.Wait() // ProcessState has the result.
+		_ = stdoutWriter.Close()
 		close(e.exited)
 	}()
 	return e.awaitReadyLine(stdout)
