@@ -14,8 +14,11 @@ import { messageOf } from '../src/base/errors.ts'
 import { currentMain } from './build/current-main.ts'
 import { CASES, SERVERS, type Case, type ServerName } from './chaos-connectors/cases.ts'
 
-/** A run mostly waits for sessions to time out. */
-const JOBS_PER_CORE = 6
+/**
+ * A run mostly waits for sessions to time out. But MongoDB yields the CPU several times for each
+ * write, so its sink stalls on an overloaded machine.
+ */
+const JOBS_PER_CORE = 2
 /** Starting a process and warming it up costs as much CPU time as a run. */
 const SEEDS_PER_PROCESS = 5
 const MIN_DETECTION_RATE = 0.9
