@@ -142,13 +142,14 @@ describe('--metrics-port', () => {
   })
 })
 
-it('loads the metrics server and its libraries only if the option is set', async () => {
+it('loads the metrics server, its libraries and the client only on demand', async () => {
   const loadedWith = async (options: object): Promise<string> => {
     await using script = new CliProcess(LOADED_MODULES, [JSON.stringify(options)])
     return (await script.end()).stdout
   }
   const [without, withMetrics] = await Promise.all([loadedWith({}), loadedWith({ metrics: true })])
   expect(without).toContain('fixture/start-cluster.ts')
+  expect(without).not.toContain('src/client/index.ts')
   for (const part of ['fixture/metrics/', '/prom-client/', '/fastify/']) {
     expect(withMetrics).toContain(part)
     expect(without).not.toContain(part)
