@@ -306,9 +306,11 @@ export const heartbeatSettings = new ConnectorSettings({
   check: (values, properties) => flowProblems(values, properties, ['target']),
 })
 
-function fractionalIntervals(_values: unknown, properties: Properties): readonly SettingProblem[] {
+/** Kafka parses only the connector's own settings, which are those in `values`. */
+function fractionalIntervals(values: object, properties: Properties): readonly SettingProblem[] {
   return Object.entries(properties)
-    .filter(([name, text]) => name.endsWith('.interval.seconds') && !/^[+-]?\d+$/.test(text.trim()))
+    .filter(([name]) => name.endsWith('.interval.seconds') && Object.hasOwn(values, name))
+    .filter(([, text]) => !/^[+-]?\d+$/.test(text.trim()))
     .map(([name]) => ({ name, message: `${name} must be a whole number.` }))
 }
 
