@@ -1,8 +1,8 @@
 // What well-known connectors write and what they can read, including some that Kafkette lacks.
 import type { Properties } from '../api/plugin-types.ts'
+import { simpleName } from '../plugins/plugins.ts'
 import { listOf, type CheckedConnector } from './checked-connector.ts'
 import { OBJECTS, PRIMITIVES, type Requirement, type Shape } from './data-shapes.ts'
-import { simpleName } from './stand-ins.ts'
 
 const DEBEZIUM_SOURCE = /^io\.debezium\.connector\.\w+\.\w+(?<!Sink)Connector$/
 const SCHEMAS = 'with a schema, as from AvroConverter or JsonConverter with schemas.enable=true'

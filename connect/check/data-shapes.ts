@@ -2,9 +2,10 @@
 import { Struct } from '../api/data/struct.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { ConnectRecord, Properties } from '../api/plugin-types.ts'
+import { simpleName } from '../plugins/plugins.ts'
 import { type Aliased, type CheckedConnector, type Converter } from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import { isStandIn, simpleName } from './stand-ins.ts'
+import { isStandIn } from './stand-ins.ts'
 
 const DESCRIPTIONS = {
   envelope: 'a Debezium change event',

@@ -1,4 +1,5 @@
 // Finds converters, transforms and connectors that cannot handle each other's data.
+import { simpleName } from '../plugins/plugins.ts'
 import type { CheckedConnector } from './checked-connector.ts'
 import { sinkRequirements, sourceTraits } from './connector-traits.ts'
 import {
@@ -14,7 +15,6 @@ import {
   type Shape,
   type Side,
 } from './data-shapes.ts'
-import { simpleName } from './stand-ins.ts'
 import type { Link } from './topic-links.ts'
 
 const SIDES = ['key', 'value'] as const

@@ -7,6 +7,7 @@ import { sinkStages, sinkWork } from '../runtime/sink/sink-pipeline.ts'
 import { sourceStages, sourceWork } from '../runtime/source/source-pipeline.ts'
 import { runStages, StageFailure, type Stage } from '../runtime/stages.ts'
 import type { TaskPlugins } from '../runtime/task-plugins.ts'
+import { simpleName } from '../plugins/plugins.ts'
 import type { Aliased, CheckedConnector, Component } from './checked-connector.ts'
 import { sinkRequirements, sourceTraits } from './connector-traits.ts'
 import {
@@ -32,7 +33,7 @@ import {
   toDocumentKey,
   type SampleRecord,
 } from './sample-records.ts'
-import { isStandIn, simpleName } from './stand-ins.ts'
+import { isStandIn } from './stand-ins.ts'
 
 export interface TraceStep {
   readonly stage: 'input' | 'converter' | 'transform' | 'connector'

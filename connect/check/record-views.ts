@@ -5,7 +5,7 @@ import type { Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue } from '../api/data/value.ts'
 import type { ConnectRecord } from '../api/plugin-types.ts'
 import { JSON_TYPES, JsonWriter } from '../converters/json-writer.ts'
-import { simpleName } from './stand-ins.ts'
+import { simpleName } from '../plugins/plugins.ts'
 
 const WRITER = new JsonWriter({ hasNumericDecimals: true, replacesNull: false })
 

@@ -6,6 +6,7 @@ import { findReason } from '../config/ignored-settings.ts'
 import { clientsOf } from '../config/override-validation.ts'
 import { ownSettings } from '../config/plugin-settings.ts'
 import { pluginMode } from '../config/worker-config.ts'
+import { simpleName } from '../plugins/plugins.ts'
 import {
   lenientConfig,
   listOf,
@@ -16,7 +17,7 @@ import { hasPlaceholder } from './placeholders.ts'
 import type { FindingKind } from './findings.ts'
 import { usesRegistry } from './offline-plugins.ts'
 import { originalSettings } from './original-rules.ts'
-import { isStandIn, simpleName } from './stand-ins.ts'
+import { isStandIn } from './stand-ins.ts'
 import { OVERRIDE } from './validation.ts'
 
 const ALIAS_SETTINGS = { transform: ['type', 'predicate', 'negate'], predicate: ['type'] }

@@ -4,7 +4,7 @@ import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { ALL_KINDS, classNamed } from '../config/plugin-settings.ts'
-import { Plugins } from '../plugins/plugins.ts'
+import { simpleName, Plugins } from '../plugins/plugins.ts'
 import type { Findings } from './findings.ts'
 import { hasPlaceholder } from './placeholders.ts'
 
@@ -114,8 +114,4 @@ const PERMISSIVE_CONNECTOR = {
   taskConfigs: () => [],
   exactlyOnceSupport: () => 'supported' as const,
   canDefineTransactionBoundaries: () => true,
-}
-
-export function simpleName(className: string): string {
-  return className.slice(className.lastIndexOf('.') + 1)
 }

@@ -121,6 +121,6 @@ function namesOf(plugin: AnyPlugin): readonly string[] {
   return [plugin.className, simple, ...aliases]
 }
 
-function simpleName(className: string): string {
+export function simpleName(className: string): string {
   return className.slice(className.lastIndexOf('.') + 1)
 }
