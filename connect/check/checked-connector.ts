@@ -104,6 +104,19 @@ export async function prepareConnector(
   return connector
 }
 
+/** An alias may contain dots, so a setting belongs to the longest prefix that it has. */
+export function componentOf(connector: CheckedConnector, name: string): Component {
+  const { plugin, properties, converters, transforms, predicates } = connector
+  const [component = { plugin, prefix: '', setting: 'connector.class', settings: properties }] = [
+    ...Object.values(converters),
+    ...transforms,
+    ...predicates,
+  ]
+    .filter(({ prefix }) => name.startsWith(prefix))
+    .sort((a, b) => b.prefix.length - a.prefix.length)
+  return component
+}
+
 export function listOf(text: string | undefined = ''): readonly string[] {
   return text
     .split(',')

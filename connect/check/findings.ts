@@ -43,6 +43,13 @@ export interface FindingOptions {
   readonly isAllowed: (setting: string) => boolean
 }
 
+interface Details {
+  readonly line?: number
+  readonly suggestion?: string
+  /** False if the finding may be an error in production, so that it must never become a note. */
+  readonly isAllowable?: boolean
+}
+
 /** Collects the findings of one connector or worker. */
 export class Findings {
   readonly #source: LocatedSettings
@@ -61,12 +68,13 @@ export class Findings {
     kind: FindingKind,
     setting: string | null,
     message: string,
-    { line = this.#lineOf(setting), suggestion }: { line?: number; suggestion?: string } = {},
+    { line = this.#lineOf(setting), suggestion, isAllowable = true }: Details = {},
   ): void {
-    const severity = this.#severityOf(kind, setting)
+    const severity = this.#severityOf(kind, isAllowable ? setting : null)
     const finding = { severity, kind, file: this.#source.path, line, setting, message }
-    if (this.#all.has(message)) return
-    this.#all.set(message, suggestion === undefined ? finding : { ...finding, suggestion })
+    const key = `${severity} ${message}`
+    if (!this.#all.has(key))
+      this.#all.set(key, suggestion === undefined ? finding : { ...finding, suggestion })
   }
 
   has(test: (finding: Finding) => boolean): boolean {

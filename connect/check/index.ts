@@ -108,11 +108,12 @@ async function readFiles(
   const [definitions, resources]: [ConnectorDefinition[], LocatedSettings[]] = [[], []]
   for (const file of new Set(paths)) {
     try {
-      const { connectors, workers } = await inspectConnectorFile(file)
+      const { connectors, workers, otherResources } = await inspectConnectorFile(file)
       definitions.push(...connectors)
       resources.push(...workers)
       if (connectors.length + workers.length > 0) continue
       const message = 'the file defines no connector'
+      if (otherResources === 0) throw new ConfigError(message)
       general.push({ severity: 'note', kind: 'note', file, line: null, setting: null, message })
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
@@ -136,16 +137,16 @@ async function createWorkers(
   requireRelevant(workerOverrides)
   const { strict } = policy
   const properties = { ...worker, ...workerOverrides }
-  const { plugins } = await loadPlugins(
-    properties,
-    ({ message, level }) => {
-      // A Java worker's file lists directories of jars, whose classes are reported as unchecked.
-      if (level === 'error' || 'plugin.path' in workerOverrides) throw new ConfigError(message)
-    },
-    { plugins: bundled, modules: [] },
-  )
+  const { plugins } = await loadPlugins(properties, ({ message, level }) => {
+    // A Java worker's file lists directories of jars, whose classes are reported as unchecked.
+    if (level === 'error' || 'plugin.path' in workerOverrides) throw new ConfigError(message)
+  })
   const isComplete = worker !== undefined
-  const main = await createOfflineWorker({ properties, isComplete, isLocal: true, strict }, plugins)
+  const main = await createOfflineWorker(
+    { properties, isComplete, isLocal: true, strict },
+    bundled,
+    plugins,
+  )
   const byName = new Map<string | undefined, OfflineWorker>()
   for (const resource of isComplete ? [] : resources) {
     const findings = new Findings(resource, policy)
@@ -157,7 +158,7 @@ async function createWorkers(
       isLocal: false,
     }
     try {
-      byName.set(resource.name, await createOfflineWorker(settings, plugins))
+      byName.set(resource.name, await createOfflineWorker(settings, bundled, plugins))
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
       findings.add('invalid', null, redactText(error.message))

@@ -39,6 +39,8 @@ export interface OfflineWorker {
   /** The settings that the user supplied, without defaults. */
   readonly given: Properties
   readonly plugins: Plugins
+  /** Those from `plugin.path`, which are the same in production. */
+  readonly userPlugins: readonly AnyPlugin[]
   readonly distributed: DistributedChecks
   /** Has only Kafka's own providers, because others may need the network. */
   readonly resolver: ConfigResolver
@@ -58,7 +60,8 @@ export interface WorkerSettings {
 /** Rejects with `ConfigError` if a setting that affects connectors is invalid. */
 export async function createOfflineWorker(
   { properties, isComplete, isLocal, strict }: WorkerSettings,
-  plugins: readonly AnyPlugin[],
+  bundled: readonly AnyPlugin[],
+  userPlugins: readonly AnyPlugin[],
 ): Promise<OfflineWorker> {
   const relevant = Object.entries(properties).filter(([name]) => isRelevant(name))
   const given = Object.fromEntries(relevant.map(([name, text]) => [name, text.trim()]))
@@ -75,7 +78,8 @@ export async function createOfflineWorker(
   return {
     config,
     given,
-    plugins: new Plugins([...builtinPlugins, ...plugins]),
+    plugins: new Plugins([...builtinPlugins, ...bundled, ...userPlugins]),
+    userPlugins,
     distributed: {
       workerGroup: config.config.string('group.id'),
       isExactlyOnce:

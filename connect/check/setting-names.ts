@@ -8,6 +8,7 @@ import { ownSettings } from '../config/plugin-settings.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { simpleName } from '../plugins/plugins.ts'
 import {
+  componentOf,
   lenientConfig,
   listOf,
   type CheckedConnector,
@@ -30,21 +31,18 @@ const PASSES_TO_DRIVER = /^io\.debezium\.connector\.(?:mysql|postgresql)\./
 const NOT_IN_ORIGINAL = /\beither\b|\bdoes not apply to\b/
 
 export function checkNames(connector: CheckedConnector): void {
-  const { plugin, properties, converters, transforms, predicates, findings } = connector
+  const { plugin, properties, transforms, predicates, findings } = connector
   const config = lenientConfig(plugin, properties)
-  const components = [...Object.values(converters), ...transforms, ...predicates]
-  // An alias may contain dots, so a setting belongs to the longest prefix that it has.
-  components.sort((a, b) => b.prefix.length - a.prefix.length)
   for (const name of Object.keys(properties)) {
     const reason = findReason(config, name)
-    const component = components.find(({ prefix }) => name.startsWith(prefix))
+    const component = componentOf(connector, name)
     if (reason !== null) reportIgnored(connector, name, reason)
-    else if (component !== undefined) checkComponentSetting(connector, component, name)
+    else if (component.prefix !== '') checkComponentSetting(connector, component, name)
     else if (OVERRIDE.test(name)) checkOverrideName(connector, name)
     else if (name.startsWith('topic.creation.')) checkTopicCreationName(connector, name)
     else checkConnectorSetting(connector, name)
   }
-  reportNotices(connector, { plugin, prefix: '', setting: 'connector.class', settings: properties })
+  reportNotices(connector, componentOf(connector, ''))
   for (const transform of transforms) reportNotices(connector, transform)
   for (const { alias, setting } of predicates) {
     if (transforms.some(({ settings }) => settings.predicate?.trim() === alias)) continue

@@ -19,7 +19,7 @@ export interface Link {
   readonly originalTopic: string
 }
 
-/** Adds a note to a source whose topics are not known, unless there is no sink. */
+/** Adds a note to a source that has no link, unless there is no sink. */
 export function findLinks(connectors: readonly CheckedConnector[]): readonly Link[] {
   const sinks = connectors.filter(({ plugin }) => plugin.kind === 'sink')
   if (sinks.length === 0) return []
@@ -35,10 +35,15 @@ export function findLinks(connectors: readonly CheckedConnector[]): readonly Lin
       })
       const isRouted = routes.some(({ topic, originalTopic }) => topic !== originalTopic)
       const isKnown = routes.length > 0 && !(isRouted && sourceTraits(source).topics.length === 0)
-      if (!isKnown && links.length === 0) {
-        const message =
-          'the topics of this source are not known, so its converters were not compared with those of the sinks'
-        source.findings.add('note', null, message)
+      if (links.length === 0) {
+        const { topics, topicPrefix } = sourceTraits(source)
+        const names =
+          topics.length > 0 ? routes.map(({ topic }) => topic).join(' or ') : `${topicPrefix}*`
+        const reason = isKnown
+          ? `no sink in these files reads ${names}`
+          : 'the topics of this source are not known'
+        const message = `${reason}, so the source's converters were not compared with those of a sink`
+        source.findings.add('note', null, source.redactor.redact(message))
       }
       return links
     })

@@ -7,44 +7,39 @@ import { validateConnector } from '../config/validate-connector.ts'
 import { pluginMode } from '../config/worker-config.ts'
 import { creationGroups } from '../runtime/source/topic-creation.ts'
 import { closeConverters } from '../runtime/task-plugins.ts'
-import { CONVERTERS, listOf, type CheckedConnector, type Component } from './checked-connector.ts'
+import {
+  componentOf,
+  CONVERTERS,
+  listOf,
+  type CheckedConnector,
+  type Component,
+} from './checked-connector.ts'
 import { hasPlaceholder } from './placeholders.ts'
-import type { FindingKind } from './findings.ts'
 import { createOfflinePlugins, NEUTRAL_CONVERTERS } from './offline-plugins.ts'
 import { originalProblem, originalSettings } from './original-rules.ts'
+import { reportError } from './reported-errors.ts'
 
 export const OVERRIDE = /^(producer|consumer|admin)\.override\.(.+)$/
 
-/** Errors that say nothing about production: a limit of Kafkette, or a file that it cannot read. */
-const LIMITATION =
-  /\b(?:is|are) not (?:supported|implemented)\b|\bsupports only\b|\bOnly \w+ is supported|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
+/** For a setting that has no default and rejects a number. */
+const SUBSTITUTES = ['http://offline', 'mongodb://offline/?replicaSet=offline']
 const NUMBER_TYPE = /^(?:int|short|long)$/
-const OTHER_DATABASE = /^jdbc:(?!postgresql:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
 
 export async function validate(connector: CheckedConnector): Promise<void> {
-  const { worker, plugins, plugin, properties } = connector
-  const context = { worker: worker.config, plugins, distributed: worker.distributed }
+  const { plugin, properties } = connector
   // The worker stops at the first override of the wrong type, so these are checked one by one.
   const usable = Object.entries(properties).filter(
     ([name, text]) => checkOverride(connector, name, text) && !isUnknownNumber(plugin, name, text),
   )
   try {
-    const { configs } = await validateConnector(Object.fromEntries(usable), context)
-    for (const { name, errors } of configs.map(({ value }) => value)) {
-      // Further errors of a setting follow from the first, as in "null is not a valid value".
-      const [error] = errors
-      if (error !== undefined) report(connector, 'invalid', name, error)
-    }
+    const errors = await findErrors(connector, usable)
+    for (const [name, error] of errors) reportError(connector, 'invalid', name, error)
+    await checkCombinations(connector, usable, errors)
   } catch (error) {
-    report(connector, 'invalid', null, messageOf(error))
+    reportError(connector, 'invalid', null, messageOf(error))
     return
   }
-  checkOriginalRules(connector, {
-    plugin,
-    prefix: '',
-    setting: 'connector.class',
-    settings: properties,
-  })
+  checkOriginalRules(connector, componentOf(connector, ''))
   for (const transform of connector.transforms) checkOriginalRules(connector, transform)
   checkWhiteSpace(connector)
   checkDebeziumNames(connector)
@@ -55,6 +50,56 @@ export async function validate(connector: CheckedConnector): Promise<void> {
   }
   for (const transform of connector.transforms) {
     instantiate(connector, transform, { ...NEUTRAL_CONVERTERS, transforms: transform.alias })
+  }
+}
+
+type Entries = readonly (readonly [name: string, text: string])[]
+
+/** Further errors of a setting follow from its first, as in "null is not a valid value". */
+async function findErrors(
+  { worker, plugins }: CheckedConnector,
+  settings: Entries,
+): Promise<ReadonlyMap<string, string>> {
+  const context = { worker: worker.config, plugins, distributed: worker.distributed }
+  const { configs } = await validateConnector(Object.fromEntries(settings), context)
+  return new Map(
+    configs.flatMap(({ value: { name, errors } }) =>
+      errors.slice(0, 1).map((error) => [name, error] as const),
+    ),
+  )
+}
+
+/**
+ * A plugin checks combinations of settings only if each is valid. If it has rejected a value that
+ * production may accept, this validates the other settings with a substitute for that value.
+ */
+async function checkCombinations(
+  connector: CheckedConnector,
+  settings: Entries,
+  earlier: ReadonlyMap<string, string>,
+): Promise<void> {
+  const { plugin, findings, redactor } = connector
+  const { config } = plugin
+  if (findings.has(({ kind }) => kind === 'invalid')) return
+  const open = settings
+    .filter(([name]) => earlier.has(name) && config.keys.has(name))
+    .flatMap(([name, text]) => (config.problemWith(name, text) === null ? [] : name))
+  if (open.length === 0) return
+  const substituted = settings.flatMap(([name, text]): Entries => {
+    if (!open.includes(name)) return [[name, text]]
+    const substitute = [config.keys.get(name)?.defaultValue ?? 1, ...SUBSTITUTES]
+      .map(String)
+      .find((each) => config.problemWith(name, each) === null)
+    return substitute === undefined ? [] : [[name, substitute]]
+  })
+  const reason = `was not checked, because it may depend on ${open.join(' and ')}`
+  for (const [name, error] of await findErrors(connector, substituted)) {
+    if (open.includes(name) && !substituted.some(([each]) => each === name)) {
+      findings.add('unchecked', 'connector.class', `the combination of settings ${reason}`)
+    } else if (!earlier.has(name) && !hasPlaceholder(connector.properties[name])) {
+      const message = `${name} ${reason}. With a substitute value: ${redactor.redact(error)}`
+      findings.add('unchecked', name, message)
+    }
   }
 }
 
@@ -72,7 +117,7 @@ function checkOriginalRules(
       findings.has(({ kind, setting }) => kind === 'invalid' && setting === prefix + name)
     )
       continue
-    report(
+    reportError(
       connector,
       pluginMode(worker.config).strict ? 'invalid' : 'doubtful',
       prefix + name,
@@ -81,37 +126,7 @@ function checkOriginalRules(
   }
 }
 
-/** Whether the value is one of the original's choices, which Kafkette lacks. */
-function isOriginalChoice({ className }: AnyPlugin, name: string, text: string): boolean {
-  const { type, valid = null } = originalSettings(className).keys.get(name) ?? {}
-  return type === 'string' && valid !== null && originalProblem(className, name, text) === null
-}
-
-function report(
-  { plugin, properties, findings, redactor }: CheckedConnector,
-  kind: FindingKind,
-  name: string | null,
-  error: string,
-): void {
-  const text = name === null ? undefined : properties[name]
-  // An alias that is a placeholder becomes part of the name.
-  if (hasPlaceholder(text) || hasPlaceholder(name ?? '')) return
-  const prefix = name === null || error.includes(name) ? '' : `${name}: `
-  const message = prefix + redactor.redact(error)
-  if (OTHER_DATABASE.test(text ?? '')) {
-    findings.add('unchecked', name, `${name} was not checked: Kafkette has no dialect for it`)
-  } else if (error.includes('must be one of') && isOriginalChoice(plugin, name ?? '', text ?? '')) {
-    findings.add(
-      'unchecked',
-      name,
-      `${name} was not checked: Kafkette does not implement this value`,
-    )
-  } else if (LIMITATION.test(error) && !/\brejects (?:it too|this configuration)\b/.test(error)) {
-    findings.add('unchecked', name, `not checked, because Kafkette cannot run it here: ${message}`)
-  } else findings.add(kind, name, message)
-}
-
-/** A plugin checks combinations of settings only if each is valid, so this one gets its default. */
+/** Such a setting is validated with its default, so that it hides no error in a combination. */
 function isUnknownNumber({ config }: AnyPlugin, name: string, text: string): boolean {
   const { type = '', defaultValue } = config.keys.get(name) ?? {}
   return NUMBER_TYPE.test(type) && defaultValue !== undefined && hasPlaceholder(text)
@@ -128,7 +143,7 @@ function checkOverride(connector: CheckedConnector, name: string, text: string):
   if (problem !== null) {
     // Validation parses an override, but only the client applies the validator.
     const isParsed = !/Not a number|Expected value to be/.test(problem)
-    report(connector, isParsed ? 'task-fails' : 'invalid', name, problem)
+    reportError(connector, isParsed ? 'task-fails' : 'invalid', name, problem)
     return isParsed
   }
   const type = clientConfigDefs[client as 'producer'].keys.get(own)?.type ?? 'string'
@@ -191,13 +206,13 @@ function checkTopicCreation(connector: CheckedConnector): void {
       /^topic\.creation\.[^.]+\.(.+)/.exec(name)?.[1] ?? '',
       text,
     )
-    if (problem !== null) report(connector, 'task-fails', name, problem)
+    if (problem !== null) reportError(connector, 'task-fails', name, problem)
   }
   try {
     creationGroups(properties)
   } catch (error) {
     const message = messageOf(error)
-    report(connector, 'task-fails', /^\S+/.exec(message)?.[0] ?? null, message)
+    reportError(connector, 'task-fails', /^\S+/.exec(message)?.[0] ?? null, message)
   }
 }
 
@@ -225,9 +240,25 @@ function instantiate(connector: CheckedConnector, component: Component, changes:
     closeConverters(created)
     for (const { instance } of created.transforms) instance.close?.()
   } catch (error) {
-    if (involved.some((each) => Object.values(each.settings).some(hasPlaceholder))) return
     const message = messageOf(error)
     const own = Object.keys(settings).find((name) => message.includes(prefix + name))
-    report(connector, 'task-fails', own === undefined ? setting : prefix + own, message)
+    if (
+      own !== undefined ||
+      !involved.some((each) => Object.values(each.settings).some(hasPlaceholder))
+    ) {
+      reportError(connector, 'task-fails', own === undefined ? setting : prefix + own, message)
+    } else if (!involved.some(rejectsPlaceholder)) {
+      const text = `${setting} was not checked, because a value that is not known may cause this error: ${redactor.redact(message)}`
+      findings.add('unchecked', setting, text)
+    }
   }
+}
+
+function rejectsPlaceholder({ plugin, settings }: Component): boolean {
+  return Object.entries(settings).some(
+    ([name, text]) =>
+      hasPlaceholder(text) &&
+      plugin?.config.keys.has(name) === true &&
+      plugin.config.problemWith(name, text) !== null,
+  )
 }

@@ -59,10 +59,12 @@ function isResource(document: Mapping): boolean {
   return 'apiVersion' in document || ('kind' in document && !('config' in document))
 }
 
-/** Includes a resource whose kind is misspelled, which must not be skipped silently. */
+/** Includes a resource with a misspelled kind, or of another operator, which must not be skipped silently. */
 function isConnectorResource({ kind, apiVersion, spec }: Mapping): boolean {
   if (typeof kind === 'string' && kind.toLowerCase() === 'kafkaconnector') return true
-  return String(apiVersion).includes('strimzi') && 'class' in mappingOf(spec)
+  return (
+    /strimzi|connector/i.test(`${String(apiVersion)} ${String(kind)}`) && 'class' in mappingOf(spec)
+  )
 }
 
 /** The body of `POST /connectors`, or of `PUT /connectors/NAME/config`. */

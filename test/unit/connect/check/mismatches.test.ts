@@ -105,7 +105,7 @@ describe('a source and a sink', () => {
       { ...READER, ...registryConverter(AVRO, 'http://other.invalid') },
       'doubtful value.converter',
     ],
-    [{ ...POSTGRES, ...SCHEMALESS, 'table.include.list': 'public.users' }, READER],
+    [{ ...POSTGRES, ...SCHEMALESS, 'table.include.list': 'public.users' }, READER, 'note null'],
     [
       { ...POSTGRES, ...SCHEMALESS },
       { ...READER, topics: '', 'topics.regex': 'shop\\.sales\\..*' },

@@ -1,0 +1,61 @@
+// Decides whether a plugin's error predicts a failure in production, or shows a gap in Kafkette.
+import type { AnyPlugin } from '../api/plugin-types.ts'
+import { connectorSettings } from '../config/connector-settings.ts'
+import { componentOf, type CheckedConnector } from './checked-connector.ts'
+import type { FindingKind } from './findings.ts'
+import { originalProblem, originalSettings } from './original-rules.ts'
+import { hasPlaceholder } from './placeholders.ts'
+
+/** How a bundled plugin words a limit of Kafkette, or a file that it cannot read. */
+const LIMITATION =
+  /\b(?:is|are) not (?:supported|implemented)\b|\bOnly \w+ is supported|\bKafkette\b|\bENOENT\b|\b[Cc]annot (?:read|load)\b/
+const ORIGINAL_REJECTS = /\brejects (?:it too|this configuration)\b/
+/** No driver accepts `jdbc:postgres:`. */
+const OTHER_DATABASE = /^jdbc:(?!postgres(?:ql)?:|mysql:|mariadb:|sqlite:|oracle:thin:)\w+:/
+const FILE_SETTING = /(?:location|file(?:name)?|path|cert|sslkey)$/
+
+/** `name` is the setting that the error belongs to. */
+export function reportError(
+  connector: CheckedConnector,
+  kind: FindingKind,
+  name: string | null,
+  error: string,
+): void {
+  const { worker, findings, redactor } = connector
+  const { plugin, prefix, settings } = componentOf(connector, name ?? '')
+  const own = name?.slice(prefix.length) ?? ''
+  const text = connector.properties[name ?? ''] ?? settings[own] ?? ''
+  // An alias that is a placeholder becomes part of the name.
+  if (hasPlaceholder(text) || hasPlaceholder(name ?? '')) return
+  const message =
+    (name === null || error.includes(name) ? '' : `${name}: `) + redactor.redact(error)
+  // A message may quote the value, whose words must not count.
+  const wording = text.trim() === '' ? error : error.replace(`value ${text.trim()}`, '')
+  const skip = (reason: string): void =>
+    findings.add('unchecked', name, `${name} was not checked: Kafkette ${reason}`)
+  if (plugin === null || worker.userPlugins.includes(plugin)) findings.add(kind, name, message)
+  else if (own === 'connection.url' && OTHER_DATABASE.test(text)) skip('has no dialect for it')
+  else if (wording.includes('must be one of') && isOriginalChoice(plugin, own, text)) {
+    skip('does not implement this value')
+  } else if (LIMITATION.test(wording) && !ORIGINAL_REJECTS.test(wording)) {
+    // The wording alone is no proof: a misspelled class name is "not supported" too.
+    const isUnimplemented =
+      own in settings && !plugin.config.keys.has(own) && !isCommon(plugin, own)
+    const isMissingFile = FILE_SETTING.test(own) && wording.includes('ENOENT')
+    const reason = `not checked, because Kafkette cannot run it here: ${message}`
+    findings.add('unchecked', name, reason, { isAllowable: isUnimplemented || isMissingFile })
+  } else findings.add(kind, name, message)
+}
+
+/** Whether the worker defines the setting for every plugin of this kind. */
+function isCommon({ kind }: AnyPlugin, name: string): boolean {
+  return kind === 'source' || kind === 'sink'
+    ? connectorSettings[kind].keys.has(name)
+    : name === 'type'
+}
+
+/** Whether the value is one of the original's choices, which Kafkette lacks. */
+function isOriginalChoice({ className }: AnyPlugin, name: string, text: string): boolean {
+  const { type, valid = null } = originalSettings(className).keys.get(name) ?? {}
+  return type === 'string' && valid !== null && originalProblem(className, name, text) === null
+}
