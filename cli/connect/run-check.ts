@@ -1,7 +1,10 @@
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { checkConnectorFiles, parseSamples } from '../../connect/check/index.ts'
 import { bundledPlugins } from '../../connectors/index.ts'
+import { ConfigError } from '../../src/base/errors.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
 import { parsePropertiesText } from '../../src/base/properties-text.ts'
+import { guardExit } from '../guard-exit.ts'
 import { readInputFile } from '../input-file.ts'
 import { writeJUnit } from '../junit-file.ts'
 import { formatCheck, toTestCases } from './check-output.ts'
@@ -21,9 +24,8 @@ export interface CheckFlags {
 
 export async function runCheck(files: readonly string[], flags: CheckFlags): Promise<void> {
   const { record = [], worker, pluginPath, junit } = flags
-  // A stale report must not survive a usage error.
-  if (junit !== undefined) writeJUnit(junit, '')
-  const report = await checkConnectorFiles(files, {
+  if (junit !== undefined) clearReport(junit)
+  const options = {
     plugins: bundledPlugins,
     strict: flags.strict,
     worker:
@@ -33,7 +35,8 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
     samples: record.flatMap((text) =>
       parseSamples(/^\s*[{["]/.test(text) ? text : readInputFile('--record', text)),
     ),
-  })
+  }
+  const report = await guardExit('check', () => checkConnectorFiles(files, options))
   process.stdout.write(
     `${flags.json === true ? jsonText(report as unknown as Json) : formatCheck(report)}\n`,
   )
@@ -42,4 +45,13 @@ export async function runCheck(files: readonly string[], flags: CheckFlags): Pro
     writeJUnit(junit, formatTestCases('kafkette connect check', toTestCases(report)))
   }
   process.exitCode = EXIT_CODES[report.verdict]
+}
+
+/** A stale report must not survive a usage error, but `--junit *.json` must not erase a connector. */
+function clearReport(path: string): void {
+  const isFile = existsSync(path) && statSync(path).isFile()
+  if (isFile && /^\s*[^<\s]/.test(readFileSync(path, 'utf8'))) {
+    throw new ConfigError(`--junit takes the name of the report, but ${path} exists and is not XML`)
+  }
+  writeJUnit(path, '')
 }

@@ -4,6 +4,7 @@ import { formatEntry } from '../../chaos/report-text.ts'
 import { formatJUnit, formatReport, runScenario } from '../../chaos/index.ts'
 import type { Scenario, ScenarioReport } from '../../chaos/index.ts'
 import { colors } from '../../src/real/colors.ts'
+import { guardExit } from '../guard-exit.ts'
 import { writeJUnit } from '../junit-file.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { quoteWord } from './quote-word.ts'
@@ -42,7 +43,7 @@ async function run(
   const stop = listenForShutdown({ stopsOnStdinEnd: false, repeatGraceMs: REPEAT_GRACE_MS })
   let report: ScenarioReport
   try {
-    report = await guardExit(() =>
+    report = await guardExit('scenario', () =>
       runScenario(scenario, {
         seed,
         runs,
@@ -74,19 +75,6 @@ async function run(
   if (junit !== undefined) writeJUnit(junit, formatJUnit(report))
   process.exitCode = EXIT_CODES[report.verdict]
   return true
-}
-
-/** If the user's code calls `process.exit` or crashes, the exit code must not look like a verdict. */
-export async function guardExit<T>(work: () => Promise<T>): Promise<T> {
-  const onExit = (code: number): void => {
-    if (code !== EXIT_CODES.pass && code !== EXIT_CODES.fail) return
-    process.stderr.write(
-      'kafkette: process.exit() or an uncaught error ended the scenario before its verdict\n',
-    )
-    process.exitCode = EXIT_CODES.error
-  }
-  process.once('exit', onExit)
-  return work().finally(() => process.off('exit', onExit))
 }
 
 function rerunCommand(

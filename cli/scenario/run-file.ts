@@ -5,8 +5,9 @@ import { pathToFileURL } from 'node:url'
 import { defineScenario, type Scenario } from '../../chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { resolveProvided } from '../../src/real/user-module.ts'
+import { guardExit } from '../guard-exit.ts'
 import { writeJUnit } from '../junit-file.ts'
-import { guardExit, runAndReport } from './run-and-report.ts'
+import { runAndReport } from './run-and-report.ts'
 import type { RunFlags } from './run-flags.ts'
 
 const EXIT_DELAY_MS = 1000
@@ -15,7 +16,7 @@ const EXIT_DELAY_MS = 1000
 export async function runFile(path: string, flags: RunFlags): Promise<void> {
   // An earlier report must not survive a file that does not load.
   if (flags.junit !== undefined) writeJUnit(flags.junit, '')
-  const scenario = await guardExit(() => loadScenario(path))
+  const scenario = await guardExit('scenario', () => loadScenario(path))
   const name = scenario.name ?? basename(path).replace(/(\.scenario)?\.\w+$/, '')
   const controls = flags.negativeControls === true ? ['--negative-controls'] : []
   await runAndReport({ ...scenario, name }, flags, ['scenario', path, ...controls])

@@ -54,3 +54,18 @@ it('exits with 3 if a class is missing, and loads it from --plugin-path', async 
     expect([JSON.parse(end.stdout), end.code]).toMatchObject([{ verdict, strict: false }, code])
   }
 })
+
+it('exits with 2 if --junit names a connector file, or if a plugin ends the process', async () => {
+  using folder = new ServerFolder()
+  const [file, plugin] = [join(folder.path, 'sink.properties'), join(folder.path, 'exits.mjs')]
+  writeFileSync(file, SINK)
+  writeFileSync(plugin, 'process.exit(0)')
+  for (const [flags, message] of [
+    [['--junit', file], 'is not XML'],
+    [['--plugin-path', plugin], 'before its verdict'],
+  ] as const) {
+    await using check = kafkette('connect', 'check', file, ...flags)
+    expect(await check.end()).toMatchObject({ code: 2, stderr: expect.stringContaining(message) })
+  }
+  expect(readFileSync(file, 'utf8')).toBe(SINK)
+})
