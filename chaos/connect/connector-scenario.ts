@@ -65,7 +65,9 @@ export async function connectorScenario(options: ConnectorScenarioOptions): Prom
   const { configs } = read
   const { source, sinks } = rolesOf(configs, options)
   const worker = {
-    ...(requiresTransactions(source) && { 'exactly.once.source.support': 'enabled' }),
+    // The user's own workers would reject the source unless their configuration has this setting.
+    ...(requiresTransactions(source) &&
+      !read.isWorkerKnown && { 'exactly.once.source.support': 'enabled' }),
     ...trimmed(read.worker),
   }
   const pipeline = {
@@ -210,7 +212,7 @@ function expectationsOf(
   const source = plans.find(({ settings }) => !isSink(settings))
   const isExactInTopic =
     source === undefined ||
-    (worker['exactly.once.source.support'] === 'enabled' &&
+    (worker['exactly.once.source.support']?.toLowerCase() === 'enabled' &&
       (source.system?.isExactlyOnce === true || requiresTransactions(source.settings)))
   const comparison = (isExact: boolean): Comparison => ({
     guarantee: isExact ? 'exactly-once' : 'at-least-once',

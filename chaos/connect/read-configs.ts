@@ -2,7 +2,7 @@
 import type { ConnectorSettings } from '../../fixture/index.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { resolveSettings } from '../../src/real/config-providers.ts'
-import { inspectConnectorFile, readConnectorFile } from '../../src/real/connector-files/index.ts'
+import { readConnectorFile, type LocatedSettings } from '../../src/real/connector-files/index.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import type { Settings } from './systems/external-system.ts'
 
@@ -27,6 +27,8 @@ export interface Configs {
   /** Each has a name, and no config provider references. */
   readonly configs: readonly Settings[]
   readonly worker: Settings
+  /** Whether `worker` comes from the configuration of the user's own workers. */
+  readonly isWorkerKnown: boolean
   readonly notes: readonly string[]
 }
 
@@ -41,29 +43,41 @@ export async function readConfigs(
     throw new ConfigError('"connectors" must be a list of connector configs or paths')
   }
   const configs: Settings[] = []
-  const workers: { readonly path: string; readonly config: Settings }[] = []
+  const workers: LocatedSettings[] = []
+  const clusters = new Set<string | undefined>()
+  const notes: string[] = []
   for (const each of connectors) {
-    if (typeof each === 'string') {
-      configs.push(...(await readConnectorFile(each)).map(({ config }) => config))
-      workers.push(...(await inspectConnectorFile(each)).workers)
-    } else configs.push(toSettings(each))
+    if (typeof each !== 'string') {
+      configs.push(toSettings(each))
+      continue
+    }
+    const file = await readConnectorFile(each, (text) => notes.push(text))
+    workers.push(...file.workers)
+    for (const { config, cluster, target, line } of file.connectors) {
+      configs.push(config)
+      clusters.add(cluster)
+      if (target === 'STARTED') continue
+      notes.push(
+        `${each}:${line}: the runner starts the connector, although its state is ${target}`,
+      )
+    }
   }
   const { path, config } =
     workerFile === undefined
-      ? (workers[0] ?? { path: '', config: {} })
+      ? (workers.find(({ name }) => clusters.has(name)) ?? workers[0] ?? { path: '', config: {} })
       : { path: workerFile, config: readPropertiesFile(workerFile) }
   const applies = (name: string): boolean => WORKER_SETTINGS.some((pattern) => pattern.test(name))
   const ignored = Object.keys(config).filter((name) => !applies(name))
   const worker = { ...select(config, applies), ...toSettings(properties) }
   const declared = select(worker, (name) => name.startsWith('config.providers'))
   const providers = 'config.providers' in declared ? declared : DEFAULT_PROVIDERS
+  if (ignored.length > 0)
+    notes.push(`${path}: the runner's workers do not use ${ignored.join(', ')}`)
   return {
     configs: configs.map((each, index) => resolve(each, `connector-${index + 1}`, providers)),
     worker,
-    notes:
-      ignored.length === 0
-        ? []
-        : [`${path}: the runner's workers do not use ${ignored.join(', ')}`],
+    isWorkerKnown: path !== '',
+    notes,
   }
 }
 

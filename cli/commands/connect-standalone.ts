@@ -18,6 +18,7 @@ import {
 import { workerLogging, workerPorts } from '../connect/worker-output.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { MetricsFlags } from '../metrics-flags.ts'
+import { printWarning } from '../print-problem.ts'
 
 /** The exit codes of Kafka's connect-standalone.sh. */
 const STARTUP_FAILED = 2
@@ -85,7 +86,15 @@ async function run(
 
 async function readConnectors(paths: readonly string[]): Promise<readonly ConnectorDefinition[]> {
   const connectors: ConnectorDefinition[] = []
-  for (const path of paths) connectors.push(...(await readConnectorFile(path)))
+  for (const path of paths) {
+    const file = await readConnectorFile(path, printWarning)
+    connectors.push(...file.connectors)
+    for (const { line } of file.workers) {
+      printWarning(
+        `${path}:${line}: the KafkaConnect resource is ignored; the worker's file applies`,
+      )
+    }
+  }
   // Later errors identify the connector by its name.
   const unnamed = connectors.find(({ name }) => name.trim() === '')
   if (unnamed === undefined) return connectors

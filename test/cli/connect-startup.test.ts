@@ -34,12 +34,15 @@ it.each([
   expect((await worker.text(warning, 'stderr'))[1]).toBe(broker)
 })
 
-it('connect-standalone names a connector file that has no connector name', async () => {
+it('connect-standalone names a connector file that repeats a key or has no name', async () => {
   using folder = new ServerFolder()
   const { file } = await writeWorkerFile(folder)
   const connector = join(folder.path, 'source.properties')
-  writeFileSync(connector, 'connector.class=FileStreamSource')
+  writeFileSync(connector, 'connector.class=FileStreamSource\ntopic=a\ntopic=b')
   await using worker = kafkette('connect-standalone', file, connector)
   await worker.text(/source\.properties: Connector config lacks "name"/, 'stderr')
-  expect((await worker.end()).code).toBe(3)
+  expect(await worker.end()).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining(`warning: ${connector}:2: topic is set again on line 3`),
+  })
 })

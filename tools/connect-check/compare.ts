@@ -149,7 +149,7 @@ const isSelected = (config: Properties): boolean =>
 const seen = new Set<string>()
 let sampleCount = 0
 for (const path of positionals.length === 0 ? [SAMPLES] : positionals) {
-  for (const { name, config } of await readConnectorFile(path)) {
+  for (const { name, config } of (await readConnectorFile(path, console.warn)).connectors) {
     if (!isSelected(config) || (await java.definitions(config['connector.class'] ?? '')) === null)
       continue
     sampleCount += 1

@@ -11,15 +11,21 @@ import { parseJsonDocument } from './json-documents.ts'
 export type { ConnectorDefinition, ConnectorFile, LocatedSettings } from './definitions.ts'
 
 /**
- * Returns the connectors in a file, of which there is at least one. Rejects with a `ConfigError`
- * that names the file if one of them cannot be created.
+ * Returns the connectors and workers in a file, and calls `warn` for each part of them that is
+ * ignored. Rejects with a `ConfigError` that names the file if it has neither, or if one is malformed.
  */
-export async function readConnectorFile(path: string): Promise<readonly ConnectorDefinition[]> {
-  const { connectors } = await parse(path, readConfigText(path), normalizeNumber)
-  if (connectors.length === 0) throw new ConfigError(`${path}: the file defines no connector`)
-  const fatal = connectors.flatMap(({ problems }) => problems).find(({ isFatal }) => isFatal)
-  if (fatal !== undefined) throw new ConfigError(`${path}:${fatal.line}: ${fatal.message}`)
-  return connectors
+export async function readConnectorFile(
+  path: string,
+  warn: (message: string) => void,
+): Promise<ConnectorFile> {
+  const file = await parse(path, readConfigText(path), normalizeNumber)
+  const all = [...file.connectors, ...file.workers]
+  if (all.length === 0) throw new ConfigError(`${path}: the file defines no connector`)
+  for (const { isFatal, line, message } of all.flatMap(({ problems }) => problems)) {
+    if (isFatal) throw new ConfigError(`${path}:${line}: ${message}`)
+    warn(`${path}:${line}: ${message}`)
+  }
+  return file
 }
 
 /**

@@ -225,6 +225,30 @@ it('reads properties with a BOM, CRLF and trailing spaces like clean ones', asyn
   expect(messy.scenario.dependencies).toEqual(clean.scenario.dependencies)
 })
 
+it('follows the exactly-once support of the given workers', async () => {
+  const workerConfig = join(directory, 'exactly-once.properties')
+  writeFileSync(workerConfig, 'exactly.once.source.support=ENABLED')
+  expect((await derive([POSTGRES], { workerConfig })).guarantees).toEqual(['exactly-once'])
+  writeFileSync(workerConfig, 'value.converter=StringConverter')
+  const source = { ...POSTGRES, 'exactly.once.support': 'required' }
+  const { scenario } = await derive([source], { workerConfig })
+  expect(JSON.stringify(scenario.cluster)).not.toContain('exactly.once')
+})
+
+it("uses the connector's KafkaConnect resource, and notes what it ignores in a file", async () => {
+  const resource = (kind: string, name: string, spec: string) =>
+    `apiVersion: kafka.strimzi.io/v1\nkind: ${kind}\nmetadata: {name: ${name}, labels: {strimzi.io/cluster: b}}\nspec: {${spec}}\n`
+  const [workers, sink] = [join(directory, 'workers.yaml'), join(directory, 'sink.yaml')]
+  const worker = (name: string) =>
+    resource('KafkaConnect', name, `config: {key.converter: ${name}}`)
+  writeFileSync(workers, `${worker('a')}---\n${worker('b')}`)
+  const spec = 'class: FileStreamSink, state: paused, config: {topics: a, tasks.max: 2}'
+  writeFileSync(sink, resource('KafkaConnector', 'sink', spec))
+  const { scenario, notes } = await derive([workers, sink])
+  expect(scenario.cluster?.connect).toMatchObject({ properties: { 'key.converter': 'b' } })
+  expect(notes).toMatch(/sink\.yaml:4: Strimzi ignores tasks\.max[^]*its state is PAUSED/)
+})
+
 it('resolves config provider references', async () => {
   vi.stubEnv('CHAOS_TEST_FILE', 'mine')
   const own = { ...OWN_SINK, file: '${env:CHAOS_TEST_FILE}' }

@@ -17,6 +17,10 @@ function file(content: string | Buffer): string {
   return path
 }
 
+async function connectorsIn(path: string) {
+  return (await readConnectorFile(path, () => undefined)).connectors
+}
+
 describe('a properties file', () => {
   it('is read as Java reads it', () => {
     const text = '# c\n! c\na=1\n b : 2 \nc 3\nd=x\\\n   y\ne=\\u00fc\nf=\na=last\ng=a=b\n'
@@ -48,7 +52,7 @@ describe('a connector file', () => {
     '{"name":"c","config":{"tasks.max":"1","flag":"true"},"initial_state":"RUNNING","other":1}',
     '[{"name":"c","config":{"name":"c","tasks.max":"1","flag":"true"}}]',
   ])('may be %j', async (text) => {
-    const [connector, ...others] = await readConnectorFile(file(text))
+    const [connector, ...others] = await connectorsIn(file(text))
     expect(connector).toMatchObject({ name: 'c', target: 'STARTED' })
     expect(connector?.config).toEqual({ name: 'c', 'tasks.max': '1', flag: 'true' })
     expect(others).toEqual([])
@@ -56,7 +60,7 @@ describe('a connector file', () => {
 
   it('may set the initial state of its connector', async () => {
     const text = '{"name":"c","config":{},"initial_state":"stopped"}'
-    expect(await readConnectorFile(file(text))).toMatchObject([{ name: 'c', target: 'STOPPED' }])
+    expect(await connectorsIn(file(text))).toMatchObject([{ name: 'c', target: 'STOPPED' }])
   })
 
   it.each([
@@ -74,11 +78,11 @@ describe('a connector file', () => {
     ['[]', 'defines no connector'],
     ['apiVersion: v1\nkind: Secret', 'defines no connector'],
   ])('is rejected by name if it is %j', async (text, why) => {
-    await expect(readConnectorFile(file(text))).rejects.toThrow(why)
+    await expect(connectorsIn(file(text))).rejects.toThrow(why)
   })
 
   it('keeps the digits of a long', async () => {
-    const [connector] = await readConnectorFile(file('{"a":9223372036854775807}'))
+    const [connector] = await connectorsIn(file('{"a":9223372036854775807}'))
     expect(connector?.config).toEqual({ a: '9223372036854775807' })
   })
 
@@ -86,7 +90,7 @@ describe('a connector file', () => {
     '\uFEFF# c\r\na=0\r\nb=x\\\r\n  y\r\na=1\r\n',
     '\uFEFF[{\r\n"a":0,\r\n"b":\r\n"xy",\r\n"a":1}]',
   ])('has the line of each setting, and of an overridden value, in %j', async (text) => {
-    const [connector] = await readConnectorFile(file(text))
+    const [connector] = await connectorsIn(file(text))
     expect(connector?.config).toEqual({ a: '1', b: 'xy' })
     expect(Object.fromEntries(connector?.lines ?? [])).toEqual({ a: 5, b: 3 })
     expect(connector?.problems).toMatchObject([{ line: 2, setting: 'a', isFatal: false }])
@@ -113,7 +117,7 @@ describe('a Strimzi manifest', () => {
 
   it('has the values that Kubernetes reads', async () => {
     const text = resource('  config: {a: yes, b: "yes", c: 010, d: 1_000, e: ., f: 12:30, g: Off}')
-    const [connector] = await readConnectorFile(file(text))
+    const [connector] = await connectorsIn(file(text))
     const config = { a: 'true', b: 'yes', c: '8', d: '1000', e: '.', f: '12:30', g: 'false' }
     expect(connector?.config).toEqual({ name: 'c', ...config })
   })
