@@ -69,7 +69,7 @@ function portsOf(first: number): number[] {
   return Array.from({ length: count }, (_, index) => first + STEP * (index + 1))
 }
 
-async function isFree(host: string, port: number): Promise<boolean> {
+export async function isFree(host: string, port: number): Promise<boolean> {
   const server = await listen(host, port)
   if (server === null) return false
   return new Promise((resolve) => {
