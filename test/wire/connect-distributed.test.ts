@@ -54,7 +54,7 @@ describe('kafkette connect-distributed', () => {
     await client.admin().createTopics([{ name: 'lines', partitions: 1 }])
     await client.close()
     const files = ['a', 'b'].map((name) => [propertiesFile(name, cluster.bootstrapServers)])
-    const workers = files.map((each) => kafkette('connect-distributed', ...each))
+    const workers = files.map((each) => kafkette('connect-distributed', ...each, '--strict'))
     const urls = await Promise.all(
       workers.map(async (worker) => {
         await worker.text(/ready/)
@@ -97,6 +97,19 @@ describe('kafkette connect-distributed', () => {
       const configs = await cluster.admin.configs.describe({ type: ConfigResourceType.TOPIC, name })
       expect(configs.find((each) => each.name === 'cleanup.policy')?.value).toBe('compact')
     }
+    // Only strict mode ignores the older name of topic.prefix, as Debezium does.
+    const validation = await fetch(
+      `${urls[0]}/connector-plugins/PostgresConnector/config/validate`,
+      {
+        method: 'PUT',
+        headers: { 'Content-Type': 'application/json' },
+        body: JSON.stringify({
+          'connector.class': 'PostgresConnector',
+          'database.server.name': 'a',
+        }),
+      },
+    )
+    expect(await validation.text()).toContain(String.raw`configuration \"topic.prefix\"`)
     await workers[0]!.stop('SIGKILL')
     appendFileSync(input, 'two\n')
     await copied('two\n')
