@@ -2,10 +2,11 @@
 import { KafketteError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
 import type { AppSession, Flow } from './app-session.ts'
+import { findRejectingSink } from './connect/pipeline-deliveries.ts'
 import { hasMatches, type Observation } from './verdict/baseline-model.ts'
 import { describeStall } from './watch/catch-up.ts'
 import { allowHint } from './verdict/coverage.ts'
-import type { Delivery } from './verdict/delivery.ts'
+import { describePosition, type Delivery } from './verdict/delivery.ts'
 import type { RunEnvironment } from './environment.ts'
 import type { Evidence } from './watch/evidence.ts'
 import type { Judge } from './verdict/judge.ts'
@@ -130,8 +131,10 @@ export class RunChecks {
     const { scenario, session, judge, timeoutMs } = this.#options
     const input = inputOf(scenario)
     const isConnect = session.connectors !== null
+    const continues = isConnect && (input === null || isGenerated(input))
+    const earlier = new Set(continues ? source.items.map(describePosition) : [])
     // Only further input makes a connector write a batch that is not full.
-    if (isConnect && (input === null || isGenerated(input))) {
+    if (continues) {
       // These show that the connectors still work after the last fault.
       await source.burst(BURST_RECORDS)
       await session.workload?.awaitAccepted(source.items.length + 1)
@@ -141,10 +144,7 @@ export class RunChecks {
     if (isStalled) judge.fail('stalled', supervisor.withOutput(describeStall(timeoutMs)))
     judge.checkDeliveries(deliveries)
     if (judge.violation !== null) return
-    const rejecting = deliveries.find((each) => each.deadLettered >= each.delivered.length)
-    if (isConnect && rejecting !== undefined && !rejecting.target.isFinal) {
-      judge.doubt ??= `every record went to a dead letter topic instead of ${rejecting.target.name}; pass --records with input that the connector accepts`
-    }
+    if (isConnect) judge.doubt ??= findRejectingSink(deliveries, earlier)
     const hasCopies = session.feed?.extras.some(({ isAborted }) => !isAborted) === true
     const allowsCopies = ({ target }: Delivery): boolean =>
       !target.isFinal && target.comparison.guarantee !== 'exactly-once'

@@ -39,3 +39,27 @@ export function findNotOvertaken(deliveries: readonly Delivery[]): readonly Item
       .filter(({ partition, offset }) => partition < 0 && offset > lastOffset)
   })
 }
+
+/**
+ * A dead letter counts as delivered, so a sink that rejects everything loses nothing. Describes such
+ * a sink. `earlier` has the positions of the inputs up to the end of the faults, which do not count.
+ */
+export function findRejectingSink(
+  deliveries: readonly Delivery[],
+  earlier: ReadonlySet<string>,
+): string | null {
+  for (const { target, delivered } of deliveries.filter((each) => !each.target.isFinal)) {
+    const stored = delivered.filter(({ outputs }) =>
+      outputs.some(({ topic }) => !target.isDeadLetter(topic)),
+    )
+    const outcome = `went to a dead letter topic instead of ${target.name}`
+    if (stored.length === 0) {
+      return `every record ${outcome}; pass --records with input that the connector accepts`
+    }
+    const isLate = ({ input }: { input: Item }): boolean => !earlier.has(describePosition(input))
+    if (delivered.some(isLate) && !stored.some(isLate)) {
+      return `every record after the last fault ${outcome}, so the connector may not have recovered`
+    }
+  }
+  return null
+}

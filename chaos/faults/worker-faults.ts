@@ -1,5 +1,6 @@
 // The faults that act on Connect workers and their tasks. Each method resolves when its fault has
 // ended, with null or with the reason why it did not apply.
+import { KafketteError } from '../../src/base/errors.ts'
 import {
   connectorPath,
   nameOf,
@@ -8,6 +9,7 @@ import {
   type InstanceState,
   type Worker,
 } from '../connect/task-states.ts'
+import { formatMs } from '../run-clock.ts'
 import type { FaultTiming, ProcessFault } from '../scenario.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 import {
@@ -46,15 +48,18 @@ export class WorkerFaults {
   }
 
   restartTasks(fault: FaultTiming, firing: Firing): Promise<string | null> {
-    const { environment, clock, supervisor } = this.#options
+    const { environment, clock, supervisor, timeoutMs } = this.#options
     return this.#onTasks(fault, firing, async (tasks) => {
       firing.log('injected', `The REST API restarts ${tasks.map(nameOf).join(' and ')}`)
       firing.held?.release()
-      for (const { connector, task } of tasks) {
-        const path = `${connectorPath(connector)}/tasks/${task}/restart`
+      for (const each of tasks) {
+        const path = `${connectorPath(each.connector)}/tasks/${each.task}/restart`
         const restart = async (): Promise<boolean> =>
           (await tryRequest(environment.cluster, clock, 'POST', path)) !== undefined
-        await clock.until(TRIGGER_TIMEOUT_MS, restart, POLL_MS)
+        if (await clock.until(timeoutMs, restart, POLL_MS)) continue
+        // The fault has been logged, and would count as tested.
+        const text = `no worker accepted the restart of ${nameOf(each)} within ${formatMs(timeoutMs)}`
+        throw new KafketteError('APPLICATION', text)
       }
       supervisor.exits += 1
     })

@@ -3,37 +3,46 @@ import { existsSync } from 'node:fs'
 import { describe, it } from 'vitest'
 import { connectorScenario, runScenario, type Scenario } from '../../chaos/index.ts'
 import { connectorAppOf } from '../../chaos/scenario-fields.ts'
-import { defineConfig, type SinkConnectorPlugin } from '../../connect/plugin-api.ts'
+import {
+  defineConfig,
+  type SinkConnectorPlugin,
+  type SinkTaskContext,
+} from '../../connect/plugin-api.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 const CONNECT = { workers: 1, properties: { 'key.converter': STRING, 'value.converter': STRING } }
 const FILE_SOURCE = { name: 'lines', 'connector.class': 'FileStreamSource', topic: 'lines' }
+const OWN_SINK = { name: 'batches', 'connector.class': 'test.OwnSink', topics: 'orders' }
+
+function sinkPlugin(createTask: SinkConnectorPlugin['createTask']): SinkConnectorPlugin {
+  return {
+    kind: 'sink',
+    className: 'test.OwnSink',
+    version: '1',
+    config: defineConfig({}),
+    create: () => ({ start: () => undefined, taskConfigs: () => [{}] }),
+    createTask,
+  }
+}
 
 /** A sink that stores full batches. `onFlush` is what it does with the rest before a commit. */
 function batchingSink(onFlush: 'store' | 'keep' | 'throw', more: Partial<Scenario>) {
   const stored: string[] = []
-  const plugin: SinkConnectorPlugin = {
-    kind: 'sink',
-    className: 'test.BatchingSink',
-    version: '1',
-    config: defineConfig({}),
-    create: () => ({ start: () => undefined, taskConfigs: () => [{}] }),
-    createTask: () => {
-      const batch: string[] = []
-      return {
-        start: () => undefined,
-        put: (records) => {
-          if (onFlush === 'throw' && records.length > 0) throw new Error('no such column')
-          if (batch.length >= 30) stored.push(...batch.splice(0, batch.length - 1))
-          batch.push(...records.map(({ key }) => key as string))
-        },
-        flush: () => void (onFlush === 'store' && stored.push(...batch.splice(0))),
-        stop: () => undefined,
-      }
-    },
-  }
+  const plugin = sinkPlugin(() => {
+    const batch: string[] = []
+    return {
+      start: () => undefined,
+      put: (records) => {
+        if (onFlush === 'throw' && records.length > 0) throw new Error('no such column')
+        if (batch.length >= 30) stored.push(...batch.splice(0, batch.length - 1))
+        batch.push(...records.map(({ key }) => key as string))
+      },
+      flush: () => void (onFlush === 'store' && stored.push(...batch.splice(0))),
+      stop: () => undefined,
+    }
+  })
   return connectorScenario({
-    connectors: [{ name: 'batches', 'connector.class': 'test.BatchingSink', topics: 'orders' }],
+    connectors: [OWN_SINK],
     cluster: { connect: { ...CONNECT, plugins: [plugin] } },
     sink: () => stored,
     faults: more.faults,
@@ -83,6 +92,36 @@ describe.concurrent('connectors under faults', { timeout: 120_000 }, () => {
     const { runs } = await runScenario(scenario, { shrink: 0 })
     expect(runs[0]?.violation).toMatchObject({ kind: 'duplicated', cause: 'task-replay' })
     expect(existsSync(String(connectorAppOf(scenario)?.connectors[0]?.['file']))).toBe(false)
+  })
+
+  it('is inconclusive if a sink rejects every record after a fault', async ({ expect }) => {
+    const stored: string[] = []
+    let starts = 0
+    const plugin = sinkPlugin(() => {
+      let errant: SinkTaskContext['errantRecords'] = null
+      return {
+        start: (_, context) => void (errant = starts++ > 0 ? context.errantRecords : null),
+        put: async (records) => {
+          for (const record of records) {
+            if (errant === null) stored.push(record.key as string)
+            else await errant.report(record, new Error('no connection'))
+          }
+        },
+        stop: () => undefined,
+      }
+    })
+    const scenario = await connectorScenario({
+      connectors: [
+        { ...OWN_SINK, 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'rejected' },
+      ],
+      cluster: { connect: { ...CONNECT, plugins: [plugin] } },
+      sink: () => stored,
+      faults: [{ fault: 'restart-task', before: 'OffsetCommit' }],
+    })
+    expect((await runScenario(scenario)).runs[0]).toMatchObject({
+      verdict: 'inconclusive',
+      error: expect.stringContaining('after the last fault went to a dead letter topic'),
+    })
   })
 
   it('is inconclusive if a fault finds the tasks idle', async ({ expect }) => {

@@ -6,6 +6,9 @@ import {
 } from '../../../../chaos/connect/pipeline-deliveries.ts'
 import { describeFault } from '../../../../chaos/faults/describe-fault.ts'
 import { emptyReport, numberFaults } from '../../../../chaos/faults/schedule.ts'
+import type { InjectorOptions } from '../../../../chaos/faults/firing.ts'
+import { WorkerFaults } from '../../../../chaos/faults/worker-faults.ts'
+import { RunClock } from '../../../../chaos/run-clock.ts'
 import { connectorFaults, type Scenario } from '../../../../chaos/index.ts'
 import { externalItem } from '../../../../chaos/record-id.ts'
 import { scheduleOf } from '../../../../chaos/validate-faults.ts'
@@ -51,6 +54,22 @@ it('is inconclusive unless each kind of fault hits records in flight', () => {
     /"worker-stop" hit records in flight \(the tasks were idle/,
   )
   expect(untested('worker-stop', { ...SINK, allowUntested: ['application'] })).toBeNull()
+})
+
+it('does not count a task restart that the workers reject', async () => {
+  const task = { id: 0, state: 'RUNNING', worker_id: 'worker' }
+  const connect = {
+    workers: [{ isRunning: true, url: 'http://worker' }],
+    request: async (method: string) => {
+      if (method === 'POST') throw new Error('409')
+      return { a: { status: { name: 'a', connector: task, tasks: [task] } } }
+    },
+  }
+  const options = { environment: { cluster: { connect } }, clock: new RunClock(), supervisor: {} }
+  const faults = new WorkerFaults({ ...options, timeoutMs: 1 } as unknown as InjectorOptions)
+  await expect(
+    faults.restartTasks({}, { number: 1, held: null, log: () => undefined }),
+  ).rejects.toThrow('no worker accepted the restart of task 0 of "a"')
 })
 
 describe('a pipeline', () => {
