@@ -162,7 +162,7 @@ class AppRun {
     const warnings = [
       ...judge.warnings,
       ...(this.#session.supervisor?.warnings ?? []),
-      ...findRiskySettings(this.#traffic.evidence, this.#session.connectors !== null),
+      ...findRiskySettings(this.#traffic.evidence, this.#session.profile.choosesClientSettings),
     ]
     const outcome: RunOutcome = {
       seed,

@@ -1,6 +1,7 @@
 // The application's part of a run: its processes, its inputs and its outputs.
 import { describeRebalances } from '../fixture/internal.ts'
 import { KafketteError } from '../src/base/errors.ts'
+import { profileOf, type AppProfile } from './app-profile.ts'
 import type { Baseline } from './verdict/baseline.ts'
 import { CatchUp } from './watch/catch-up.ts'
 import { ConnectorApp } from './connect/connector-app.ts'
@@ -28,10 +29,6 @@ const FINAL_GRACE_MS = 200
 /** Unless the scenario has a timeout: how long a consumer may send no requests at all. */
 const SILENCE_MS = 20_000
 
-/** The sink of a connector is slower to read than most, and connectors work in batches anyway. */
-const CONNECT_POLL_MS = 350
-const CONNECT_BACKLOG = { records: 150, quietMs: 10_000 }
-
 export interface SessionOptions {
   readonly scenario: Scenario
   readonly environment: RunEnvironment
@@ -56,6 +53,7 @@ export interface Flow {
 export class AppSession {
   readonly outputs: Outputs
   readonly progress: Progress
+  readonly profile: AppProfile
   supervisor: Supervisor | null = null
   connectors: ConnectorApp | null = null
   feed: InputFeed | null = null
@@ -68,6 +66,7 @@ export class AppSession {
   constructor(options: SessionOptions) {
     const { scenario, environment, timeoutMs, traffic } = options
     this.#options = options
+    this.profile = profileOf(scenario)
     this.outputs = new Outputs({ scenario, environment, timeoutMs, written: traffic.written })
     this.progress = new Progress(traffic, this.outputs)
   }
@@ -96,7 +95,7 @@ export class AppSession {
     await connectors?.prepare(context.run())
     await this.outputs.open(context, (index) => ({
       firstId,
-      needsWholeWords: connectors !== null && input === null,
+      needsWholeWords: this.profile.hasHexTokens && input === null,
       isBaseline: baseline === 'learning',
       model: baseline === 'learning' ? null : baseline?.models[index],
       ...(input === null && { assigned: this.#assigned, aliases: this.#aliases }),
@@ -158,7 +157,7 @@ export class AppSession {
       plan,
       ports,
       onAssigned,
-      isBehind: () => this.connectors !== null && countBacklog() > 0,
+      isBehind: () => this.profile.slowsWorkload && countBacklog() > 0,
     }))
   }
 
@@ -190,6 +189,7 @@ export class AppSession {
   /** Returns a function that counts the unprocessed inputs, or 0 if the input should not slow down. */
   #backlogCounter(items: () => readonly Item[]): () => number {
     const { clock } = this.#options
+    const { records, quietMs } = this.profile.backlog
     let [backlog, seen, progressMs] = [[] as readonly Item[], 0, 0]
     return () => {
       if (!this.hasRequests || this.outputs.targets.length === 0) return 0
@@ -198,12 +198,7 @@ export class AppSession {
       backlog = before.filter((item) => !this.progress.isDone(item))
       seen = items().length
       if (backlog.length < before.length) progressMs = clock.nowMs()
-      if (this.connectors === null) return backlog.length
-      // A connector without progress may be waiting for a full batch, which less input would delay.
-      const isSlow =
-        backlog.length > CONNECT_BACKLOG.records &&
-        clock.nowMs() - progressMs < CONNECT_BACKLOG.quietMs
-      return isSlow ? backlog.length : 0
+      return backlog.length > records && clock.nowMs() - progressMs < quietMs ? backlog.length : 0
     }
   }
 
@@ -211,17 +206,10 @@ export class AppSession {
     const { scenario, environment, clock, timeoutMs, traffic, onProgress } = this.#options
     const { outputs, progress } = this
     const onWaiting = (text: string): void => onProgress(text, { kind: 'waiting' })
-    const isConnect = this.connectors !== null
-    const common = {
-      clock,
-      source,
-      timeoutMs,
-      onWaiting,
-      ...(isConnect && { pollMs: CONNECT_POLL_MS }),
-    }
-    // The other topics of a connector have only its offsets, heartbeats and the like.
+    const { pollMs, hasStages, needsEndlessInput } = this.profile
+    const common = { clock, source, timeoutMs, onWaiting, pollMs }
     const isStage = (topic: string): boolean =>
-      !isConnect &&
+      hasStages &&
       !outputs.targets.some(
         (target) => topic === target.place || (target.covers(topic) && !traffic.fetched.has(topic)),
       )
@@ -229,7 +217,7 @@ export class AppSession {
       ...common,
       environment,
       outputs,
-      isConnect,
+      needsEndlessInput,
       isSingleStage: () => this.hasRequests && ![...traffic.written].some(isStage),
       areStagesDrained: async () => {
         if (!this.hasRequests) return null

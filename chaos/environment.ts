@@ -4,6 +4,7 @@ import type { Broker, RecordedEvent, RequestFilter, StartClusterOptions } from '
 import { findBrokerInstability, OWN_CLIENT_ID } from '../fixture/internal.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { topicPartitionKey } from '../src/base/topic-partition.ts'
+import { profileOf } from './app-profile.ts'
 import { wrapSeed } from './limits.ts'
 import type { Item } from './record-id.ts'
 import type { RecordPosition } from './report.ts'
@@ -217,10 +218,7 @@ export class RunEnvironment {
     return true
   }
 
-  /**
-   * Returns the records that none of the application's groups has committed past. Each sink connector
-   * needs every record, so with connectors it returns those that any group has yet to commit.
-   */
+  /** Returns the records that the application's groups have not committed past. */
   async findUncommitted<T extends RecordPosition>(all: readonly T[]): Promise<readonly T[]> {
     // Nothing delivers the input of a workload again.
     const records = all.filter(({ partition }) => partition >= 0)
@@ -236,12 +234,12 @@ export class RunEnvironment {
       )
     }
     const offsets = await Promise.all((await this.#groups()).map(offsetsOf))
-    const isConnect = connectorAppOf(this.#scenario) !== null
+    const { needsEveryGroup } = profileOf(this.#scenario)
     return records.filter(({ topic, partition, offset }) => {
       const behind = offsets.filter(
         (each) => (each.get(topicPartitionKey(topic, partition))?.offset ?? 0) <= offset,
       )
-      return behind.length === offsets.length || (isConnect && behind.length > 0)
+      return behind.length === offsets.length || (needsEveryGroup && behind.length > 0)
     })
   }
 

@@ -130,10 +130,9 @@ export class RunChecks {
   async drain({ source, watch }: Flow, supervisor: Supervisor): Promise<void> {
     const { scenario, session, judge, timeoutMs } = this.#options
     const input = inputOf(scenario)
-    const isConnect = session.connectors !== null
-    const continues = isConnect && (input === null || isGenerated(input))
+    const { needsEndlessInput } = session.profile
+    const continues = needsEndlessInput && (input === null || isGenerated(input))
     const earlier = new Set(continues ? source.items.map(describePosition) : [])
-    // Only further input makes a connector write a batch that is not full.
     if (continues) {
       // These show that the connectors still work after the last fault.
       await source.burst(BURST_RECORDS)
@@ -144,7 +143,7 @@ export class RunChecks {
     if (isStalled) judge.fail('stalled', supervisor.withOutput(describeStall(timeoutMs)))
     judge.checkDeliveries(deliveries)
     if (judge.violation !== null) return
-    if (isConnect) judge.doubt ??= findRejectingSink(deliveries, earlier)
+    if (session.connectors !== null) judge.doubt ??= findRejectingSink(deliveries, earlier)
     const hasCopies = session.feed?.extras.some(({ isAborted }) => !isAborted) === true
     const allowsCopies = ({ target }: Delivery): boolean =>
       !target.isFinal && target.comparison.guarantee !== 'exactly-once'
@@ -181,7 +180,7 @@ export class RunChecks {
       judge.doubt ??= `the application never committed an offset, so no fault could test its commits. ${allowHint('commits')}`
       return
     }
-    if (!hasKinds(faults) || session.connectors !== null) return
+    if (!hasKinds(faults) || session.profile.needsEndlessInput) return
     const countLag = async (): Promise<number> =>
       (await environment.findUncommitted(feed.items)).length
     if (await clock.until(LAG_MS, async () => (await countLag()) === 0)) return

@@ -3,9 +3,8 @@
 import type { AppFaults } from './app-faults.ts'
 import type { Firing, InjectorOptions } from './firing.ts'
 import { quote, type Item } from '../record-id.ts'
-import { connectorAppOf } from '../scenario-fields.ts'
+import { profileOf } from '../app-profile.ts'
 
-const MAX_KILLS = 3
 const MAX_STALLS = 5
 const POLL_MS = 10
 const SINK_POLL_MS = 100
@@ -48,8 +47,7 @@ export async function killIfAhead(
     progress.update()
     return suspects.find((item) => progress.isAhead(item))
   }
-  // Connect workers take long to restart, and their schedule has other kills.
-  const maxKills = connectorAppOf(scenario) === null ? MAX_KILLS : 1
+  const maxKills = profileOf(scenario).maxKillsIfAhead
   for (; !state.isOver && state.kills < maxKills; await clock.sleep(POLL_MS)) {
     if (findAhead().length === 0) continue
     if (hasSink && hasTopic && (await findStuck(0)) === undefined) {

@@ -1,6 +1,7 @@
 import { parseDurationMs } from '../../src/base/duration.ts'
 import { describeFault, describeTrigger } from './describe-fault.ts'
 import { FaultInjector } from './fault-injector.ts'
+import { profileOf } from '../app-profile.ts'
 import { FAULT_KINDS } from './fault-kinds.ts'
 import { DEFAULT_MS, TRIGGER_TIMEOUT_MS, type Firing, type InjectorOptions } from './firing.ts'
 import { killIfAhead } from './kill-if-ahead.ts'
@@ -192,7 +193,7 @@ export class Schedule {
         report.firedMs ??= clock.nowMs()
         report.broker ??= broker ?? null
         report.missed = null
-        if (connectorAppOf(scenario) !== null && source !== null && affects(step)) {
+        if (profileOf(scenario).needsRecordsInFlight && source !== null && affects(step)) {
           const count = progress.countInFlight(source.items, held?.api)
           report.inFlight = Math.max(report.inFlight ?? 0, count)
         }

@@ -9,20 +9,17 @@ import {
   BURST_RECORDS,
   DEFAULT_MS,
   durationMs,
-  TRIGGER_TIMEOUT_MS,
   type Firing,
   type InjectorOptions,
 } from './firing.ts'
 import { quote } from '../record-id.ts'
 import { EVIDENCE_APIS } from '../watch/request-evidence.ts'
 import { formatMs } from '../run-clock.ts'
-import { connectorAppOf } from '../scenario-fields.ts'
+import { profileOf } from '../app-profile.ts'
 import type { ClusterFault, DependencyFault, ErrorFault, FaultTiming } from '../scenario.ts'
 
 const ERROR_MS = 300
 const DELAY_MS = 300
-/** A source that follows a log sends no requests, so most resets wait for it in vain. */
-const CONNECT_HIT_MS = 4000
 const ALWAYS = { times: Infinity, optional: true }
 
 export class ServiceFaults {
@@ -140,7 +137,7 @@ export class ServiceFaults {
     const { scenario, clock, supervisor } = this.#options
     let crashes = supervisor.crashes
     held?.release()
-    const limitMs = connectorAppOf(scenario) === null ? TRIGGER_TIMEOUT_MS : CONNECT_HIT_MS
+    const limitMs = profileOf(scenario).hitTimeoutMs
     const hasHit = await clock.until(limitMs, () => {
       if (effects.some(({ hits }) => hits > 0)) return true
       crashes = supervisor.crashes

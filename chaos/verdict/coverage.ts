@@ -1,7 +1,7 @@
 // Decides whether a run without a violation has tested enough to pass.
+import { profileOf } from '../app-profile.ts'
 import { FAULT_KINDS } from '../faults/fault-kinds.ts'
 import type { FaultReport, KindReport } from '../report.ts'
-import { connectorAppOf } from '../scenario-fields.ts'
 import type { Scenario } from '../scenario.ts'
 import type { NumberedFault } from '../faults/schedule.ts'
 
@@ -50,7 +50,7 @@ export function findUntested(
   if (unused !== undefined && !allowUntested.includes('dependency')) {
     return `no fault fired for the dependency ${unused.target}. ${allowHint('dependency')}`
   }
-  return connectorAppOf(scenario) === null ? null : findIdle(scenario, faults, reports)
+  return profileOf(scenario).needsRecordsInFlight ? findIdle(scenario, faults, reports) : null
 }
 
 /** A connector survives any fault while it has nothing to do, so each kind must hit it at work. */

@@ -4,17 +4,16 @@ import { quote } from '../record-id.ts'
 /** Lists the client settings in the application's requests that can lose or duplicate records. */
 export function findRiskySettings(
   evidence: readonly Evidence[],
-  isConnect = false,
+  choosesClientSettings = true,
 ): readonly string[] {
-  return [...new Set(evidence.flatMap((entry) => riskOf(entry, isConnect) ?? []))]
+  return [...new Set(evidence.flatMap((entry) => riskOf(entry, choosesClientSettings) ?? []))]
 }
 
-function riskOf(entry: Evidence, isConnect: boolean): string | null {
+function riskOf(entry: Evidence, choosesClientSettings: boolean): string | null {
   if (entry.kind === 'produce' && entry.acks !== -1) {
     return `The producer for ${quote(entry.topic)} uses acks=${entry.acks}, so a leader failure can lose acknowledged records`
   }
-  // The other settings are the defaults of every worker.
-  if (isConnect) return null
+  if (!choosesClientSettings) return null
   if (entry.kind === 'produce' && entry.producerId < 0) {
     return `The producer for ${quote(entry.topic)} is not idempotent, so a retry can duplicate or reorder records`
   }

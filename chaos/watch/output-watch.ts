@@ -32,8 +32,8 @@ export interface OutputWatchOptions {
   readonly source: Source
   readonly outputs: Outputs
   readonly timeoutMs: number
-  /** Whether the application consists of connectors. */
-  readonly isConnect?: boolean
+  /** As in `AppProfile`. Not every missing record is then a loss. */
+  readonly needsEndlessInput: boolean
   /** The pause between two comparisons. */
   readonly pollMs?: number
   /** False if a record may be waiting in an intermediate topic although its offset is committed. */
@@ -57,11 +57,11 @@ export class OutputWatch {
   }
 
   async compare(): Promise<readonly Delivery[]> {
-    const { aborted, isConnect = false } = this.#options
+    const { aborted, needsEndlessInput } = this.#options
     const deliveries = (await this.#observe()).map(({ target, inputs, outputs }) =>
       compareDelivery(target, inputs, outputs, aborted()),
     )
-    return isConnect ? refineDeliveries(deliveries, this.#required) : deliveries
+    return needsEndlessInput ? refineDeliveries(deliveries, this.#required) : deliveries
   }
 
   /** For connectors, whose input continues: later inputs need not have outputs. */
@@ -224,9 +224,9 @@ export class OutputWatch {
     records: readonly Item[],
     deliveries: readonly Delivery[],
   ): Promise<readonly Item[]> {
-    const { environment, isConnect = false } = this.#options
+    const { environment, needsEndlessInput } = this.#options
     const uncommitted = await environment.findUncommitted(records)
-    return isConnect ? [...uncommitted, ...findNotOvertaken(deliveries)] : uncommitted
+    return needsEndlessInput ? [...uncommitted, ...findNotOvertaken(deliveries)] : uncommitted
   }
 
   /** A service that stores what it accepts, as with an outbox table, may send it seconds later. */
