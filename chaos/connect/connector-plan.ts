@@ -30,7 +30,7 @@ const SHOWN_LENGTH = 60
 export interface PlanOptions extends Omit<SystemPlan, 'settings' | 'scratch'> {
   /** Whether the user's own workload or sink is at the other end. */
   readonly hasHook: boolean
-  /** The settings to lead through a proxy. By default they are detected. */
+  /** The settings whose addresses get a proxy. By default they are detected. */
   readonly proxied: readonly string[]
   /** Whether the connector runs in a thread unless it is bundled. */
   readonly usesThreads: boolean

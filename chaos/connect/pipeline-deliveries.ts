@@ -22,7 +22,7 @@ export function refineDeliveries(
     const lost = delivery.lost.flatMap((record) => {
       if (!isRequired(record.input)) return []
       if (!followsSource || record.input.partition >= 0) return record
-      // The sink answers only for what reached the topic, and its commits refer to that position.
+      // The sink is responsible only for records in the topic, and commits their offsets.
       const copy = copies.get(record.id)
       return copy === undefined ? [] : { ...record, input: copy }
     })

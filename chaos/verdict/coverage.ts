@@ -53,7 +53,7 @@ export function findUntested(
   return profileOf(scenario).needsRecordsInFlight ? findIdle(scenario, faults, reports) : null
 }
 
-/** A connector survives any fault while it has nothing to do, so each kind must hit it at work. */
+/** A connector survives any fault while it is idle, so each kind must hit records in flight. */
 function findIdle(
   { allowUntested = [] }: Scenario,
   faults: readonly NumberedFault[],

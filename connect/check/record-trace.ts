@@ -46,7 +46,7 @@ export interface TraceStep {
   readonly message?: string
 }
 
-/** The way of one record through one connector. */
+/** The path of one record through one connector. */
 export class RecordTrace {
   readonly steps: TraceStep[] = []
   readonly #connector: CheckedConnector

@@ -41,7 +41,7 @@ function s3Directory({ settings, scratch }: SystemPlan): Scratch {
   const { 'store.url': endpoint = '', 's3.bucket.name': Bucket = '' } = settings
   const accessKeyId = settings['aws.access.key.id'] ?? process.env['AWS_ACCESS_KEY_ID']
   const secretAccessKey = settings['aws.secret.access.key'] ?? process.env['AWS_SECRET_ACCESS_KEY']
-  // The SDK's defaults would lead to Amazon and to the instance metadata service.
+  // The SDK's defaults would contact Amazon and the instance metadata service.
   if (!URL.canParse(endpoint) || accessKeyId === undefined || secretAccessKey === undefined) {
     throw new ConfigError(
       'expected a URL in store.url, aws.access.key.id and aws.secret.access.key',
