@@ -24,8 +24,6 @@ export interface MissingSettings {
   readonly reason: string
   /** Values that request nothing, usually the original's default. The empty value is implied. */
   readonly accepted?: readonly string[]
-  /** For `ineffective`: the original has removed these, and they never apply here. */
-  readonly isRemoved?: true
 }
 
 export interface SettingsDefinition<Table extends SettingTable> {
@@ -39,9 +37,9 @@ export interface SettingsDefinition<Table extends SettingTable> {
   /** The current name of each older spelling. If both are set, the current one wins. */
   readonly renamed?: Readonly<Record<string, keyof Table & string>>
   /**
-   * The replacement of each setting that the original no longer reads. Strict mode ignores these
-   * too. Otherwise one applies with a warning: as itself if it is in `settings`, or else as an older
-   * spelling of its replacement. Null marks a setting that only Kafkette has.
+   * The replacement of each setting that the original no longer reads, or null for a setting that
+   * only Kafkette has. Each causes a warning. It applies only if it is also in `settings` or
+   * `renamed`, and never in strict mode.
    */
   readonly removed?: Readonly<Record<string, string | null>>
   /** These affect neither the data nor security, and cause a warning. */
@@ -60,6 +58,16 @@ export interface SettingsDefinition<Table extends SettingTable> {
   warn?(values: ValuesOf<Table>, properties: Properties, mode: PluginMode): readonly string[]
 }
 
+interface Validation<Table extends SettingTable> {
+  /** The properties with their current names. */
+  readonly current: Properties
+  /** The error for the first invalid value, if there is one. */
+  readonly values: ValuesOf<Table> | ConfigError
+  readonly problems: readonly SettingProblem[]
+}
+
+const DEFAULT_ORIGINAL = 'The Java original'
+
 /** A connector's settings, including those of the original that are renamed or not implemented. */
 export class ConnectorSettings<const Table extends SettingTable> {
   readonly definition: SettingsDefinition<Table>
@@ -70,20 +78,11 @@ export class ConnectorSettings<const Table extends SettingTable> {
     this.definition = definition
   }
 
-  /** The current name of each older spelling, whether or not the original still reads it. */
-  get olderNames(): Readonly<Record<string, string>> {
-    const { settings, renamed, removed = {} } = this.definition
-    const spellings = Object.entries(removed).flatMap(([old, name]) =>
-      name === null || Object.hasOwn(settings, old) ? [] : [[old, name] as const],
-    )
-    return { ...renamed, ...Object.fromEntries(spellings) }
-  }
-
   /** For the worker. A required setting that has an older spelling is enforced by `problems`. */
   get config(): ConfigDef {
     if (this.#config !== null) return this.#config
     const table: Record<string, SettingOptions> = { ...this.definition.settings }
-    for (const [old, name] of Object.entries(this.olderNames)) {
+    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
       const options = table[name]
       if (options === undefined) continue
       table[name] = { default: null, ...options }
@@ -96,61 +95,42 @@ export class ConnectorSettings<const Table extends SettingTable> {
   /** Whether a setting that is not in `config` belongs to the connector. */
   knows(name: string, properties: Properties = {}): boolean {
     if (this.definition.declares?.(name, properties) === true) return true
-    const { families = [], ineffective = [], unsupported = [] } = this.definition
+    const { families = [], removed = {}, ineffective = [], unsupported = [] } = this.definition
     const lists = [...families, ...[...ineffective, ...unsupported].map(({ names }) => names)]
-    return lists.some((names) => isListed(name, names))
+    return Object.hasOwn(removed, name) || lists.some((names) => isListed(name, names))
   }
 
   /** Replaces older spellings by the current names. */
   withCurrentNames(properties: Properties): Properties {
     const current = { ...properties }
-    for (const [old, name] of Object.entries(this.olderNames)) {
+    for (const [old, name] of Object.entries(this.definition.renamed ?? {})) {
       const value = properties[old]
       if (value !== undefined) current[name] ??= value
     }
     return current
   }
 
-  /** In strict mode, drops the settings that the original no longer reads. */
+  /** Drops the `removed` settings that do not apply. */
   effective(properties: Properties, mode: PluginMode): Properties {
-    const { removed } = this.definition
-    if (mode.strict !== true || removed === undefined) return properties
-    return Object.fromEntries(
-      Object.entries(properties).filter(([name]) => !Object.hasOwn(removed, name)),
-    )
+    const { settings, renamed = {}, removed } = this.definition
+    if (removed === undefined) return properties
+    const applies = (name: string): boolean =>
+      !Object.hasOwn(removed, name) ||
+      (mode.strict !== true && (Object.hasOwn(settings, name) || Object.hasOwn(renamed, name)))
+    return Object.fromEntries(Object.entries(properties).filter(([name]) => applies(name)))
   }
 
   /** Throws `ConfigError` for the first problem. */
-  read(properties: Properties, mode: PluginMode = {}): ValuesOf<Table> {
-    const values = this.#parse(this.effective(properties, mode))
-    const [problem] = this.problems(properties, mode)
-    if (problem !== undefined) throw new ConfigError(problem.message)
+  read(given: Properties, mode: PluginMode = {}): ValuesOf<Table> {
+    const { values, problems } = this.#validate(this.effective(given, mode), mode)
+    if (values instanceof ConfigError) throw values
+    if (problems[0] !== undefined) throw new ConfigError(problems[0].message)
     return values
   }
 
   /** The problems that the worker cannot find with `config`. */
   problems(given: Properties, mode: PluginMode = {}): readonly SettingProblem[] {
-    const { unsupported } = this.definition
-    const properties = this.effective(given, mode)
-    const current = this.withCurrentNames(properties)
-    const problems = this.#find(properties, unsupported, 'is not supported')
-    for (const name of new Set(Object.values(this.olderNames))) {
-      const message = name in properties ? null : this.#problemWith(name, current[name])
-      if (message !== null) problems.push({ name, message })
-    }
-    try {
-      const values = this.#parse(properties)
-      const differences = mode.strict === true ? this.#differences(current) : []
-      return [
-        ...problems,
-        ...(this.definition.check?.(values, current, mode) ?? []),
-        ...differences,
-      ]
-    } catch (error) {
-      // An invalid value has been reported above, or by the worker.
-      if (error instanceof ConfigError && this.#hasInvalidValue(properties)) return problems
-      throw error
-    }
+    return this.#validate(this.effective(given, mode), mode).problems
   }
 
   /** Names the settings that are removed, have no effect or are probably a mistake. */
@@ -160,41 +140,62 @@ export class ConnectorSettings<const Table extends SettingTable> {
 
   /** Like `warnings`, with the kind and name of each. */
   notices(given: Properties, mode: PluginMode = {}): readonly SettingNotice[] {
-    const { original = 'The Java original', removed = {}, ineffective } = this.definition
+    const { original = DEFAULT_ORIGINAL, renamed = {}, removed = {}, ineffective } = this.definition
     const properties = this.effective(given, mode)
-    const current = this.withCurrentNames(properties)
+    const { current, values, problems } = this.#validate(properties, mode)
     const isOverridden = ([old, name]: [string, string | null]): boolean =>
       name !== null &&
-      (old in this.olderNames ? properties[old] !== current[name] : (current[name] ?? '') !== '')
-    const overridden = Object.entries({ ...this.olderNames, ...removed })
+      (old in renamed ? properties[old] !== current[name] : (current[name] ?? '') !== '')
+    const overridden = Object.entries({ ...renamed, ...removed })
       .filter((names) => names[0] in properties && isOverridden(names))
       .map(([name, by]) => ({ name, message: `${name} has no effect, because ${by} replaces it` }))
-    const outcome = mode.strict === true ? 'has no effect' : 'applies here, but not in production'
     const outdated = Object.entries(removed)
       .filter(([old]) => old in given && !overridden.some(({ name }) => name === old))
-      .map(([name, by]) => ({
-        name,
-        message: `${name} ${outcome}. ${original} ${by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`}`,
-      }))
+      .map(([name, by]) => {
+        const outcome = name in properties ? 'applies here, but not in production' : 'has no effect'
+        const reason =
+          by === null ? 'does not have this setting' : `ignores this removed setting; use ${by}`
+        return { name, message: `${name} ${outcome}. ${original} ${reason}` }
+      })
     const missing = this.#find(properties, ineffective, 'has no effect')
-    const kindOf = (name: string): SettingNotice['kind'] =>
-      ineffective?.find(({ names }) => isListed(name, names))?.isRemoved ? 'removed' : 'ineffective'
-    const isValid = !this.#hasInvalidValue(properties) && this.problems(given, mode).length === 0
-    const warnings = isValid ? this.definition.warn?.(this.#parse(properties), current, mode) : []
-    const doubtful = [
-      ...(warnings ?? []).map((message) => ({ name: null, message })),
-      ...(mode.strict === true || !isValid ? [] : this.#differences(current)),
-    ]
+    const doubtful: Omit<SettingNotice, 'kind'>[] = []
+    if (!(values instanceof ConfigError) && problems.length === 0) {
+      const warnings = this.definition.warn?.(values, current, mode) ?? []
+      doubtful.push(...warnings.map((message) => ({ name: null, message })))
+      if (mode.strict !== true) doubtful.push(...this.#differences(values, current))
+    }
     return [
       ...outdated.map((each) => ({ kind: 'removed' as const, ...each })),
-      ...[...overridden, ...missing].map((each) => ({ kind: kindOf(each.name), ...each })),
+      ...[...overridden, ...missing].map((each) => ({ kind: 'ineffective' as const, ...each })),
       ...doubtful.map((each) => ({ kind: 'doubtful' as const, ...each })),
     ]
   }
 
-  #differences(properties: Properties): readonly SettingProblem[] {
-    const { original = 'The Java original' } = this.definition
-    return (this.definition.rejectedByOriginal?.(this.#parse(properties), properties) ?? []).map(
+  /** Takes the result of `effective`. */
+  #validate(properties: Properties, mode: PluginMode): Validation<Table> {
+    const { renamed = {}, unsupported } = this.definition
+    const current = this.withCurrentNames(properties)
+    const problems = this.#find(properties, unsupported, 'is not supported')
+    for (const name of new Set(Object.values(renamed))) {
+      const message = name in properties ? null : this.#problemWith(name, current[name])
+      if (message !== null) problems.push({ name, message })
+    }
+    let values: ValuesOf<Table>
+    try {
+      values = this.#currentConfig.read(current)
+    } catch (error) {
+      // An invalid value has been reported above, or by the worker.
+      if (error instanceof ConfigError) return { current, values: error, problems }
+      throw error
+    }
+    problems.push(...(this.definition.check?.(values, current, mode) ?? []))
+    if (mode.strict === true) problems.push(...this.#differences(values, current))
+    return { current, values, problems }
+  }
+
+  #differences(values: ValuesOf<Table>, current: Properties): readonly SettingProblem[] {
+    const { original = DEFAULT_ORIGINAL } = this.definition
+    return (this.definition.rejectedByOriginal?.(values, current) ?? []).map(
       ({ name, message }) => ({
         name,
         message: `${original} rejects this configuration: ${message}`,
@@ -204,17 +205,6 @@ export class ConnectorSettings<const Table extends SettingTable> {
 
   get #currentConfig(): DefinedConfig<Table> {
     return (this.#current ??= defineConfig(this.definition.settings))
-  }
-
-  #parse(properties: Properties): ValuesOf<Table> {
-    return this.#currentConfig.read(this.withCurrentNames(properties))
-  }
-
-  #hasInvalidValue(properties: Properties): boolean {
-    const current = this.withCurrentNames(properties)
-    return Object.keys(this.definition.settings).some(
-      (name) => this.#problemWith(name, current[name]) !== null,
-    )
   }
 
   #problemWith(name: string, text: string | undefined): string | null {

@@ -410,10 +410,7 @@ export interface AsyncConverterPlugin extends PluginBase {
   /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
   create(properties: Properties, use: 'key' | 'value', context: ConverterContext): AsyncConverter
   /** Checks settings that are valid according to `config`, when a connector is validated. */
-  validate?(
-    properties: Properties,
-    mode?: PluginMode,
-  ): readonly Pick<SettingReport, 'name' | 'errors'>[]
+  validate?(properties: Properties): readonly Pick<SettingReport, 'name' | 'errors'>[]
 }
 
 export interface HeaderConverterPlugin extends PluginBase {

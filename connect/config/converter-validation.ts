@@ -21,7 +21,7 @@ import {
   ownSettings,
   versionProblem,
 } from './plugin-settings.ts'
-import { pluginMode, type WorkerConfig } from './worker-config.ts'
+import type { WorkerConfig } from './worker-config.ts'
 
 export type ConverterSettingName = 'key.converter' | 'value.converter' | 'header.converter'
 
@@ -96,10 +96,7 @@ export function checkConverters(
       ...given,
     })
     const isValid = [...values.values()].every(({ errors }) => errors.length === 0)
-    const reports =
-      isValid && !convertsHeaders(plugin)
-        ? (plugin.validate?.(settings, pluginMode(worker)) ?? [])
-        : []
+    const reports = isValid && !convertsHeaders(plugin) ? (plugin.validate?.(settings) ?? []) : []
     for (const { name: setting, errors = [] } of reports) {
       for (const error of errors) addError(values, setting, null, error)
     }

@@ -296,6 +296,11 @@ export const SHARED_RENAMED = {
   'toasted.value.placeholder': 'unavailable.value.placeholder',
 } as const
 
+export const SHARED_REMOVED = {
+  'sanitize.field.names': 'field.name.adjustment.mode',
+  'transaction.topic': 'topic.transaction',
+}
+
 export const SHARED_INEFFECTIVE: readonly MissingSettings[] = [
   {
     names: 'source.struct.version',
@@ -303,7 +308,6 @@ export const SHARED_INEFFECTIVE: readonly MissingSettings[] = [
     reason: 'Debezium has removed it, and always writes v2.',
   },
   { names: 'notification.http.*', reason: 'There is no http notification channel.' },
-  { names: 'transaction.topic', reason: 'Debezium has removed it. Use topic.transaction.' },
   {
     names: `snapshot.max.threads snapshot.max.threads.multiplier legacy.snapshot.max.threads
       snapshot.fetch.size query.fetch.size snapshot.tables.order.by.row.count`,

@@ -1,7 +1,6 @@
 import {
   choiceSetting,
   ConnectorSettings,
-  type MissingSettings,
   type SettingProblem,
   type SettingTable,
 } from '../../../connect/api/connector-settings.ts'
@@ -199,21 +198,24 @@ export const MONGODB_SETTINGS = new ConnectorSettings({
   original: ORIGINAL,
   settings: SETTINGS,
   families: [`${FILTER_OVERRIDES}.*`, ...SIGNAL_FAMILIES],
+  removed: {
+    'mongodb.name': 'topic.prefix',
+    'mongodb.hosts': URI,
+    'mongodb.members.auto.discover': URI,
+    'database.whitelist': 'database.include.list',
+    'database.blacklist': 'database.exclude.list',
+    'collection.whitelist': 'collection.include.list',
+    'collection.blacklist': 'collection.exclude.list',
+    'field.blacklist': 'field.exclude.list',
+    'heartbeat.topics.prefix': 'topic.heartbeat.prefix',
+    'transaction.topic': 'topic.transaction',
+    'sanitize.field.names': 'field.name.adjustment.mode of ExtractNewDocumentState',
+    'field.name.adjustment.mode': 'field.name.adjustment.mode of ExtractNewDocumentState',
+    'connect.backoff.initial.delay.ms': 'retriable.restart.connector.wait.ms',
+    'connect.backoff.max.delay.ms': 'retriable.restart.connector.wait.ms',
+    'connect.max.attempts': 'errors.max.retries',
+  },
   ineffective: [
-    ...ignoredByOriginal({
-      'mongodb.name': 'topic.prefix',
-      'mongodb.hosts mongodb.members.auto.discover': URI,
-      'database.whitelist': 'database.include.list',
-      'database.blacklist': 'database.exclude.list',
-      'collection.whitelist': 'collection.include.list',
-      'collection.blacklist': 'collection.exclude.list',
-      'field.blacklist': 'field.exclude.list',
-      'heartbeat.topics.prefix': 'topic.heartbeat.prefix',
-      'transaction.topic': 'topic.transaction',
-      'sanitize.field.names field.name.adjustment.mode':
-        'field.name.adjustment.mode of ExtractNewDocumentState',
-      'connect.backoff.* connect.max.attempts': 'errors.max.retries',
-    }),
     {
       names: `database.history database.history.* schema.history.internal.* initial.sync.max.threads
         mongodb.connection.mode mongodb.poll.interval.* mongodb.task.id heartbeat.action.query
@@ -281,17 +283,6 @@ export function parsePipeline(json: string): readonly BsonDocument[] {
 export function filteredCollections(properties: Properties): readonly string[] {
   const names = properties[FILTER_OVERRIDES]?.split(',') ?? []
   return names.filter((name) => `${FILTER_OVERRIDES}.${name}` in properties)
-}
-
-/** Groups of older setting names, each with its replacement. */
-export function ignoredByOriginal(
-  replacements: Readonly<Record<string, string>>,
-): MissingSettings[] {
-  return Object.entries(replacements).map(([names, replacement]) => ({
-    names,
-    reason: `${ORIGINAL} ignores this removed setting too; use ${replacement}.`,
-    isRemoved: true,
-  }))
 }
 
 function listProblems(values: MongoValues): SettingProblem[] {

@@ -21,6 +21,7 @@ import {
   patternsSetting,
   SHARED_FAMILIES,
   SHARED_INEFFECTIVE,
+  SHARED_REMOVED,
   SHARED_RENAMED,
   SHARED_SETTINGS,
   SHARED_UNSUPPORTED,
@@ -212,21 +213,23 @@ const RULES = [
   matching('tasks.max', /^\s*1\s*$/, 'exactly one task'),
 ]
 
+const OLDER_NAMES = {
+  ...SHARED_RENAMED,
+  'database.whitelist': 'database.include.list',
+  'database.blacklist': 'database.exclude.list',
+  'database.history.store.only.captured.tables.ddl':
+    'schema.history.internal.store.only.captured.tables.ddl',
+  'database.history.store.only.monitored.tables.ddl':
+    'schema.history.internal.store.only.captured.tables.ddl',
+} as const
+
 export const mysqlSettings: ConnectorSettings<typeof SETTINGS> = new ConnectorSettings({
   original: ORIGINAL,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
   declares: (name, properties) => COMPONENTS.declares(name, properties),
-  removed: {
-    ...SHARED_RENAMED,
-    'sanitize.field.names': 'field.name.adjustment.mode',
-    'database.whitelist': 'database.include.list',
-    'database.blacklist': 'database.exclude.list',
-    'database.history.store.only.captured.tables.ddl':
-      'schema.history.internal.store.only.captured.tables.ddl',
-    'database.history.store.only.monitored.tables.ddl':
-      'schema.history.internal.store.only.captured.tables.ddl',
-  },
+  renamed: OLDER_NAMES,
+  removed: { ...OLDER_NAMES, ...SHARED_REMOVED },
   ineffective: [
     ...SHARED_INEFFECTIVE,
     {

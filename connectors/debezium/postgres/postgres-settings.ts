@@ -21,6 +21,7 @@ import {
   patternsSetting,
   SHARED_FAMILIES,
   SHARED_INEFFECTIVE,
+  SHARED_REMOVED,
   SHARED_RENAMED,
   SHARED_SETTINGS,
   SHARED_UNSUPPORTED,
@@ -270,18 +271,20 @@ const RULES = [
   oneOf('schema.refresh.mode', 'columns_diff columns_diff_exclude_unchanged_toast'),
 ]
 
+const OLDER_NAMES = {
+  ...SHARED_RENAMED,
+  'schema.whitelist': 'schema.include.list',
+  'schema.blacklist': 'schema.exclude.list',
+  'slot.drop_on_stop': 'slot.drop.on.stop',
+} as const
+
 export const POSTGRES_SETTINGS = new ConnectorSettings({
   original: ORIGINAL,
   settings: SETTINGS,
   families: SHARED_FAMILIES,
   declares: (name, properties) => COMPONENTS.declares(name, properties),
-  removed: {
-    ...SHARED_RENAMED,
-    'sanitize.field.names': 'field.name.adjustment.mode',
-    'schema.whitelist': 'schema.include.list',
-    'schema.blacklist': 'schema.exclude.list',
-    'slot.drop_on_stop': 'slot.drop.on.stop',
-  },
+  renamed: OLDER_NAMES,
+  removed: { ...OLDER_NAMES, ...SHARED_REMOVED },
   ineffective: [
     ...SHARED_INEFFECTIVE,
     {

@@ -125,6 +125,7 @@ export type EventRouterValues = ValuesOf<typeof SETTINGS>
 export const eventRouterSettings = new ConnectorSettings({
   original: ORIGINAL,
   settings: SETTINGS,
+  renamed: { 'debezium.op.invalid.behavior': 'table.op.invalid.behavior' },
   removed: {
     'debezium.op.invalid.behavior': 'table.op.invalid.behavior',
     // This one still applies beside its replacement, for a null key column.

@@ -6,7 +6,7 @@ import {
 import type { ValuesOf } from '../../../../connect/api/defined-config.ts'
 import { eventRouterSettings } from '../../transforms/event-router-settings.ts'
 import { extractStateSettings } from '../../transforms/extract-state-settings.ts'
-import { ignoredByOriginal, ORIGINAL } from '../mongodb-settings.ts'
+import { ORIGINAL } from '../mongodb-settings.ts'
 
 const MODE = 'delete.tombstone.handling.mode'
 const RECORD_STATE = extractStateSettings.definition.settings
@@ -48,13 +48,11 @@ export type DocumentStateValues = ValuesOf<typeof DOCUMENT_STATE>
 export const documentStateSettings = new ConnectorSettings({
   original: ORIGINAL,
   settings: DOCUMENT_STATE,
+  removed: {
+    ...extractStateSettings.definition.removed,
+    'sanitize.field.names': 'field.name.adjustment.mode',
+  },
   ineffective: [
-    ...ignoredByOriginal({
-      'delete.handling.mode drop.tombstones': MODE,
-      'add.source.fields': 'add.fields',
-      'operation.header': 'add.headers',
-      'sanitize.field.names': 'field.name.adjustment.mode',
-    }),
     {
       names: 'route.by.field drop.fields.*',
       reason: `${ORIGINAL} does not use it in this transform either.`,

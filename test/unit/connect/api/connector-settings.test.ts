@@ -28,7 +28,8 @@ describe('connector settings', () => {
     const current = new ConnectorSettings({
       original: 'Original 3',
       settings: { hidden: { type: 'string', default: '' }, extra: { type: 'int', default: 0 } },
-      removed: { blacklist: 'hidden', extra: null },
+      renamed: { blacklist: 'hidden' },
+      removed: { blacklist: 'hidden', extra: null, dropped: 'hidden' },
     })
     const given = { blacklist: 'ssn', extra: '1' }
     expect(current.read(given)).toEqual({ hidden: 'ssn', extra: 1 })
@@ -38,6 +39,11 @@ describe('connector settings', () => {
       'extra applies here, but not in production. Original 3 does not have this setting',
     ])
     expect(current.warnings(given, { strict: true })[0]).toContain('blacklist has no effect')
+    expect(current.read({ dropped: 'ssn' }).hidden).toBe('')
+    expect(current.knows('dropped')).toBe(true)
+    expect(current.warnings({ dropped: 'ssn' })).toEqual([
+      'dropped has no effect. Original 3 ignores this removed setting; use hidden',
+    ])
   })
 
   it('require a setting under one of its names', () => {
