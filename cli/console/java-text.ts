@@ -1,6 +1,5 @@
 import { decodeLeniently } from '../../src/base/data-loss.ts'
-import { javaDouble } from '../../src/base/java-double.ts'
-import { shortenFloat } from '../../src/base/numbers.ts'
+import { javaDouble, javaFloat } from '../../src/base/java-double.ts'
 
 /** Deserializes bytes and formats the value as Java's `toString` would. Throws on bad input. */
 export type Deserializer = (bytes: Buffer) => string
@@ -18,8 +17,8 @@ const DESERIALIZERS: ReadonlyMap<string, Deserializer> = new Map([
   ['ShortDeserializer', sized('ShortDeserializer', 2, (bytes) => String(bytes.readInt16BE()))],
   ['IntegerDeserializer', sized('IntegerDeserializer', 4, (bytes) => String(bytes.readInt32BE()))],
   ['LongDeserializer', sized('LongDeserializer', 8, (bytes) => String(bytes.readBigInt64BE()))],
-  ['FloatDeserializer', sized('Deserializer', 4, (bytes) => floatText(bytes.readFloatBE()))],
-  ['DoubleDeserializer', sized('Deserializer', 8, (bytes) => doubleText(bytes.readDoubleBE()))],
+  ['FloatDeserializer', sized('Deserializer', 4, (bytes) => javaFloat(bytes.readFloatBE()))],
+  ['DoubleDeserializer', sized('Deserializer', 8, (bytes) => javaDouble(bytes.readDoubleBE()))],
   ['BooleanDeserializer', sized('BooleanDeserializer', 1, booleanText)],
   ['UUIDDeserializer', decodeLeniently],
   ['BytesDeserializer', bytesText],
@@ -50,14 +49,4 @@ function bytesText(bytes: Buffer): string {
 
 function hexOf(byte: number): string {
   return byte.toString(16).toUpperCase().padStart(2, '0')
-}
-
-/** Java's `Double.toString`. */
-export function doubleText(value: number): string {
-  return Object.is(value, -0) ? '-0.0' : javaDouble(value)
-}
-
-/** Java's `Float.toString`: the shortest decimal that round-trips. */
-export function floatText(value: number): string {
-  return doubleText(shortenFloat(value))
 }

@@ -1,5 +1,5 @@
 import type { Field, MessageSchema } from '../../src/wire/schema.ts'
-import { doubleText } from '../console/java-text.ts'
+import { javaDouble } from '../../src/base/java-double.ts'
 
 /**
  * Formats a message like Kafka's generated JSON converters: fields in schema order, tagged fields
@@ -40,7 +40,7 @@ function valueJson(field: Field, type: string, version: number, value: unknown):
     return `[${items.join(',')}]`
   }
   if (Buffer.isBuffer(value)) return JSON.stringify(value.toString('base64'))
-  if (type === 'float64') return doubleText(value as number)
+  if (type === 'float64') return javaDouble(value as number)
   if (typeof value === 'object') {
     return structJson(field.fields ?? [], version, value as Readonly<Record<string, unknown>>)
   }

@@ -8,7 +8,7 @@ import {
 } from '../../src/client/index.ts'
 import { monotonicMs, wallClockMs } from '../../src/real/system-timers.ts'
 import { overrideSettings, warnUnknownSettings } from '../console/client-settings.ts'
-import { doubleText } from '../console/java-text.ts'
+import { javaDouble } from '../../src/base/java-double.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { ToolError } from '../tool-errors.ts'
 import { toolPorts } from '../tool-ports.ts'
@@ -69,7 +69,7 @@ export class LatencyTest implements PerfTest {
       if (signal.aborted) return
       checkReceived(sent, received)
       if (this.#count % RECORDS_PER_PROGRESS_LINE === 0) {
-        this.#io.out(`${this.#count}\t${doubleText(Number(latencyMs.toFixed(6)))}`)
+        this.#io.out(`${this.#count}\t${javaDouble(Number(latencyMs.toFixed(6)))}`)
       }
       this.#count += 1
       this.#totalMs += latencyMs

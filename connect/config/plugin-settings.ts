@@ -1,5 +1,6 @@
 import { setting, type ConfigKey } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
+import { javaDouble } from '../../src/base/java-double.ts'
 import type { AnyPlugin, AsyncConverterPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
@@ -144,7 +145,7 @@ export function textOfValue(value: ConfigValue, type: ConfigType | null): string
   if (type === 'password') return HIDDEN
   if (value === Infinity) return LONG_MAX
   if (value === -Infinity) return LONG_MIN
-  if (type === 'double' && Number.isInteger(value)) return `${String(value)}.0`
+  if (type === 'double') return javaDouble(Number(value))
   return Array.isArray(value) ? value.join(',') : String(value)
 }
 

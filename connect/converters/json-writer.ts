@@ -237,7 +237,8 @@ function isRepeatable(value: Value): boolean {
 }
 
 function numberText(value: number, isSingle: boolean): string {
-  return Number.isFinite(value) ? floatText(value, isSingle) : `"${value}"`
+  const text = floatText(value, isSingle)
+  return Number.isFinite(isSingle ? Math.fround(value) : value) ? text : `"${text}"`
 }
 
 function simpleName(schema: Schema): string {

@@ -17,13 +17,21 @@ export function integerOfBytes(bytes: Buffer): bigint {
   return BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`))
 }
 
-/** The shortest decimal that is the same 32-bit float, such as 0.1 for 0.10000000149011612. */
+/**
+ * The shortest decimal that is the same 32-bit float, such as 0.1 for 0.10000000149011612. As in
+ * Java, it has at least two digits, and a tie goes to the even one.
+ */
 export function shortenFloat(value: number): number {
   const float = Math.fround(value)
   if (float === 0) return float
-  for (let digits = 1; digits <= 9; digits += 1) {
-    const candidate = Number(float.toPrecision(digits))
-    if (Math.fround(candidate) === float) return candidate
+  for (let digits = 2; digits <= 9; digits += 1) {
+    const rounded = Number(float.toPrecision(digits))
+    if (Math.fround(rounded) !== float) continue
+    if (rounded === float) return float
+    // `toPrecision` rounds a tie away from zero.
+    const longer = float.toExponential(digits)
+    const even = Number(longer) === float ? Number(longer.replace(/([02468])5e/, '$1e')) : float
+    return even !== float && Math.fround(even) === float ? even : rounded
   }
   return float
 }

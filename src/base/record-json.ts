@@ -32,14 +32,14 @@ export class UnsupportedValueError extends TypeError {
 
 /**
  * Whether a double holds the value of a JSON number. C's `%.17g` prints 0.1 as 0.10000000000000001,
- * so that form of a double counts as well as the shortest one.
+ * and Java prints 5e-324 as 4.9E-324, so these forms count as well as the shortest one.
  */
 export function fitsDouble(literal: string): boolean {
   const value = Number(literal)
   if (String(value) === literal) return true
   if (!Number.isFinite(value)) return false
   const digits = significantDigits(literal)
-  return [String(value), value.toPrecision(DOUBLE_DIGITS)].some(
+  return [String(value), value.toPrecision(2), value.toPrecision(DOUBLE_DIGITS)].some(
     (text) => significantDigits(text) === digits,
   )
 }

@@ -1,5 +1,6 @@
 import { decodeLeniently } from '../../../src/base/data-loss.ts'
 import { formatDateStrings } from '../../../src/base/dates/calendar.ts'
+import { javaDouble, javaFloat } from '../../../src/base/java-double.ts'
 import { getFloatHint } from './float-hints.ts'
 import { Decimal, exactMsOf, Instant } from './logical.ts'
 import type { Schema } from './schema.ts'
@@ -51,13 +52,7 @@ function numberText(value: number, schema: Schema | null): string {
 
 /** Java's Double.toString or Float.toString: `3.0`, `1.0E10`, `NaN`. */
 export function floatText(value: number, isSingle: boolean): string {
-  if (!Number.isFinite(value)) return String(value)
-  if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
-  const size = Math.abs(value)
-  const digits = isSingle ? shortestFloat(value) : String(value)
-  if (size >= 1e-3 && size < 1e7) return /[.e]/.test(digits) ? digits : `${digits}.0`
-  const [mantissa = '', exponent = '0'] = Number(digits).toExponential().split('e')
-  return `${mantissa.includes('.') ? mantissa : `${mantissa}.0`}E${Number(exponent)}`
+  return isSingle ? javaFloat(value) : javaDouble(value)
 }
 
 /** Java's BigDecimal.toString, which uses an exponent for tiny values and negative scales. */
@@ -69,13 +64,4 @@ export function decimalText(decimal: Decimal): string {
   if (scale === 0 || (scale > 0 && exponent >= -6)) return decimal.toString()
   const mantissa = digits.length === 1 ? digits : `${digits.slice(0, 1)}.${digits.slice(1)}`
   return `${sign}${mantissa}${exponent === 0 ? '' : `E${exponent > 0 ? '+' : ''}${exponent}`}`
-}
-
-/** The shortest string that parses back to the same 32-bit float. */
-function shortestFloat(value: number): string {
-  for (let precision = 1; precision <= 9; precision += 1) {
-    const text = value.toPrecision(precision)
-    if (Math.fround(Number(text)) === Math.fround(value)) return String(Number(text))
-  }
-  return String(value)
 }

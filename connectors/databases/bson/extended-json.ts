@@ -1,8 +1,8 @@
 // Writes encoded BSON as Extended JSON, character for character like the Java driver's JsonWriter.
 // The text is assembled as UTF-8 in one reused buffer, so a document costs one string.
-import { floatText } from '../../../connect/api/data/java-text.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { civilFromDays, pad, splitDays } from '../../../src/base/dates/calendar.ts'
+import { javaDouble } from '../../../src/base/java-double.ts'
 import { decimal128Text } from './decimal128.ts'
 import { BSON_TYPE, dataOf, endOfName, MAX_BSON_DEPTH, RawValue, sizeOfValue } from './raw-bson.ts'
 
@@ -155,9 +155,7 @@ function writeNumber(wrapper: string, digits: string, isWrapped: boolean): void 
 
 function writeDouble(value: number, mode: JsonMode): void {
   const isWrapped = mode === 'extended' || (mode !== 'strict' && !Number.isFinite(value))
-  // Java prints at least two digits, and they are the closest two.
-  const text = Math.abs(value) === Number.MIN_VALUE ? `${Math.sign(value) * 4.9}E-324` : null
-  writeNumber('$numberDouble', text ?? floatText(value, false), isWrapped)
+  writeNumber('$numberDouble', javaDouble(value), isWrapped)
 }
 
 function writeObjectId(bytes: Buffer, start: number, mode: JsonMode): void {

@@ -48,7 +48,6 @@ export function quote(text: string): string {
 }
 
 export function printDouble(value: number): string {
-  if (Object.is(value, -0)) return '-0.0'
   return Number.isFinite(value) ? javaDouble(value) : `"${value}"`
 }
 

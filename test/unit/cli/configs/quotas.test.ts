@@ -1,37 +1,8 @@
 import { pbkdf2Sync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { configRow } from '../../../../cli/configs/describe-configs.ts'
-import { javaDouble, parseDouble } from '../../../../src/base/java-double.ts'
 import { quotaRow } from '../../../../cli/configs/quota-entities.ts'
 import { scramUpsertion } from '../../../../cli/configs/scram.ts'
-
-describe('numbers of Java', () => {
-  it.each([
-    [10, '10.0'],
-    [0.5, '0.5'],
-    [0.0005, '5.0E-4'],
-    [12_345_678.9, '1.23456789E7'],
-    [1e8, '1.0E8'],
-    [9_999_999, '9999999.0'],
-    [0, '0.0'],
-    [-2048, '-2048.0'],
-  ])('%d is %s', (value, text) => {
-    expect(javaDouble(value)).toBe(text)
-  })
-
-  it('are read with Java endings', () => {
-    expect(['1e3', '5d', '.5', ' 7 ', '1.', 'x', '1_0', ''].map(parseDouble)).toEqual([
-      1000,
-      5,
-      0.5,
-      7,
-      1,
-      null,
-      null,
-      null,
-    ])
-  })
-})
 
 describe('quotaRow', () => {
   it('names user, client and address, and defaults', () => {

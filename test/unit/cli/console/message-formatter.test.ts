@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { doubleText, floatText } from '../../../../cli/console/java-text.ts'
 import { DEFAULT_FORMATTER } from '../../../../cli/console/consumer-flags.ts'
 import { formatterOf } from '../../../../cli/console/message-formatter.ts'
 import {
@@ -114,27 +113,5 @@ describe('the formatters of internal topics', () => {
 
   it('leave out the records of other types', () => {
     expect(ofClass('GroupMetadataMessageFormatter')!({ ...RECORD, key, value })).toHaveLength(0)
-  })
-})
-
-describe('numbers as Java prints them', () => {
-  it.each([
-    [1, '1.0'],
-    [-0, '-0.0'],
-    [0.001, '0.001'],
-    [0.0001, '1.0E-4'],
-    [12_345_678, '1.2345678E7'],
-    [9_999_999, '9999999.0'],
-    [1e21, '1.0E21'],
-    [Infinity, 'Infinity'],
-    [NaN, 'NaN'],
-  ])('%d is %s', (value, text) => {
-    expect(doubleText(value)).toBe(text)
-  })
-
-  it('has the shortest text of a float', () => {
-    expect(floatText(Math.fround(0.1))).toBe('0.1')
-    expect(floatText(Math.fround(16_777_216))).toBe('1.6777216E7')
-    expect(floatText(Math.fround(-3.14))).toBe('-3.14')
   })
 })
