@@ -1,7 +1,7 @@
 import { javaText } from '../../../connect/api/data/java-text.ts'
 import { exactMsOf, Instant } from '../../../connect/api/data/logical.ts'
-import { sameSchema } from '../../../connect/api/data/struct.ts'
-import type { Value } from '../../../connect/api/data/value.ts'
+import { sameSchema, Struct } from '../../../connect/api/data/struct.ts'
+import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
 import type { KeyedChange } from './change-reader.ts'
 import type { TargetTable } from './target-tables.ts'
 
@@ -51,11 +51,16 @@ export class ChangeBuffer {
 }
 
 function identityOf({ key, layout }: KeyedChange): string {
-  return JSON.stringify(layout.keys.map(({ name }) => [name, exactText(key?.get(name) ?? null)]))
+  return JSON.stringify(layout.keys.map(({ name }) => [name, exactForm(key?.get(name) ?? null)]))
 }
 
-function exactText(value: Value): string | null {
+/** A key field may be a struct with bytes, such as a VariableScaleDecimal. */
+function exactForm(value: Value): unknown {
   if (value === null) return null
   if (Buffer.isBuffer(value)) return value.toString('hex')
-  return value instanceof Instant ? String(exactMsOf(value)) : javaText(value)
+  if (value instanceof Instant) return String(exactMsOf(value))
+  if (value instanceof Struct)
+    return value.schema.fields.map(({ name }) => exactForm(value.get(name)))
+  if (isMap(value)) return [...value].map((entry) => entry.map(exactForm))
+  return isList(value) ? value.map(exactForm) : javaText(value)
 }

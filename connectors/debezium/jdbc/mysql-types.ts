@@ -1,11 +1,12 @@
 // The column types of MySQL and MariaDB.
 import { javaText } from '../../../connect/api/data/java-text.ts'
-import { DECIMAL_NAME, TIME_NAME } from '../../../connect/api/data/logical.ts'
+import { DECIMAL_NAME, exactMsOf, Instant, TIME_NAME } from '../../../connect/api/data/logical.ts'
 import type { Schema, SchemaType } from '../../../connect/api/data/schema.ts'
+import { Struct } from '../../../connect/api/data/struct.ts'
 import { isList, isMap, type Value } from '../../../connect/api/data/value.ts'
 import { DataError } from '../../../connect/api/errors.ts'
 import { fromVariableDecimal } from '../../jdbc/complex-types.ts'
-import type { Parameter, WrittenColumn } from '../../jdbc/dialect.ts'
+import type { WrittenColumn } from '../../jdbc/dialect.ts'
 import {
   bitText,
   decimalSql,
@@ -211,7 +212,7 @@ function sourceType(schema: Schema): ColumnType | null {
 function connectType(schema: Schema, isKey: boolean): ColumnType | null {
   switch (schema.type) {
     case 'MAP':
-      return { ...JSON_TYPE, bind: jsonText }
+      return { ...JSON_TYPE, bind: (map) => jsonText(map, schema) }
     case 'BYTES':
       return { sql: () => bytesSql(schema), literal: noLiteral }
     case 'STRING': {
@@ -255,17 +256,17 @@ function membersOf({ parameters }: Schema): string {
   return members.map((member) => `'${member}'`).join()
 }
 
-function jsonText(value: Value): Parameter {
-  const write = (item: Value): string => {
-    if (isList(item)) return `[${item.map(write).join()}]`
-    if (isMap(item)) {
-      const members = [...item].map(([key, each]) => `${write(javaText(key))}:${write(each)}`)
-      return `{${members.join()}}`
-    }
-    if (Buffer.isBuffer(item)) return `"${item.toString('base64')}"`
-    if (typeof item === 'string') return JSON.stringify(item)
-    if (item === null || typeof item !== 'object') return String(item)
-    throw new DataError('A map with structs or logical types cannot be written as JSON')
+function jsonText(value: Value, schema: Schema): string {
+  if (isList(value)) return `[${value.map((item) => jsonText(item, schema.valueSchema)).join()}]`
+  if (isMap(value)) {
+    const members = [...value].map(
+      ([key, item]) =>
+        `${JSON.stringify(javaText(key, schema.keySchema))}:${jsonText(item, schema.valueSchema)}`,
+    )
+    return `{${members.join()}}`
   }
-  return write(value)
+  if (Buffer.isBuffer(value)) return `"${value.toString('base64')}"`
+  if (typeof value === 'string') return JSON.stringify(value)
+  if (value instanceof Struct) throw new DataError('A map of structs cannot be written as JSON')
+  return value instanceof Instant ? String(exactMsOf(value)) : javaText(value, schema)
 }

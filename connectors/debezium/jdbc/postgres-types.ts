@@ -199,7 +199,10 @@ export class PostgresTypes implements TypeMapping {
       case 'STRUCT':
         return null
       case 'MAP':
-        return { ...castType(schema, 'hstore', hstoreText), literal: noLiteral }
+        return {
+          ...castType(schema, 'hstore', (map) => hstoreText(map, schema)),
+          literal: noLiteral,
+        }
       case 'ARRAY':
         return this.#arrayType(schema, isKey)
       case 'STRING':
@@ -215,7 +218,7 @@ export class PostgresTypes implements TypeMapping {
     const element = this.typeOf(valueSchema, isKey)?.sql()
     if (element === undefined) return null
     const bind = (list: Value): Parameter => {
-      if (!isList(list) || /[([]/.test(element)) {
+      if (!isList(list) || /[([]/.test(element) || list.some((item) => Buffer.isBuffer(item))) {
         throw new DataError(`Debezium's JDBC sink cannot write an array of ${element}`)
       }
       return list.map((item) => (item === null ? null : javaText(item, valueSchema)))
@@ -292,9 +295,14 @@ function secondsText(micros: Value): string {
 }
 
 /** As in the original, a null value becomes the text "null", and quotes are not escaped. */
-function hstoreText(map: Value): string {
+function hstoreText(map: Value, schema?: Schema): string {
   if (!isMap(map)) throw new DataError('An hstore must be a map')
-  return [...map].map(([key, value]) => `"${javaText(key)}" => "${javaText(value)}"`).join(', ')
+  return [...map]
+    .map(
+      ([key, value]) =>
+        `"${javaText(key, schema?.keySchema)}" => "${javaText(value, schema?.valueSchema)}"`,
+    )
+    .join(', ')
 }
 
 function hstoreOfJson(value: Value): Parameter {

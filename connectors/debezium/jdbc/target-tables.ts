@@ -239,6 +239,10 @@ export class TargetTables {
   /** An unquoted keyword is a syntax error, as in the original. */
   #identifier(name: string, isQuoted = this.#values['quote.identifiers']): string {
     if (name.includes('\0')) throw new DataError(`${JSON.stringify(name)} is not a valid name`)
+    // Hibernate does not recognize backticks, and finds a parameter in such a name.
+    if (!this.#isPostgres && /[?:]/.test(name)) {
+      throw new DataError(`Debezium's JDBC sink cannot use the name ${name}, which contains ? or :`)
+    }
     return !isQuoted && PLAIN_NAME.test(name) ? name : this.#database.dialect.quote(name)
   }
 }

@@ -247,7 +247,9 @@ function endOfBatch(
   for (let index = start; index < limit; index++) {
     const row = rows[index] ?? []
     const isSimple = keys.length === 1 && typeof row[0] !== 'object'
-    const key = isSimple ? row[0] : row.slice(0, keys.length).join('\0')
+    let key = isSimple ? row[0] : row.slice(0, keys.length).join('\0')
+    // The column may be a char or a citext. Unlike an upsert, an UPDATE would pick either row.
+    if (kind === 'update' && typeof key === 'string') key = key.toLowerCase().replaceAll(' ', '')
     if (seen.has(key)) return index
     seen.add(key)
   }

@@ -139,7 +139,17 @@ function tableCases(add: Add): void {
   add('a required new field', added({ age: ['int32', 8] }))
   add('a new field in mixed case', added({ homeTown: [OPTIONAL_TEXT, 'x'] }))
   add('a changed type', [...created(1), event('c', { id: ['int32', 2], name: ['int64', 5] })])
-  for (const name of ['homeTown', 'order', 'user', 'Home Town', 'a.b', '1st', 'größe', 'a$b']) {
+  for (const name of [
+    'homeTown',
+    'order',
+    'user',
+    'Home Town',
+    'a.b',
+    '1st',
+    'größe',
+    'a$b',
+    'a?b',
+  ]) {
     add(`the field name ${name}`, [flat(person(1, 'a', { [name]: ['int32', 1] }))])
   }
   add('a key in mixed case', [flat(person(1), { key: json({ userId: ['int32', 1] }) })])
@@ -194,11 +204,13 @@ function valueCases(add: Add, kind: Kind): void {
   column('a timestamp without an offset', zoned, '2024-02-29T13:14:15')
   column('a time with an offset', debezium('string', 'time.ZonedTime'), '13:14:15.5+02:00')
   column('a map', { type: 'map', keys: OPTIONAL_TEXT, values: { type: 'string' } }, { a: 'b' })
-  column(
-    'a map of numbers',
-    { type: 'map', keys: OPTIONAL_TEXT, values: { type: 'int32' } },
-    { a: 1 },
-  )
+  const mapOf = (values: object) => ({ type: 'map', keys: OPTIONAL_TEXT, values })
+  column('a map of numbers', mapOf({ type: 'int32' }), { a: 1 })
+  column('a map of floats', mapOf({ type: 'float' }), { a: 0.1 }, { a: 1 })
+  const cents = connect('bytes', 'Decimal', { parameters: { scale: '2' } })
+  column('a map of decimals', mapOf(cents), { a: 'AQ==' })
+  column('a map of dates', mapOf(connect('int32', 'Date')), { a: 1 })
+  column('an array of bytes', { type: 'array', items: { type: 'bytes' } }, ['gIE='])
   const list = { type: 'array', items: { type: 'int32' } }
   column('nested arrays', { type: 'array', items: list }, [[1]])
   key('text', 'string', 'a', 'b', 'B')
@@ -266,6 +278,12 @@ function keyCases(group: Group): void {
   const update = group({ 'insert.mode': 'update' })
   update('envelopes', HISTORY, ...FILLED)
   update('a number for text', [flat({ id: ['int64', 1], name: ['int32', 5] })], ...FILLED)
+  update(
+    'keys that are equal in the database',
+    ['a', 'a '].map((id, index) => flat({ id: ['string', id], name: ['string', `v${index}`] })),
+    `CREATE TABLE ${ID} (id char(3) PRIMARY KEY, name text)`,
+    `INSERT INTO ${ID} VALUES ('a', 'old')`,
+  )
   update('only a key', [flat({ id: ['int32', 1] })], ...FILLED)
   group({ 'insert.mode': 'update' }, {})('no key', created(1, 2), ...HEAP)
   group({ 'insert.mode': 'insert' })('deletes', HISTORY, ...HEAP)
@@ -315,6 +333,13 @@ function settingCases(group: Group, kind: Kind): void {
   const reduced = group({ 'use.reduction.buffer': 'true' })
   reduced('envelopes', HISTORY)
   reduced('a replaced bad value', [long, ...created(4)], TABLE)
+  // 128 and 129, whose bytes are not valid UTF-8.
+  const numerics = ['AIA=', 'AIE='].map((bytes) => {
+    const name = 'io.debezium.data.VariableScaleDecimal'
+    const { schema, payload } = structOf({ scale: ['int32', 0], value: ['bytes', bytes] }, { name })
+    return flat({ id: [schema, payload] })
+  })
+  reduced('keys that are structs', numerics)
   group({ 'use.reduction.buffer': 'true', 'insert.mode': 'insert' })('envelopes', HISTORY, ...HEAP)
   // 02:30 on 31 March 2024 does not exist in Berlin.
   const times = flat({
