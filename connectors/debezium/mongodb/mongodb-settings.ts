@@ -22,6 +22,7 @@ import {
   SIGNAL_FAMILIES,
   SIGNAL_SETTINGS,
   signalProblems,
+  signalTableOf,
   signalWarnings,
 } from '../signals/signal-settings.ts'
 
@@ -343,9 +344,12 @@ function formatProblems(properties: Properties): SettingProblem[] {
 }
 
 function describeMistakes(values: MongoValues, properties: Properties): string[] {
-  const warnings = parseMongoUri(values[URI]).ignoredOptions.map(
-    (option) => `The option ${option} of ${URI} has no effect`,
-  )
+  const { ignoredOptions, usesTls } = parseMongoUri(values[URI])
+  const warnings = ignoredOptions.map((option) => `The option ${option} of ${URI} has no effect`)
+  for (const name of ['mongodb.ssl.keystore', 'mongodb.ssl.truststore'] as const) {
+    if (values[name] && !usesTls && !values['mongodb.ssl.enabled'])
+      warnings.push(`${name} has no effect without mongodb.ssl.enabled=true`)
+  }
   for (const name of Object.keys(LENIENT_CHOICES) as LenientName[]) {
     const choice = choiceOf(values, name)
     if (values[name].toLowerCase() === choice) continue
@@ -361,8 +365,14 @@ function describeMistakes(values: MongoValues, properties: Properties): string[]
       `${name} has no effect, unless ${FILTER_OVERRIDES} lists the collection, without spaces`,
     )
   }
-  if (values['capture.target'] !== null && choiceOf(values, 'capture.scope') === 'deployment') {
+  const target = values['capture.target']
+  const signals = signalTableOf(values)?.join('.')
+  if (target !== null && choiceOf(values, 'capture.scope') === 'deployment') {
     warnings.push('capture.target has no effect with capture.scope=deployment')
+  } else if (target !== null && signals !== undefined && !`${signals}.`.startsWith(`${target}.`)) {
+    warnings.push(
+      'Signals and watermarks will not arrive, because signal.data.collection is outside capture.target',
+    )
   }
   if (values['skipped.operations'].includes('r')) {
     warnings.push('The r in skipped.operations has no effect. Use snapshot.mode=no_data')

@@ -158,6 +158,8 @@ export function signalWarnings(values: SignalValues): readonly string[] {
     if (channel !== channel.toLowerCase())
       warnings.push(`Channel "${channel}" has no effect, because its name must be in lower case`)
   }
+  if (values['incremental.snapshot.chunk.size'] === 0)
+    warnings.push('With incremental.snapshot.chunk.size=0, a snapshot will publish no rows')
   if (table === undefined) return warnings
   if (signalTableOf(values) === null) {
     return [

@@ -57,6 +57,19 @@ describe('settings', () => {
     expect(warnings.map((warning) => warning.split(' ')[0])).toEqual(Object.keys(ignored))
   })
 
+  it.each([
+    ['mongodb.ssl.truststore has no effect', { 'mongodb.ssl.truststore': 'trust.jks' }],
+    ['will publish no rows', { 'incremental.snapshot.chunk.size': '0' }],
+    [
+      'outside capture.target',
+      { 'capture.scope': 'database', 'capture.target': 'a', 'signal.data.collection': 'ab.s' },
+    ],
+  ])('warns that %s', (warning, settings) => {
+    expect(MONGODB_SETTINGS.warnings({ ...VALID, ...settings })).toEqual([
+      expect.stringContaining(warning),
+    ])
+  })
+
   it('reports field.blacklist as removed, and a tuning setting as ineffective', () => {
     const settings = { ...VALID, 'field.blacklist': 'a.b.c', 'snapshot.max.threads': '2' }
     expect(MONGODB_SETTINGS.notices(settings).map(({ kind }) => kind)).toEqual([
