@@ -6,7 +6,8 @@ import { bsonInt32, isDocument, type BsonDocument, type BsonValue } from './bson
 import { bsonRegex, callShellFunction, unwrapExtendedJson } from './json-wrappers.ts'
 import { MAX_BSON_DEPTH } from './raw-bson.ts'
 
-const SPACE = /\s*/y
+/** Java does not count a byte order mark or a no-break space as white space. */
+const SPACE = /[^\S\ufeff\u00a0\u2007\u202f]*/y
 const WORD = /[\p{L}$_][\p{L}\p{Nd}$_]*/uy
 const NUMBER = /-?(?:Infinity|\d+(\.\d+)?([eE][+-]?\d+)?)(?=[\s,)\]}]|$)/y
 const PATTERN = /\/((?:[^\\/]|\\.)*)\/([imxs]*)/sy

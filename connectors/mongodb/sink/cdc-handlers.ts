@@ -60,7 +60,10 @@ function operatorsOf(description: BsonDocument, services: CdcServices): BsonDocu
   if (!Array.isArray(removed) || !removed.every((name) => typeof name === 'string'))
     throw new DataError('The change event needs an array of strings in removedFields')
   const truncated = description.get('truncatedArrays')
-  if (Array.isArray(truncated) && truncated.length > 0) {
+  if (truncated !== undefined && !Array.isArray(truncated))
+    throw new DataError('The change event needs an array in truncatedArrays')
+  if (description.has('disambiguatedPaths')) documentIn(description, 'disambiguatedPaths')
+  if (truncated !== undefined && truncated.length > 0) {
     services.warnOnce(
       'As in the original, truncatedArrays is not applied. Set change.stream.full.document=updateLookup in the source',
     )

@@ -10,6 +10,7 @@ export const DEFAULT_TIME_FORMAT = `yyyy-MM-dd[['T'][ ]][${TIME}[ ]VV[ ]'['VV']'
 
 /** Optional sections make the match exponential in the worst case. */
 const MAX_SECTIONS = 32
+const DAY_MS = 86_400_000
 const TOKEN = /'((?:[^']|'')*)'|([A-Za-z])\2*|[^]/g
 const TWO_DIGITS = new Map<string, Part>([
   ['M', 'month'],
@@ -57,17 +58,26 @@ export class TimeFormat {
   parse(text: string): number | null {
     const groups: readonly (string | undefined)[] = this.#pattern.exec(text)?.slice(1) ?? []
     const found: Partial<Record<Part, string>> = {}
-    for (const [index, part] of this.#parts.entries()) found[part] = groups[index] ?? found[part]
+    for (const [index, part] of this.#parts.entries()) {
+      const given = groups[index]
+      // Two sections may both match a fraction, and then neither has all of its digits.
+      if (part === 'fraction' && given !== undefined && part in found) return null
+      if (given !== undefined) found[part] = given
+    }
     const { year = '', month = '', day, hour = 0, minute = 0, second = 0, fraction = '' } = found
-    const days = daysFromCivil(
+    const days = daysOf(
       year === '' ? Number.NaN : Number(year.padStart(4, '20')),
       Number(month) || MONTHS.findIndex((name) => name.slice(0, 3) === month) + 1,
       Number(day),
     )
     const zone = findTimeZone(found.zone ?? 'Z')
-    if (days === null || zone === null || +hour > 23 || +minute > 59 || +second > 59) return null
-    const seconds = ((days * 24 + +hour) * 60 + +minute) * 60 + +second
-    return localToUtc(zone, seconds * 1000 + Number(fraction.padEnd(3, '0').slice(0, 3)))
+    const seconds = (+hour * 60 + +minute) * 60 + +second
+    const ofDayMs = seconds * 1000 + Number(fraction.padEnd(3, '0').slice(0, 3))
+    // Java accepts 24:00 as the end of the day.
+    const isTime = ofDayMs <= DAY_MS && +minute <= 59 && +second <= 59
+    return days === null || zone === null || !isTime
+      ? null
+      : localToUtc(zone, days * DAY_MS + ofDayMs)
   }
 
   #capture(letters: string, letter: string): string {
@@ -75,6 +85,12 @@ export class TimeFormat {
     this.#parts.push(part)
     return `(${source})`
   }
+}
+
+/** Java reads a day from 29 to 31 that the month lacks as the month's last day. */
+function daysOf(year: number, month: number, day: number): number | null {
+  const days = daysFromCivil(year, month, day)
+  return days === null && day > 28 && day <= 31 ? daysOf(year, month, day - 1) : days
 }
 
 function digitsOf(letter: string, count: number): readonly [Part, string] {

@@ -1,6 +1,7 @@
 // Derives a document's schema for output.schema.infer.value.
 import { decimalSchema, timestampSchema } from '../../../connect/api/data/logical.ts'
 import { optionalSchema, Schema } from '../../../connect/api/data/schema.ts'
+import { DataError } from '../../../connect/api/errors.ts'
 import { setBounded } from '../../../src/base/bounded-map.ts'
 import { BSON_TYPE, rawFields, type RawValue } from '../../databases/bson/raw-bson.ts'
 import { decimalOf } from './connect-values.ts'
@@ -74,6 +75,8 @@ function toSchema(shape: Shape, path: string): Schema {
       optional: true,
       valueSchema: toSchema(shape.items, path),
     })
+  if (shape.fields.some(([name]) => name === ''))
+    throw new DataError('A schema cannot have a field with an empty name')
   const fields = shape.fields.toSorted(compareMembers).map(([name, member]) => ({
     name,
     schema: toSchema(member, path === ROOT_NAME || name === '_id' ? name : `${path}_${name}`),

@@ -47,7 +47,7 @@ export const TEXT_CASES: Readonly<Record<string, TopicCase>> = {
   types: {
     records: [
       ['not a document', ALL_TYPES],
-      ...values('{n: 1}', 'oops', '[1]', '{_id: 3} rest'),
+      ...values('{n: 1}', 'oops', '[1]', '{_id: 3} rest', '\uFEFF{_id: 4}'),
       ['{}', null],
       [null, null],
     ],
@@ -186,6 +186,9 @@ export const TEXT_CASES: Readonly<Record<string, TopicCase>> = {
         '"2023-01-04 03:04:05.123456 +0100"',
         '"2023-01-05T03:04:05+01:00[Europe/Paris]"',
         '"2023-01-06T03:04"',
+        '"2023-01-07T03:04:05.123456789Z"',
+        '"2023-01-08T24:00:00"',
+        '"2023-02-30"',
       ].map((time, index) => `{_id: ${index}, t: ${time}, m: ${index}}`),
     ),
   },
@@ -208,6 +211,10 @@ export const TEXT_CASES: Readonly<Record<string, TopicCase>> = {
       '{operationType: "update", documentKey: {_id: 2}, fullDocument: {_id: 2, z: 1}}',
       '{operationType: "update", documentKey: {_id: 9}, fullDocument: {_id: 9}}',
       '{operationType: "update", documentKey: {_id: 2}, fullDocument: null}',
+      ...['truncatedArrays', 'disambiguatedPaths'].map(
+        (name) =>
+          `{operationType: "update", documentKey: {_id: 1}, updateDescription: {updatedFields: {e: 1}, removedFields: [], ${name}: null}}`,
+      ),
       '{operationType: "delete", documentKey: {_id: 3}}',
       '{operationType: "drop"}',
       null,

@@ -129,9 +129,12 @@ export function sourceCases(setup: () => Setup): void {
       },
     })
     const connector = await start('killed', { 'poll.max.batch.size': 20 }, k)
+    // This keeps the connector busy for 25 seconds, so that the kill interrupts it.
+    const slow = k.fault({ api: 'Produce', delayMs: 250, times: Infinity })
     await insert('killed', range(0, COUNT))
     await connector.read('killed.c', 1)
     await k.connect.worker(1).kill()
+    slow.remove()
     expect((await k.read('killed.c')).length).toBeLessThan(COUNT)
     await insert('killed', [COUNT])
     await k.connect.worker(1).start()
