@@ -131,7 +131,7 @@ export function paceConverter(plugin: AnyPlugin, time: VirtualTime): AnyPlugin {
   const paced: AsyncConverterPlugin = {
     ...{ kind, className, version, config },
     convertsHeaders: false,
-    validate: (properties, mode) => plugin.validate?.(properties, mode) ?? [],
+    validate: (properties) => plugin.validate?.(properties) ?? [],
     create: (properties, use, context) => {
       const converter = plugin.create(properties, use, context)
       const closed = new AbortController()
