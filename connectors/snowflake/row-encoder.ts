@@ -107,11 +107,12 @@ class VariantWriter {
     return value instanceof Decimal ? decimalJson(value) : this.#struct(value)
   }
 
-  #number(schema: Schema | null, value: number): string {
+  #number(schema: Schema | null, given: number): string {
+    const type = schema?.type
+    const value = type === 'FLOAT32' ? Math.fround(given) : given
     if (!Number.isFinite(value)) {
       return `"${this.#format === 'v4' ? String(value).replace('Infinity', 'Inf') : value}"`
     }
-    const type = schema?.type
     const isInteger = type !== 'FLOAT32' && type !== 'FLOAT64' && Number.isSafeInteger(value)
     return isInteger ? String(value) : floatText(value, type === 'FLOAT32')
   }
