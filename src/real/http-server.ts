@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyServerOptions } from 'fastify'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import { formatHttpUrl, reachableHost } from '../base/http-url.ts'
 import type { Address } from '../ports/network.ts'
+import { addLimits } from './http-limits.ts'
 import { acceptOnIpv6Loopback } from './ipv6-loopback.ts'
 import { clientCertificateProblem } from './tls-settings.ts'
 
@@ -24,7 +25,6 @@ export async function createHttpServer(
   },
 ): Promise<FastifyInstance> {
   const { fastify } = await import('fastify')
-  const { addLimits } = await import('./http-limits.ts')
   const app = fastify({
     ...options,
     schemaController: NO_SCHEMA_COMPILERS,

@@ -185,6 +185,29 @@ describe('the tarball', () => {
     )
   })
 
+  it("starts a Connect worker and its plugin threads with few imports, which are slow under Yarn Plug'n'Play", async () => {
+    const project = await UserProject.shared()
+    project.copy('test/package/programs')
+    project.write(
+      'list-imports.mjs',
+      `import { appendFileSync } from 'node:fs'
+      import { isBuiltin, registerHooks } from 'node:module'
+      import { threadId } from 'node:worker_threads'
+      registerHooks({
+        resolve(name, context, next) {
+          if (!isBuiltin(name)) appendFileSync('imports-' + threadId, name + '\\n')
+          return next(name, context)
+        },
+      })`,
+    )
+    await project.run('node --import ./list-imports.mjs --test-name-pattern=^plugins features.mjs')
+    const count = (file: string) => project.read(file).trim().split('\n').length
+    const threads = globSync('imports-[1-9]*', { cwd: project.path })
+    expect(threads).not.toEqual([])
+    expect(Math.max(...threads.map(count))).toBeLessThan(60)
+    expect(count('imports-0')).toBeLessThan(130)
+  })
+
   it('starts with a corrupt code cache, and repairs it', async () => {
     const project = await UserProject.install()
     await project.run('kafkette start -- true')

@@ -40,6 +40,21 @@ const STARTUP_CHUNKS = [
 const CLIENT_CHUNK = { chunk: 'clients', entry: 'src/client/index' }
 /** Only the modules in streams/, so that no command loads it for a module that they share. */
 const STREAMS_CHUNK = { chunk: 'streams', entry: 'streams/index' }
+/**
+ * Connect workers and plugin threads load these. Split automatically, they need hundreds of import
+ * resolutions per thread, which take seconds with a loader such as Yarn Plug'n'Play's.
+ */
+const CONNECT_CHUNKS = [
+  { chunk: 'connect-api', entry: 'connect/plugin-api' },
+  { chunk: 'connect-api', entry: 'connect/main/connector-thread' },
+  { chunk: 'connectors', entry: 'connectors/index' },
+  { chunk: 'connect-runtime', entry: 'connect/main/task-thread' },
+  { chunk: 'connect-worker', entry: 'fixture/connect/connect-workers' },
+]
+/** The fixture's modules import the broker, and a thread's entry point runs when it is loaded. */
+const NOT_IN_CONNECT_CHUNKS = /^fixture\/|^connect\/main\/(connector|task)-thread\.ts$/
+/** Connect's imports from src/ and registry/, so that no other feature loads Connect for them. */
+const UTILITIES_CHUNK = { chunk: 'utilities' }
 /** Every HTTP server loads it, and so does every cluster that a binding starts. */
 const FASTIFY_CHUNK = { chunk: 'http-framework', entry: 'node_modules/fastify/fastify.js' }
 /** These run before any cached chunk is loaded, so they cannot be part of one. */
@@ -55,6 +70,8 @@ const CACHED_CHUNKS = new Set([
   CLIENT_CHUNK.chunk,
   STREAMS_CHUNK.chunk,
   FASTIFY_CHUNK.chunk,
+  UTILITIES_CHUNK.chunk,
+  ...CONNECT_CHUNKS.map(({ chunk }) => chunk),
 ])
 const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
@@ -86,7 +103,9 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
       groups: [
         ...BOOTSTRAP_CHUNKS,
         ...STARTUP_CHUNKS,
+        UTILITIES_CHUNK,
         CLIENT_CHUNK,
+        ...CONNECT_CHUNKS,
         STREAMS_CHUNK,
         FASTIFY_CHUNK,
       ].map(({ chunk }, index, all) => ({
@@ -130,6 +149,14 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
       assign(CLIENT_CHUNK.chunk, staticImports(CLIENT_CHUNK.entry))
       assign(FASTIFY_CHUNK.chunk, [realpathSync(join(ROOT, FASTIFY_CHUNK.entry))])
       // A chunk also takes the unassigned imports of its modules, so assign all of them.
+      for (const { chunk, entry } of CONNECT_CHUNKS) {
+        for (const id of staticImports(entry)) {
+          const path = sourcePath(id)
+          if (path.startsWith('src/client/')) assign(CLIENT_CHUNK.chunk, [id])
+          else if (/^(src|registry)\//.test(path)) assign(UTILITIES_CHUNK.chunk, [id])
+          else if (!NOT_IN_CONNECT_CHUNKS.test(path)) assign(chunk, [id])
+        }
+      }
       for (const id of staticImports(STREAMS_CHUNK.entry)) {
         const { chunk } = sourcePath(id).startsWith('streams/') ? STREAMS_CHUNK : CLIENT_CHUNK
         assign(chunk, [id])

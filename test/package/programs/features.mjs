@@ -6,8 +6,13 @@ import { faults, startCluster } from 'kafkette'
 import { startConnector } from 'kafkette/connect/testing'
 import { KafkaStreams, Serdes, StreamsBuilder } from 'kafkette/streams'
 
+// Under Yarn Plug'n'Play, each thread and process spends a second of CPU time in Yarn's loader, and
+// CI runs other suites at the same time. install.test.ts limits the number of imports instead.
+const timeoutMs = 240_000
+
 async function start(t, options) {
-  const k = await startCluster({ topics: { orders: { partitions: 1 } }, ...options })
+  const topics = { orders: { partitions: 1 } }
+  const k = await startCluster({ topics, startTimeoutMs: timeoutMs, ...options })
   t.after(() => k.stop())
   return k
 }
@@ -60,12 +65,8 @@ test('plugins, inline and in threads', async (t) => {
     connect: { properties: { 'plugin.path': 'greeter-plugin.mjs' } },
   })
   for (const name of ['inline', 'thread']) {
-    await k.connect.run({
-      name,
-      topic: name,
-      'connector.class': 'example.Greeter',
-      'task.isolation': name,
-    })
+    const config = { 'connector.class': 'example.Greeter', 'task.isolation': name }
+    await k.connect.run({ name, topic: name, ...config }, { timeoutMs })
     assert.match((await k.read(name, { count: 1 }))[0].value, /hello/)
   }
 })
