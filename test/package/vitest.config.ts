@@ -19,5 +19,7 @@ export default defineConfig(({ mode }) => ({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 60_000 } },
+    // Some tests import the sources, which load much faster without Vite.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
   },
 }))
