@@ -59,6 +59,7 @@ beforeAll(async () => {
   )
 })
 afterAll(async () => {
+  vi.unstubAllEnvs()
   await Promise.all([k.stop(), server.stop()])
 })
 
