@@ -15,8 +15,6 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 240_000,
     expect: { poll: { timeout: 60_000 } },
-    // As in the root config, a worker's files share their imports.
-    isolate: false,
     experimental: { viteModuleRunner: false, nodeLoader: false },
   },
 })

@@ -59,7 +59,6 @@ beforeAll(async () => {
   )
 })
 afterAll(async () => {
-  vi.unstubAllEnvs()
   await Promise.all([k.stop(), server.stop()])
 })
 

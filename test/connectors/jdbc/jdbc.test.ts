@@ -1,7 +1,7 @@
 // One cluster and one server of each kind are shared by all cases, because they are slow to start.
 import { chmodSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
   startMariadb,
   startMysql,
@@ -21,7 +21,7 @@ import { strictCases } from './strict-cases.ts'
 import { TestDatabase, type Kind } from './test-database.ts'
 
 // No result may depend on the time zone of the worker's process.
-vi.stubEnv('TZ', 'Pacific/Chatham')
+process.env['TZ'] = 'Pacific/Chatham'
 
 const KINDS = ['postgresql', 'mysql', 'mariadb'] as const
 const ROWS_PER_ROUND = 1000
@@ -86,7 +86,6 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  vi.unstubAllEnvs()
   for (const stop of stopping) await stop()
 })
 
