@@ -210,5 +210,7 @@ async function startJavaWorker(
     ...(await debeziumPluginSettings(directory, jars)),
   }
   const options = { directory, properties, port: await findFreePort() }
-  return await ConnectWorker.start(await ApacheKafka.find(), { ...options, kind: 'distributed' })
+  // Some of Debezium's values depend on the JVM's time zone. Kafkette's are those of a worker in UTC.
+  const java = (await ApacheKafka.find()).withFlags(['-Duser.timezone=UTC'])
+  return await ConnectWorker.start(java, { ...options, kind: 'distributed' })
 }
