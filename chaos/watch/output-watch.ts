@@ -199,22 +199,25 @@ export class OutputWatch {
     const timer = new QuietTimer(clock, onWaiting)
     let isDone = false
     // This is not progress, or a record that circles through a retry topic would never time out.
-    let inTransitMs = -Infinity
+    let drainedSinceMs = -Infinity
     await this.#poll(Infinity, async () => {
+      // The runner may be paused during a probe, whose results then say nothing about that time.
+      const probedMs = clock.nowMs()
       const { state, awaited, isComplete, isBroken, deliveries = [], looksSkipped } = await probe()
       const uncommitted = lacksCommits()
         ? notPassed(awaited, deliveries)
         : await this.#findPending(awaited, deliveries)
       const isCertain = isComplete && (awaited.length === 0 || !lacksCommits())
-      if (!isCertain && (await areStagesDrained()) !== true) inTransitMs = clock.nowMs()
+      const isInTransit = !isCertain && (await areStagesDrained()) !== true
+      drainedSinceMs = isInTransit ? Infinity : Math.min(drainedSinceMs, clock.nowMs())
       const isSkipped = uncommitted.length > 0 && looksSkipped?.(uncommitted) === true
       const overdueMs = isSkipped ? UNCOMMITTED_MS : this.#overdueMs()
-      const isDrained = clock.nowMs() - inTransitMs >= overdueMs
+      const isDrained = probedMs - drainedSinceMs >= overdueMs
       const patienceMs = isCertain ? completeMs : isDrained ? overdueMs : timeoutMs
       isDone = isBroken || isSkipped || uncommitted.length === 0
       const limitMs = isDone ? patienceMs : timeoutMs
       const quietMs = timer.measure(`${state} ${uncommitted.length}`, limitMs)
-      return isBroken || quietMs >= limitMs
+      return isBroken || quietMs - (clock.nowMs() - probedMs) >= limitMs
     })
     return isDone
   }
@@ -248,9 +251,11 @@ export class OutputWatch {
     })
   }
 
-  #poll(timeoutMs: number, probe: () => Promise<boolean>): Promise<boolean | null> {
+  /** Probes once more after a timeout, because the last probe may have begun long before it. */
+  async #poll(timeoutMs: number, probe: () => Promise<boolean>): Promise<boolean | null> {
     const { clock, pollMs = POLL_MS } = this.#options
-    return poll({ timeoutMs, everyMs: pollMs, signal: clock.signal }, probe)
+    const result = await poll({ timeoutMs, everyMs: pollMs, signal: clock.signal }, probe)
+    return result ?? ((await probe()) || null)
   }
 }
 
