@@ -23,6 +23,7 @@ const LAYERS = [
   ['launch', 'dashboard'],
   ['chaos', 'campaigns', 'compose'],
   ['scenarios', 'lessons', 'bench'],
+  ['playground'],
   ['cli'],
   ['tools'],
   ['test', 'examples'],

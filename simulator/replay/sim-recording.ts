@@ -1,13 +1,10 @@
-import { readNodeStatus, type NodeStatus, type NodeView } from '../../broker/index.ts'
 import { invariantLabel } from '../invariants.ts'
-import type { NodeSample } from '../../observer/cluster-observer.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { Recorder } from '../../observer/recorder.ts'
 import type { RunObserver } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimRun } from '../run/sim-run.ts'
-import type { SimCluster } from '../cluster/sim-cluster.ts'
-import { PlanObserver } from './plan-observer.ts'
+import { SimObserver } from './sim-observer.ts'
 
 /** Keeps the recordings of runs. */
 export interface RecordingSink {
@@ -28,14 +25,10 @@ export class SimRecording implements RunObserver {
   }
 
   onStart({ plan, world, backend }: SimRun): void {
-    const { cluster } = backend
     const recorder = this.#viewer.begin(`${plan.name} (mode sim, seed ${plan.seed})`)
-    const nodeIds = new Map(cluster.nodes.map(({ name, nodeId }) => [name, nodeId]))
-    const observer = new PlanObserver(backend, recorder.feed, nodeIds)
-    this.#sample = () => recorder.add(observer.buildFrame(sampleNodes(cluster)))
-    world.onEvent((event) => observer.onEvent(event))
+    const observer = new SimObserver(backend, recorder.feed)
+    this.#sample = () => recorder.add(observer.frame())
     world.afterStep(() => {
-      observer.checkFaults()
       if (recorder.isDue(backend.nowMs())) this.#sample()
     })
   }
@@ -54,23 +47,5 @@ function outcomeOf({ verdict, invariant, reason, atMs, traceHash }: RunResult): 
     details: [`Trace: ${traceHash}`],
     violationMs: invariant === null ? null : atMs,
     timeline: [],
-  }
-}
-
-function sampleNodes(cluster: SimCluster): readonly NodeSample[] {
-  return cluster.nodes.map(({ name, nodeId: id }) => {
-    const view = cluster.view(name)
-    if (view === null) return { id, address: null, process: 'stopped', status: null }
-    const process = cluster.machine(name).isPaused ? 'paused' : 'running'
-    return { id, address: null, process, status: tryReadStatus(view) }
-  })
-}
-
-/** A node that has not finished its start, or that a bug has broken, must not fail the run here. */
-function tryReadStatus(view: NodeView): NodeStatus | null {
-  try {
-    return readNodeStatus(view)
-  } catch {
-    return null
   }
 }

@@ -484,7 +484,7 @@ export class SimRun {
   }
 }
 
-function worldOf({ seed, cluster }: Plan): SimWorld {
+export function worldOf({ seed, cluster }: Plan): SimWorld {
   const { network, disk } = cluster
   return new SimWorld({
     seed,

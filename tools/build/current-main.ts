@@ -18,6 +18,7 @@ const SOURCES = [
   'campaigns',
   'compose',
   'lessons',
+  'playground',
   'fixture',
   'chaos',
   'scenarios',

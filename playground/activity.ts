@@ -1,0 +1,27 @@
+import type { Action, ActivityState } from '../observer/model/playground.ts'
+import type { SimBackend } from '../simulator/cluster/sim-backend.ts'
+import type { SimObserver } from '../simulator/replay/sim-observer.ts'
+import type { Wait } from '../simulator/run/sim-run.ts'
+
+/** A simulated cluster and its observer. */
+export interface Stage {
+  readonly backend: SimBackend
+  readonly observer: SimObserver
+}
+
+/**
+ * A lesson, a sandbox, a challenge or a scenario. Its trace may depend only on its setup, its seed
+ * and the simulated times of its actions. It therefore works in scheduler events and in `apply`, and
+ * marks every machine whose code uses promises with `mayAwait`.
+ */
+export interface Activity {
+  readonly stage: Stage
+  /** Read after every event. The time before the first other phase is skipped. */
+  readonly phase: 'preparing' | 'running' | 'waiting'
+  /** Set while the activity itself waits for a condition. `resume` is called when the wait ends. */
+  readonly waits?: { readonly current: Wait | null; resume(isMet: boolean): void }
+  /** Throws `ConfigError`, and changes nothing, if the action is not possible now. */
+  apply(action: Action): void
+  /** Must not affect the simulation, and must not modify an earlier result. */
+  state(): ActivityState
+}
