@@ -3,7 +3,7 @@ import { NO_RUN, PAGE_DATA_ID, type PageData } from '../observer/model/page-data
 import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
 import { Badge } from './components/badge.tsx'
-import { LessonPanel } from './lessons/lesson-panel.tsx'
+import { DemoApp } from './lessons/demo-app.tsx'
 import { Shell } from './shell.tsx'
 import { useStream } from './state/stream.ts'
 
@@ -25,6 +25,6 @@ function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
     live: <Badge tone="good">Live</Badge>,
     lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
   }
-  const guide = page.features?.hasLessons === true ? <LessonPanel /> : undefined
-  return <Shell page={page} {...state} status={status[connection]} guide={guide} />
+  const Layout = page.features?.hasLessons === true ? DemoApp : Shell
+  return <Layout page={page} {...state} status={status[connection]} />
 }

@@ -1,48 +1,59 @@
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
+import { Badge } from '../components/badge.tsx'
 import { Problem } from '../components/problem.tsx'
 import { linkTo } from '../state/location.ts'
+import { useAction } from '../state/requests.ts'
 import { LessonButton } from './lesson-button.tsx'
 import { Question, Result } from './lesson-round.tsx'
-import { Badge } from '../components/badge.tsx'
-import { request, useAction, usePolling } from '../state/requests.ts'
+import { changedSettings, LessonSettings, type Settings } from './lesson-settings.tsx'
 
-const POLL_MS = 250
+/** The panel shows the message of a command that rejects. */
+export interface LessonCommands {
+  /** Starts or restarts a lesson. `settings` has only the values that differ from the defaults. */
+  start(name: string, settings: Settings): Promise<unknown>
+  /** `choice` is an index into the round's choices. */
+  predict(choice: number): Promise<unknown>
+  nextRound(): Promise<unknown>
+}
 
-export type SendCommand = (command: 'start' | 'predict' | 'advance', body: object) => Promise<void>
-
-interface Lessons {
-  /** Null until the server has responded. */
+interface LessonPanelProps {
+  /** Null while it is unknown. */
   readonly state: LessonState | null
-  readonly error: string | null
-  readonly send: SendCommand
+  readonly commands: LessonCommands
+  /** Why the state may be out of date. */
+  readonly error?: string | null
+  /** Shown above the list of lessons. */
+  readonly introduction?: string
+  /** Further buttons, shown once the round's action has ended. */
+  readonly children?: ComponentChildren
 }
 
-interface LessonListProps {
-  readonly state: LessonState
-  readonly onStart: (name: string) => unknown
-}
-
-export function LessonPanel(): JSX.Element {
-  const { state, error, send } = useLessons()
+/** Must be inside a `Shell`. */
+export function LessonPanel(props: LessonPanelProps): JSX.Element {
+  const { state, commands, error = null, introduction, children } = props
+  const run = useAction()
   const [showsList, setShowsList] = useState(false)
   const heading = useRef<HTMLHeadingElement>(null)
   const current = state?.current ?? null
   const lessons = state?.lessons ?? []
   const index = lessons.findIndex(({ name }) => name === current?.lesson)
   const shown = showsList ? null : current
-  const start = async (name: string): Promise<void> => {
-    await send('start', { name })
-    setShowsList(false)
-  }
-  useEffect(() => openView(current), [current?.step, current?.phase])
+  const start = (name: string, settings: Settings = {}): Promise<void> =>
+    run(async () => {
+      await commands.start(name, settings)
+      setShowsList(false)
+    })
+  useEffect(() => openView(current), [current?.lesson, current?.step, current?.phase])
   useEffect(() => {
     // Each step removes the button that led to it. The focus stays put if it is anywhere else.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
     heading.current?.closest('.lessons')?.scrollTo(0, 0)
-  }, [shown?.step, shown?.phase])
+  }, [shown?.lesson, shown?.step, shown?.phase])
   const next = lessons[index + 1]
+  const isObserved = shown?.phase === 'observed'
+  const isLastRound = shown?.round?.number === shown?.round?.count
   return (
     <section class="lessons" aria-label="Lesson">
       <div class="heading">
@@ -59,27 +70,45 @@ export function LessonPanel(): JSX.Element {
         )}
       </div>
       <Problem error={error} />
-      {state !== null && shown === null && <LessonList state={state} onStart={start} />}
-      {shown !== null && (
+      {state !== null && shown === null && (
         <>
-          <Step progress={shown} send={send} />
-          <div class="buttons">
-            {shown.phase === 'observed' && !isLastRound(shown) && (
-              <LessonButton isPrimary onPress={() => send('advance', { step: shown.step })}>
-                Continue
-              </LessonButton>
-            )}
-            {shown.phase === 'observed' && isLastRound(shown) && next !== undefined && (
-              <LessonButton isPrimary onPress={() => start(next.name)}>
-                Next lesson
-              </LessonButton>
-            )}
-            <LessonButton isPrimary={shown.phase === 'failed'} onPress={() => start(shown.lesson)}>
-              Restart
-            </LessonButton>
-            <LessonButton onPress={() => setShowsList(true)}>All lessons</LessonButton>
-          </div>
+          {introduction !== undefined && <p>{introduction}</p>}
+          <LessonList state={state} onStart={start} />
         </>
+      )}
+      {shown !== null && (
+        <div class="lesson-body">
+          <Step progress={shown} commands={commands} />
+          <div class="lesson-controls">
+            <div class="buttons">
+              {isObserved && !isLastRound && (
+                <LessonButton isPrimary onPress={() => run(() => commands.nextRound())}>
+                  Continue
+                </LessonButton>
+              )}
+              {isObserved && isLastRound && next !== undefined && (
+                <LessonButton isPrimary onPress={() => start(next.name)}>
+                  Next lesson: {next.title}
+                </LessonButton>
+              )}
+              {isObserved && children}
+            </div>
+            <LessonSettings
+              key={JSON.stringify([shown.lesson, shown.settings])}
+              settings={shown.settings}
+              onRun={(settings) => start(shown.lesson, settings)}
+            />
+            <div class="buttons">
+              <LessonButton
+                isPrimary={shown.phase === 'failed'}
+                onPress={() => start(shown.lesson, changedSettings(shown.settings))}
+              >
+                Restart
+              </LessonButton>
+              <LessonButton onPress={() => setShowsList(true)}>All lessons</LessonButton>
+            </div>
+          </div>
+        </div>
       )}
     </section>
   )
@@ -87,16 +116,26 @@ export function LessonPanel(): JSX.Element {
 
 interface StepProps {
   readonly progress: LessonProgress
-  readonly send: SendCommand
+  readonly commands: LessonCommands
 }
 
-function Step({ progress, send }: StepProps): JSX.Element {
-  const { step, phase, round, prediction, waitingFor, result, error } = progress
-  const onPredict = (choice: string): Promise<void> => send('predict', { step, prediction: choice })
+function Step({ progress, commands }: StepProps): JSX.Element {
+  const { step, phase, round, prediction, waitingFor, result, error, isRecorded } = progress
   return (
     <div class="step" aria-live="polite">
+      {isRecorded && (
+        <p class="recorded">
+          <Badge tone="warn">Recording</Badge> This is a recorded run, because the lesson needs
+          Node. <code>kafkette demo {progress.lesson}</code> runs it live.
+        </p>
+      )}
       {round !== null && (phase === 'predicting' || phase === 'acting') && (
-        <Question key={step} round={round} prediction={prediction} onPredict={onPredict} />
+        <Question
+          key={step}
+          round={round}
+          prediction={prediction}
+          onPredict={(choice) => commands.predict(choice)}
+        />
       )}
       {(phase === 'preparing' || phase === 'acting') && (
         <p class="waiting">{waitingFor === null ? 'Working' : `Waiting for ${waitingFor}`}…</p>
@@ -109,10 +148,6 @@ function Step({ progress, send }: StepProps): JSX.Element {
   )
 }
 
-function isLastRound({ round }: LessonProgress): boolean {
-  return round?.number === round?.count
-}
-
 function openView(progress: LessonProgress | null): void {
   if (progress === null || progress.round === null || progress.phase === 'failed') return
   const { view, resultView = view } = progress.round
@@ -121,40 +156,24 @@ function openView(progress: LessonProgress | null): void {
   if (location.hash !== hash) location.replace(hash)
 }
 
-function LessonList({ state, onStart }: LessonListProps): JSX.Element {
-  return (
-    <>
-      <p>
-        Predict what this live cluster will do, then watch it. You can break the cluster at any
-        time; starting a lesson resets it.
-      </p>
-      <ol class="lesson-list">
-        {state.lessons.map(({ name, title, summary }) => (
-          <li key={name}>
-            <LessonButton onPress={() => onStart(name)}>
-              <span class="heading">
-                {title} {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
-              </span>
-              <small class="muted">{summary}</small>
-            </LessonButton>
-          </li>
-        ))}
-      </ol>
-    </>
-  )
+interface LessonListProps {
+  readonly state: LessonState
+  readonly onStart: (name: string) => unknown
 }
 
-/** The server holds the progress, so that it survives a reload and all tabs share it. */
-function useLessons(): Lessons {
-  const { value: polled, error } = usePolling<LessonState>('api/lessons', POLL_MS)
-  const [response, setResponse] = useState<LessonState | null>(null)
-  const run = useAction()
-  // A server that was restarted on the same port counts its revisions from 0 again.
-  useEffect(() => setResponse(null), [error])
-  const send: SendCommand = (command, body) =>
-    run(async () =>
-      setResponse(await request({ method: 'POST', path: `api/lessons/${command}`, body })),
-    )
-  const isAhead = response !== null && response.revision > (polled?.revision ?? -1)
-  return { state: isAhead ? response : polled, error, send }
+function LessonList({ state, onStart }: LessonListProps): JSX.Element {
+  return (
+    <ol class="lesson-list">
+      {state.lessons.map(({ name, title, summary }) => (
+        <li key={name}>
+          <LessonButton onPress={() => onStart(name)}>
+            <span class="heading">
+              {title} {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
+            </span>
+            <small class="muted">{summary}</small>
+          </LessonButton>
+        </li>
+      ))}
+    </ol>
+  )
 }

@@ -6,22 +6,22 @@ interface QuestionProps {
   readonly round: RoundPrompt
   /** Null until the viewer has made it. */
   readonly prediction: string | null
-  readonly onPredict: (prediction: string) => Promise<void>
+  readonly onPredict: (choice: number) => Promise<unknown>
 }
 
 export function Question({ round, prediction, onPredict }: QuestionProps): JSX.Element {
   return (
     <>
       <p>{withCode(round.context)}</p>
-      <Form label="Prediction" onSubmit={(values) => onPredict(values('prediction'))}>
+      <Form label="Prediction" onSubmit={(values) => onPredict(Number(values('prediction')))}>
         <fieldset disabled={prediction !== null}>
           <legend>{withCode(round.question)}</legend>
-          {round.choices.map((choice) => (
+          {round.choices.map((choice, index) => (
             <label key={choice}>
               <input
                 type="radio"
                 name="prediction"
-                value={choice}
+                value={index}
                 required
                 {...(prediction !== null && { checked: choice === prediction })}
               />

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 
 export type ViewName =
+  | 'flow'
   | 'cluster'
   | 'topics'
   | 'groups'
@@ -8,6 +9,7 @@ export type ViewName =
   | 'connect'
   | 'windows'
   | 'mirror'
+  | 'schemas'
   | 'requests'
 
 /** The URL fragment: `#groups?id=billing`. `id` selects an item of the view. */

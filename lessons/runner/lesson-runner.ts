@@ -83,7 +83,7 @@ export class LessonRunner {
         this.#update(attempt, { waitingFor }),
       ),
       rounds: [],
-      progress: { lesson: name, step, phase: 'preparing', round: null, ...NO_RESULT },
+      progress: { lesson: name, step, phase: 'preparing', round: null, settings: [], ...NO_RESULT },
       faults: [],
     }
     this.#attempt = attempt
