@@ -2,7 +2,7 @@ import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Fault } from '../fixture/index.ts'
 import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
-import { count, list } from './runner/phrases.ts'
+import { count, list } from './api/phrases.ts'
 import { replicated, stallFollowers } from './runner/replication.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 

@@ -1,6 +1,6 @@
 import type { ReadRecord } from '../fixture/index.ts'
 import type { Round } from './runner/lesson.ts'
-import { list } from './runner/phrases.ts'
+import { list } from './api/phrases.ts'
 import { replicated } from './runner/replication.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 

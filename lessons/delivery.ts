@@ -2,7 +2,7 @@ import type { Consumer, KafkaMessage, Producer } from 'kafkajs'
 import type { Observation } from '../observer/model/lesson-state.ts'
 import { evictMembers } from './runner/cleanup.ts'
 import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './runner/phrases.ts'
+import { count, list, numbered } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const INPUT = 'payments'

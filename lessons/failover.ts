@@ -1,5 +1,5 @@
 import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './runner/phrases.ts'
+import { count, list, numbered } from './api/phrases.ts'
 import { replicated, stallFollowers, startBroker } from './runner/replication.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 

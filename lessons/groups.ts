@@ -1,7 +1,7 @@
 import type { ConsumerGroupDescription } from '../src/client/index.ts'
 import { SESSION_TIMEOUT_MS, type AppClient } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './runner/phrases.ts'
+import { count, list, numbered } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'

@@ -1,5 +1,5 @@
 import type { Round } from './runner/lesson.ts'
-import { count, list } from './runner/phrases.ts'
+import { count, list } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'

@@ -5,7 +5,7 @@ import { present } from '../src/base/assert.ts'
 import { trySend } from '../launch/app-client.ts'
 import type { Round } from './runner/lesson.ts'
 import { MirrorWatch } from './runner/mirror-watch.ts'
-import { count, list, numbered } from './runner/phrases.ts'
+import { count, list, numbered } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'

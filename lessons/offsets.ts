@@ -1,6 +1,6 @@
 import type { Observation } from '../observer/model/lesson-state.ts'
 import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './runner/phrases.ts'
+import { count, list, numbered } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'

@@ -4,7 +4,7 @@ import { PREFIX_BYTES, readSchemaId } from '../registry/client/wire-format.ts'
 import type { Incompatibility, ParsedSchema } from '../registry/formats/schema-format.ts'
 import { jsonText, type Json } from '../src/base/exact-json.ts'
 import type { Round } from './runner/lesson.ts'
-import { count } from './runner/phrases.ts'
+import { count } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const TOPIC = 'orders'

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { WindowRun } from '../observer/model/windows-state.ts'
 import { ClickCount, type ClickCountOptions } from './runner/click-count.ts'
 import type { Round } from './runner/lesson.ts'
-import { count, list } from './runner/phrases.ts'
+import { count, list } from './api/phrases.ts'
 import type { LessonEnvironment } from './runner/environment.ts'
 
 const VIEW = ['windows'] as const

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { findLesson, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
+import { findLesson, LESSONS, summaryOf } from '../../lessons/runner/old-catalogue.ts'
 import { columns, widthOf } from '../columns.ts'
 import { parsePort } from '../http-flags.ts'
 import { readToken, tokenFileOption, type TokenFlags } from '../secret-input.ts'

@@ -59,5 +59,5 @@ export function LessonSettings({ settings, onRun }: LessonSettingsProps): JSX.El
 /** The settings that differ from their defaults. */
 export function changedSettings(settings: readonly SettingState[]): Settings {
   const changed = settings.filter(({ value, defaultValue }) => value !== defaultValue)
-  return Object.fromEntries(changed.map(({ name, value }) => [name, value]))
+  return Object.fromEntries(changed.map(({ id, value }) => [id, value]))
 }

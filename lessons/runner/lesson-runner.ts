@@ -5,7 +5,7 @@ import type { LessonProgress, LessonState } from '../../observer/model/lesson-st
 import type { MirrorState } from '../../observer/model/mirror-state.ts'
 import type { WindowRun } from '../../observer/model/windows-state.ts'
 import { ConfigError, messageOf, TimeoutError } from '../../src/base/errors.ts'
-import { findLesson, summaryOf } from '../catalogue.ts'
+import { findLesson, summaryOf } from './old-catalogue.ts'
 import { cleanUp } from './cleanup.ts'
 import type { Lesson, Round } from './lesson.ts'
 import { LessonEnvironment } from './environment.ts'

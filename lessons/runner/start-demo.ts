@@ -1,6 +1,6 @@
 import { lazy } from '../../fixture/internal.ts'
 import { startCluster } from '../../fixture/index.ts'
-import { LESSONS } from '../catalogue.ts'
+import { LESSONS } from './old-catalogue.ts'
 import { lessonRoutes } from './lesson-routes.ts'
 import { LessonRunner } from './lesson-runner.ts'
 

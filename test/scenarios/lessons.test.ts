@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterSource } from '../../fixture/dashboard/cluster-source.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { LESSONS } from '../../lessons/catalogue.ts'
+import { LESSONS } from '../../lessons/runner/old-catalogue.ts'
 import { LessonRunner } from '../../lessons/runner/lesson-runner.ts'
 import { eventually } from '../support/eventually.ts'
 

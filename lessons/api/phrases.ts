@@ -3,6 +3,7 @@ export function count(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? '' : 's'}`
 }
 
+/** `list([1, 2])` is "1, 2", and `list([])` is "none". */
 export function list(items: Iterable<string | number | null>): string {
   return [...items].join(', ') || 'none'
 }

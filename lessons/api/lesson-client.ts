@@ -1,0 +1,152 @@
+import type { UnknownName } from '../../src/base/config-def.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import {
+  Admin,
+  Consumer,
+  isRetriableError,
+  Producer,
+  ShareConsumer,
+  type RebalanceListener,
+} from '../../src/client/index.ts'
+import type { HostProcess } from './host.ts'
+import { decodeRecord, type LessonRecord } from './records.ts'
+import type { Configs } from './settings.ts'
+
+const POLL_MS = 1000
+const KEPT_RECORDS = 10_000
+
+interface Closeable {
+  readonly unknownProperties: readonly UnknownName[]
+  close(): Promise<void>
+}
+
+/** A consumer that polls in the background. */
+export interface RunningConsumer {
+  readonly consumer: Consumer
+  /** The last 10,000 records that it has received. */
+  readonly records: readonly LessonRecord[]
+}
+
+export interface ConsumeOptions extends RebalanceListener {
+  /** Processes one record at a time. If it throws, the lesson fails. */
+  readonly onRecord?: (record: LessonRecord, consumer: Consumer) => Promise<void> | void
+}
+
+/**
+ * An application process, which the picture shows under its name. Its clients have the configs,
+ * defaults and methods of the Java clients. An invalid or unknown config throws `ConfigError`.
+ */
+export class LessonClient {
+  readonly name: string
+  readonly #process: HostProcess
+  readonly #onError: (error: unknown) => void
+  readonly #clients = new Set<Closeable>()
+  #state: 'running' | 'stopping' | 'ended' = 'running'
+
+  /** @internal */
+  constructor(name: string, process: HostProcess, onError: (error: unknown) => void) {
+    this.name = name
+    this.#process = process
+    this.#onError = onError
+  }
+
+  get isRunning(): boolean {
+    return this.#state !== 'ended'
+  }
+
+  producer(configs: Configs = {}): Producer {
+    const options = { allowAutoTopicCreation: false }
+    return this.#track(new Producer(this.#merge(configs), this.#process.ports, options))
+  }
+
+  consumer(configs: Configs = {}): Consumer {
+    const all = this.#merge({ 'allow.auto.create.topics': 'false', ...configs })
+    return this.#track(new Consumer(all, this.#process.ports))
+  }
+
+  shareConsumer(configs: Configs): ShareConsumer {
+    return this.#track(new ShareConsumer(this.#merge(configs), this.#process.ports))
+  }
+
+  admin(configs: Configs = {}): Admin {
+    return this.#track(new Admin(this.#merge(configs), this.#process.ports))
+  }
+
+  /** Subscribes a new consumer, which needs a `group.id`, and polls until the process ends. */
+  consume(topic: string, configs: Configs, options: ConsumeOptions = {}): RunningConsumer {
+    const consumer = this.consumer(configs)
+    const records: LessonRecord[] = []
+    consumer.subscribe([topic], options)
+    this.loop(async () => {
+      for (const record of (await consumer.poll(POLL_MS)).map(decodeRecord)) {
+        if (!this.isRunning) return
+        if (records.push(record) > KEPT_RECORDS) records.shift()
+        await options.onRecord?.(record, consumer)
+      }
+    })
+    return { consumer, records }
+  }
+
+  /**
+   * Repeats `body` in the background until the process ends. The body must wait for something, such
+   * as a poll. An error that Kafka does not classify as retriable fails the lesson.
+   */
+  loop(body: () => Promise<void>): void {
+    void this.#repeat(body)
+  }
+
+  /** Crashes the process. Its pending calls never settle, and it does not leave its groups. */
+  kill(): void {
+    this.#end('killed')
+  }
+
+  /** Closes the clients, which flush, commit and leave their groups, and ends the process. */
+  async stop(): Promise<void> {
+    if (!this.isRunning) return
+    this.#state = 'stopping'
+    await Promise.all([...this.#clients].map((client) => client.close()))
+    this.#end('stopped')
+  }
+
+  /** @internal */
+  async release(client: Closeable): Promise<void> {
+    this.#clients.delete(client)
+    await client.close()
+  }
+
+  async #repeat(body: () => Promise<void>): Promise<void> {
+    while (this.#state === 'running') {
+      try {
+        await body()
+      } catch (error) {
+        if (this.#state !== 'running') return
+        if (!(error instanceof Error && isRetriableError(error))) return this.#onError(error)
+      }
+    }
+  }
+
+  #merge(configs: Configs): Configs {
+    if (this.#state !== 'running') {
+      throw new KafketteError('LESSON_ENDED', `The process ${this.name} has ended`)
+    }
+    const own = Object.keys(configs).find((name) => name in this.#process.configs)
+    if (own !== undefined) throw new ConfigError(`A lesson cannot set ${own} of ${this.name}`)
+    return { ...configs, ...this.#process.configs }
+  }
+
+  #track<T extends Closeable>(client: T): T {
+    this.#clients.add(client)
+    const [unknown] = client.unknownProperties
+    if (unknown === undefined) return client
+    const hint = unknown.nearest === null ? '' : ` (did you mean "${unknown.nearest}"?)`
+    throw new ConfigError(
+      `A client of ${this.name} has the unknown config "${unknown.name}"${hint}`,
+    )
+  }
+
+  #end(how: 'killed' | 'stopped'): void {
+    if (!this.isRunning) return
+    this.#state = 'ended'
+    this.#process.end(how)
+  }
+}
