@@ -1,6 +1,7 @@
+import { describeCheck } from '../observer/describe-check.ts'
 import { stripVTControlCharacters } from 'node:util'
 import type { Outcome } from '../observer/model/recording.ts'
-import type { CheckReport, RunReport, Violation } from './report.ts'
+import type { RunReport, Violation } from './report.ts'
 
 export type RunOutcome = Omit<RunReport, 'shrunk' | 'rerun'>
 
@@ -22,13 +23,4 @@ export function outcomeOf(run: RunOutcome, endMs: number): Outcome {
 /** A record's timeline ends with what went wrong. Any other violation is found at the end. */
 function timeOf({ record, timeline }: Violation, endMs: number): number {
   return (record === null ? undefined : timeline.at(-1)?.atMs) ?? endMs
-}
-
-/** One line about a check. `passed` is null if the check did not run. */
-export function describeCheck(
-  check: Omit<CheckReport, 'passed'> & { readonly passed: boolean | null },
-): string {
-  const { name, passed, detail } = check
-  const result = passed === null ? 'Not checked' : passed ? 'Passed' : 'Failed'
-  return `${result}: ${name}${detail === '' ? '' : ` (${detail})`}`
 }

@@ -1,5 +1,3 @@
-import type { ProcessState } from './frame.ts'
-
 /** A node's ID, or the `id` of a client. */
 export type Endpoint = number | string
 
@@ -8,7 +6,7 @@ export interface ClientState {
   /** The machine's name in the simulator, and otherwise the client ID. */
   readonly id: string
   /** Always `running` outside the simulator, where a client that falls silent leaves the list. */
-  readonly process: ProcessState
+  readonly process: 'running' | 'paused' | 'stopped' | 'killed'
   /** The topics that it has produced to. */
   readonly produces: readonly string[]
   /** The topics that it has fetched from. */

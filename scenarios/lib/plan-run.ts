@@ -4,7 +4,6 @@ import type { RunOptions } from '../../simulator/run/run-plan.ts'
 import { runAnyPlan } from '../../campaigns/campaign/run-seed.ts'
 import type { CheckOutcome } from '../../simulator/checks/history-check.ts'
 import type { HistoryEntry } from '../../simulator/history/history.ts'
-import type { Invariant } from '../../simulator/invariants.ts'
 import { faultName, type FaultKind } from '../../simulator/plan/fault.ts'
 import type { Plan } from '../../simulator/plan/plan.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
@@ -20,11 +19,11 @@ import { ProbeCounter } from '../../simulator/run/probe-counter.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
-import { describeCheck } from '../../chaos/app-outcome.ts'
+import { describeCheck } from '../../observer/describe-check.ts'
 import { displayName, failureLabel } from './display-names.ts'
 import type { Evidence, Mode, ObservedEvent } from './evidence.ts'
-import type { Judgement } from './expectation.ts'
 import { STANDARD_FIGURES } from './figures.ts'
+import { verdictOf, type JudgedExpectation, type PlanVerdict } from './plan-verdict.ts'
 import type { PlanScenario } from './scenario.ts'
 import { timelineOf, type TimelineRow } from './timeline.ts'
 
@@ -39,20 +38,10 @@ export interface RunChoice {
   readonly viewer?: RunViewer
 }
 
-export interface JudgedExpectation extends Judgement {
-  readonly name: string
-}
-
-export interface PlanReport {
+export interface PlanReport extends PlanVerdict {
   readonly scenario: string
   readonly mode: Mode
   readonly seed: number
-  readonly verdict: 'pass' | 'fail'
-  /** The name of the failed invariant or expectation. */
-  readonly broken: string | null
-  readonly reason: string | null
-  /** The run failed because something could not be checked, not because it found a defect. */
-  readonly isInconclusive?: true
   readonly traceHash: string | null
   readonly tookMs: number
   readonly virtualMs: number
@@ -74,9 +63,6 @@ export interface PlanRun {
   readonly report: PlanReport
   readonly evidence: Evidence
 }
-
-/** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
-const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
 
 /** Runs one plan of a scenario and evaluates its invariants and expectations. */
 export async function runPlanScenario(
@@ -228,31 +214,4 @@ function startBackend(
   if (bootstrapServers !== null) return startExternalBackend(plan, bootstrapServers)
   onNotice(`Starting Apache Kafka on ${nodes}`)
   return startKafkaBackend(plan, onNotice)
-}
-
-type End = Pick<PlanReport, 'verdict' | 'broken' | 'reason' | 'isInconclusive'>
-
-function verdictOf(
-  scenario: PlanScenario,
-  result: RunResult,
-  expectations: readonly JudgedExpectation[],
-  mode: Mode,
-): End {
-  if (result.verdict !== 'pass') {
-    const broken = result.invariant ?? result.verdict
-    const isInconclusive = result.verdict === 'harness-error' || undefined
-    return { verdict: 'fail', broken, reason: result.reason ?? result.verdict, isInconclusive }
-  }
-  const missed = expectations.find(({ isMet }) => isMet === false)
-  if (missed !== undefined) {
-    return { verdict: 'fail', broken: missed.name, reason: missed.detail }
-  }
-  const idle = scenario.invariants.find(
-    (id) => (result.evaluated[id] ?? 0) === 0 && !RARELY_EXERCISED.has(id),
-  )
-  if (mode === 'sim' && idle !== undefined) {
-    const reason = 'the run never exercised this invariant'
-    return { verdict: 'fail', broken: idle, reason, isInconclusive: true }
-  }
-  return { verdict: 'pass', broken: null, reason: null }
 }

@@ -1,6 +1,6 @@
 import { readNodeStatus, type NodeStatus, type NodeView } from '../../broker/index.ts'
 import type { NodeSample } from '../../observer/cluster-observer.ts'
-import type { Frame } from '../../observer/model/frame.ts'
+import type { Frame, WorkerState } from '../../observer/model/frame.ts'
 import type { MessageDetail, MessageState } from '../../observer/model/traffic.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
@@ -15,6 +15,8 @@ export class SimObserver {
   readonly feed: RunFeed
   /** Called when a message has arrived, before its receiver handles it. */
   onArrival: ((message: MessageState) => void) | null = null
+  /** Set by the owner of Connect workers that are not part of the plan. */
+  workers: (() => readonly WorkerState[]) | null = null
   readonly #cluster: SimCluster
   readonly #observer: PlanObserver
 
@@ -29,7 +31,8 @@ export class SimObserver {
   }
 
   frame(): Frame {
-    return this.#observer.buildFrame(sampleNodes(this.#cluster))
+    const frame = this.#observer.buildFrame(sampleNodes(this.#cluster))
+    return { ...frame, workers: [...frame.workers, ...(this.workers?.() ?? [])] }
   }
 
   /** Null if the message is no longer kept. */

@@ -59,6 +59,8 @@ export interface SimRunOptions {
   /** Continues after a violation, to see which other invariants detect it. */
   readonly keepGoing: boolean
   readonly onEvent: ((event: NodeEvent) => void) | null
+  /** Called as each phase begins. */
+  readonly onPhase?: (phase: string) => void
   readonly createKafkajs:
     | ((plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[])
     | null
@@ -104,6 +106,7 @@ export class SimRun {
     let ending: Ending | null = null
     for (const [name, phase] of this.#phases()) {
       this.#trace('run.phase', { phase: name })
+      this.#options.onPhase?.(name)
       ending = this.#brokenInvariant() ?? (yield* phase()) ?? this.#brokenInvariant()
       if (ending !== null) break
     }

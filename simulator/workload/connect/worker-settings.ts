@@ -25,7 +25,7 @@ export const CONSUMER_SETTINGS: Properties = {
 }
 
 export function connectGroupSettings(
-  { name, exactlyOnce, delayMs }: ConnectGroupPlan,
+  { name, exactlyOnce, delayMs }: Pick<ConnectGroupPlan, 'name' | 'exactlyOnce' | 'delayMs'>,
   clientId: string,
   bootstrap: readonly Address[],
 ): Properties {

@@ -1,0 +1,124 @@
+import { describeCheck } from '../../observer/describe-check.ts'
+import type { Action, ActivityState, Catalogue } from '../../observer/model/playground.ts'
+import type { Outcome } from '../../observer/model/recording.ts'
+import { RunFeed } from '../../observer/run-feed.ts'
+import { displayName, failureLabel } from '../../scenarios/lib/display-names.ts'
+import type { ObservedEvent } from '../../scenarios/lib/evidence.ts'
+import { verdictOf } from '../../scenarios/lib/plan-verdict.ts'
+import { SECTIONS, type PlanScenario } from '../../scenarios/lib/scenario.ts'
+import * as plans from '../../scenarios/plans.ts'
+import { usesKafkajs } from '../../simulator/plan/client-names.ts'
+import { PROBES } from '../../simulator/probes/index.ts'
+import { SimObserver } from '../../simulator/replay/sim-observer.ts'
+import type { RunResult } from '../../simulator/run/run-result.ts'
+import { SimRun, type Wait } from '../../simulator/run/sim-run.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { didYouMean } from '../../src/base/nearest-name.ts'
+import type { Activity, Stage } from '../activity.ts'
+import { withOwnClients } from './own-clients.ts'
+
+const SCENARIOS: readonly PlanScenario[] = Object.values(plans)
+  .filter(({ modes }) => modes.includes('sim'))
+  .sort((a, b) => a.section.charCodeAt(0) - b.section.charCodeAt(0) || a.number - b.number)
+
+const NOTES = {
+  kafkajs:
+    "kafkajs needs Node, so Kafkette's own client takes its place here. The invariants are checked, but the scenario's expectations are not.",
+  sweep:
+    'The command repeats this workload for every point at which the broker can crash. This run has no crash, so you can kill the broker yourself.',
+  changed:
+    'You have changed this run, so it has no verdict: the checks assume that only the faults and clients of the scenario exist.',
+}
+
+export function listScenarios(): Catalogue['scenarios'] {
+  return SCENARIOS.map(({ name, summary, section }) => ({
+    name,
+    title: name,
+    summary,
+    section: SECTIONS[section],
+  }))
+}
+
+export function scenarioFactory(name: string, seed: number): () => Activity {
+  const scenario = SCENARIOS.find((each) => each.name === name)
+  if (scenario !== undefined) return () => new ScenarioActivity(scenario, seed)
+  const names = SCENARIOS.map((each) => each.name)
+  throw new ConfigError(`Unknown scenario ${JSON.stringify(name)}${didYouMean(name, names)}`)
+}
+
+/** Runs a plan as `kafkette scenario` does in mode `sim`. The cluster outlives the verdict. */
+class ScenarioActivity implements Activity {
+  readonly stage: Stage
+  readonly waits: { current: Wait | null; resume(isMet: boolean): void }
+  phase: Activity['phase'] = 'preparing'
+  readonly #scenario: PlanScenario
+  readonly #steps: ReturnType<SimRun['steps']>
+  #events: ObservedEvent[] = []
+  #notes: readonly string[]
+  #outcome: Outcome | null = null
+
+  constructor(scenario: PlanScenario, seed: number) {
+    const plan = scenario.plan(seed)
+    this.#scenario = scenario
+    this.#notes = [
+      ...(plan.workload.some(usesKafkajs) ? [NOTES.kafkajs] : []),
+      ...(scenario.simulate === null ? [] : [NOTES.sweep]),
+    ]
+    const run = new SimRun(withOwnClients(plan), {
+      probes: PROBES,
+      keepGoing: false,
+      onEvent: (event) => {
+        if (this.#outcome === null) this.#events.push({ atMs: event.atMs, event })
+      },
+      onPhase: (phase) => {
+        if (phase === 'chaos') this.phase = 'running'
+      },
+      createKafkajs: null,
+    })
+    this.stage = { backend: run.backend, observer: new SimObserver(run.backend, new RunFeed()) }
+    this.#steps = run.steps()
+    this.waits = { current: null, resume: (isMet) => this.#resume(isMet) }
+    this.#resume(true)
+  }
+
+  apply(action: Action): void {
+    throw new ConfigError(`A scenario has no action "${action.kind}"`)
+  }
+
+  state(): ActivityState {
+    const { name, summary } = this.#scenario
+    return { scenario: { name, summary, notes: this.#notes, outcome: this.#outcome } }
+  }
+
+  #resume(isMet: boolean): void {
+    const step = this.#steps.next(isMet)
+    this.waits.current = step.done === true ? null : step.value
+    if (step.done !== true) return
+    this.#outcome = this.#judge(step.value)
+    this.#events = []
+    this.phase = 'waiting'
+  }
+
+  #judge(result: RunResult): Outcome {
+    const { plan, history, fired, probes, traceHash, atMs } = result
+    const isOriginal = this.#notes.length === 0
+    const scenario = isOriginal ? this.#scenario : { ...this.#scenario, expect: [], invariants: [] }
+    const evidence = { mode: 'sim', plan, history, events: this.#events, fired, probes } as const
+    const expectations = scenario.expect.map((each) => ({
+      name: each.name,
+      ...each.judge(evidence),
+    }))
+    const { verdict, broken, reason } = verdictOf(scenario, result, expectations, 'sim')
+    const conclusion = isOriginal ? scenario.lesson : 'No invariant was violated.'
+    const checks = expectations.map(({ name, isMet, detail }) =>
+      describeCheck({ name: displayName(name), passed: isMet, detail }),
+    )
+    return {
+      verdict,
+      summary: broken === null ? conclusion : `${failureLabel(broken)}: ${reason}`,
+      details: [...checks, `Trace: ${traceHash}`],
+      violationMs: broken === null ? null : atMs,
+      timeline: [],
+    }
+  }
+}

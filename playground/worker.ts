@@ -1,0 +1,26 @@
+// The entry point of the playground's Web Worker.
+import type { WorkerCall, WorkerReply } from '../observer/model/playground.ts'
+import { messageOf } from '../src/base/errors.ts'
+import { Playground } from './playground.ts'
+
+interface WorkerScope {
+  onmessage: (event: { readonly data: WorkerCall }) => void
+  postMessage(reply: WorkerReply): void
+}
+
+const scope = globalThis as unknown as WorkerScope
+const playground = new Playground()
+let previous = Promise.resolve()
+
+scope.onmessage = ({ data }) => {
+  previous = previous.then(() => respond(data))
+}
+
+async function respond({ id, method, args }: WorkerCall): Promise<void> {
+  try {
+    const result: unknown = await Reflect.apply(playground[method], playground, args)
+    scope.postMessage({ id, result })
+  } catch (error) {
+    scope.postMessage({ id, error: messageOf(error) })
+  }
+}

@@ -1,0 +1,46 @@
+import type { Invariant } from '../../simulator/invariants.ts'
+import type { RunResult } from '../../simulator/run/run-result.ts'
+import type { Mode } from './evidence.ts'
+import type { Judgement } from './expectation.ts'
+import type { PlanScenario } from './scenario.ts'
+
+export interface JudgedExpectation extends Judgement {
+  readonly name: string
+}
+
+export interface PlanVerdict {
+  readonly verdict: 'pass' | 'fail'
+  /** The name of the failed invariant or expectation. */
+  readonly broken: string | null
+  readonly reason: string | null
+  /** The run failed because something could not be checked, not because it found a defect. */
+  readonly isInconclusive?: true
+}
+
+/** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
+const RARELY_EXERCISED: ReadonlySet<Invariant> = new Set<Invariant>(['failed-writes-invisible'])
+
+export function verdictOf(
+  scenario: PlanScenario,
+  result: RunResult,
+  expectations: readonly JudgedExpectation[],
+  mode: Mode,
+): PlanVerdict {
+  if (result.verdict !== 'pass') {
+    const broken = result.invariant ?? result.verdict
+    const isInconclusive = result.verdict === 'harness-error' || undefined
+    return { verdict: 'fail', broken, reason: result.reason ?? result.verdict, isInconclusive }
+  }
+  const missed = expectations.find(({ isMet }) => isMet === false)
+  if (missed !== undefined) {
+    return { verdict: 'fail', broken: missed.name, reason: missed.detail }
+  }
+  const idle = scenario.invariants.find(
+    (id) => (result.evaluated[id] ?? 0) === 0 && !RARELY_EXERCISED.has(id),
+  )
+  if (mode === 'sim' && idle !== undefined) {
+    const reason = 'the run never exercised this invariant'
+    return { verdict: 'fail', broken: idle, reason, isInconclusive: true }
+  }
+  return { verdict: 'pass', broken: null, reason: null }
+}
