@@ -7,6 +7,7 @@ import { DashboardContext, type Dashboard } from './state/context.ts'
 import { linkTo, useLocation, type ViewName } from './state/location.ts'
 import { ClusterView } from './views/cluster/cluster-view.tsx'
 import { ConnectView } from './views/connect/connect-view.tsx'
+import { FlowView } from './views/flow/flow-view.tsx'
 import { GroupsView } from './views/groups/groups-view.tsx'
 import { MirrorView } from './views/mirror/mirror-view.tsx'
 import { RequestsView } from './views/requests-view.tsx'
@@ -24,9 +25,10 @@ interface View {
   readonly needsLessons?: boolean
 }
 
-const CLUSTER: View = { name: 'cluster', title: 'Cluster', Component: ClusterView }
+const FLOW: View = { name: 'flow', title: 'Flow', Component: FlowView }
 const VIEWS: readonly View[] = [
-  CLUSTER,
+  FLOW,
+  { name: 'cluster', title: 'Cluster', Component: ClusterView },
   { name: 'topics', title: 'Topics', Component: TopicsView, needsServer: true },
   { name: 'groups', title: 'Groups', Component: GroupsView },
   { name: 'transactions', title: 'Transactions', Component: TransactionsView },
@@ -41,12 +43,14 @@ export interface ShellProps extends Omit<Dashboard, 'reportError'> {
   readonly status: ComponentChildren
   /** Shown across the page, below the header. */
   readonly toolbar?: ComponentChildren
-  /** Shown in a column before the view. */
+  /** Shown before the view, in an area that scrolls: a column, or a row on a narrow screen. */
   readonly guide?: ComponentChildren
+  /** Shown in a box that covers part of the guide or of the events, but not the view. */
+  readonly inspector?: ComponentChildren
 }
 
-/** The layout that live pages and replays share. */
-export function Shell({ status, toolbar, guide, ...state }: ShellProps): JSX.Element {
+/** The layout that live pages, replays and the playground share. */
+export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProps): JSX.Element {
   const [error, reportError] = useState<string | null>(null)
   const location = useLocation()
   const { features } = state.page
@@ -54,7 +58,7 @@ export function Shell({ status, toolbar, guide, ...state }: ShellProps): JSX.Ele
     ({ needsServer, needsLessons }) =>
       (!needsServer || features !== null) && (!needsLessons || features?.hasLessons === true),
   )
-  const current = views.find(({ name }) => name === location.view) ?? CLUSTER
+  const current = views.find(({ name }) => name === location.view) ?? FLOW
   return (
     <DashboardContext.Provider value={{ ...state, reportError }}>
       <header class="top">
@@ -84,14 +88,17 @@ export function Shell({ status, toolbar, guide, ...state }: ShellProps): JSX.Ele
       </header>
       {toolbar}
       <div class={guide === undefined ? 'columns' : 'columns with-guide'}>
-        {guide}
-        <main tabIndex={-1}>
-          <current.Component />
-        </main>
-        <aside aria-label="Faults and events">
-          <FaultPanel />
-          <FeedPanel />
-        </aside>
+        {guide !== undefined && <div class="guide">{guide}</div>}
+        <div class={current === FLOW ? 'content fitted' : 'content'}>
+          <main tabIndex={-1}>
+            <current.Component />
+          </main>
+          <aside aria-label="Faults and events">
+            <FaultPanel />
+            <FeedPanel />
+          </aside>
+        </div>
+        <div class="inspector-slot">{inspector}</div>
       </div>
     </DashboardContext.Provider>
   )

@@ -49,7 +49,7 @@ export function LessonPanel(props: LessonPanelProps): JSX.Element {
   useEffect(() => {
     // Each step removes the button that led to it. The focus stays put if it is anywhere else.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-    heading.current?.closest('.lessons')?.scrollTo(0, 0)
+    heading.current?.closest('.guide')?.scrollTo(0, 0)
   }, [shown?.lesson, shown?.step, shown?.phase])
   const next = lessons[index + 1]
   const isObserved = shown?.phase === 'observed'
