@@ -18,8 +18,10 @@ export { liveStateOf, rebuiltStateOf } from './log/log-state.ts'
 export type {
   GroupShardView,
   GroupView,
+  MemberView,
   NodeView,
   QuorumView,
+  SharePartitionView,
   ShareShardView,
   TransactionShardView,
 } from './inspect/node-view.ts'
@@ -33,6 +35,7 @@ export {
   type ReplicaStatus,
   type TopicStatus,
 } from './inspect/node-status.ts'
+export { readLogTail } from './inspect/log-tail.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
 export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/leader-logs.ts'

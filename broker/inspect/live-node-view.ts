@@ -12,12 +12,14 @@ import { dumpOfGroups, dumpOfReplay } from '../group/group-dump.ts'
 import type { GroupShard } from '../group/group-shard.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { memberViews } from './group-members.ts'
 import type {
   GroupShardView,
   GroupView,
   NodeView,
   QuorumView,
   ShardView,
+  SharePartitionView,
   ShareShardView,
   TransactionShardView,
   TransactionView,
@@ -86,7 +88,7 @@ export class LiveNodeView implements NodeView {
   groupShards(): Iterable<GroupShardView> {
     return (this.#broker?.groups.slots() ?? []).map((slot) => ({
       ...shardView(slot, dumpOfGroups),
-      groups: () => groupViews(slot.shard),
+      groups: () => groupViews(slot.shard, this.image),
     }))
   }
 
@@ -100,6 +102,29 @@ export class LiveNodeView implements NodeView {
   shareShards(): Iterable<ShareShardView> {
     const slots = this.#broker?.shares.coordinator.slots() ?? []
     return slots.map((slot) => shardView(slot, dumpOfShares))
+  }
+
+  sharePartitions(): readonly SharePartitionView[] {
+    if (this.#broker === null) return []
+    const { coordinator, leader } = this.#broker.shares
+    const stored = coordinator
+      .slots()
+      .flatMap(({ status, shard }) => (status === 'active' ? [...shard.entries.values()] : []))
+      .map(
+        ({ key, state }) => [key, state.startOffset, state.deliveryCompleteCount, false] as const,
+      )
+    const led = leader.partitions
+      .all()
+      .map(
+        ({ id, window }) => [id, window?.startOffset ?? -1, window?.completeCount, true] as const,
+      )
+    return [...stored, ...led].flatMap(([id, startOffset, count = 0, isFromLeader]) => {
+      const topic = this.image.topicsById.get(id.topicId)?.name
+      if (topic === undefined || startOffset < 0) return []
+      const key = topicPartitionKey(topic, id.partition)
+      const completeCount = Math.max(0, count)
+      return [{ groupId: id.groupId, key, startOffset, completeCount, isFromLeader }]
+    })
   }
 }
 
@@ -197,7 +222,7 @@ function transactionViews(shard: TransactionShard): readonly TransactionView[] {
   }))
 }
 
-function groupViews(shard: GroupShard): readonly GroupView[] {
+function groupViews(shard: GroupShard, image: MetadataImage): readonly GroupView[] {
   return [...shard.groups.values()].map((group) => ({
     groupId: group.groupId,
     type: group.type,
@@ -209,6 +234,7 @@ function groupViews(shard: GroupShard): readonly GroupView[] {
     offsets: committedOffsets(shard, group.groupId),
     isSubscribedTo: (topic) => group.isSubscribedTo(topic),
     awaitedMembers: () => shard.awaitedMembers(group),
+    assignments: () => memberViews(group, image),
   }))
 }
 

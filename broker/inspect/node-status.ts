@@ -3,10 +3,20 @@ import type { AwaitedMember } from '../group/awaited-members.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import type { Partition } from '../replica/partition.ts'
-import type { NodeView, TransactionView } from './node-view.ts'
+import { createTailBudget, readLogTail, type TailStatus } from './log-tail.ts'
+import type {
+  GroupView,
+  MemberView,
+  NodeView,
+  SharePartitionView,
+  TransactionView,
+} from './node-view.ts'
 
 /** How many of a replica's latest leader epochs a status lists. */
 const LISTED_EPOCHS = 8
+/** The limits of a detailed status. */
+const LISTED_TAILS = 64
+const LISTED_MEMBERS = 50
 
 /** A copy of a node's state as plain data, which can be kept or sent to another process. */
 export interface NodeStatus {
@@ -23,6 +33,8 @@ export interface NodeStatus {
   readonly groups: readonly GroupStatus[]
   /** The transactional IDs that this node coordinates. */
   readonly transactions: readonly TransactionView[]
+  /** Only in a detailed status. */
+  readonly sharePartitions?: readonly SharePartitionView[]
 }
 
 /** The cluster metadata that a node has applied, up to `offset`. */
@@ -61,6 +73,8 @@ export interface ReplicaStatus {
   readonly lastStableOffset: number
   readonly sizeBytes: number
   readonly epochs: readonly (readonly [epoch: number, startOffset: number])[]
+  /** Only in a detailed status, and only for some replicas. */
+  readonly tail?: TailStatus
 }
 
 export interface GroupStatus {
@@ -71,23 +85,28 @@ export interface GroupStatus {
   readonly members: number
   readonly awaited: readonly AwaitedMember[]
   readonly offsets: readonly (readonly [topicPartition: string, committed: number])[]
+  /** The first members. Only in a detailed status. */
+  readonly assignments?: readonly MemberView[]
 }
 
-export function readNodeStatus(view: NodeView): NodeStatus {
+/** A detailed status also has records and assignments, which only the dashboard needs. */
+export function readNodeStatus(view: NodeView, isDetailed = false): NodeStatus {
   const { isVoter, role, epoch, logEndOffset } = view.quorum
+  const tails = isDetailed ? readTails(view.partitions()) : null
   return {
     isBroker: view.isBroker,
     quorum: { isVoter, role, epoch, logEndOffset },
     metadata: readMetadata(view.image),
-    replicas: view.partitions().map(readReplica),
-    groups: readGroups(view),
+    replicas: view.partitions().map((each) => readReplica(each, tails?.get(each))),
+    groups: readGroups(view, isDetailed),
+    sharePartitions: isDetailed ? view.sharePartitions() : undefined,
     transactions: [...view.transactionShards()].flatMap((shard) =>
       shard.isActive ? [...shard.transactions()] : [],
     ),
   }
 }
 
-export function readGroups(view: NodeView): readonly GroupStatus[] {
+export function readGroups(view: NodeView, isDetailed = false): readonly GroupStatus[] {
   return [...view.groupShards()]
     .flatMap((shard) => (shard.isActive ? [...shard.groups()] : []))
     .map((group) => ({
@@ -98,7 +117,25 @@ export function readGroups(view: NodeView): readonly GroupStatus[] {
       members: group.members.length,
       awaited: group.awaitedMembers(),
       offsets: [...group.offsets],
+      assignments: isDetailed ? firstMembers(group) : undefined,
     }))
+}
+
+function firstMembers(group: GroupView): readonly MemberView[] {
+  const members: MemberView[] = []
+  for (const member of group.assignments()) if (members.push(member) === LISTED_MEMBERS) break
+  return members
+}
+
+/** Prefers logs with records, and the first partitions of every topic to the rest of a large one. */
+function readTails(hosted: readonly Partition[]): ReadonlyMap<Partition, TailStatus | undefined> {
+  const budget = createTailBudget()
+  const rank = ({ log }: Partition): number => Number(log.logEndOffset === 0)
+  const listed = hosted
+    .filter(({ topic }) => !isInternalTopic(topic))
+    .sort((a, b) => rank(a) - rank(b) || a.partition - b.partition || (a.topic < b.topic ? -1 : 1))
+    .slice(0, LISTED_TAILS)
+  return new Map(listed.map((each) => [each, readLogTail(each.log, budget)]))
 }
 
 export function readMetadata(image: MetadataImage): MetadataStatus {
@@ -122,7 +159,8 @@ export function readMetadata(image: MetadataImage): MetadataStatus {
   }
 }
 
-function readReplica({ key, topicId, isLeader, config, log }: Partition): ReplicaStatus {
+function readReplica(partition: Partition, tail: TailStatus | undefined): ReplicaStatus {
+  const { key, topicId, isLeader, config, log } = partition
   return {
     key,
     topicId,
@@ -136,5 +174,6 @@ function readReplica({ key, topicId, isLeader, config, log }: Partition): Replic
     epochs: log.epochEntries
       .slice(-LISTED_EPOCHS)
       .map(({ epoch, startOffset }) => [epoch, startOffset]),
+    tail,
   }
 }

@@ -47,6 +47,19 @@ export interface NodeView {
   transactionShards(): Iterable<TransactionShardView>
   /** The `__share_group_state` partitions that this node coordinates. */
   shareShards(): Iterable<ShareShardView>
+  /** The share partitions that this node leads, and those that its share coordinator stores. */
+  sharePartitions(): readonly SharePartitionView[]
+}
+
+export interface SharePartitionView {
+  readonly groupId: string
+  /** `topic-partition`. */
+  readonly key: string
+  readonly startOffset: number
+  /** The number of acknowledged or archived records from `startOffset` onwards. */
+  readonly completeCount: number
+  /** The partition's leader is ahead of the share coordinator. */
+  readonly isFromLeader: boolean
 }
 
 /** A coordinator's in-memory state for one partition of its internal topic. */
@@ -89,4 +102,13 @@ export interface GroupView {
   readonly offsets: ReadonlyMap<string, number>
   isSubscribedTo(topic: string): boolean
   awaitedMembers(): readonly AwaitedMember[]
+  assignments(): Iterable<MemberView>
+}
+
+export interface MemberView {
+  readonly memberId: string
+  readonly clientId: string
+  readonly clientHost: string
+  /** Formatted as `topic-partition`. */
+  readonly partitions: readonly string[]
 }

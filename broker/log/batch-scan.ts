@@ -48,7 +48,7 @@ export interface ScanEnd {
  * Iterates over the batches of a file with few reads. Size and magic are checked first, so
  * arbitrary bytes produce a problem and never an endless loop.
  */
-export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
+export function scanBatches(file: Pick<DiskFile, 'read'>, options: ScanOptions): ScanEnd {
   const { end, load, onBatch } = options
   const chunkBytes = load === 'all' ? FULL_CHUNK_BYTES : HEADER_CHUNK_BYTES
   let { from: position } = options

@@ -2,6 +2,7 @@ import { assert } from '../../src/base/assert.ts'
 import { CorruptionError, type DiskErrorCode } from '../../src/base/errors.ts'
 import { readInt64 } from '../../src/base/int64.ts'
 import type { Disk, DiskFile } from '../../src/ports/disk.ts'
+import { peekFile } from '../../src/ports/peek-file.ts'
 
 const FIRST_CAPACITY_ENTRIES = 16
 /** Appended entries are buffered until they reach this size. */
@@ -115,6 +116,13 @@ export class EntryFile {
       this.close()
     }
     return this.#memory
+  }
+
+  /** The last `count` entries, for an observer. See `Disk.peek`. */
+  peekLast(count: number): Buffer {
+    const end = this.#count * this.#entryBytes
+    const start = Math.max(0, end - count * this.#entryBytes)
+    return this.#memory?.subarray(start, end) ?? peekFile(this.#disk, this.path, start, end - start)
   }
 
   /** Frees the memory, so that lookups read the file. Call `persist` first. */

@@ -50,6 +50,17 @@ export class OffsetIndex {
     return slot < 0 ? null : this.#at(slot)
   }
 
+  /** The position that `lookup` finds among the last `count` entries, or 0. See `Disk.peek`. */
+  peekPosition(offset: Offset, count: number): number {
+    const bytes = this.file.peekLast(count)
+    let position = 0
+    for (let at = 0; at + OFFSET_ENTRY_BYTES <= bytes.length; at += OFFSET_ENTRY_BYTES) {
+      if (this.#baseOffset + bytes.readInt32BE(at) > offset) break
+      position = bytes.readInt32BE(at + POSITION_FIELD)
+    }
+    return position
+  }
+
   /** Keeps the entries below `offset`. */
   truncateTo(offset: Offset): void {
     this.file.truncate(this.#floorSlot(offset - 1) + 1)

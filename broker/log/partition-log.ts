@@ -146,9 +146,11 @@ export class PartitionLog {
   }
 
   /** Read-only access to the internals, for checks that compare memory with the files. */
-  inspect(): Pick<LocalLog, 'epochs' | 'snapshots'> & { readonly segments: readonly Segment[] } {
-    const { segments, epochs, snapshots } = this.#log
-    return { segments: segments.all, epochs, snapshots }
+  inspect(): Pick<LocalLog, 'disk' | 'epochs' | 'snapshots'> & {
+    readonly segments: readonly Segment[]
+  } {
+    const { disk, segments, epochs, snapshots } = this.#log
+    return { disk, segments: segments.all, epochs, snapshots }
   }
 
   producerEntries(): readonly ProducerSnapshot[] {

@@ -59,6 +59,10 @@ export class SharePartitions {
     })
   }
 
+  all(): readonly SharePartition[] {
+    return [...this.#entries.values()].map(({ share }) => share)
+  }
+
   /** Responds when `minBytes` are available, or after `maxWaitMs`. */
   fetch(input: ShareFetchInput, respond: (results: readonly ShareFetchResult[]) => void): void {
     if (input.partitions.length === 0 || input.maxRecords === 0 || input.maxBytes === 0) {

@@ -1,6 +1,6 @@
 import type { NodeStatus, TopicStatus } from '../../broker/index.ts'
 import { NodeReader, processStateOf, type TimedSource } from '../../fixture/internal.ts'
-import type { NodeSample } from '../../observer/cluster-observer.ts'
+import type { NodeSample } from '../../observer/node-sample.ts'
 import type { Frame } from '../../observer/model/frame.ts'
 import type { Recorder } from '../../observer/recorder.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'

@@ -40,6 +40,8 @@ interface Member {
   /** The disk problem that prevented the last start or ended the last incarnation. */
   startFailure: string | null
   isEnding: boolean
+  /** Whether the last incarnation completed a controlled shutdown. */
+  hasShutDown?: boolean
 }
 
 /** Starts, stops and restarts the simulated nodes of a plan. */
@@ -130,6 +132,10 @@ export class SimCluster {
     return this.#member(name).node !== null
   }
 
+  hasShutDown(name: string): boolean {
+    return this.#member(name).hasShutDown === true
+  }
+
   view(name: string): NodeView | null {
     return this.viewsByName.get(name) ?? null
   }
@@ -172,6 +178,7 @@ export class SimCluster {
     const { scheduler } = this.world
     // Exit in a separate event, because the callback still runs inside the node.
     node.shutdown('controlled', () => {
+      member.hasShutDown = true
       scheduler.after(0, 'cluster.exit', exit)
     })
     scheduler.after(SHUTDOWN_LIMIT_MS * 1000, 'cluster.kill', exit)
@@ -196,6 +203,7 @@ export class SimCluster {
   #begin(member: Member): void {
     const { planned, machine, properties } = member
     member.isEnding = false
+    member.hasShutDown = false
     let node: BrokerNode
     try {
       node = createNode(

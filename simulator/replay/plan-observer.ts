@@ -1,27 +1,38 @@
 import { FAULTS } from '../plan/fault.ts'
-import { ClusterObserver, type NodeSample } from '../../observer/cluster-observer.ts'
-import type { FaultState, Frame } from '../../observer/model/frame.ts'
+import { ClusterObserver, type ClusterSample } from '../../observer/cluster-observer.ts'
+import type { FaultState, Frame, LogTail } from '../../observer/model/frame.ts'
+import type { NodeSample } from '../../observer/node-sample.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import type { Backend } from '../run/backend.ts'
+import { withoutPadding } from './unpadded-cells.ts'
+
+/** The lists of a frame that do not come from the nodes. */
+export type FrameExtras = Partial<Pick<ClusterSample, 'workers' | 'clients' | 'cuts' | 'messages'>>
+
+type NodeIds = Pick<ReadonlyMap<string, number>, 'get'>
 
 /** Builds the frames and the feed of a plan's run, on any backend. */
 export class PlanObserver {
   readonly #backend: Backend
   readonly #feed: RunFeed
   readonly #observer: ClusterObserver
-  readonly #nodeIds: ReadonlyMap<string, number>
+  readonly #nodeIds: NodeIds
   /** Indexes into `backend.fired`. */
   readonly #active = new Set<number>()
   #reported = 0
 
   /** `nodeIds` has the ID for each name of a node. */
-  constructor(backend: Backend, feed: RunFeed, nodeIds: ReadonlyMap<string, number>) {
+  constructor(backend: Backend, feed: RunFeed, nodeIds: NodeIds) {
     this.#backend = backend
     this.#feed = feed
-    this.#observer = new ClusterObserver(feed)
+    this.#observer = new ClusterObserver(feed, {
+      tail: withoutPadding,
+      client: ({ clientId, clientHost }) =>
+        backend.mode === 'sim' ? clientHost.slice(1) : clientId,
+    })
     this.#nodeIds = nodeIds
   }
 
@@ -54,7 +65,12 @@ export class PlanObserver {
     }
   }
 
-  buildFrame(nodes: readonly NodeSample[]): Frame {
+  /** See `ClusterObserver.noteTail`. */
+  noteTail(topic: string, partition: number, broker: number, tail: LogTail | undefined): void {
+    this.#observer.noteTail(topic, partition, broker, tail)
+  }
+
+  buildFrame(nodes: readonly NodeSample[], extras: FrameExtras = {}): Frame {
     this.checkFaults()
     const faults = [...this.#active].map((index): FaultState => ({
       id: String(index),
@@ -63,6 +79,6 @@ export class PlanObserver {
       undo: null,
     }))
     const atMs = this.#backend.nowMs()
-    return this.#observer.buildFrame({ atMs, wallMs: null, nodes, workers: [], faults })
+    return this.#observer.buildFrame({ atMs, wallMs: null, nodes, workers: [], faults, ...extras })
   }
 }

@@ -1,11 +1,9 @@
-import { readNodeStatus, type NodeStatus, type NodeView } from '../../broker/index.ts'
-import type { NodeSample } from '../../observer/cluster-observer.ts'
 import type { Frame, WorkerState } from '../../observer/model/frame.ts'
 import type { MessageDetail, MessageState } from '../../observer/model/traffic.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
-import type { SimCluster } from '../cluster/sim-cluster.ts'
 import { PlanObserver } from './plan-observer.ts'
+import { nodeIdIn, SimNodes } from './sim-nodes.ts'
 
 /**
  * Builds the frames and the feed of a simulated cluster. It reads the nodes between two scheduler
@@ -17,44 +15,25 @@ export class SimObserver {
   onArrival: ((message: MessageState) => void) | null = null
   /** Set by the owner of Connect workers that are not part of the plan. */
   workers: (() => readonly WorkerState[]) | null = null
-  readonly #cluster: SimCluster
+  readonly #nodes: SimNodes
   readonly #observer: PlanObserver
 
   constructor(backend: SimBackend, feed: RunFeed) {
     const { cluster, world } = backend
-    const nodeIds = new Map(cluster.nodes.map(({ name, nodeId }) => [name, nodeId]))
     this.feed = feed
-    this.#cluster = cluster
-    this.#observer = new PlanObserver(backend, feed, nodeIds)
+    this.#observer = new PlanObserver(backend, feed, { get: (name) => nodeIdIn(cluster, name) })
+    this.#nodes = new SimNodes(cluster, this.#observer)
     world.onEvent((event) => this.#observer.onEvent(event))
     world.afterStep(() => this.#observer.checkFaults())
   }
 
   frame(): Frame {
-    const frame = this.#observer.buildFrame(sampleNodes(this.#cluster))
-    return { ...frame, workers: [...frame.workers, ...(this.workers?.() ?? [])] }
+    const workers = this.workers?.() ?? []
+    return this.#observer.buildFrame(this.#nodes.sample(), { cuts: this.#nodes.cuts(), workers })
   }
 
   /** Null if the message is no longer kept. */
   inspect(_message: number): MessageDetail | null {
-    return null
-  }
-}
-
-function sampleNodes(cluster: SimCluster): readonly NodeSample[] {
-  return cluster.nodes.map(({ name, nodeId: id }) => {
-    const view = cluster.view(name)
-    if (view === null) return { id, name, address: null, process: 'stopped', status: null }
-    const process = cluster.machine(name).isPaused ? 'paused' : 'running'
-    return { id, name, address: null, process, status: tryReadStatus(view) }
-  })
-}
-
-/** A node that has not finished its start, or that a bug has broken, must not fail the run here. */
-function tryReadStatus(view: NodeView): NodeStatus | null {
-  try {
-    return readNodeStatus(view)
-  } catch {
     return null
   }
 }

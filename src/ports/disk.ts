@@ -18,6 +18,11 @@ export interface Disk {
   remove(path: string): void
   /** Makes creations, renames and removals in `directory` durable. */
   syncDirectory(directory: string, done: (error: DiskErrorCode | null) => void): void
+  /**
+   * Reads bytes as they were written, for an observer. It neither triggers nor consumes an injected
+   * fault. Only disks that inject faults or wrap another disk have it; call it through `peekFile`.
+   */
+  peek?(path: string, position: number, length: number): Buffer
   /** The capacity of the underlying volume, or null if it is unknown. */
   space(): DiskSpace | null
 }

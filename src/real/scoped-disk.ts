@@ -1,6 +1,7 @@
 import { type DiskErrorCode, KafketteError } from '../base/errors.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import type { Disk, DiskFile, DiskSpace } from '../ports/disk.ts'
+import { peekFile } from '../ports/peek-file.ts'
 
 type Done = (error: DiskErrorCode | null) => void
 
@@ -48,6 +49,10 @@ export class ScopedDisk implements Disk {
   syncDirectory(directory: string, done: Done): void {
     assertAlive(this.#lifetime, directory)
     this.#inner.syncDirectory(directory, (error) => this.#lifetime.run(() => done(error)))
+  }
+
+  peek(path: string, position: number, length: number): Buffer {
+    return peekFile(this.#inner, path, position, length)
   }
 
   space(): DiskSpace | null {

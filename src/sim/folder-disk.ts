@@ -1,6 +1,7 @@
 import { assert } from '../base/assert.ts'
 import type { DiskErrorCode } from '../base/errors.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
+import { peekFile } from '../ports/peek-file.ts'
 
 /**
  * Presents a directory of a simulated disk as an additional log directory. A power cut affects all
@@ -52,6 +53,10 @@ export class FolderDisk implements Disk {
 
   syncDirectory(directory: string, done: (error: DiskErrorCode | null) => void): void {
     this.#disk.syncDirectory(this.#path(directory), done)
+  }
+
+  peek(path: string, position: number, length: number): Buffer {
+    return peekFile(this.#disk, this.#path(path), position, length)
   }
 
   space(): null {

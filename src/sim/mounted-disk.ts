@@ -55,6 +55,10 @@ export class MountedDisk implements Disk {
     })
   }
 
+  peek(path: string, position: number, length: number): Buffer {
+    return this.#disk.written(path, position, length)
+  }
+
   space(): null {
     return null
   }

@@ -98,6 +98,13 @@ export class SimNetwork {
     this.#resumeStalled()
   }
 
+  /** The directions that are cut. */
+  cuts(): readonly (readonly [from: string, to: string])[] {
+    return [...this.#links.values()].flatMap(({ from, to, isCut }) =>
+      isCut ? [[from.name, to.name] as const] : [],
+    )
+  }
+
   /** Undoes every cut, hold, loss and latency factor. */
   healAll(): void {
     for (const { from, to } of this.#links.values()) this.heal(from.name, to.name)

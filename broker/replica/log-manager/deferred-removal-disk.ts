@@ -1,5 +1,6 @@
 import type { DiskErrorCode } from '../../../src/base/errors.ts'
 import type { Disk, DiskFile, DiskSpace } from '../../../src/ports/disk.ts'
+import { peekFile } from '../../../src/ports/peek-file.ts'
 import { DELETED_SUFFIX, parseSegmentFileName } from '../../log/log-file-names.ts'
 
 /**
@@ -46,6 +47,10 @@ export class DeferredRemovalDisk implements Disk {
 
   syncDirectory(directory: string, done: (error: DiskErrorCode | null) => void): void {
     this.#disk.syncDirectory(directory, done)
+  }
+
+  peek(path: string, position: number, length: number): Buffer {
+    return peekFile(this.#disk, path, position, length)
   }
 
   space(): DiskSpace | null {

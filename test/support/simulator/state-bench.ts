@@ -97,6 +97,10 @@ export class BenchNode implements NodeView {
     return []
   }
 
+  sharePartitions(): [] {
+    return []
+  }
+
   shareShards(): Iterable<ShareShardView> {
     return []
   }

@@ -168,6 +168,7 @@ function shard(change: Partial<GroupView>, dump = ''): GroupShardView {
   const group: GroupView = {
     isSubscribedTo: () => false,
     awaitedMembers: () => [],
+    assignments: () => [],
     groupId: 'g',
     type: 'classic',
     state: 'Stable',

@@ -1,0 +1,73 @@
+import { readLogTail, readNodeStatus, type NodeStatus, type NodeView } from '../../broker/index.ts'
+import type { NodeSample } from '../../observer/node-sample.ts'
+import type { Frame, ProcessState } from '../../observer/model/frame.ts'
+import type { CutState } from '../../observer/model/traffic.ts'
+import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import type { KafketteEvent, NodeEvent } from '../../src/ports/events.ts'
+import type { SimCluster } from '../cluster/sim-cluster.ts'
+import type { PlanObserver } from './plan-observer.ts'
+
+/** Reads the nodes of a simulated cluster. The result does not depend on earlier reads. */
+export class SimNodes {
+  readonly #cluster: SimCluster
+  readonly #observer: PlanObserver
+  /** The state of each node at its last exit. */
+  readonly #final = new Map<string, NodeStatus | null>()
+
+  constructor(cluster: SimCluster, observer: PlanObserver) {
+    this.#cluster = cluster
+    this.#observer = observer
+    cluster.world.onEvent((event) => this.#onEvent(event))
+  }
+
+  sample(): readonly NodeSample[] {
+    return this.#cluster.nodes.map(({ name, nodeId: id }) => {
+      const view = this.#cluster.view(name)
+      const status = view === null ? (this.#final.get(name) ?? null) : tryReadStatus(view)
+      return { id, name, address: null, process: this.#processOf(name), status }
+    })
+  }
+
+  cuts(): Frame['cuts'] {
+    return this.#cluster.world.network.cuts().map(([from, to]): CutState => ({
+      id: `${from}>${to}`,
+      from: nodeIdIn(this.#cluster, from) ?? from,
+      to: nodeIdIn(this.#cluster, to) ?? to,
+    }))
+  }
+
+  #processOf(name: string): ProcessState {
+    const { isUp, isPaused } = this.#cluster.machine(name)
+    if (this.#cluster.isRunning(name)) return isPaused ? 'paused' : 'running'
+    return isUp || this.#cluster.hasShutDown(name) ? 'stopped' : 'killed'
+  }
+
+  #onEvent({ kind, node, fields }: NodeEvent): void {
+    if (kind !== 'node.crashed' && kind !== 'partition.leader-changed') return
+    const view = this.#cluster.view(node)
+    if (view === null) return
+    if (kind === 'node.crashed') {
+      this.#final.set(node, tryReadStatus(view))
+      return
+    }
+    // A replica truncates only after it has become a follower, and before it appends again.
+    const { topic, partition, role } = fields as KafketteEvent<typeof kind>['fields']
+    const log = view.partition(topicPartitionKey(topic, partition))?.log
+    if (role !== 'follower' || log === undefined) return
+    this.#observer.noteTail(topic, partition, view.nodeId, readLogTail(log))
+  }
+}
+
+/** Undefined for a client. */
+export function nodeIdIn(cluster: SimCluster, name: string): number | undefined {
+  return cluster.has(name) ? cluster.planned(name).nodeId : undefined
+}
+
+/** A node that has not finished its start, or that a bug has broken, must not fail the run here. */
+function tryReadStatus(view: NodeView): NodeStatus | null {
+  try {
+    return readNodeStatus(view, true)
+  } catch {
+    return null
+  }
+}
