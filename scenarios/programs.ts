@@ -1,6 +1,19 @@
 // The scenarios that a plan cannot express, because it has one cluster and no users, quotas or
 // Streams. Each is written with `defineScenario`, and is loaded only when it runs.
-import type { ProgramEntry } from './lib/scenario.ts'
+import type { PlanScenario, ProgramEntry } from './lib/scenario.ts'
+
+/** The programs that replace a plan in `real` mode. The plans' own files must load in a browser. */
+export const PROGRAMS_OF_PLANS: Readonly<
+  Record<string, Pick<PlanScenario, 'program' | 'bulkProgram'>>
+> = {
+  failover: {
+    program: async () => (await import('./replication/failover-program.ts')).failoverProgram,
+  },
+  'exactly-once-transfer': {
+    bulkProgram: async (records) =>
+      (await import('./transactions/transfer/transfer.ts')).transfer(records),
+  },
+}
 
 const ENTRIES: readonly Omit<ProgramEntry, 'modes' | 'defaultMode'>[] = [
   {

@@ -124,8 +124,6 @@ export interface PlanScenarioDefinition extends Omit<Listing, 'name' | 'modes' |
   readonly watch?: { readonly topic: string; readonly partition: number }
   readonly negativeControls?: readonly NegativeControl[]
   readonly simulate?: Simulate | null
-  readonly program?: PlanScenario['program']
-  readonly bulkProgram?: PlanScenario['bulkProgram']
 }
 
 /** A custom simulated run, such as one that repeats the plan for every crash point. */
@@ -197,8 +195,6 @@ export function scenario(name: string, definition: PlanScenarioDefinition): Plan
     watch: definition.watch ?? { topic: definition.topics?.[0]?.name ?? 't', partition: 0 },
     negativeControls,
     simulate: definition.simulate ?? null,
-    program: definition.program,
-    bulkProgram: definition.bulkProgram,
   }
 }
 

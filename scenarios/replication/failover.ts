@@ -1,4 +1,3 @@
-import type { FigureRow, RunReport } from '../../chaos/index.ts'
 import { ackedBy, leaderChange, losesAcked, sometimes, within } from '../lib/expectation.ts'
 import {
   at,
@@ -8,7 +7,7 @@ import {
   producers,
   readers,
 } from '../lib/plan-builders.ts'
-import { scenario, type ProgramJson } from '../lib/scenario.ts'
+import { scenario } from '../lib/scenario.ts'
 
 /**
  * The leader of a partition is killed under load, and then the active controller. No acknowledged
@@ -59,43 +58,4 @@ export const failover = scenario('failover', {
       mustShow: [losesAcked()],
     },
   ],
-  program: async () => ({ ...(await import('./failover.scenario.ts')), toJson }),
 })
-
-/** The names that the checks have in JSON output and in `verdict:` lines. */
-const RELEASED_CHECK_NAMES: Readonly<Record<string, string>> = {
-  'no acknowledged record was lost': 'nothing acked was lost',
-  'no record was duplicated': 'nothing was written twice',
-  'each killed leader truncated its log': 'each dead leader truncated its unreplicated tail',
-  'the records of each key are in order': 'order per key held',
-  'the group consumed every acknowledged record': 'the group consumed every acked record',
-}
-
-function toJson({ checks, figures }: RunReport): ProgramJson {
-  const released = checks.map((each) => ({
-    ...each,
-    name: RELEASED_CHECK_NAMES[each.name] ?? each.name,
-  }))
-  if (figures === undefined) return { checks: released }
-  return {
-    checks: released,
-    tally: {
-      acked: figures['acknowledged'],
-      readBack: figures['read back'],
-      lost: figures['lost'],
-      duplicated: figures['duplicated'],
-      unknownOutcome: figures['outcome unknown'],
-      consumedByGroup: figures['consumed by group'],
-      redelivered: figures['redelivered'],
-    },
-    rounds: (figures['Failovers'] as readonly FigureRow[]).map((row, index) => ({
-      title: ['plain broker', 'active controller'][index],
-      killed: row['killed broker'],
-      partition: row['partition'],
-      newLeader: row['new leader'],
-      unavailableMs: row['unavailable (ms)'],
-      truncatedRecords: row['truncated records'],
-      backInIsrMs: row['back in ISR (ms)'],
-    })),
-  }
-}

@@ -69,7 +69,6 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
     'acknowledged-writes-survive',
     'transactions-end',
   ],
-  bulkProgram: async (records) => (await import('./transfer/transfer.ts')).transfer(records),
   negativeControls: [
     {
       name: 'unstable offsets returned',

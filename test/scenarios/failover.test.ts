@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { runScenario, type Hook, type TimelineEntry } from '../../chaos/index.ts'
-import { failover } from '../../scenarios/replication/failover.ts'
+import { failoverProgram } from '../../scenarios/replication/failover-program.ts'
 
 interface Report {
   readonly verdict: string
@@ -49,7 +49,7 @@ it(
 )
 
 it('reports one round per kill if a kill has to block replication again', async () => {
-  const { default: program, toJson } = await failover.program!()
+  const { default: program, toJson } = failoverProgram
   let acceptWrites = (): void => undefined
   const ready: Hook = async (k, run) => {
     await program.ready!(k, run)
