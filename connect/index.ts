@@ -1,12 +1,11 @@
+import { createIsolation, createOffsetFile } from '#connect-host'
 import type { ClientPorts } from '../src/client/index.ts'
 import type { AnyPlugin, Properties } from './api/plugin-types.ts'
 import type { RestApi } from './herder/rest-api.ts'
 import { StandaloneHerder } from './herder/standalone.ts'
 import { Loggers, type LogLevel } from './common/loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
-import { OffsetFile } from './main/offset-file.ts'
 import type { LoadedPlugins } from './main/plugin-path.ts'
-import { PluginThreads } from './main/plugin-threads.ts'
 import { prepareWorker } from './main/prepare-worker.ts'
 import { checkConverters } from './runtime/task-plugins.ts'
 import { causesOf, type TraceOf } from './runtime/errors/failure-trace.ts'
@@ -114,13 +113,13 @@ async function startWorker(
     workerId: address?.workerId ?? defaultWorkerId(worker),
     clients: kafkaClients(ports),
     offsets:
-      options.offsets ?? new OffsetFile(worker.config.string('offset.storage.file.filename')),
+      options.offsets ?? createOffsetFile(worker.config.string('offset.storage.file.filename')),
     clock: ports.clock,
     random: ports.random,
     emit,
     traceOf: options.traceOf ?? causesOf,
     redactor,
-    isolation: new PluginThreads(loaded.modules),
+    isolation: createIsolation(loaded.modules),
   })
   const stop = async (): Promise<void> => {
     await rest?.close()

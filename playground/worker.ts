@@ -1,4 +1,5 @@
 // The entry point of the playground's Web Worker.
+import './page/globals.browser.ts'
 import type { WorkerCall, WorkerReply } from '../observer/model/playground.ts'
 import { messageOf } from '../src/base/errors.ts'
 import { Playground } from './playground.ts'

@@ -5,6 +5,7 @@ import { isBuiltin } from 'node:module'
 import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { manifest } from '../tools/build/manifest.ts'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const LIMIT = 600
@@ -154,7 +155,11 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/real/tls-settings.ts',
   ],
   // The limit on tasks depends on the size of the heap.
-  'connect/runtime/running-connector.ts': [...CONNECT, 'src/real/memory-budget.ts'],
+  'connect/runtime/running-connector.ts': [
+    ...CONNECT,
+    'src/real/memory-budget.ts',
+    'src/real/memory-budget.browser.ts',
+  ],
   'connect/main/config-providers.ts': [...CONNECT, 'src/real/config-providers.ts'],
   'connect/main/plugin-path.ts': [...CONNECT, 'src/real/user-module.ts'],
   'connect/main/thread-plugins.ts': [...CONNECT, 'src/real/user-module.ts'],
@@ -285,6 +290,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'compose',
     'scenarios',
     'lessons',
+    'playground/page',
     'simulator/invariants.ts',
     'connect/check/index.ts',
     ...CONNECT_ENTRIES,
@@ -323,6 +329,7 @@ const EDGES = [
   'compose',
   'scenarios',
   'lessons',
+  'playground/page',
   'bench',
   'tools',
   'examples',
@@ -331,13 +338,10 @@ const EDGES = [
 const EDGE_ONLY =
   /^(node:(?!zlib$|events$).*|fastify|prom-client|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
 const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
-  'broker/server/record-digests.ts': ['node:crypto'],
-  'broker/config/config-documentation.ts': ['node:module'],
-  'src/base/scram.ts': ['node:crypto'],
-  'src/sim/trace.ts': ['node:crypto'],
+  'broker/config/documentation-file.ts': ['node:module'],
+  'src/base/hashes.ts': ['node:crypto'],
   // Codecs and re2js are loaded on first use.
   'src/base/lazy-package.ts': ['node:module'],
-  'connect/herder/distributed/request-signing.ts': ['node:crypto'],
 }
 
 const files = execFileSync(
@@ -353,9 +357,9 @@ const isTest = (file: string): boolean => file.startsWith('test/')
 const imports = [...sources].flatMap(([file, text]) =>
   importsOf(text).map((target) => [file, target] as const),
 )
-const fileImports = imports
-  .filter(([, target]) => target.startsWith('.'))
-  .map(([file, target]) => [file, posix.join(dirname(file), target)] as const)
+const fileImports = imports.flatMap(([file, target]) =>
+  filesOf(file, target).map((each) => [file, each] as const),
+)
 
 describe('tidy', () => {
   it('puts every file in a layer', () => {
@@ -485,6 +489,12 @@ function importsOf(text: string): readonly string[] {
       /(?:^|\n)(?:import|export)\s[^'"\n]*(?:\n[^'"]*?)?from\s+['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g,
     ),
   ].map((hit) => hit[1] ?? hit[2] ?? '')
+}
+
+/** A name in the `imports` of package.json stands for one file per platform. */
+function filesOf(importer: string, specifier: string): readonly string[] {
+  if (specifier.startsWith('.')) return [posix.join(dirname(importer), specifier)]
+  return Object.values(manifest.imports[specifier] ?? {}).map((file) => posix.normalize(file))
 }
 
 function isIn(path: string, folder: string): boolean {

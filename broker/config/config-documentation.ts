@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module'
+import { readDocumentationFile } from '#config-documentation'
 import { ResourceType } from '../metadata/configs-image.ts'
 import { baseSettingOf } from './dynamic-config-rules.ts'
 import { brokerSettingOf } from './topic-config-synonyms.ts'
@@ -16,7 +16,7 @@ export function findDocumentation(resourceType: number, name: string): string | 
 }
 
 function loadDocumentation(): Documentation {
-  const file = createRequire(import.meta.url)('./config-documentation.json') as DocumentationFile
+  const file = readDocumentationFile() as DocumentationFile
   const broker = new Map(Object.entries(file.broker))
   const topic = new Map(Object.entries(file.topic))
   const group = new Map(Object.entries(file.group))

@@ -1,7 +1,7 @@
 import type { Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
 import { readInt64, writeInt64 } from '../../src/base/int64.ts'
 import type { Disk } from '../../src/ports/disk.ts'
-import { crc32c } from '../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { readFile, replaceFile } from './checkpoint-file.ts'
 import { parseSegmentFileName, segmentFileName } from './log-file-names.ts'
 

@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { hash } from '#hashes'
 import { decompress } from '../../src/wire/compression/index.ts'
 import { Reader } from '../../src/wire/reader.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader } from '../../src/wire/record-batch.ts'

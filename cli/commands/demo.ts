@@ -6,6 +6,7 @@ import { readToken, tokenFileOption, type TokenFlags } from '../secret-input.ts'
 
 interface Flags extends TokenFlags {
   readonly list?: true
+  readonly html?: string
   readonly port: number
   readonly json?: true
 }
@@ -15,6 +16,7 @@ export function demoCommand(): Command {
     .description('Learn Kafka in the browser, with short lessons on a live cluster.')
     .argument('[lesson]', 'the lesson to start with; omit it to choose in the browser')
     .option('--list', 'list the lessons')
+    .option('--html <file>', 'write a page that runs its own cluster in the browser, and exit')
     .option('-p, --port <port>', 'dashboard port; 0 picks a free port', parsePort, 0)
     .addOption(tokenFileOption())
     .option(
@@ -29,6 +31,10 @@ async function run(lesson: string | undefined, flags: Flags): Promise<void> {
   const { list, port, json } = flags
   if (lesson !== undefined) findLesson(lesson)
   if (list === true) return console.log(json ? JSON.stringify(LESSONS.map(summaryOf)) : listText())
+  if (flags.html !== undefined) {
+    const { writePage } = await import('../../playground/page/playground-page.ts')
+    return writePage(flags.html, lesson)
+  }
   // Imported lazily, because it loads the broker, Connect and kafkajs.
   const { runDemo } = await import('../demo/run-demo.ts')
   await runDemo({ lesson, port, token: readToken(flags) }, json === true)

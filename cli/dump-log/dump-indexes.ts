@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { readRecords } from '../../src/wire/batch-records.ts'
-import { crc32c } from '../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { Reader } from '../../src/wire/reader.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { ToolError } from '../tool-errors.ts'

@@ -1,11 +1,11 @@
+import { builtinPlugins, loadPlugins } from '#connect-host'
 import type { Redactor } from '../../src/base/redaction.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 import { collectSecrets } from '../config/connector-secrets.ts'
 import { resolveWorkerProperties } from '../plugins/config-resolver.ts'
 import { Plugins } from '../plugins/plugins.ts'
-import { builtinPlugins } from './builtin-plugins.ts'
-import { loadPlugins, type LoadedPlugins } from './plugin-path.ts'
+import type { LoadedPlugins } from './plugin-path.ts'
 
 interface WorkerSources {
   readonly workerProperties: Properties

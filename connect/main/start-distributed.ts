@@ -1,3 +1,4 @@
+import { createIsolation } from '#connect-host'
 import type { ClientPorts } from '../../src/client/index.ts'
 import type { AnyPlugin, Properties } from '../api/plugin-types.ts'
 import type { LoadedPlugins } from './plugin-path.ts'
@@ -13,7 +14,6 @@ import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
 import { sleep } from '../runtime/waiting.ts'
 import { OutageWatch } from './outage-watch.ts'
-import { PluginThreads } from './plugin-threads.ts'
 import { createWorkerLogger, type WorkerEvent, type WorkerLogger } from '../common/worker-event.ts'
 import type { Redactor } from '../../src/base/redaction.ts'
 import { redactEvents, startRedacted } from '../config/connector-secrets.ts'
@@ -124,7 +124,7 @@ async function startWorker(
     ports,
     client,
     onRebalanced: options.onRebalanced,
-    isolation: new PluginThreads(loaded.modules),
+    isolation: createIsolation(loaded.modules),
   })
   const stop = async (onWorkStopped?: () => void): Promise<void> => {
     // Closing the server waits for queued requests, which only stopping the herder rejects.

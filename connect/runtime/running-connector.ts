@@ -1,7 +1,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import type { ClientPorts } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import { budget } from '../../src/real/memory-budget.ts'
+import { budget } from '#memory-budget'
 import type { PluginContext, Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { ConnectError, TooManyTasksError } from '../api/errors.ts'

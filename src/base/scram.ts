@@ -1,4 +1,4 @@
-import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
+import { createHash, createHmac, pbkdf2Sync } from '#hashes'
 
 /** A SCRAM mechanism (RFC 5802, RFC 7677) with Kafka's code and name for it. */
 export interface ScramMechanism {

@@ -1,4 +1,4 @@
-import { crc32 } from 'node:zlib'
+import { crc32 } from '#crc'
 import { present } from '../base/assert.ts'
 import { ConnectionError } from '../base/errors.ts'
 import type { Lifetime } from '../base/lifetime.ts'

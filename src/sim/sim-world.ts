@@ -1,6 +1,6 @@
 import type { NodeEvent } from '../ports/events.ts'
 import type { PowerCutMode } from './power-cut.ts'
-import { realTurn } from './real-turn.ts'
+import { realTurn } from '#real-turn'
 import { Scheduler } from './scheduler.ts'
 import { SimDisk } from './sim-disk.ts'
 import { SimNetwork } from './sim-network.ts'

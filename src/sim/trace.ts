@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createHash } from '#hashes'
 import { present } from '../base/assert.ts'
 import type { EventField } from '../ports/events.ts'
 import { RowPacker } from './row-packer.ts'

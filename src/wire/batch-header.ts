@@ -1,6 +1,6 @@
 import { WireError } from '../base/errors.ts'
 import { isRounded, writeInt64, type ExactInt64 } from '../base/int64.ts'
-import { crc32c } from './crc32c.ts'
+import { crc32c } from '#crc'
 import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
 

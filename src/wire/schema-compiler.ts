@@ -18,6 +18,9 @@ export interface Codec {
   decode(reader: Reader): unknown
 }
 
+/** The function whose body `codecSource` generates. */
+export type CodecFactory = (runtime: typeof RUNTIME, fields: readonly Field[]) => Codec
+
 /** The sizes of fixed-size types. Except for `bool`, each names a Reader and Writer method. */
 const FIXED_BYTES: Readonly<Record<string, number>> = {
   bool: 1,
@@ -34,27 +37,9 @@ const FIXED_BYTES: Readonly<Record<string, number>> = {
 }
 
 /**
- * Generates and compiles an encoder and a decoder for one version of a schema, so that no version
- * or type checks remain at run time. Each struct becomes one pair of functions. The source derives
- * only from our own schemas, never from network input.
- */
-export function compileCodec(
-  fields: readonly Field[],
-  version: number,
-  isFlexible: boolean,
-): Codec {
-  const { source, referenced } = codecSource(fields, version, isFlexible)
-  // oxlint-disable-next-line typescript/no-implied-eval -- generated only from our own schemas
-  const create = new Function('runtime', 'fields', `'use strict'\n${source}`) as (
-    runtime: typeof RUNTIME,
-    fields: readonly Field[],
-  ) => Codec
-  return create(RUNTIME, referenced)
-}
-
-/**
- * Returns the body of a function that creates the codec from `runtime` and `fields`, which must be
- * `referenced`. The build uses it to precompile common codecs.
+ * Generates an encoder and a decoder for one version of a schema, so that no version or type checks
+ * remain at run time. Each struct becomes one pair of functions. `source` is the body of a function
+ * that creates the codec from `runtime` and `fields`, which must be `referenced`.
  */
 export function codecSource(
   fields: readonly Field[],
@@ -68,7 +53,7 @@ return { encode: encode${root}, decode: decode${root} }`
   return { source, referenced: program.referenced }
 }
 
-/** @public The helpers that generated code calls. The build imports them for inlined codecs. */
+/** The helpers that generated code calls. */
 export const RUNTIME = {
   EMPTY_BYTES,
   isDefault,

@@ -1,7 +1,8 @@
+import { createCodec } from '#codecs'
 import { WireError } from '../base/errors.ts'
 import type { Field } from './field.ts'
 import { Reader } from './reader.ts'
-import { compileCodec, type Codec } from './schema-compiler.ts'
+import type { Codec } from './schema-compiler.ts'
 import { Writer } from './writer.ts'
 
 export type { Field }
@@ -117,7 +118,7 @@ function compile(schema: MessageSchema<unknown>, version: number): Codec {
     const [min, max] = schema.validVersions
     throw new WireError(`${schema.name} has no version ${version}, only ${min} to ${max}`)
   }
-  const codec = compileCodec(schema.fields, version, isFlexible(schema, version))
+  const codec = createCodec(schema, version, isFlexible(schema, version))
   schema.codecs[version] = codec
   return codec
 }

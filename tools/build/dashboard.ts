@@ -1,16 +1,39 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { build } from 'rolldown'
+import { build, type OutputChunk } from 'rolldown'
+import { bundledLicenses } from './bundled-licenses.ts'
 import { DIST, ROOT } from './manifest.ts'
+import { bundleWorker } from './page-worker.ts'
 
 const CHART_STYLE = 'node_modules/uplot/dist/uPlot.min.css'
 
-/** Writes the script and the style sheet that every page inlines. Returns the bundled modules. */
+/** Writes the scripts, styles and notices that the pages inline. Returns the bundled modules. */
 export async function writeDashboard(): Promise<readonly string[]> {
+  const [app, worker] = await Promise.all([bundleApplication(), bundleWorker()])
+  if (/<\/script|<!--/i.test(app.code)) throw new Error('The script cannot be inlined in HTML')
+  const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
+  const sheets = globSync('dashboard/**/*.css', { cwd: ROOT }).sort()
+  const modules = [...app.moduleIds, ...worker.moduleIds]
+  const assets = {
+    'app.js': app.code,
+    'app.css': [CHART_STYLE, ...sheets].map(read).join('\n'),
+    'app-notices.txt': bundledLicenses(app.moduleIds),
+    'worker.js': worker.code,
+    'playground-notices.txt': [read('NOTICE'), read('LICENSE'), bundledLicenses(modules)].join(
+      '\n',
+    ),
+  }
   const directory = join(DIST, 'dashboard')
-  const {
-    output: [{ code, moduleIds }],
-  } = await build({
+  mkdirSync(directory, { recursive: true })
+  for (const [name, text] of Object.entries(assets)) {
+    // HTML parsers convert CRLF, which would change the hashes in the content security policy.
+    writeFileSync(join(directory, name), text.replaceAll('\r\n', '\n'))
+  }
+  return modules
+}
+
+async function bundleApplication(): Promise<OutputChunk> {
+  const { output } = await build({
     input: 'dashboard/main.tsx',
     cwd: ROOT,
     platform: 'browser',
@@ -18,14 +41,7 @@ export async function writeDashboard(): Promise<readonly string[]> {
     write: false,
     output: { format: 'esm', minify: true, comments: false },
   })
-  if (/<\/script|<!--/i.test(code)) throw new Error('The script cannot be inlined in HTML')
-  const sheets = globSync('dashboard/**/*.css', { cwd: ROOT }).sort()
-  const style = [CHART_STYLE, ...sheets].map((file) => readFileSync(join(ROOT, file), 'utf8'))
-  mkdirSync(directory, { recursive: true })
-  // HTML parsers convert CRLF, which would change the hashes in the content security policy.
-  writeFileSync(join(directory, 'app.js'), code.replaceAll('\r\n', '\n'))
-  writeFileSync(join(directory, 'app.css'), style.join('\n').replaceAll('\r\n', '\n'))
-  return moduleIds
+  return output[0]
 }
 
 if (import.meta.main) await writeDashboard()

@@ -18,6 +18,7 @@ interface Manifest {
   readonly devDependencies: Readonly<Record<string, string>>
   readonly optionalDependencies: Readonly<Record<string, string>>
   readonly peerDependencies: Readonly<Record<string, string>>
+  readonly imports: Readonly<Record<string, { readonly browser: string; readonly default: string }>>
   readonly exports: Readonly<
     Record<string, string | { readonly require?: Target; readonly default: Target }>
   >

@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { crc32c } from '../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { isInVersions } from '../../src/wire/field.ts'
 import { errorName } from '../../src/wire/error-codes.ts'
 import type { Api, Field } from '../../src/wire/schema.ts'

@@ -1,5 +1,5 @@
 import { uuidToBytes } from '../../../src/base/uuid.ts'
-import { xxh3 } from '../../../src/base/xxhash.ts'
+import { xxh3 } from '#xxhash'
 import type { KnownTopic, TopicDirectory } from '../topic-directory.ts'
 
 /** Kafka increments this when it changes the hashed fields. */

@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto'
+import { createHmac, timingSafeEqual } from '#hashes'
 import { RequestError } from '../../api/errors.ts'
 import type { SessionKey } from '../../store/config-store.ts'
 import type { RequestSignature } from '../herder.ts'

@@ -1,9 +1,7 @@
 import type * as Re2js from 're2js'
-import { lazyPackage } from '../lazy-package.ts'
+import { re2js } from '#re2js'
 import { PatternError } from './pattern-error.ts'
 import { unrollGroupRepeats } from './re2-repeats.ts'
-
-const re2js = lazyPackage<typeof Re2js>('re2js')
 
 /** Matching time is proportional to the program size, which counted repetitions multiply. */
 const MAX_INSTRUCTIONS = 50_000

@@ -1,9 +1,15 @@
 import type { CodecId } from '../batch-header.ts'
 import { WireError } from '../../base/errors.ts'
-import { gunzip, gzip } from './gzip.ts'
-import { compressLz4, decompressLz4 } from './lz4.ts'
-import { compressSnappy, decompressSnappy } from './snappy.ts'
-import { compressZstd, decompressZstd } from './zstd.ts'
+import {
+  compressLz4,
+  compressSnappy,
+  compressZstd,
+  decompressLz4,
+  decompressSnappy,
+  decompressZstd,
+  gunzip,
+  gzip,
+} from '#compression'
 
 export { OutputTooLargeError } from './compression-errors.ts'
 

@@ -1,7 +1,7 @@
 import type { BrokerId, Offset } from '../../../src/base/ids.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { crc32c } from '../../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { batchSizeBytes, readBatchHeader, readRecords } from '../../../src/wire/record-batch.ts'
 import type { Partition } from '../../../broker/replica/partition.ts'
 import type { ReplicaBroker, ReplicaCluster, Send } from './replica-cluster.ts'

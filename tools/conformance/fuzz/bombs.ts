@@ -1,5 +1,5 @@
 import { gzipSync, zstdCompressSync } from 'node:zlib'
-import { crc32c } from '../../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { compress } from '../../../src/wire/compression/index.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'

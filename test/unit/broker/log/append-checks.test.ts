@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { assert } from '../../../../src/base/assert.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { DECOMPRESSED_BYTES_MAX } from '../../../../src/wire/compression/index.ts'
-import { crc32c } from '../../../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import {
   isBatchCrcValid,

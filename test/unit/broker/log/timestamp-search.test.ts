@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
-import { crc32c } from '../../../../src/wire/crc32c.ts'
+import { crc32c } from '#crc'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'

@@ -1,0 +1,1 @@
+export { createHash, createHmac, hash, pbkdf2Sync, timingSafeEqual } from 'node:crypto'

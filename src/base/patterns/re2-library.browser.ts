@@ -1,0 +1,5 @@
+import * as library from 're2js'
+
+export function re2js(): typeof library {
+  return library
+}

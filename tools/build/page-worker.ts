@@ -1,0 +1,76 @@
+// The script of the playground's Web Worker. See docs/decisions/0037-browser-build.md.
+import { isBuiltin } from 'node:module'
+import { build, type OutputChunk, type Plugin } from 'rolldown'
+import { codecSource } from '../../src/wire/schema-compiler.ts'
+import { isFlexible } from '../../src/wire/schema.ts'
+import { filterBundlerLog } from './bundler-log.ts'
+import { ROOT } from './manifest.ts'
+import { messageSchemas } from './message-schemas.ts'
+
+/** Bundles a classic script, because a page from `file://` cannot start a module worker. */
+export async function bundleWorker(): Promise<OutputChunk> {
+  const { output } = await build({
+    input: 'playground/worker.ts',
+    cwd: ROOT,
+    platform: 'browser',
+    transform: { target: 'es2023' },
+    onLog: filterBundlerLog,
+    plugins: [rejectNodeModules(), addCodecs()],
+    write: false,
+    // Class names appear in errors, which Connect writes to its status topic.
+    output: { format: 'iife', strict: true, minify: true, keepNames: true, comments: false },
+  })
+  return output[0]
+}
+
+function rejectNodeModules(): Plugin {
+  return {
+    name: 'reject-node-modules',
+    resolveId: {
+      filter: { id: /^[^.#/]/ },
+      handler(specifier, importer) {
+        if (!isBuiltin(specifier)) return null
+        const path = [importer ?? '']
+        for (const id of path) {
+          const next = this.getModuleInfo(id)?.importers.find((each) => !path.includes(each))
+          if (next !== undefined) path.push(next)
+        }
+        throw new Error(`A browser has no ${specifier}. It is imported by\n  ${path.join('\n  ')}`)
+      },
+    },
+  }
+}
+
+function addCodecs(): Plugin {
+  return {
+    name: 'add-codecs',
+    transform: {
+      filter: { id: /codecs\.browser\.ts$/ },
+      async handler(code, id) {
+        const empty = /^const FACTORIES\b.* = \{\}$/m
+        if (!empty.test(code)) throw new Error(`Expected an empty FACTORIES in ${id}`)
+        const source = await allCodecs()
+        return code.replace(empty, () => source)
+      },
+    },
+  }
+}
+
+/** The source of `FACTORIES`. Many versions of a message have the same codec, which they share. */
+async function allCodecs(): Promise<string> {
+  const names = new Map<string, string>()
+  const rows = (await messageSchemas()).map((schema) => {
+    const [min, max] = schema.validVersions
+    const factories = Array.from({ length: max + 1 }, (_, version) => {
+      if (version < min) return ''
+      const flexible = isFlexible(schema, version)
+      const { source, referenced } = codecSource(schema.fields, version, flexible)
+      const factory = `(runtime${referenced.length > 0 ? ', fields' : ''}) {${source}}`
+      if (!names.has(factory)) names.set(factory, `codec${names.size}`)
+      return names.get(factory)
+    })
+    return `${schema.name}: [${factories.join(', ')}]`
+  })
+  const functions = [...names].map(([factory, name]) => `function ${name}${factory}`)
+  return `${functions.join('\n')}\nconst FACTORIES = {${rows.join(',\n')}}`
+}
