@@ -212,6 +212,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   monitor: [...CORE, 'src/client'],
   'monitor/http': [...CORE, 'src/real', 'monitor'],
   observer: ['src/base', 'src/ports', 'broker/index.ts'],
+  'observer/messages': [...CORE, 'observer'],
   'observer/model': [],
   simulator: [...SIMULATOR, 'broker/index.ts', 'connect/index.ts'],
   'simulator/plan': ['src/base', 'simulator/invariants.ts'],

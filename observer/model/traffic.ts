@@ -61,10 +61,19 @@ export interface MessageState {
 export interface MessagePartition {
   /** `topic-partition`. */
   readonly id: string
-  /** The first records that it carries, or that a Produce response acknowledges. */
-  readonly records: readonly RecordCell[]
+  /** The first records that it carries, or that a Produce response acknowledges or rejects. */
+  readonly records: readonly CarriedRecord[]
   /** The number of records, including those that `records` omits. */
   readonly count: number
+  /** The name of this partition's error in a Produce, Fetch or ShareFetch response. */
+  readonly error?: string
+}
+
+export interface CarriedRecord extends RecordCell {
+  /** Set if a Fetch response tells a `read_committed` consumer to skip the record. */
+  readonly transaction?: 'aborted'
+  /** Set for a transaction marker. */
+  readonly marker?: 'commit' | 'abort'
 }
 
 /** A decoded message. */

@@ -24,7 +24,7 @@ import { SimCluster } from './sim-cluster.ts'
 import { TIME_FAULTS } from './time-faults.ts'
 import { openTransaction, convergenceProblem, healthProblem } from './cluster-health.ts'
 
-const ADMIN_MACHINE = 'harness'
+export const ADMIN_MACHINE = 'harness'
 /** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
 const IMMEDIATE: ReadonlySet<string> = new Set(['crash', 'power-cut', 'power-cut-all'])
 const OFFLINE: ReadonlySet<string> = new Set(['partition.offline', 'log-directory.offline'])

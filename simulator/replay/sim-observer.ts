@@ -4,6 +4,7 @@ import type { RunFeed } from '../../observer/run-feed.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
 import { PlanObserver } from './plan-observer.ts'
 import { nodeIdIn, SimNodes } from './sim-nodes.ts'
+import { SimTraffic } from './sim-traffic.ts'
 
 /**
  * Builds the frames and the feed of a simulated cluster. It reads the nodes between two scheduler
@@ -16,6 +17,7 @@ export class SimObserver {
   /** Set by the owner of Connect workers that are not part of the plan. */
   workers: (() => readonly WorkerState[]) | null = null
   readonly #nodes: SimNodes
+  readonly #traffic: SimTraffic
   readonly #observer: PlanObserver
 
   constructor(backend: SimBackend, feed: RunFeed) {
@@ -23,17 +25,24 @@ export class SimObserver {
     this.feed = feed
     this.#observer = new PlanObserver(backend, feed, { get: (name) => nodeIdIn(cluster, name) })
     this.#nodes = new SimNodes(cluster, this.#observer)
+    this.#traffic = new SimTraffic(cluster)
+    this.#traffic.onArrival = (flight) => this.onArrival?.(flight.toState())
     world.onEvent((event) => this.#observer.onEvent(event))
     world.afterStep(() => this.#observer.checkFaults())
   }
 
   frame(): Frame {
     const workers = this.workers?.() ?? []
-    return this.#observer.buildFrame(this.#nodes.sample(), { cuts: this.#nodes.cuts(), workers })
+    return this.#observer.buildFrame(this.#nodes.sample(), {
+      cuts: this.#nodes.cuts(),
+      workers,
+      clients: this.#traffic.clients(),
+      messages: this.#traffic.messages(),
+    })
   }
 
   /** Null if the message is no longer kept. */
-  inspect(_message: number): MessageDetail | null {
-    return null
+  inspect(message: number): MessageDetail | null {
+    return this.#traffic.inspect(message)
   }
 }

@@ -32,6 +32,10 @@ export class SimChannel {
     return this.server === null ? [this.client] : [this.client, this.server]
   }
 
+  receiverOf(pipe: SimPipe): SimConnection | null {
+    return pipe === this.toServer ? this.server : this.client
+  }
+
   isBetween(a: string, b: string): boolean {
     const { local, remote } = this.client
     return (local.host === a && remote.host === b) || (local.host === b && remote.host === a)

@@ -61,6 +61,11 @@ export class SimConnection implements Connection {
     return this.#state === 'closed'
   }
 
+  /** Whether data that arrives now can still reach the handler. */
+  get isReading(): boolean {
+    return this.#state !== 'closed' && this.#state !== 'closing'
+  }
+
   get incoming(): SimPipe {
     return this.#options.incoming
   }

@@ -6,7 +6,14 @@ import type { Address, Connection, ConnectionHandler, Listener, Network } from '
 import type { Scheduler } from './scheduler.ts'
 import { SimChannel } from './sim-channel.ts'
 import { type ConnectionSettings, SimConnection } from './sim-connection.ts'
-import { SimPipe, latencyFactor, type PipeItem, type SimHost, type SimLink } from './sim-pipe.ts'
+import {
+  SimPipe,
+  latencyFactor,
+  sizeOf,
+  type PipeItem,
+  type SimHost,
+  type SimLink,
+} from './sim-pipe.ts'
 import type { SimCpu } from './sim-cpu.ts'
 import { sampleLatencyUs, type Latency, type SimRandom } from './sim-random.ts'
 import type { Trace } from './trace.ts'
@@ -58,6 +65,8 @@ export class SimNetwork {
   readonly #vanished = new Map<string, SimConnection[]>()
   /** Observes all data as it arrives. It must not keep or modify the bytes. */
   onData: DataListener | null = null
+  /** Called for each new connection before it carries data, so that its pipes can be tapped. */
+  onConnect: ((channel: SimChannel) => void) | null = null
   #portNext = FIRST_FREE_PORT
   #outgoingPortNext = FIRST_OUTGOING_PORT
 
@@ -261,6 +270,7 @@ export class SimNetwork {
     channel = new SimChannel(toServer, toClient, client)
     if (!mount.lifetime.isAlive) return client
     this.#channels.add(channel)
+    this.onConnect?.(channel)
     toServer.send({ kind: 'open' })
     return client
   }
@@ -306,7 +316,7 @@ export class SimNetwork {
     const { scheduler } = this.#options
     const sender = addressName(from)
     const { host, port } = to
-    return new SimPipe({
+    const pipe: SimPipe = new SimPipe({
       scheduler,
       link: this.#link(from.host, host),
       latencyUs: this.#latencyUs,
@@ -317,6 +327,7 @@ export class SimNetwork {
           this.#traceData(host, bytes, sender, port)
           if (rest !== null) this.#traceData(host, rest, sender, port)
           this.onData?.(from, to, rest === null ? bytes : Buffer.concat([bytes, rest]))
+          pipe.tap?.onArrived(sizeOf(item), channel().receiverOf(pipe)?.isReading !== true)
         } else {
           this.#trace(host, `network.${item.kind}`, { from: sender, port })
         }
@@ -324,6 +335,7 @@ export class SimNetwork {
       },
       onLost: () => channel().reset(null),
     })
+    return pipe
   }
 
   readonly #latencyUs = (link: SimLink): number => {

@@ -16,6 +16,15 @@ export interface DataItem {
   readonly rest: Buffer | null
 }
 
+/** Observes the data of one pipe. It must not modify the bytes. */
+export interface PipeTap {
+  onSent(bytes: Buffer): void
+  /** The oldest bytes in flight have reached the host, where a closed end discards them. */
+  onArrived(sizeBytes: number, isDiscarded: boolean): void
+  /** All but the oldest `keptBytes` in flight are lost. Any data that is sent later is lost too. */
+  onDropped(keptBytes: number): void
+}
+
 export interface SimPipeOptions {
   readonly scheduler: Scheduler
   readonly link: SimLink
@@ -54,6 +63,7 @@ export class SimPipe {
   readonly link: SimLink
   /** Bytes sent but not yet delivered to the receiver's handler. */
   bufferedBytes = 0
+  tap: PipeTap | null = null
   readonly #options: SimPipeOptions
   readonly #items: InFlightItem[] = []
   #lastArrivalUs = 0
@@ -73,7 +83,17 @@ export class SimPipe {
     return this.#items.length === 0
   }
 
+  /** Whether a network partition, a host without power or `hold` keeps items from arriving. */
+  get isStopped(): boolean {
+    return this.#isHeld || isBlocked(this.link)
+  }
+
   send(item: PipeItem): void {
+    if (item.kind === 'data') this.tap?.onSent(item.bytes)
+    this.#enqueue(item)
+  }
+
+  #enqueue(item: PipeItem): void {
     if (this.#isBroken) return
     if (item.kind === 'data') {
       if (this.#isLosing) {
@@ -93,6 +113,7 @@ export class SimPipe {
       this.send({ kind: 'data', bytes: rest, rest: null })
       return
     }
+    this.tap?.onSent(rest)
     this.bufferedBytes += rest.length
     const atUs = this.#nextArrivalUs()
     if (atUs === first.atUs) first.item = { kind: 'data', bytes: first.item.bytes, rest }
@@ -102,6 +123,16 @@ export class SimPipe {
   /** The time until everything sent so far has arrived, assuming that the link stays up. */
   untilLastArrivalUs(): number {
     return Math.max(0, this.#lastArrivalUs - this.#options.scheduler.nowUs)
+  }
+
+  /** When the oldest `sizeBytes` in flight are due to have arrived. */
+  dueUs(sizeBytes: number): number {
+    let remaining = sizeBytes
+    for (const { item, atUs } of this.#items) {
+      if (item.kind === 'data') remaining -= sizeOf(item)
+      if (remaining <= 0) return atUs
+    }
+    return this.#lastArrivalUs
   }
 
   /** Delays all items until `release`. */
@@ -117,7 +148,7 @@ export class SimPipe {
   /** Resends the stalled items if the link is open again. Returns false if they must still wait. */
   resume(): boolean {
     if (!this.#isStalled) return true
-    if (this.#isStopped()) return false
+    if (this.isStopped) return false
     this.#isStalled = false
     this.#lastArrivalUs = 0
     for (const inFlight of this.#items) inFlight.atUs = this.#nextArrivalUs()
@@ -149,16 +180,15 @@ export class SimPipe {
     if (this.#arrival !== null) this.#options.scheduler.cancel(this.#arrival)
     this.#arrival = null
     this.#isLosing = false
+    let keptBytes = 0
     if (random !== null && first?.kind === 'data' && random.chance(500)) {
-      const bytes = first.bytes.subarray(0, random.below(first.bytes.length))
-      if (bytes.length > 0) this.send({ kind: 'data', bytes, rest: null })
+      keptBytes = random.below(first.bytes.length)
+      const bytes = first.bytes.subarray(0, keptBytes)
+      if (keptBytes > 0) this.#enqueue({ kind: 'data', bytes, rest: null })
     }
+    this.tap?.onDropped(keptBytes)
     this.send(RESET)
     this.#isBroken = true
-  }
-
-  #isStopped(): boolean {
-    return this.#isHeld || isBlocked(this.link)
   }
 
   #nextArrivalUs(): number {
@@ -178,7 +208,7 @@ export class SimPipe {
 
   readonly #arrive = (): void => {
     this.#arrival = null
-    if (this.#isStopped()) {
+    if (this.isStopped) {
       this.#isStalled = true
       this.#options.onStalled(this)
       return
