@@ -1,3 +1,4 @@
+import { firstError, type ErrorResult } from '../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
@@ -11,7 +12,6 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import type { TopicPlan } from '../plan/plan.ts'
 import type { MovedPartition } from '../plan/reassignment.ts'
 import { ClientLink } from '../workload/client-link.ts'
-import { errorOfCode } from '../workload/outcome.ts'
 
 const REQUEST_TIMEOUT_MS = 3000
 const RETRY_MS = 100
@@ -60,7 +60,7 @@ export class ClusterAdmin {
     this.#request(
       createTopicsApi,
       () => body,
-      (response) => response.topics[0]?.errorCode,
+      (response) => response.topics,
       done,
     )
   }
@@ -72,7 +72,7 @@ export class ClusterAdmin {
         ...(version >= 6 ? { topics: [{ name }] } : { topicNames: [name] }),
         timeoutMs: REQUEST_TIMEOUT_MS,
       }),
-      (response) => response.responses[0]?.errorCode,
+      (response) => response.responses,
       done,
     )
   }
@@ -86,7 +86,7 @@ export class ClusterAdmin {
     this.#request(
       createPartitionsApi,
       () => body,
-      (response) => response.results[0]?.errorCode,
+      (response) => response.results,
       done,
     )
   }
@@ -100,11 +100,7 @@ export class ClusterAdmin {
     this.#request(
       alterPartitionReassignmentsApi,
       () => ({ timeoutMs: REQUEST_TIMEOUT_MS, topics }),
-      ({ errorCode, responses }) =>
-        [
-          errorCode,
-          ...responses.flatMap(({ partitions }) => partitions.map((each) => each.errorCode)),
-        ].find((code) => code !== ErrorCode.NONE),
+      (response) => [response, ...response.responses.flatMap(({ partitions }) => partitions)],
       done,
     )
   }
@@ -118,7 +114,7 @@ export class ClusterAdmin {
     this.#request(
       incrementalAlterConfigsApi,
       () => body,
-      (response) => response.responses[0]?.errorCode,
+      (response) => response.responses,
       done,
     )
   }
@@ -128,7 +124,7 @@ export class ClusterAdmin {
     this.#request(
       electLeadersApi,
       () => body,
-      (response) => response.errorCode,
+      (response) => [response],
       done,
     )
   }
@@ -144,13 +140,14 @@ export class ClusterAdmin {
   #request<Req, Res>(
     api: Api<Req, Res>,
     body: (version: number) => Input<Req>,
-    codeOf: (response: Res) => number | undefined,
+    resultsOf: (response: Res) => readonly ErrorResult[],
     done: AdminDone,
   ): void {
     const call = { api, timeoutMs: REQUEST_TIMEOUT_MS, body }
     this.#link.request('any', 'main', call, (error, response) => {
       if (error !== null || response === null) return done(error)
-      done(errorOfCode(codeOf(response) ?? ErrorCode.NONE))
+      const rejected = resultsOf(response).filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
+      done(firstError(rejected.slice(0, 1)))
     })
   }
 }

@@ -54,8 +54,9 @@ export class SimBackend implements Backend {
   readonly #context: FaultContext
   readonly #actors = new Map<string, Actor>()
   readonly #begun = new Set<string>()
-  /** Undo functions of the active faults, oldest first. */
-  readonly #undos = new Set<() => void>()
+  /** The active faults by their undo functions, oldest first. */
+  readonly #undos = new Map<() => void, Fault>()
+  readonly #undone = new WeakSet<Fault>()
   readonly #revivals = new Map<string, number>()
   /** Nodes with a log directory or replica that stays offline until they restart. */
   readonly #withOffline = new Set<string>()
@@ -100,6 +101,21 @@ export class SimBackend implements Backend {
     return this.cluster.bootstrap
   }
 
+  get plan(): Plan {
+    return this.#context.plan
+  }
+
+  /** The names of the clients that are fault targets. */
+  get clients(): readonly string[] {
+    return [...this.#actors.keys()]
+  }
+
+  /** The faults that have an effect now and can be undone, oldest first. */
+  get activeFaults(): readonly FiredFault[] {
+    const active = new Set(this.#undos.values())
+    return this.fired.filter(({ row, isIdle }) => !isIdle && active.has(row))
+  }
+
   get isHealed(): boolean {
     return this.#isHealed
   }
@@ -116,6 +132,14 @@ export class SimBackend implements Backend {
   startClient(actor: Actor): void {
     this.#actors.set(actor.name, actor)
     actor.start(this.clientPorts(actor.name))
+  }
+
+  /** Ends a client's process and its faults. It is no longer a fault target. */
+  removeClient(name: string): void {
+    this.#actors.delete(name)
+    for (const { row, node } of this.activeFaults) if (node === name) this.undo(row)
+    const machine = this.world.node(name)
+    if (machine.isUp) machine.crash()
   }
 
   clientPorts(name: string): NodePorts {
@@ -140,9 +164,18 @@ export class SimBackend implements Backend {
     this.#fire(fault, false)
   }
 
+  /** Ends an injected fault now, on all of its targets. Does nothing if it has already ended. */
+  undo(fault: Fault): void {
+    for (const [undo, row] of [...this.#undos]) if (row === fault) undo()
+  }
+
+  isUndone(fault: Fault): boolean {
+    return this.#undone.has(fault)
+  }
+
   heal(): void {
     this.schedule.end()
-    for (const undo of this.#undos) undo()
+    for (const undo of this.#undos.keys()) undo()
     this.#undos.clear()
     this.world.network.healAll()
     for (const { name } of this.cluster.nodes) {
@@ -166,6 +199,11 @@ export class SimBackend implements Backend {
       if (!machine.isUp) this.#reviveClient(name)
     }
     this.#trace('cluster', 'fault.healed', {})
+  }
+
+  /** Lets new faults last, although the cluster has been healed. */
+  endHealing(): void {
+    this.#isHealed = false
   }
 
   pending(): Problem | null {
@@ -237,13 +275,15 @@ export class SimBackend implements Backend {
     return resolveTarget(target, metadataOf(this.cluster), clients)
   }
 
-  #undoLater({ kind, target, atMs, untilMs }: Fault, undos: readonly (() => void)[]): void {
+  #undoLater(fault: Fault, undos: readonly (() => void)[]): void {
+    const { kind, target, atMs, untilMs } = fault
     const undo = (): void => {
       if (!this.#undos.delete(undo)) return
+      this.#undone.add(fault)
       this.#trace('cluster', 'fault.undone', { fault: kind, target })
       for (const each of undos) each()
     }
-    this.#undos.add(undo)
+    this.#undos.set(undo, fault)
     if (untilMs === undefined) return
     this.world.scheduler.after((untilMs - atMs) * 1000, 'fault.undo', undo)
   }

@@ -47,33 +47,39 @@ interface Member {
 /** Starts, stops and restarts the simulated nodes of a plan. */
 export class SimCluster {
   readonly world: SimWorld
-  readonly nodes: readonly PlannedNode[]
+  /** The brokers that the plan has. */
   readonly bootstrap: readonly Address[]
   /** Views of the nodes that run, by node id. */
   readonly views = new Map<number, NodeView>()
   /** The same by name. */
   readonly viewsByName = new Map<string, NodeView>()
+  readonly #plan: ClusterPlan
+  #nodes: readonly PlannedNode[]
   readonly #members = new Map<string, Member>()
   readonly #startListeners: StartListener[] = []
   readonly #stopListeners: ((node: PlannedNode) => void)[] = []
 
   constructor(world: SimWorld, plan: ClusterPlan) {
     this.world = world
-    this.nodes = nodesOf(plan)
+    this.#plan = plan
+    this.#nodes = nodesOf(plan)
     const brokers = this.nodes.filter(({ isBroker }) => isBroker)
     this.bootstrap = brokers.map(({ name }) => ({ host: name, port: CLIENT_PORT }))
-    for (const planned of this.nodes) {
-      this.#members.set(planned.name, {
-        planned,
-        machine: world.node(planned.name),
-        properties: propertiesOf(planned, plan, this.nodes),
-        node: null,
-        lostDisk: false,
-        lostTail: false,
-        startFailure: null,
-        isEnding: false,
-      })
-    }
+    for (const planned of this.nodes) this.#addMember(planned)
+  }
+
+  /** In ID order. */
+  get nodes(): readonly PlannedNode[] {
+    return this.#nodes
+  }
+
+  /** Starts a new broker, with the next ID and the plan's properties. */
+  addBroker(): PlannedNode {
+    const brokers = this.nodes.filter(({ isBroker }) => isBroker).length + 1
+    this.#nodes = nodesOf({ ...this.#plan, brokers })
+    const planned = present(this.nodes[brokers - 1], 'the added broker')
+    this.#begin(this.#addMember(planned))
+    return planned
   }
 
   /** The listener is called for every incarnation, before it runs. */
@@ -198,6 +204,21 @@ export class SimCluster {
     const member = this.#member(name)
     member.lostDisk = true
     member.startFailure = null
+  }
+
+  #addMember(planned: PlannedNode): Member {
+    const member: Member = {
+      planned,
+      machine: this.world.node(planned.name),
+      properties: propertiesOf(planned, this.#plan, this.nodes),
+      node: null,
+      lostDisk: false,
+      lostTail: false,
+      startFailure: null,
+      isEnding: false,
+    }
+    this.#members.set(planned.name, member)
+    return member
   }
 
   #begin(member: Member): void {

@@ -57,7 +57,8 @@ export class PlanObserver {
     for (const index of this.#active) {
       const fault = fired[index] as FiredFault
       const endMs = fault.atMs + (fault.row.untilMs ?? Infinity) - fault.row.atMs
-      if (nowMs < endMs && !isHealed && !fault.isIdle) continue
+      const isUndone = isHealed || this.#backend.isUndone?.(fault.row) === true
+      if (nowMs < endMs && !isUndone && !fault.isIdle) continue
       this.#active.delete(index)
       // With real processes, a fault turns out to have no effect only after it has fired.
       const text = fault.isIdle ? describeFired(fault) : describeFaultEnd(fault)

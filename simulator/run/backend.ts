@@ -21,6 +21,8 @@ export interface Backend {
   /** Resolves the target, injects the fault and undoes it at `untilMs`. */
   inject(fault: Fault): void
   readonly fired: readonly FiredFault[]
+  /** Whether the fault has been undone, if the backend can do that before its `untilMs`. */
+  isUndone?(fault: Fault): boolean
   /** Undoes every fault and starts every node that is down. */
   heal(): void
   /** Whether `heal` has been called. */

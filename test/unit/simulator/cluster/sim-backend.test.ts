@@ -45,6 +45,30 @@ class BackendWorld {
 }
 
 describe('the simulated backend', () => {
+  it('adds a broker that registers and can host a replica', () => {
+    const fixture = new BackendWorld()
+    const { cluster, admin } = fixture.backend
+    expect(cluster.addBroker()).toMatchObject({ name: 'b4', nodeId: 4 })
+    fixture.settle()
+    admin.reassign([{ topic: 't', partition: 0, replicas: [4, 1] }], () => undefined)
+    fixture.world.runFor(500)
+    fixture.settle()
+    expect(fixture.image().partition('t', 0)!.isr.toSorted()).toEqual([1, 4])
+    expect(cluster.nodes.map(({ name }) => name).join()).toBe('b1,b2,b3,b4,c1,c2,c3')
+  })
+
+  it('undoes one fault and leaves the others', () => {
+    const fixture = new BackendWorld()
+    const { backend } = fixture
+    fixture.inject('crash', 'b1')
+    fixture.inject('crash', 'b2')
+    const { row } = backend.activeFaults[0]!
+    backend.undo(row)
+    expect(backend.isUndone(row)).toBe(true)
+    expect(backend.activeFaults.map(({ node }) => node)).toEqual(['b2'])
+    expect(['b1', 'b2'].map((name) => backend.cluster.isRunning(name))).toEqual([true, false])
+  })
+
   it('resolves a target when the fault fires', () => {
     const fixture = new BackendWorld()
     const { leader, replicas } = fixture.image().partition('t', 0)!
