@@ -2,17 +2,41 @@ import type { LessonSummary } from '../observer/model/lesson-state.ts'
 import { ConfigError } from '../src/base/errors.ts'
 import { didYouMean } from '../src/base/nearest-name.ts'
 import type { Lesson } from './api/lesson.ts'
+import { acksLesson } from './acks.ts'
+import { compactionLesson } from './compaction.ts'
+import { connectLesson } from './connect.ts'
+import { deliveryLesson } from './delivery.ts'
+import { failoverLesson } from './failover.ts'
+import { groupsLesson } from './groups.ts'
+import { idempotenceLesson } from './idempotence.ts'
+import { isrLesson } from './isr.ts'
+import { keysLesson } from './keys.ts'
+import { lagLesson } from './lag.ts'
+import { offsetsLesson } from './offsets.ts'
+import { transactionsLesson } from './transactions.ts'
 
 /**
  * The lessons in teaching order. A page also loads this file, so a lesson that needs Node has only
  * its summary here.
  */
 export const LESSONS: readonly (Lesson | LessonSummary)[] = [
+  keysLesson,
+  acksLesson,
+  isrLesson,
+  failoverLesson,
+  groupsLesson,
+  offsetsLesson,
+  lagLesson,
+  idempotenceLesson,
+  transactionsLesson,
+  deliveryLesson,
+  compactionLesson,
   {
     name: 'schemas',
     title: 'Schema evolution',
     summary: 'Which schema changes the registry accepts, and who upgrades first',
   },
+  connectLesson,
   {
     name: 'windows',
     title: 'Windows and commits',

@@ -1,85 +1,100 @@
-import type { Round } from './runner/lesson.ts'
-import { count, list } from './api/phrases.ts'
-import type { LessonEnvironment } from './runner/environment.ts'
+import { count, defineLesson, list, type LessonEnvironment } from './index.ts'
 
-const NAME = 'order-generator'
-const TOPIC = 'orders'
-const TASKS = 4
+const NAME = 'counter'
+const TOPIC = 'numbers'
 const CRASHING_WORKER = 2
+const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
+const TRANSFORMS = 'org.apache.kafka.connect.transforms'
+/** Task N counts in partition N. The transforms reduce each record to that number. */
 const CONFIG = {
-  'connector.class': 'io.confluent.kafka.connect.datagen.DatagenConnector',
-  'tasks.max': String(TASKS),
-  'kafka.topic': TOPIC,
-  quickstart: 'orders',
-  'max.interval': '2000',
+  'connector.class': 'org.apache.kafka.connect.tools.SchemaSourceConnector',
+  'num.messages': '1000000',
+  'key.converter': STRING_CONVERTER,
+  'value.converter': STRING_CONVERTER,
+  transforms: 'copy,key,value',
+  'transforms.copy.type': `${TRANSFORMS}.ValueToKey`,
+  'transforms.copy.fields': 'seqno',
+  'transforms.key.type': `${TRANSFORMS}.ExtractField$Key`,
+  'transforms.key.field': 'seqno',
+  'transforms.value.type': `${TRANSFORMS}.ExtractField$Value`,
+  'transforms.value.field': 'seqno',
 }
+const TASKS = {
+  choices: ['0 tasks', '1 task', '2 tasks', '4 tasks'],
+  view: ['flow', TOPIC],
+} as const
 
-/** The task IDs of each running worker, by worker number. */
+/** The IDs of the running tasks of each running worker, by worker number. */
 type Placement = ReadonlyMap<number, readonly number[]>
 
-export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
-  await env.createTopic(TOPIC)
-  await env.change(env.k.connect.request('PUT', `connectors/${NAME}/config`, CONFIG))
-  await settledTasks(env, 'the tasks to start')
-  return [
-    {
-      context:
-        'Kafka Connect moves data between Kafka and other systems. A connector splits its work into tasks, and a group of workers runs them. Here two workers share four tasks that generate orders. Worker 2 will crash.',
-      question: 'How many tasks are running after its session has timed out?',
-      choices: ['0 tasks', '2 tasks', '4 tasks'],
-      action: 'Kill worker 2',
-      view: ['connect'],
-      explanation:
-        'Configs and source offsets are stored in Kafka topics, so any worker can resume a task from its last committed offset. Records after that offset may be repeated. By default Connect first waits five minutes for the worker to return; here `scheduled.rebalance.max.delay.ms` is 0.',
-      act: async () => {
-        await env.k.connect.worker(CRASHING_WORKER).kill()
-        const placement = await settledTasks(env, 'the session timeout and the rebalance')
-        const running = [...placement.values()].flat()
-        return { answer: count(running.length, 'task'), facts: describe(placement) }
+export const connectLesson = defineLesson({
+  name: 'connect',
+  title: 'Losing a Connect worker',
+  summary: 'How the tasks of a connector move between workers',
+  settings: { connector: { 'tasks.max': ['4', '2'], topic: TOPIC, throughput: '1' } },
+  cluster: { connectWorkers: 2 },
+  async prepare(env, settings) {
+    const tasks = Number(settings.connector['tasks.max'])
+    await env.createTopic(TOPIC, { partitions: tasks, replicas: 1 })
+    await env.during('the connector to be created', () =>
+      env.connect.putConnector(NAME, { ...CONFIG, ...settings.connector }),
+    )
+    await settledTasks(env, tasks, 'the tasks to start')
+    return [
+      {
+        ...TASKS,
+        context: `Kafka Connect moves data between Kafka and other systems. A connector splits its work into tasks, and a group of workers runs them. Here two workers share ${tasks} tasks, each of which writes consecutive numbers to its own partition. Worker 2 will crash.`,
+        question: 'How many tasks are running after its session has timed out?',
+        action: 'Kill worker 2',
+        explanation:
+          'Configs and source offsets are stored in Kafka topics, so any worker can resume a task from its last committed offset. Records after that offset may be repeated. By default Connect first waits five minutes for the worker to return; here `scheduled.rebalance.max.delay.ms` is 0.',
+        act: async () => {
+          await env.connect.killWorker(CRASHING_WORKER)
+          const placement = await settledTasks(env, tasks, 'the session timeout and the rebalance')
+          const running = [...placement.values()].flat()
+          return { answer: count(running.length, 'task'), facts: describe(placement) }
+        },
       },
-    },
-    {
-      context: 'Worker 2 will start again and rejoin the group.',
-      question: 'How many tasks does worker 2 get?',
-      choices: ['0 tasks', '2 tasks', '4 tasks'],
-      action: 'Start worker 2',
-      view: ['connect'],
-      explanation:
-        'Connect rebalances incrementally. It stops only the tasks that have to move to even out the load, and the other tasks keep running.',
-      act: async () => {
-        await env.during('worker 2 to start', () =>
-          env.change(env.k.connect.worker(CRASHING_WORKER).start()),
-        )
-        const placement = await settledTasks(env, 'the rebalance')
-        const own = placement.get(CRASHING_WORKER) ?? []
-        return { answer: count(own.length, 'task'), facts: describe(placement) }
+      {
+        ...TASKS,
+        context: 'Worker 2 will start again and rejoin the group.',
+        question: 'How many tasks does worker 2 get?',
+        action: 'Start worker 2',
+        explanation:
+          'Connect rebalances incrementally. It stops only the tasks that have to move to even out the load, and the other tasks keep running.',
+        act: async () => {
+          await env.during('worker 2 to start', () => env.connect.startWorker(CRASHING_WORKER))
+          const placement = await settledTasks(env, tasks, 'the rebalance')
+          const own = placement.get(CRASHING_WORKER) ?? []
+          return { answer: count(own.length, 'task'), facts: describe(placement) }
+        },
       },
-    },
-  ]
-}
+    ]
+  },
+})
 
 /** Waits until every task is running or has failed on a live worker, and the load is even. */
-function settledTasks(env: LessonEnvironment, what: string): Promise<Placement> {
-  return env.until(what, async () => {
-    const workers = env.k.connect.workers.filter((each) => each.isRunning && !each.isPaused)
-    if (workers.length === 0) return new Map()
-    const addresses = workers.map(({ number, url }) => ({ number, address: new URL(url).host }))
-    // The status is missing until the connector has started, and during some rebalances.
-    const status = await env.k.connect.status(NAME).catch(() => null)
-    const assigned = addresses.map(({ number, address }) => ({
-      number,
-      tasks:
-        status?.tasks.filter((task) => task.worker_id === address && task.state !== 'UNASSIGNED') ??
-        [],
-    }))
-    if (assigned.some(({ tasks }) => tasks.length !== TASKS / workers.length)) return null
-    return new Map(
-      assigned.map(({ number, tasks }) => [
+async function settledTasks(
+  env: LessonEnvironment,
+  total: number,
+  what: string,
+): Promise<Placement> {
+  const placement = await env.until(what, async (): Promise<Placement | null> => {
+    const workers = env.connect.runningWorkers()
+    const tasks = (await env.connect.tasks(NAME)) ?? []
+    const result = new Map<number, readonly number[]>()
+    for (const number of workers) {
+      const own = tasks.filter(({ worker, state }) => worker === number && state !== 'UNASSIGNED')
+      if (own.length !== total / workers.length) return null
+      result.set(
         number,
-        tasks.filter(({ state }) => state === 'RUNNING').map(({ id }) => id),
-      ]),
-    )
+        own.filter(({ state }) => state === 'RUNNING').map(({ id }) => id),
+      )
+    }
+    return result
   })
+  await env.step('The rebalance is complete')
+  return placement
 }
 
 function describe(placement: Placement): readonly string[] {

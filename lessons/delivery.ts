@@ -1,127 +1,171 @@
-import type { Consumer, KafkaMessage, Producer } from 'kafkajs'
-import type { Observation } from '../observer/model/lesson-state.ts'
-import { evictMembers } from './runner/cleanup.ts'
-import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './api/phrases.ts'
-import type { LessonEnvironment } from './runner/environment.ts'
+import type { Consumer, IsolationLevel, Producer } from '../src/client/index.ts'
+import { keyed } from './api/records.ts'
+import {
+  count,
+  defineLesson,
+  list,
+  type Configs,
+  type LessonEnvironment,
+  type LessonRecord,
+  type Observation,
+  type Round,
+} from './index.ts'
 
 const INPUT = 'payments'
-const FATAL_PAYMENT = 'payment-3'
+const OUTPUT = 'receipts'
+const GROUP = 'billing'
+const PAYMENTS = keyed('pay', 1, 3, 'payment')
+const FATAL_PAYMENT = 'pay-2'
+const FIRST = 'app-1'
+const SECOND = 'app-2'
 
-/** Names the consumer group and its topic of receipts. */
 type Guarantee = 'at-most-once' | 'at-least-once' | 'exactly-once'
 
 interface Application {
   readonly guarantee: Guarantee
-  readonly consumer: Consumer
-  readonly producer: Producer
+  readonly consumerConfigs: Configs
+  readonly producerConfigs: Configs
 }
 
-export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
-  await env.createTopic(INPUT)
-  await env.produce(INPUT, numbered('payment', 1, 5))
-  const round = (guarantee: Guarantee, context: string, explanation: string): Round => ({
-    context,
-    explanation,
-    question: `How many receipts does \`${FATAL_PAYMENT}\` get?`,
-    choices: ['0 receipts', '1 receipt', '2 receipts'],
-    action: 'Run, crash and restart',
-    view: ['topics', INPUT],
-    resultView: ['topics', guarantee],
-    act: () => runWithCrash(env, guarantee),
+export const deliveryLesson = defineLesson({
+  name: 'delivery',
+  title: 'Delivery guarantees',
+  summary: 'At most once, at least once and exactly once across a crash',
+  settings: {
+    'receipt reader': { 'isolation.level': ['read_committed', 'read_uncommitted'] },
+    apps: { 'group.id': GROUP, 'enable.auto.commit': 'false', 'auto.offset.reset': 'earliest' },
+    'apps in round 3': { 'transactional.id': 'billing' },
+  },
+  async prepare(env, settings) {
+    await env.createTopic(INPUT, { replicas: 1 })
+    await env.createTopic(OUTPUT, { replicas: 1 })
+    await env.send(env.client('till').producer(), INPUT, PAYMENTS)
+    const isolation = settings['receipt reader']['isolation.level']
+    const round = (guarantee: Guarantee, context: string, explanation: string): Round => ({
+      context,
+      explanation,
+      question: `How many receipts does \`${FATAL_PAYMENT}\` get?`,
+      choices: ['0 receipts', '1 receipt', '2 receipts'],
+      action: 'Run, crash and restart',
+      view: ['flow', OUTPUT],
+      act: async () => {
+        if (guarantee !== 'at-most-once') await startOver(env)
+        const producerConfigs = guarantee === 'exactly-once' ? settings['apps in round 3'] : {}
+        const app = { guarantee, consumerConfigs: settings.apps, producerConfigs }
+        return countReceipts(env, isolation, await runWithCrash(env, app))
+      },
+    })
+    return [
+      round(
+        'at-most-once',
+        'An application reads three payments. For each, it first commits the offset and then writes a receipt to another topic. At `pay-2`, the instance `app-1` crashes between the two steps, and `app-2` takes over.',
+        'This is at-most-once delivery. The new instance resumes at the committed offset, so a record that was committed but not processed is skipped.',
+      ),
+      round(
+        'at-least-once',
+        'The application will start over with an empty `receipts` topic, and swap the steps: it first writes the receipt and then commits the offset. Again `app-1` crashes between them at `pay-2`.',
+        'This is at-least-once delivery. The new instance repeats every record that was processed but not committed. Nothing is lost, but the processing must tolerate duplicates.',
+      ),
+      round(
+        'exactly-once',
+        `The application will start over once more, and write each receipt and its offset in one transaction. At \`pay-2\`, \`app-1\` crashes before the commit. The receipts are read with \`${isolation}\`.`,
+        'The new instance uses the same transactional ID, which aborts the open transaction. A `read_committed` consumer skips the aborted receipt, which makes this exactly-once processing; a `read_uncommitted` consumer still sees it. The guarantee covers Kafka topics, not side effects such as sending an email.',
+      ),
+    ]
+  },
+})
+
+async function startOver(env: LessonEnvironment): Promise<void> {
+  await env.during('the previous run to be removed', async () => {
+    await env.client(SECOND).stop()
+    await env.admin.groups.delete(GROUP)
+    await env.createTopic(OUTPUT, { replicas: 1 })
   })
-  return [
-    round(
-      'at-most-once',
-      'An application reads five payments. For each, it first commits the offset and then writes a receipt to another topic. At `payment-3` it crashes between the two steps, and a new instance takes over.',
-      'This is at-most-once delivery. The new instance resumes after the committed offset, so a record that was committed but not processed is skipped.',
-    ),
-    round(
-      'at-least-once',
-      'The second application swaps the steps: it first writes the receipt and then commits the offset. It also crashes between them at `payment-3`.',
-      'This is at-least-once delivery. The new instance repeats every record that was processed but not committed. Nothing is lost, but the processing must tolerate duplicates.',
-    ),
-    round(
-      'exactly-once',
-      'The third application writes the receipt and the offset in one transaction. At `payment-3` it crashes before the commit. Receipts are read with `read_committed`.',
-      'This is exactly-once processing. The new instance uses the same transactional ID, which aborts the open transaction, so the first receipt does not count. The guarantee covers Kafka topics, not side effects such as sending an email.',
-    ),
-  ]
 }
 
-async function runWithCrash(env: LessonEnvironment, guarantee: Guarantee): Promise<Observation> {
-  await env.createTopic(guarantee)
-  let hasCrashed = false
-  await startInstance(env, guarantee, () => (hasCrashed = true))
-  await env.until(`the crash at ${FATAL_PAYMENT}`, () => hasCrashed)
-  await evictMembers(env.k, guarantee)
-  const resumed = await startInstance(env, guarantee, null)
-  await env.caughtUp(guarantee, INPUT)
-  await env.until('the last receipt', () => resumed.isIdle)
-  await env.partition(guarantee, 'the last receipt', ({ log }) => log.lastStable === log.end)
-  const receipts = (await env.k.read(guarantee)).map(({ key }) => key)
-  const written = await env.k.read(guarantee, { isolation: 'read_uncommitted' })
-  const aborted = written.length - receipts.length
+/** Returns the payments that the second instance processed. */
+async function runWithCrash(env: LessonEnvironment, app: Application): Promise<readonly string[]> {
+  const first = env.client(FIRST)
+  await startInstance(env, FIRST, app)
+  await env.until(`the crash at ${FATAL_PAYMENT}`, () => !first.isRunning)
+  await env.step(`${SECOND} takes over`)
+  // This spares the student the wait for the session timeout.
+  for (const { memberId } of (await env.admin.groups.describe(GROUP)).members) {
+    await env.admin.groups.removeMember(GROUP, memberId, 'the consumer was killed')
+  }
+  const processed = await startInstance(env, SECOND, app)
+  await env.until('the last receipt', () => processed.at(-1) === PAYMENTS.at(-1)?.key)
+  await env.partition(OUTPUT, 'the last receipt', ({ log }) => log.lastStable === log.end)
+  return processed
+}
+
+async function countReceipts(
+  env: LessonEnvironment,
+  isolation: IsolationLevel,
+  resumed: readonly string[],
+): Promise<Observation> {
+  const [committed, written] = await Promise.all([
+    env.read(OUTPUT, 'read_committed'),
+    env.read(OUTPUT, 'read_uncommitted'),
+  ])
+  const receipts = (isolation === 'read_committed' ? committed : written).map(({ key }) => key)
+  const aborted = written.length - committed.length
   return {
     answer: count(receipts.filter((key) => key === FATAL_PAYMENT).length, 'receipt'),
     facts: [
-      `The new instance resumed at ${resumed.payments[0] ?? 'the end'}.`,
-      `Receipts: ${list(receipts)}`,
-      ...(aborted > 0 ? [`The log also holds ${count(aborted, 'aborted receipt')}.`] : []),
+      `\`${SECOND}\` resumed at \`${resumed[0]}\`.`,
+      `Receipts read with \`${isolation}\`: ${list(receipts)}`,
+      ...(aborted > 0 ? [`The log holds ${count(aborted, 'aborted receipt')}.`] : []),
     ],
   }
 }
 
-/** With `onCrash`, the instance is killed halfway through the fatal payment. */
+/** Returns a growing list of the finished payments. The first instance crashes halfway through one. */
 async function startInstance(
   env: LessonEnvironment,
-  guarantee: Guarantee,
-  onCrash: (() => void) | null,
-): Promise<{ readonly payments: readonly string[]; readonly isIdle: boolean }> {
-  const client = env.client(onCrash === null ? 'new-instance' : 'first-instance')
-  const instance = { payments: [] as string[], isIdle: true }
-  await env.during('the application to start', async () => {
-    const isTransactional = guarantee === 'exactly-once'
-    const producer = await client.producer(isTransactional ? { transactionalId: 'receipts' } : {})
-    const onRecord = async (record: KafkaMessage, consumer: Consumer): Promise<void> => {
-      instance.isIdle = false
-      instance.payments.push(String(record.value))
-      const finish = await beginPayment({ guarantee, consumer, producer }, record)
-      if (onCrash !== null && String(record.value) === FATAL_PAYMENT) {
-        client.kill()
-        onCrash()
-        // A crashed process never returns to kafkajs.
-        await new Promise(() => undefined)
-      }
-      await finish()
-      instance.isIdle = true
+  name: string,
+  { guarantee, consumerConfigs, producerConfigs }: Application,
+): Promise<readonly string[]> {
+  const client = env.client(name)
+  const producer = client.producer(producerConfigs)
+  if (guarantee === 'exactly-once') {
+    await env.during(`${name} to start`, () => producer.initTransactions())
+  }
+  const processed: string[] = []
+  const onRecord = async (payment: LessonRecord, consumer: Consumer): Promise<void> => {
+    const finish = await beginPayment(guarantee, consumer, producer, payment)
+    if (name === FIRST && payment.key === FATAL_PAYMENT) {
+      await env.step(`${name} is halfway through ${FATAL_PAYMENT}`)
+      return client.kill()
     }
-    await client.consumer({ group: guarantee, topic: INPUT, autoCommit: false, onRecord })
-  })
-  return instance
+    await finish()
+    processed.push(String(payment.key))
+  }
+  client.consume(INPUT, consumerConfigs, { onRecord })
+  return processed
 }
 
 /** Performs the first step of processing a payment, and returns the second. */
 async function beginPayment(
-  { guarantee, consumer, producer }: Application,
-  { value, offset }: KafkaMessage,
+  guarantee: Guarantee,
+  consumer: Consumer,
+  producer: Producer,
+  { key, partition, offset }: LessonRecord,
 ): Promise<() => Promise<unknown>> {
-  const receipt = { topic: guarantee, messages: [{ key: value, value: 'receipt' }] }
-  const next = { partition: 0, offset: String(Number(offset) + 1) }
-  const commit = (): Promise<void> => consumer.commitOffsets([{ topic: INPUT, ...next }])
+  const offsets = [{ topic: INPUT, partition, offset: offset + 1 }]
+  const commit = (): Promise<void> => consumer.commitSync(offsets)
+  const write = (): Promise<unknown> => producer.send({ topic: OUTPUT, key, value: 'receipt' })
   switch (guarantee) {
     case 'at-most-once':
       await commit()
-      return () => producer.send(receipt)
+      return write
     case 'at-least-once':
-      await producer.send(receipt)
+      await write()
       return commit
-    case 'exactly-once': {
-      const transaction = await producer.transaction()
-      await transaction.send(receipt)
-      const topics = [{ topic: INPUT, partitions: [next] }]
-      await transaction.sendOffsets({ consumerGroupId: guarantee, topics })
-      return () => transaction.commit()
-    }
+    case 'exactly-once':
+      producer.beginTransaction()
+      await write()
+      await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
+      return () => producer.commitTransaction()
   }
 }

@@ -1,74 +1,89 @@
-import type { Transaction } from 'kafkajs'
-import type { Observation } from '../observer/model/lesson-state.ts'
-import type { Round } from './runner/lesson.ts'
-import { count, list, numbered } from './api/phrases.ts'
-import type { LessonEnvironment } from './runner/environment.ts'
+import { KafkaError, type Producer } from '../src/client/index.ts'
+import { keyed } from './api/records.ts'
+import { count, defineLesson, list, type Observation } from './index.ts'
 
 const TOPIC = 'payments'
-/** The default `transaction.max.timeout.ms`, because the transaction stays open between rounds. */
-const TRANSACTION_TIMEOUT_MS = 900_000
-const VISIBLE = {
-  question: 'How many records can a `read_committed` consumer read?',
-  choices: ['1 record', '2 records', '4 records'],
-  view: ['cluster', TOPIC],
-} as const
 
-export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
-  await env.createTopic(TOPIC)
-  await env.produce(TOPIC, ['plain-1'])
-  const producer = await env.client('checkout').producer({
-    transactionalId: 'checkout',
-    transactionTimeout: TRANSACTION_TIMEOUT_MS,
-  })
-  let transaction: Transaction | undefined
-  return [
-    {
-      ...VISIBLE,
-      context:
-        'The records of a transaction become visible together or not at all. The topic has one ordinary record. A transaction will add two records and stay open, and then another producer adds a second ordinary record.',
-      action: 'Send three records',
-      explanation:
-        'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers.',
-      act: async () => {
-        await env.during('the transactional records to be acknowledged', async () => {
-          transaction = await producer.transaction()
-          const messages = numbered('transactional', 1, 2).map((value) => ({ value }))
-          await transaction.send({ topic: TOPIC, messages })
-        })
-        await env.produce(TOPIC, ['plain-2'])
-        await env.partition(
-          TOPIC,
-          'the records to be replicated',
-          ({ log }) => log.highWatermark === log.end && log.end >= 4,
-        )
-        return compareIsolationLevels(env)
-      },
+export const transactionsLesson = defineLesson({
+  name: 'transactions',
+  title: 'Transactions',
+  summary: 'How the last stable offset holds back read_committed consumers',
+  settings: {
+    'audit-1': {
+      'isolation.level': ['read_committed', 'read_uncommitted'],
+      'auto.offset.reset': 'earliest',
     },
-    {
-      ...VISIBLE,
-      context: 'The producer will now abort the transaction.',
-      action: 'Abort the transaction',
-      explanation:
-        'An abort deletes nothing. The coordinator appends a marker, which takes one offset, and the last stable offset moves on. A `read_committed` consumer skips the aborted records, but a `read_uncommitted` consumer receives them.',
-      act: async () => {
-        await env.during('the abort', async () => transaction?.abort())
-        await env.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
-        return compareIsolationLevels(env)
+    // The longest timeout that brokers allow, because the transaction stays open between rounds.
+    checkout: { 'transactional.id': 'checkout', 'transaction.timeout.ms': '900000' },
+  },
+  async prepare(env, settings) {
+    await env.createTopic(TOPIC, { replicas: 1 })
+    const till = env.client('till').producer()
+    const checkout = env.client('checkout').producer(settings.checkout)
+    const configs = { ...settings['audit-1'], 'group.id': 'audit', 'enable.auto.commit': 'false' }
+    const audit = env.client('audit-1').consume(TOPIC, configs)
+    await Promise.all([
+      env.send(till, TOPIC, keyed('cash', 1, 1, 'payment')),
+      env.during('the producer to start', () => checkout.initTransactions()),
+    ])
+    await env.caughtUp(audit)
+    const isolation = `\`isolation.level=${configs['isolation.level']}\``
+    const prompt = {
+      question: 'How many records has `audit-1` received in total afterwards?',
+      choices: ['1 record', '2 records', '4 records'],
+      view: ['flow', TOPIC],
+    } as const
+    const observe = async (notes: readonly string[] = []): Promise<Observation> => {
+      await env.caughtUp(audit)
+      const { log } = await env.partition(TOPIC)
+      return {
+        answer: count(audit.records.length, 'record'),
+        facts: [
+          ...notes,
+          `The last stable offset is ${log.lastStable}, and the high watermark is ${log.highWatermark}.`,
+          `Received with ${isolation}: ${list(audit.records.map(({ key }) => key))}`,
+        ],
+      }
+    }
+    return [
+      {
+        ...prompt,
+        context: `The records of a transaction are committed together or not at all. The consumer \`audit-1\` has ${isolation}, and has received the ordinary record \`cash-1\`. \`checkout\` will add two records in a transaction that stays open, and then \`till\` adds the ordinary record \`cash-2\`.`,
+        action: 'Send three records',
+        explanation:
+          'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers. A `read_uncommitted` consumer, which is the default, reads up to the high watermark.',
+        act: async () => {
+          checkout.beginTransaction()
+          await env.send(checkout, TOPIC, keyed('txn', 1, 2, 'payment'))
+          await env.step('The transaction stays open, and till sends cash-2')
+          await env.send(till, TOPIC, keyed('cash', 2, 2, 'payment'))
+          return observe()
+        },
       },
-    },
-  ]
-}
+      {
+        ...prompt,
+        context: '`checkout` will now abort the transaction.',
+        action: 'Abort the transaction',
+        explanation:
+          'An abort deletes nothing. The coordinator appends a marker, which takes one offset, and the last stable offset moves on. A `read_committed` consumer fetches the aborted records and discards them, but a `read_uncommitted` consumer processes them like any others.',
+        act: async () => {
+          const notes = await env.during('the abort', () => abort(checkout))
+          await env.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
+          return observe(notes)
+        },
+      },
+    ]
+  },
+})
 
-async function compareIsolationLevels(env: LessonEnvironment): Promise<Observation> {
-  const { log } = await env.partition(TOPIC)
-  const committed = await env.k.read(TOPIC, { isolation: 'read_committed' })
-  const all = await env.k.read(TOPIC, { isolation: 'read_uncommitted' })
-  return {
-    answer: count(committed.length, 'record'),
-    facts: [
-      `The last stable offset is ${log.lastStable}, and the high watermark is ${log.highWatermark}.`,
-      `\`read_committed\`: ${list(committed.map(({ value }) => value))}`,
-      `\`read_uncommitted\`: ${list(all.map(({ value }) => value))}`,
-    ],
+/** The coordinator fences the producer if the student stays longer than the transaction timeout. */
+async function abort(checkout: Producer): Promise<readonly string[]> {
+  try {
+    await checkout.abortTransaction()
+    return []
+  } catch (error) {
+    const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']
+    if (!(error instanceof KafkaError && fenced.includes(error.code))) throw error
+    return ['The transaction had timed out, so the coordinator had already aborted it.']
   }
 }

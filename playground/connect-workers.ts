@@ -3,6 +3,7 @@ import {
   RequestError,
   startDistributed,
   type AnyPlugin,
+  type ConnectorReport,
   type DistributedWorker,
   type Herder,
   type Properties,
@@ -88,6 +89,20 @@ export class ConnectWorkers {
   remove(name: string): void {
     this.errors.delete(name)
     this.#changes.set(name, null)
+  }
+
+  /** Whether a `put` or `remove` of this connector is still pending. */
+  isChanging(name: string): boolean {
+    return this.#changes.has(name)
+  }
+
+  /** The connector's status according to the first running worker that has one. */
+  report(name: string): ConnectorReport | null {
+    const reports = this.states().flatMap(({ id, process }) => {
+      const herder = process === 'running' ? this.#workers.get(id)?.herder : undefined
+      return (herder && reportOf(herder, name)) ?? []
+    })
+    return reports[0] ?? null
   }
 
   /** A worker's tasks are those that are running on it, according to its own status store. */

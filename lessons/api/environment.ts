@@ -13,7 +13,7 @@ import {
   type LessonNode,
   type NodeAction,
 } from './host.ts'
-import { LessonClient } from './lesson-client.ts'
+import { LessonClient, type RunningConsumer } from './lesson-client.ts'
 import { list } from './phrases.ts'
 import { readPartitions, type LessonRecord, type NewRecord } from './records.ts'
 import type { Configs } from './settings.ts'
@@ -243,6 +243,22 @@ export class LessonEnvironment {
     return this.partition(topic, 'the followers to catch up', ({ log, logs, isr }) =>
       [...logs].every(([id, own]) => isr.includes(id) && own.highWatermark === log.end),
     )
+  }
+
+  /** Waits until the consumer has an assignment, and has polled all that it can read from it. */
+  async caughtUp({ consumer }: RunningConsumer): Promise<void> {
+    await this.until('the consumer to catch up', async () => {
+      const assigned = consumer.assignment()
+      if (assigned.length === 0) return false
+      const isCommitted = consumer.config.string('isolation.level') === 'read_committed'
+      const positions = assigned.map((each) => consumer.knownPosition(each) ?? -1)
+      for (const [index, { topic, partition }] of assigned.entries()) {
+        const log = (await this.partitions(topic))[partition]?.log
+        const end = (isCommitted ? log?.lastStable : log?.highWatermark) ?? Infinity
+        if ((positions[index] ?? -1) < end) return false
+      }
+      return true
+    })
   }
 
   /** The latest events of this kind since the lesson began, oldest first. */

@@ -1,5 +1,6 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Consumer, ConsumerRecord } from '../../src/client/index.ts'
+import { numbered } from './phrases.ts'
 
 const POLL_MS = 100
 
@@ -21,6 +22,16 @@ export interface LessonRecord {
   readonly value: string | null
   readonly keyBytes: Buffer | null
   readonly valueBytes: Buffer | null
+}
+
+/** `keyed('ord', 2, 3)` is two records with the keys "ord-2" and "ord-3". */
+export function keyed(
+  prefix: string,
+  first: number,
+  last: number,
+  value = 'order',
+): readonly NewRecord[] {
+  return numbered(prefix, first, last).map((key) => ({ key, value }))
 }
 
 export function decodeRecord(record: ConsumerRecord): LessonRecord {

@@ -42,6 +42,7 @@ interface Member {
   isEnding: boolean
   /** Whether the last incarnation completed a controlled shutdown. */
   hasShutDown?: boolean
+  isReady?: boolean
 }
 
 /** Starts, stops and restarts the simulated nodes of a plan. */
@@ -142,6 +143,16 @@ export class SimCluster {
     return this.#member(name).hasShutDown === true
   }
 
+  /** Whether the running incarnation has completed its start. */
+  isReady(name: string): boolean {
+    return this.isRunning(name) && this.#member(name).isReady === true
+  }
+
+  /** Compacts the logs of a running node now. */
+  compact(name: string, done: () => void): void {
+    this.#member(name).node?.compact(done)
+  }
+
   view(name: string): NodeView | null {
     return this.viewsByName.get(name) ?? null
   }
@@ -225,13 +236,14 @@ export class SimCluster {
     const { planned, machine, properties } = member
     member.isEnding = false
     member.hasShutDown = false
+    member.isReady = false
     let node: BrokerNode
     try {
       node = createNode(
         {
           clusterId: CLUSTER_ID,
           properties,
-          onReady: () => undefined,
+          onReady: () => (member.isReady = true),
           onFatal: (error) => this.#onFatal(member, error),
         },
         machine.ports,

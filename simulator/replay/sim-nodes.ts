@@ -24,7 +24,7 @@ export class SimNodes {
     return this.#cluster.nodes.map(({ name, nodeId: id }) => {
       const view = this.#cluster.view(name)
       const status = view === null ? (this.#final.get(name) ?? null) : tryReadStatus(view)
-      return { id, name, address: null, process: this.#processOf(name), status }
+      return { id, name, address: null, process: processOf(this.#cluster, name), status }
     })
   }
 
@@ -34,12 +34,6 @@ export class SimNodes {
       from: nodeIdIn(this.#cluster, from) ?? from,
       to: nodeIdIn(this.#cluster, to) ?? to,
     }))
-  }
-
-  #processOf(name: string): ProcessState {
-    const { isUp, isPaused } = this.#cluster.machine(name)
-    if (this.#cluster.isRunning(name)) return isPaused ? 'paused' : 'running'
-    return isUp || this.#cluster.hasShutDown(name) ? 'stopped' : 'killed'
   }
 
   #onEvent({ kind, node, fields }: NodeEvent): void {
@@ -56,6 +50,12 @@ export class SimNodes {
     if (role !== 'follower' || log === undefined) return
     this.#observer.noteTail(topic, partition, view.nodeId, readLogTail(log))
   }
+}
+
+export function processOf(cluster: SimCluster, name: string): ProcessState {
+  const { isUp, isPaused } = cluster.machine(name)
+  if (cluster.isRunning(name)) return isPaused ? 'paused' : 'running'
+  return isUp || cluster.hasShutDown(name) ? 'stopped' : 'killed'
 }
 
 /** Undefined for a client. */

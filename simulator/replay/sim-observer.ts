@@ -16,6 +16,8 @@ export class SimObserver {
   onArrival: ((message: MessageState) => void) | null = null
   /** Set by the owner of Connect workers that are not part of the plan. */
   workers: (() => readonly WorkerState[]) | null = null
+  /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
+  amend: (frame: Frame) => Frame = (frame) => frame
   readonly #nodes: SimNodes
   readonly #traffic: SimTraffic
   readonly #observer: PlanObserver
@@ -33,12 +35,13 @@ export class SimObserver {
 
   frame(): Frame {
     const workers = this.workers?.() ?? []
-    return this.#observer.buildFrame(this.#nodes.sample(), {
+    const frame = this.#observer.buildFrame(this.#nodes.sample(), {
       cuts: this.#nodes.cuts(),
       workers,
       clients: this.#traffic.clients(),
       messages: this.#traffic.messages(),
     })
+    return this.amend(frame)
   }
 
   /** Null if the message is no longer kept. */
