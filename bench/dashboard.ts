@@ -16,11 +16,11 @@ buildPackage()
 await using browser = await launchChromium()
 if (part !== 'throughput') console.table(await measurePage(browser, positiveInteger(rounds)))
 if (part !== 'page') {
-  // The cluster view is open in Chromium, on the same cores as the broker.
+  // The flow view is open in Chromium, on the same cores as the broker.
   await using page = await browser.newPage({ viewport: { width: 1920, height: 1080 } })
   const beforeRun = async (url: string | undefined): Promise<void> => {
     await page.goto(url ?? 'about:blank')
-    if (url !== undefined) await page.locator('article.partition').first().waitFor()
+    if (url !== undefined) await page.locator('article.block').first().waitFor()
   }
   const sides = { plain: { flags: [], beforeRun }, changed: { flags: ['--dashboard'], beforeRun } }
   console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 6, slices: 1 }))

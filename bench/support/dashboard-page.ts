@@ -48,7 +48,7 @@ async function timeLoad(page: Page, url: string): Promise<number> {
       : setTimeout(() => resolve(performance.now()))
     requestAnimationFrame(check)
   })`)
-  await page.goto(url)
+  await page.goto(`${url}/#cluster`)
   return page.evaluate<number>('window.usable')
 }
 

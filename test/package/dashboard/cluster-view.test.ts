@@ -36,7 +36,7 @@ it.each(['inline', 'process'])(
   async (isolation) => {
     const { url, control } = await startDashboard(`--brokers 3 --isolation ${isolation}`)
     await control('PUT', 'topics/orders', { partitions: 1, records: ['a', 'b', 'c'] })
-    const page = await openPage(url)
+    const page = await openPage(`${url}/#cluster`)
     const killed = await leaderOf(page, 'orders-0')
     await expect.poll(() => offsetsOf(page, 'orders-0', killed)).toEqual([3, 3, 3])
     expect(await page.getByText('active controller', { exact: true }).count()).toBe(1)
@@ -60,7 +60,7 @@ it.each(['inline', 'process'])(
 it('shows an isolated leader diverge, and truncate when the partition is undone', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 3')
   await control('PUT', 'topics/orders', { partitions: 1, records: ['a', 'b'] })
-  const page = await openPage(url)
+  const page = await openPage(`${url}/#cluster`)
   const isolated = await leaderOf(page, 'orders-0')
   const producer = kafka('shop').producer()
   await producer.connect()
@@ -86,7 +86,7 @@ it('shows an isolated leader diverge, and truncate when the partition is undone'
 it('injects, lists and undoes the other faults', async () => {
   const { url, control, kafka } = await startDashboard('--brokers 1')
   await control('PUT', 'topics/orders', { partitions: 1 })
-  const page = await openPage(url)
+  const page = await openPage(`${url}/#cluster`)
   const producer = kafka('shop').producer({ retry: { retries: 0 } })
   await producer.connect()
   const send = () => producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
@@ -125,7 +125,7 @@ it('injects, lists and undoes the other faults', async () => {
 
 it('works with the keyboard alone, and keeps the chosen theme', async () => {
   const { url } = await startDashboard('--brokers 3')
-  const page = await openPage(url, { colorScheme: 'dark' })
+  const page = await openPage(`${url}/#cluster`, { colorScheme: 'dark' })
   const theme = () => page.evaluate('document.documentElement.dataset.theme')
   const focused = () =>
     page.evaluate('document.activeElement.ariaLabel ?? document.activeElement.textContent')
@@ -156,7 +156,7 @@ it('keeps the page small with 1,000 partitions and a burst of elections', async 
   for (let index = 0; index < 4; index += 1) {
     await control('PUT', `topics/events-${index}`, { partitions: 250 })
   }
-  const page = await openPage(url)
+  const page = await openPage(`${url}/#cluster`)
   await page.getByText('1–12 of 1,000 partitions').waitFor()
   await control('POST', 'brokers/2/stop')
   await page.getByText('1,000 under-replicated').waitFor()

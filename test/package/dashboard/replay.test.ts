@@ -98,17 +98,17 @@ describe('a replay', () => {
 
     await button(page, 'Next step').click()
     await faults.getByText('was paused').waitFor()
-    expect(await partition.textContent()).not.toContain('elected')
+    expect(await partition.textContent()).not.toContain('new leader')
     await button(page, 'Next event').click()
-    await partition.getByText(/broker \d elected/).waitFor()
-    expect(await partition.textContent()).not.toContain('truncated its log')
+    await partition.getByText('new leader').waitFor()
+    expect(await partition.textContent()).not.toContain('truncated')
     await expect
       .poll(async () => {
         await page.keyboard.press('Shift+ArrowRight')
         return feed.textContent()
       })
       .toContain('truncated t-0')
-    await partition.getByText('truncated its log').waitFor()
+    await partition.getByRole('img', { name: 'truncated its log' }).waitFor()
     await faults.getByText('None.').waitFor()
     await checkPage(page, 'replay-truncation')
 
