@@ -35,3 +35,7 @@ export function formatList(items: readonly string[], limit: number): string {
 }
 
 export const FORMAT_NAMES = { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' } as const
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
+}

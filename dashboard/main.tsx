@@ -4,12 +4,14 @@ import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
 import { Badge } from './components/badge.tsx'
 import { DemoApp } from './lessons/demo-app.tsx'
+import { PlaygroundApp } from './playground/playground-app.tsx'
 import { Shell } from './shell.tsx'
 import { useStream } from './state/stream.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
 
 function App(): JSX.Element {
+  if (page.isPlayground === true) return <PlaygroundApp page={page} />
   if (page.recording !== undefined) return <ReplayApp page={page} recording={page.recording} />
   return page.runId === NO_RUN ? <WaitingPage /> : <LiveApp page={page} />
 }

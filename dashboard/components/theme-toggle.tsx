@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import { withStorage } from '../state/storage.ts'
 
 const STORAGE_KEY = 'kafkette-theme'
 
@@ -21,13 +22,4 @@ export function ThemeToggle(): JSX.Element {
 
 function systemTheme(): string {
   return matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'
-}
-
-/** Returns null where the browser denies access, as it may for a replay file. */
-function withStorage<Result>(access: (storage: Storage) => Result): Result | null {
-  try {
-    return access(localStorage)
-  } catch {
-    return null
-  }
 }

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 
 export type ViewName =
   | 'flow'
@@ -18,6 +18,11 @@ export interface Location {
   readonly id: string | null
 }
 
+interface Fragment {
+  readonly view: string
+  readonly query: URLSearchParams
+}
+
 export function linkTo(view: ViewName, id?: string): string {
   return id === undefined ? `#${view}` : `#${view}?${new URLSearchParams({ id }).toString()}`
 }
@@ -30,6 +35,11 @@ export function useLocation(): Location {
     addEventListener('hashchange', update)
     return () => removeEventListener('hashchange', update)
   }, [])
-  const [view = '', query = ''] = hash.slice(1).split('?')
-  return { view, id: new URLSearchParams(query).get('id') }
+  const { view, query } = useMemo(() => parseFragment(hash), [hash])
+  return { view, id: query.get('id') }
+}
+
+export function parseFragment(hash: string): Fragment {
+  const [view = '', ...query] = hash.slice(1).split('?')
+  return { view, query: new URLSearchParams(query.join('?')) }
 }

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
+import { messageOf } from '../format.ts'
 import { useDashboard } from './context.ts'
 
 const POLL_MS = 1000
@@ -86,8 +87,4 @@ export function useAction(): (action: () => Promise<unknown>) => Promise<void> {
       reportError(messageOf(error))
     }
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

@@ -1,0 +1,253 @@
+import type { FeedItem } from '../../observer/model/feed-item.ts'
+import { applyPatch, EMPTY_FRAME } from '../../observer/model/frame-patch.ts'
+import type { Frame } from '../../observer/model/frame.ts'
+import type {
+  Action,
+  ActivityState,
+  PlaygroundApi,
+  Update,
+} from '../../observer/model/playground.ts'
+import type { MessageDetail } from '../../observer/model/traffic.ts'
+import { messageOf } from '../format.ts'
+import { LagHistory } from '../state/lag-history.ts'
+import type { RunRequest } from './run-request.ts'
+import { speedFactor, type Speed } from './speed.ts'
+
+/** After a longer gap between animation frames, simulated time falls behind instead of jumping. */
+const MAX_GAP_MS = 250
+/** The simulated time of one call while the player skips ahead. */
+const SKIP_MS = 500
+/** A key that is held down must not queue steps that continue long after its release. */
+const MAX_QUEUED_STEPS = 4
+
+export type Run = Omit<Update, 'patch' | 'feed' | 'activity' | 'message'>
+
+export interface PlayerState {
+  /** Null until the first run has begun. */
+  readonly run: Run | null
+  /** Counts the runs that were begun. */
+  readonly runNumber: number
+  readonly frame: Frame
+  readonly feed: readonly FeedItem[]
+  readonly lagHistory: LagHistory
+  readonly activity: ActivityState
+  /** `skipping` plays as fast as possible until the run waits. */
+  readonly mode: 'paused' | 'playing' | 'skipping'
+  readonly speed: Speed
+  readonly showsRoutine: boolean
+  /** `detail` is null if the worker no longer keeps the message. */
+  readonly selected: { readonly id: number; readonly detail: MessageDetail | null } | null
+}
+
+/**
+ * Moves the playhead of a `PlaygroundApi`, one call at a time, and keeps the state at the playhead.
+ * A command resolves when its seek has ended, and rejects if the worker rejects it.
+ */
+export class Player {
+  state: PlayerState = {
+    run: null,
+    runNumber: 0,
+    frame: EMPTY_FRAME,
+    feed: [],
+    lagHistory: new LagHistory(),
+    activity: {},
+    mode: 'paused',
+    speed: 1,
+    showsRoutine: false,
+    selected: null,
+  }
+  readonly #api: PlaygroundApi
+  readonly #listeners = new Set<() => void>()
+  #latest: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = this.state
+  #queue: Promise<unknown> = Promise.resolve()
+  #queued = 0
+  /** Increases with each command that makes the earlier ones obsolete. */
+  #epoch = 0
+  #lastTickMs: number | null = null
+  /** The run pauses only when it begins to wait, so the viewer can play a run that is waiting. */
+  #wasWaiting = false
+  /** The message at which the latest update stopped, until it has been inspected. */
+  #stoppedAt: number | null = null
+
+  constructor(api: PlaygroundApi) {
+    this.#api = api
+  }
+
+  /** Returns a function that ends the subscription. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  /**
+   * A new run plays, and a link opens paused. It resolves before the run is prepared, with false if
+   * a later command has replaced it. A rejected request leaves the current run as it is.
+   */
+  load(request: RunRequest): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const begin = async (): Promise<void> => {
+        const isLink = 'link' in request
+        const update = await (isLink
+          ? this.#api.open(request.link, request.atMs)
+          : this.#api.start(request.setup, request.seed))
+        const { run, runNumber, speed } = this.state
+        const defaultSpeed = update.setup.kind === 'lesson' ? 'auto' : 1
+        this.#wasWaiting = false
+        this.#lastTickMs = null
+        this.#apply(update, {
+          runNumber: runNumber + 1,
+          lagHistory: new LagHistory(),
+          mode: isLink ? 'paused' : 'playing',
+          speed: run?.setup.kind === update.setup.kind ? speed : defaultSpeed,
+          selected: null,
+        })
+        resolve(true)
+      }
+      this.#interrupt(begin).then(() => resolve(false), reject)
+    })
+  }
+
+  /** Call it once per animation frame. It does nothing while a call is outstanding. */
+  async tick(nowMs: number): Promise<void> {
+    const { run, mode, speed, frame } = this.state
+    if (run === null || this.#queued > 0) return
+    const gapMs = Math.min(MAX_GAP_MS, nowMs - (this.#lastTickMs ?? nowMs))
+    this.#lastTickMs = mode === 'paused' ? null : nowMs
+    // A seek is still under way if the command that interrupted it was rejected.
+    if (mode === 'paused' && run.phase !== 'seeking') return
+    const ms = mode === 'skipping' ? SKIP_MS : gapMs * speedFactor(speed, frame)
+    await this.#enqueue(async () => this.#apply(await this.#advance(ms)))
+  }
+
+  setMode(mode: PlayerState['mode']): void {
+    if (this.state.run === null || this.state.run.phase === 'failed') return
+    if (mode !== this.state.mode) this.#lastTickMs = null
+    this.#set(mode === 'paused' ? { mode } : { mode, selected: null })
+  }
+
+  toggle(): void {
+    this.setMode(this.state.mode === 'paused' ? 'playing' : 'paused')
+  }
+
+  configure(settings: Partial<Pick<PlayerState, 'speed' | 'showsRoutine'>>): void {
+    this.#set(settings)
+  }
+
+  /** Pauses at the arrival of the next (1) or previous (-1) message, and selects it. */
+  async step(direction: -1 | 1): Promise<void> {
+    if (this.state.run === null || this.#queued > MAX_QUEUED_STEPS) return
+    this.setMode('paused')
+    await this.#enqueue(async () => {
+      const { showsRoutine } = this.state
+      const call = direction === 1 ? this.#api.step(showsRoutine) : this.#api.back(showsRoutine)
+      this.#apply(await call, { selected: null })
+    })
+  }
+
+  /** Pauses at this time. It replaces a seek that is under way. */
+  async seek(atMs: number): Promise<void> {
+    if (this.state.run === null) return
+    this.setMode('paused')
+    await this.#interrupt(async () => this.#apply(await this.#api.seek(atMs), { selected: null }))
+  }
+
+  /** Ends a seek at the time that it has reached. */
+  stopSeeking(): Promise<void> {
+    this.setMode('paused')
+    return this.#interrupt(async () => {
+      this.#apply(await this.#api.seek(this.state.run?.atMs ?? 0))
+    })
+  }
+
+  /** An action resumes a run that was waiting for it. */
+  act(action: Action): Promise<void> {
+    return this.#enqueue(async () => {
+      const wasWaiting = this.state.run?.phase === 'waiting'
+      const update = await this.#api.act(action)
+      this.#apply(update, wasWaiting ? { mode: 'playing', selected: null } : {})
+      // If the run still waits after its next events, it pauses again.
+      if (wasWaiting) this.#wasWaiting = false
+    })
+  }
+
+  /** Pauses and shows a message. Null closes the message. */
+  async select(id: number | null): Promise<void> {
+    if (id === null) return this.#set({ selected: null })
+    this.setMode('paused')
+    await this.#enqueue(() => this.#inspect(id))
+  }
+
+  /** Pauses, so that the hash belongs to the playhead that the page shows. */
+  async traceHash(): Promise<string> {
+    this.setMode('paused')
+    await this.#queue
+    return this.#api.traceHash()
+  }
+
+  #interrupt(command: () => Promise<void>): Promise<void> {
+    this.#epoch += 1
+    return this.#enqueue(command)
+  }
+
+  /** Runs the command after the earlier ones, and completes the seek that it begins. */
+  #enqueue(command: () => Promise<void>): Promise<void> {
+    const epoch = this.#epoch
+    const run = async (): Promise<void> => {
+      if (epoch === this.#epoch) await command()
+      while (epoch === this.#epoch && this.state.run?.phase === 'seeking') {
+        this.#apply(await this.#advance(0))
+      }
+      const message = this.#stoppedAt
+      this.#stoppedAt = null
+      if (epoch === this.#epoch && message !== null) await this.#inspect(message)
+    }
+    this.#queued += 1
+    const result = this.#queue.then(run).finally(() => (this.#queued -= 1))
+    this.#queue = result.catch(() => {})
+    return result
+  }
+
+  /** A rejection ends the run, because the next animation frame would only repeat it. */
+  async #advance(ms: number): Promise<Update> {
+    try {
+      return await this.#api.advance(ms)
+    } catch (error) {
+      const { run } = this.state
+      const failed = run && { ...run, phase: 'failed' as const, error: messageOf(error) }
+      this.#set({ run: failed, mode: 'paused' })
+      throw error
+    }
+  }
+
+  async #inspect(id: number): Promise<void> {
+    const detail = await this.#api.inspect(id)
+    if (this.state.mode === 'paused') this.#set({ selected: { id, detail } })
+  }
+
+  /** The states that a seek passes are not shown, because the picture would flicker. */
+  #apply(update: Update, changes: Partial<PlayerState> = {}): void {
+    const { patch, feed, activity, message, ...run } = update
+    const { mode, runNumber, lagHistory } = { ...this.state, ...changes }
+    const latest = {
+      frame: applyPatch(this.#latest.frame, patch),
+      feed: feed ?? this.#latest.feed,
+      activity: activity ?? this.#latest.activity,
+    }
+    const beginsToWait = run.phase === 'waiting' && !this.#wasWaiting
+    this.#latest = latest
+    this.#wasWaiting = run.phase === 'waiting'
+    this.#stoppedAt = message
+    lagHistory.add(latest.frame)
+    this.#set({
+      ...changes,
+      ...((run.phase !== 'seeking' || runNumber !== this.state.runNumber) && latest),
+      run,
+      mode: beginsToWait || run.phase === 'failed' ? 'paused' : mode,
+    })
+  }
+
+  #set(changes: Partial<PlayerState>): void {
+    this.state = { ...this.state, ...changes }
+    for (const listener of this.#listeners) listener()
+  }
+}

@@ -1,0 +1,139 @@
+import type { JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import type { PlayerState, Run } from './player.ts'
+import { formatPlayhead, formatSpeed, nextSpeed, SPEEDS } from './speed.ts'
+import type { Controls } from './use-playground.ts'
+
+/** A shorter seek would only make its progress bar flash. */
+const LONG_SEEK_MS = 300
+
+interface TimeControlsProps {
+  readonly state: PlayerState
+  readonly controls: Controls
+}
+
+export function TimeControls({ state, controls }: TimeControlsProps): JSX.Element {
+  const { player, attempt } = controls
+  const { run, mode, speed, showsRoutine } = state
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => handleKey(event, controls)
+    addEventListener('keydown', onKeyDown)
+    return () => removeEventListener('keydown', onKeyDown)
+  }, [controls])
+  const stepButton = (direction: -1 | 1, label: string, key: string): JSX.Element => (
+    <button
+      aria-label={label}
+      title={`${label} (${key})`}
+      onClick={() => attempt(player.step(direction))}
+    >
+      <svg viewBox="0 0 12 12" aria-hidden="true">
+        <path d={direction === 1 ? 'M1 1l7 5-7 5zM9 1h2v10H9z' : 'M11 1L4 6l7 5zM1 1h2v10H1z'} />
+      </svg>
+    </button>
+  )
+  return (
+    <div class="time-controls" role="group" aria-label="Time">
+      {stepButton(-1, 'Previous message', '←')}
+      <button class="play" title="Play or pause (Space)" onClick={() => player.toggle()}>
+        {mode === 'paused' ? 'Play' : 'Pause'}
+      </button>
+      {stepButton(1, 'Next message', '→')}
+      <select
+        aria-label="Speed"
+        title="Speed (- and +)"
+        value={String(speed)}
+        onChange={({ currentTarget }) =>
+          player.configure({ speed: SPEEDS[currentTarget.selectedIndex] ?? speed })
+        }
+      >
+        {SPEED_OPTIONS}
+      </select>
+      <Scrubber run={run} controls={controls} />
+      <label class="checkbox" title="Heartbeats, empty fetches and other messages that repeat">
+        <input
+          type="checkbox"
+          checked={showsRoutine}
+          onChange={({ currentTarget }) =>
+            player.configure({ showsRoutine: currentTarget.checked })
+          }
+        />
+        Routine messages
+      </label>
+    </div>
+  )
+}
+
+const SPEED_OPTIONS = SPEEDS.map((speed) => (
+  <option key={speed} value={String(speed)}>
+    {formatSpeed(speed)}
+  </option>
+))
+
+interface ScrubberProps {
+  readonly run: Run | null
+  readonly controls: Controls
+}
+
+function Scrubber({ run, controls: { player, attempt } }: ScrubberProps): JSX.Element {
+  const { atMs = 0, startMs = 0, endMs = 0, targetMs = null } = run ?? {}
+  /** The thumb stays where the viewer has put it while the worker is still on its way there. */
+  const [chosen, setChosen] = useState<{ readonly atMs: number } | null>(null)
+  const isLongSeek = useIsLasting(targetMs !== null && targetMs > atMs, LONG_SEEK_MS)
+  const shownMs = chosen?.atMs ?? Math.max(atMs, targetMs ?? 0)
+  const seek = (toMs: number): void => {
+    const mine = { atMs: toMs }
+    setChosen(mine)
+    attempt(player.seek(toMs).finally(() => setChosen((last) => (last === mine ? null : last))))
+  }
+  return (
+    <div class="scrubber">
+      <input
+        type="range"
+        aria-label="Playhead"
+        aria-valuetext={formatPlayhead(shownMs)}
+        min={startMs}
+        max={Math.max(endMs, shownMs)}
+        step="any"
+        value={shownMs}
+        onInput={({ currentTarget }) => seek(currentTarget.valueAsNumber)}
+      />
+      <time>{formatPlayhead(shownMs)}</time>
+      {isLongSeek && targetMs !== null && (
+        <div class="seek-progress">
+          <label>
+            Repeating the run: {formatPlayhead(atMs)} <progress max={targetMs} value={atMs} />
+          </label>
+          <button onClick={() => attempt(player.stopSeeking())}>Stop here</button>
+        </div>
+      )}
+    </div>
+  )
+}
+
+/** Whether the condition has held for this long. */
+function useIsLasting(holds: boolean, durationMs: number): boolean {
+  const [isLasting, setIsLasting] = useState(false)
+  useEffect(() => {
+    setIsLasting(false)
+    const timer = holds ? setTimeout(() => setIsLasting(true), durationMs) : undefined
+    return () => clearTimeout(timer)
+  }, [holds, durationMs])
+  return holds && isLasting
+}
+
+/** Leaves a key to the browser or to the focused control if it has a meaning there. */
+function handleKey(event: KeyboardEvent, { player, attempt }: Controls): void {
+  const { key, altKey, ctrlKey, metaKey, target, defaultPrevented } = event
+  const isIn = (selector: string): boolean =>
+    target instanceof Element && target.closest(selector) !== null
+  if (altKey || ctrlKey || metaKey || defaultPrevented) return
+  if (isIn('dialog, select, textarea, input:not([type=checkbox], [type=range])')) return
+  if (key === ' ' && !isIn('button, [role=button], summary, [type=checkbox]')) player.toggle()
+  else if ((key === 'ArrowLeft' || key === 'ArrowRight') && !isIn('[type=range]')) {
+    attempt(player.step(key === 'ArrowLeft' ? -1 : 1))
+  } else if (key === '-' || key === '+' || key === '=') {
+    player.configure({ speed: nextSpeed(player.state.speed, key === '-' ? -1 : 1) })
+  } else if (key === 'Escape') attempt(player.select(null))
+  else return
+  event.preventDefault()
+}

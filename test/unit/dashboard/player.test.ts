@@ -1,0 +1,70 @@
+import { expect, it } from 'vitest'
+import { Player } from '../../../dashboard/playground/player.ts'
+import type { Setup } from '../../../observer/model/playground.ts'
+import { Playground } from '../../../playground/playground.ts'
+
+const SCENARIO: Setup = { kind: 'scenario', name: 'zombie-leader' }
+
+function until(player: Player, holds: () => boolean) {
+  return new Promise<void>((resolve) => {
+    if (holds()) resolve()
+    player.subscribe(() => holds() && resolve())
+  })
+}
+
+/** Resolves when the run is prepared, with a player that has seen one animation frame. */
+async function start(setup: Setup) {
+  const player = new Player(new Playground())
+  await player.load({ setup, seed: 1 })
+  await player.traceHash()
+  player.setMode('playing')
+  await player.tick(0)
+  return player
+}
+
+const elapsedMs = ({ state: { run } }: Player) => run!.atMs - run!.startMs
+
+it('plays at the chosen speed, with one call at a time, and does not jump after a gap', async () => {
+  const player = await start(SCENARIO)
+  player.configure({ speed: 0.5 })
+  await Promise.all([player.tick(20), player.tick(40)])
+  expect(elapsedMs(player)).toBeCloseTo(10)
+  await player.tick(60)
+  expect(elapsedMs(player)).toBeCloseTo(30)
+
+  player.toggle()
+  await player.tick(100)
+  player.toggle()
+  await player.tick(200)
+  expect(elapsedMs(player)).toBeCloseTo(30)
+
+  player.configure({ speed: 0.01 })
+  await player.tick(60_000)
+  expect(elapsedMs(player)).toBeCloseTo(32.5)
+})
+
+it('leaves a long seek where it is, and shows no frame on the way', async () => {
+  const player = await start(SCENARIO)
+  const { frame, run } = player.state
+  const seeking = player.seek(80_000_000)
+  await until(player, () => player.state.run!.atMs > run!.atMs)
+  expect(player.state).toMatchObject({ mode: 'paused', run: { phase: 'seeking' } })
+  expect(player.state.frame).toBe(frame)
+
+  await Promise.all([player.stopSeeking(), seeking])
+  expect(player.state.run).toMatchObject({ targetMs: null, atMs: player.state.frame.atMs })
+  expect(player.state.run!.atMs).toBeGreaterThan(run!.atMs)
+})
+
+it('keeps its run when a link is rejected, and opens a link paused at its time', async () => {
+  const player = await start(SCENARIO)
+  await player.tick(100)
+  const { run, frame } = player.state
+  const hash = await player.traceHash()
+  await expect(player.load({ link: '!' })).rejects.toThrow('The link is damaged')
+  expect(player.state).toMatchObject({ run, runNumber: 1 })
+
+  await player.load({ link: run!.link, atMs: run!.atMs })
+  expect(await player.traceHash()).toBe(hash)
+  expect(player.state).toMatchObject({ mode: 'paused', runNumber: 2, frame })
+})
