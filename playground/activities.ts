@@ -8,9 +8,14 @@ export interface PlaygroundOptions {
 }
 
 const loadScenarios = () => import('./scenarios/scenario-activity.ts')
+const loadChallenges = () => import('./challenges/challenge-activity.ts')
 
 export async function listActivities(_options: PlaygroundOptions): Promise<Catalogue> {
-  return { lessons: [], challenges: [], scenarios: (await loadScenarios()).listScenarios() }
+  return {
+    lessons: [],
+    challenges: (await loadChallenges()).listChallenges(),
+    scenarios: (await loadScenarios()).listScenarios(),
+  }
 }
 
 /**
@@ -23,6 +28,12 @@ export async function activityFactory(
   _options: PlaygroundOptions,
 ): Promise<() => Activity> {
   switch (setup.kind) {
+    case 'sandbox': {
+      const { SandboxActivity } = await import('./sandbox/sandbox-activity.ts')
+      return () => new SandboxActivity(seed)
+    }
+    case 'challenge':
+      return (await loadChallenges()).challengeFactory(setup.name, seed)
     case 'scenario':
       return (await loadScenarios()).scenarioFactory(setup.name, seed)
     default:

@@ -12,6 +12,7 @@ import {
   string,
 } from '../simulator/plan/schema.ts'
 import { ConfigError, messageOf } from '../src/base/errors.ts'
+import { SANDBOX_ACTIONS } from './sandbox/action-schema.ts'
 
 export const MAX_LINK_LENGTH = 64_000
 export const MAX_ACTIONS = 500
@@ -51,6 +52,7 @@ const SETUPS = [
 const ACTIONS = [
   object({ kind: v.literal('predict'), choice: integer(0, 100) }),
   object({ kind: v.literal('next-round') }),
+  ...SANDBOX_ACTIONS,
 ] as const
 
 const actionSchema = byKind(

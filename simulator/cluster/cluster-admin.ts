@@ -19,6 +19,11 @@ const TOPIC_RESOURCE = 2
 const SET = 0
 const PREFERRED = 0
 
+/** `replicas` has the broker IDs for each partition. */
+export type NewTopic =
+  | TopicPlan
+  | (Pick<TopicPlan, 'name' | 'configs'> & { readonly replicas: readonly (readonly number[])[] })
+
 export type AdminDone = (error: Error | null) => void
 
 /** A callback-based admin client. Operations are not retried unless stated. */
@@ -36,21 +41,26 @@ export class ClusterAdmin {
   }
 
   /** Retries until the topic exists. */
-  ensureTopic(topic: TopicPlan, done: () => void): void {
+  ensureTopic(topic: NewTopic, done: () => void): void {
     this.createTopic(topic, (error) => {
       if (error === null || isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return done()
       this.#link.after(RETRY_MS, 'admin.create', () => this.ensureTopic(topic, done))
     })
   }
 
-  createTopic(topic: TopicPlan, done: AdminDone): void {
+  createTopic(topic: NewTopic, done: AdminDone): void {
+    const isAssigned = 'replicas' in topic
+    const assignments = (isAssigned ? topic.replicas : []).map((brokerIds, partitionIndex) => ({
+      partitionIndex,
+      brokerIds: [...brokerIds],
+    }))
     const body = {
       topics: [
         {
           name: topic.name,
-          numPartitions: topic.partitions,
-          replicationFactor: topic.replicationFactor,
-          assignments: [],
+          numPartitions: isAssigned ? -1 : topic.partitions,
+          replicationFactor: isAssigned ? -1 : topic.replicationFactor,
+          assignments,
           configs: Object.entries(topic.configs).map(([name, value]) => ({ name, value })),
         },
       ],

@@ -23,7 +23,7 @@ export interface RebalanceOptions {
   readonly onError: (error: Error) => void
 }
 
-const NO_HOOKS: RebalanceHooks = {
+export const NO_HOOKS: RebalanceHooks = {
   onAssigned: (_partitions, done) => done(null),
   onRevoked: (_partitions, done) => done(null),
   onLost: (_partitions, done) => done(null),
