@@ -35,6 +35,8 @@ export interface PlayerState {
   readonly mode: 'paused' | 'playing' | 'skipping'
   readonly speed: Speed
   readonly showsRoutine: boolean
+  /** The message at which a step stopped. It changes with the frame, and before `selected`. */
+  readonly stoppedAt: number | null
   /** `detail` is null if the worker no longer keeps the message. */
   readonly selected: { readonly id: number; readonly detail: MessageDetail | null } | null
 }
@@ -54,6 +56,7 @@ export class Player {
     mode: 'paused',
     speed: 1,
     showsRoutine: false,
+    stoppedAt: null,
     selected: null,
   }
   readonly #api: PlaygroundApi
@@ -242,6 +245,7 @@ export class Player {
       ...changes,
       ...((run.phase !== 'seeking' || runNumber !== this.state.runNumber) && latest),
       run,
+      stoppedAt: message,
       mode: beginsToWait || run.phase === 'failed' ? 'paused' : mode,
     })
   }

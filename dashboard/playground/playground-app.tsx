@@ -37,7 +37,7 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
         isContinuous: true,
         speed: speedFactor(speed, frame),
         isPaused: mode === 'paused',
-        stoppedAt: selected?.id ?? null,
+        stoppedAt: state.stoppedAt,
       }}
       selectedMessage={selected?.id ?? null}
       onSelectMessage={onSelectMessage}

@@ -6,6 +6,7 @@ import { summarize, type Summary } from './summary.ts'
 
 /** A larger frame is not kept. It is decoded at once, to results of limited size. */
 const MAX_KEPT_BYTES = 8 * 1024
+const QUORUM_API = /^(Vote|(Begin|End)QuorumEpoch|FetchSnapshot)$/
 
 export interface MessageOptions {
   readonly header: Header
@@ -57,7 +58,15 @@ export class Message {
   toState(transit: Transit): MessageState {
     const { kind, partitions, error } = this.summary
     const api = this.header.api.name
-    const state = { ...transit, api, isResponse: this.request !== null, kind, partitions }
+    const isQuorum = QUORUM_API.test(api) || (this.request ?? this).summary.fetcher === 'quorum'
+    const state = {
+      ...transit,
+      api,
+      isResponse: this.request !== null,
+      kind,
+      partitions,
+      ...(isQuorum && { isQuorum }),
+    }
     return error === undefined ? state : { ...state, error }
   }
 

@@ -54,6 +54,8 @@ export interface MessageState {
   readonly status: 'in-flight' | 'blocked' | 'arrived' | 'lost'
   /** The first partitions that it concerns. */
   readonly partitions: readonly MessagePartition[]
+  /** Set if it elects the quorum's leader or replicates the metadata log. */
+  readonly isQuorum?: true
   /** The name of the first error in a response. */
   readonly error?: string
 }

@@ -54,7 +54,7 @@ export function FlowView(): JSX.Element {
   )
   const recent = useMemo(() => new RecentMessages(), []).update(dashboard.frame, showsRoutine)
   const captioned = [...dashboard.frame.messages, ...recent].find(
-    (each) => each.id === (stoppedAt ?? selected),
+    (each) => each.id === (selected ?? stoppedAt),
   )
   const selection = { selected, onSelect: onSelectMessage }
   return (

@@ -12,7 +12,7 @@ const BUTTONS: Size = { width: 10.6, height: 1.5 }
 const MIN_NODE_WIDTH = 4.6
 const GAP = 0.4
 const VOTER: Size = { width: 11, height: 5.6 }
-const MAX_VOTERS = 9
+const MAX_VOTERS = 7
 
 export interface NodeBox {
   readonly node: NodeState

@@ -21,8 +21,6 @@ const REPLICA_APIS = new Set([
   'OffsetForLeaderEpoch',
   'WriteTxnMarkers',
 ])
-const QUORUM_APIS = new Set(['Vote', 'BeginQuorumEpoch', 'EndQuorumEpoch', 'FetchSnapshot'])
-const METADATA_LOG = '__cluster_metadata-0'
 
 /** The way of a message, or of the part of it that concerns one partition. */
 export interface Route {
@@ -75,11 +73,10 @@ export function linksOf(layout: Layout, cuts: readonly CutState[]): readonly Lin
 
 /** Empty if an end of the message, or every partition that it concerns, is not in the picture. */
 export function routesOf(message: MessageState, layout: Layout): readonly Route[] {
-  const { api, from, to, partitions } = message
-  const isQuorum = QUORUM_APIS.has(api) || partitions.some(({ id }) => id === METADATA_LOG)
-  const isForReplicas = REPLICA_APIS.has(api) && partitions.length > 0 && !isQuorum
+  const { api, from, to, partitions, isQuorum = false } = message
+  const isForReplicas = REPLICA_APIS.has(api) && !isQuorum
   if (from === to || (layout.isQuorum ? isForReplicas : isQuorum)) return []
-  if (!isForReplicas) return routeToNode(message, null, layout)
+  if (!isForReplicas || partitions.length === 0) return routeToNode(message, null, layout)
   return partitions.flatMap((partition) => {
     const box = layout.partitions.find((each) => each.partition.id === partition.id)
     return box === undefined ? [] : routeToReplica(message, partition, box, layout)
