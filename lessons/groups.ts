@@ -1,4 +1,5 @@
-import { KafkaError, type ConsumerGroupDescription } from '../src/client/index.ts'
+import { hasErrorCode } from '../src/base/errors.ts'
+import type { ConsumerGroupDescription } from '../src/client/index.ts'
 import { numbered } from './api/phrases.ts'
 import { count, defineLesson, list, type LessonEnvironment, type Observation } from './index.ts'
 
@@ -88,7 +89,7 @@ export const groupsLesson = defineLesson({
 function stableMembers(env: LessonEnvironment, running: ReadonlySet<string>): Promise<Members> {
   return env.until('the group to rebalance', async () => {
     const group = await env.admin.consumerGroups.describe(GROUP).catch((error: unknown) => {
-      if (error instanceof KafkaError && error.code === 'GROUP_ID_NOT_FOUND') return null
+      if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return null
       throw error
     })
     if (group?.state !== 'Stable') return null

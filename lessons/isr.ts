@@ -1,5 +1,13 @@
+import type { Producer } from '../src/client/index.ts'
 import { keyed } from './api/records.ts'
-import { count, defineLesson, list, type LessonFault, type Observation } from './index.ts'
+import {
+  count,
+  defineLesson,
+  list,
+  type LessonEnvironment,
+  type LessonFault,
+  type Observation,
+} from './index.ts'
 
 const TOPIC = 'orders'
 const ACCEPTED = 'The write succeeds'
@@ -26,25 +34,12 @@ export const isrLesson = defineLesson({
     const shop = env.client('shop').producer(settings.shop)
     await env.send(shop, TOPIC, keyed('ord', 1, 2))
     await env.replicated(TOPIC)
-    const acks = `\`acks=${settings.shop.acks}\``
     const prompt = {
-      question: `What then happens to a write with ${acks}?`,
+      question: `What then happens to a write with \`acks=${settings.shop.acks}\`?`,
       choices: [ACCEPTED, TIMED_OUT, REJECTED],
       view: ['flow', TOPIC],
     } as const
-    const write = async (key: string): Promise<Observation> => {
-      await env.step(`shop sends ${key}`)
-      const error = await env.trySend(shop, TOPIC, { key, value: 'order' })
-      const { isr, log } = await env.partition(TOPIC)
-      return {
-        answer: error === null ? ACCEPTED : (ANSWERS[error] ?? `The write fails with ${error}`),
-        facts: [
-          `The ISR is [${list(isr)}].`,
-          `Write of \`${key}\` with ${acks}: ${error ?? 'success'}`,
-          `The leader has ${count(log.end, 'record')}.`,
-        ],
-      }
-    }
+    const write = (key: string): Promise<Observation> => observeWrite(env, shop, key)
     let stall: LessonFault | undefined
     return [
       {
@@ -96,3 +91,21 @@ export const isrLesson = defineLesson({
     ]
   },
 })
+
+async function observeWrite(
+  env: LessonEnvironment,
+  shop: Producer,
+  key: string,
+): Promise<Observation> {
+  await env.step(`shop sends ${key}`)
+  const error = await env.trySend(shop, TOPIC, { key, value: 'order' })
+  const { isr, log } = await env.partition(TOPIC)
+  return {
+    answer: error === null ? ACCEPTED : (ANSWERS[error] ?? `The write fails with ${error}`),
+    facts: [
+      `The ISR is [${list(isr)}].`,
+      `Write of \`${key}\` with \`acks=${shop.config.string('acks')}\`: ${error ?? 'success'}`,
+      `The leader has ${count(log.end, 'record')}.`,
+    ],
+  }
+}

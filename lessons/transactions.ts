@@ -1,4 +1,5 @@
-import { KafkaError, type Producer } from '../src/client/index.ts'
+import { hasErrorCode } from '../src/base/errors.ts'
+import type { Producer } from '../src/client/index.ts'
 import { keyed } from './api/records.ts'
 import { count, defineLesson, list, type Observation } from './index.ts'
 
@@ -82,8 +83,7 @@ async function abort(checkout: Producer): Promise<readonly string[]> {
     await checkout.abortTransaction()
     return []
   } catch (error) {
-    const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']
-    if (!(error instanceof KafkaError && fenced.includes(error.code))) throw error
+    if (!hasErrorCode(error, 'PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH')) throw error
     return ['The transaction had timed out, so the coordinator had already aborted it.']
   }
 }

@@ -37,6 +37,12 @@ export function checkText(what: string, value: unknown, maxLength: number): void
   throw invalid(what, `a string of 1 to ${maxLength} characters`, value)
 }
 
+export function checkConfigs(what: string, configs: unknown): void {
+  for (const [name, value] of Object.entries(checkObject(what, configs))) {
+    if (typeof value !== 'string') throw invalid(`${what}: ${name}`, 'a string', value)
+  }
+}
+
 /** Requires 2 to `maxCount` different strings. */
 export function checkAlternatives(what: string, value: unknown, maxCount: number): void {
   if (!Array.isArray(value) || value.length < 2 || value.length > maxCount) {

@@ -2,8 +2,9 @@ import type { LogState } from '../../observer/model/frame.ts'
 import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
 import type { Admin, IsolationLevel, Producer } from '../../src/client/index.ts'
 import type { EventKind } from '../../src/ports/events.ts'
+import { apis } from '../../src/wire/messages/index.ts'
 import type { ApiName } from '../../src/wire/request.ts'
-import { checkObject, checkText, invalid } from './checks.ts'
+import { checkConfigs, checkObject, checkText, invalid } from './checks.ts'
 import {
   HARNESS,
   type LessonConnect,
@@ -15,13 +16,16 @@ import {
 } from './host.ts'
 import { LessonClient, type RunningConsumer } from './lesson-client.ts'
 import { list } from './phrases.ts'
-import { readPartitions, type LessonRecord, type NewRecord } from './records.ts'
+import { encodeRecord, readPartitions, type LessonRecord, type NewRecord } from './records.ts'
 import type { Configs } from './settings.ts'
 
 const POLL_MS = 100
 const WAIT_TIMEOUT_MS = 30_000
+const MAX_TOPIC_LENGTH = 249
+const MAX_WAIT_LENGTH = 400
 const MAX_PARTITIONS = 12
 const MAX_CLIENTS = 32
+const API_NAMES = new Set(apis.map(({ name }) => name))
 const CLIENT_NAME = /^[A-Za-z][\w.=-]{0,31}$/
 /** The simulator's machines, and the client IDs of nodes and workers. */
 const RESERVED_NAME = /^(harness$|[bcnw]\d+$|(broker|raft-client|connect|worker)-\d)/
@@ -121,12 +125,14 @@ export class LessonEnvironment {
    * can kill either of the first two without a controller election.
    */
   async createTopic(name: string, options: TopicOptions = {}): Promise<LedPartition> {
+    checkText('The name of a topic', name, MAX_TOPIC_LENGTH)
     checkObject(`Topic ${name}`, options, ['partitions', 'replicas', 'configs'])
     const brokers = (await this.nodes())
       .filter(({ isBroker }) => isBroker)
       .sort((a, b) => Number(a.isActiveController) - Number(b.isActiveController) || a.id - b.id)
       .map(({ id }) => id)
-    const { partitions = 1, replicas = brokers.length, configs } = options
+    const { partitions = 1, replicas = brokers.length, configs = {} } = options
+    checkConfigs(`Topic ${name}: configs`, configs)
     checkCount(`Topic ${name}: partitions`, partitions, MAX_PARTITIONS)
     checkCount(`Topic ${name}: replicas`, replicas, brokers.length)
     const assignments = Array.from({ length: partitions }, (_, partition) => {
@@ -149,16 +155,21 @@ export class LessonEnvironment {
 
   /** Sends the records at once, and waits until the producer reports success for all of them. */
   async send(producer: Producer, topic: string, records: readonly NewRecord[]): Promise<void> {
+    if (!Array.isArray(records)) throw invalid(`The records for ${topic}`, 'an array', records)
+    const encoded = records.map((record: NewRecord) => encodeRecord(topic, record))
+    await this.#existingPartitions(topic)
     await this.during(`the records for ${topic} to be acknowledged`, () =>
-      Promise.all(records.map((record) => producer.send({ ...record, topic }))),
+      Promise.all(encoded.map((record) => producer.send(record))),
     )
   }
 
   /** Returns null on success, and otherwise the error's code, such as `NOT_ENOUGH_REPLICAS`. */
-  trySend(producer: Producer, topic: string, record: NewRecord): Promise<string | null> {
+  async trySend(producer: Producer, topic: string, record: NewRecord): Promise<string | null> {
+    const encoded = encodeRecord(topic, record)
+    await this.#existingPartitions(topic)
     return this.during('the response', async () => {
       try {
-        await producer.send({ ...record, topic })
+        await producer.send(encoded)
         return null
       } catch (error) {
         return error instanceof KafketteError ? error.code : messageOf(error)
@@ -292,7 +303,10 @@ export class LessonEnvironment {
 
   /** Partitions the network between a node and its peers, which are node IDs or client names. */
   cut(node: number, peers: readonly (number | string)[], label?: string): LessonFault {
-    const names = peers.map((peer) => (typeof peer === 'number' ? `node ${peer}` : peer))
+    if (!Array.isArray(peers)) throw invalid('The peers of a cut', 'an array', peers)
+    const names = peers.map((peer: number | string) =>
+      typeof peer === 'number' ? `node ${peer}` : this.#knownClient(peer),
+    )
     const text = label ?? `Node ${node} is cut off from ${list(names)}`
     return this.#keep(this.host.cut(node, peers, text))
   }
@@ -310,8 +324,9 @@ export class LessonEnvironment {
 
   /** A broker handles the client's next request of this API, but the connection then breaks. */
   loseResponse(client: string, api: ApiName = 'Produce', label?: string): LessonFault {
+    if (!API_NAMES.has(api)) throw invalid('The API', 'a name such as Produce or OffsetCommit', api)
     const text = label ?? `The next ${api} response to ${client} is lost`
-    return this.#keep(this.host.loseResponse(this.client(client).name, api, text))
+    return this.#keep(this.host.loseResponse(this.#knownClient(client), api, text))
   }
 
   /** Rolls the active segments of the compacted topics, and compacts them now. */
@@ -356,7 +371,7 @@ export class LessonEnvironment {
 
   /** Runs `operation`, and meanwhile shows "Waiting for" and `what`. */
   async during<T>(what: string, operation: () => Promise<T>): Promise<T> {
-    checkText('The description of a wait', what, 200)
+    checkText('The description of a wait', what, MAX_WAIT_LENGTH)
     const wait = { what }
     this.#waits.push(wait)
     this.#onWait(what)
@@ -405,6 +420,12 @@ export class LessonEnvironment {
     const client = new LessonClient(name, host.startProcess(name), this.#ended.reject)
     this.#clients.set(name, client)
     return client
+  }
+
+  #knownClient(name: string): string {
+    const names = [...this.#clients.keys()].filter((each) => each !== HARNESS)
+    if (names.includes(name)) return name
+    throw invalid("A fault's client", `one that the lesson has started (${list(names)})`, name)
   }
 
   async #existingPartitions(topic: string): Promise<readonly PartitionInfo[]> {

@@ -8,11 +8,13 @@ import {
   ShareConsumer,
   type RebalanceListener,
 } from '../../src/client/index.ts'
+import { checkConfigs } from './checks.ts'
 import type { HostProcess } from './host.ts'
 import { decodeRecord, type LessonRecord } from './records.ts'
 import type { Configs } from './settings.ts'
 
 const POLL_MS = 1000
+const LOOP_PAUSE_MS = 1
 const KEPT_RECORDS = 10_000
 
 interface Closeable {
@@ -60,8 +62,10 @@ export class LessonClient {
   }
 
   consumer(configs: Configs = {}): Consumer {
-    const all = this.#merge({ 'allow.auto.create.topics': 'false', ...configs })
-    return this.#track(new Consumer(all, this.#process.ports))
+    const all = this.#merge(configs)
+    return this.#track(
+      new Consumer({ 'allow.auto.create.topics': 'false', ...all }, this.#process.ports),
+    )
   }
 
   shareConsumer(configs: Configs): ShareConsumer {
@@ -81,15 +85,19 @@ export class LessonClient {
       for (const record of (await consumer.poll(POLL_MS)).map(decodeRecord)) {
         if (!this.isRunning) return
         if (records.push(record) > KEPT_RECORDS) records.shift()
-        await options.onRecord?.(record, consumer)
+        try {
+          await options.onRecord?.(record, consumer)
+        } catch (error) {
+          // The loop would ignore a retriable error, and skip the rest of the poll's records.
+          return this.#fail(error)
+        }
       }
     })
     return { consumer, records }
   }
 
   /**
-   * Repeats `body` in the background until the process ends. The body must wait for something, such
-   * as a poll. An error that Kafka does not classify as retriable fails the lesson.
+   * Repeats `body`, which typically polls, in the background until the process ends. An error that Kafka does not classify as retriable fails the lesson.
    */
   loop(body: () => Promise<void>): void {
     void this.#repeat(body)
@@ -115,20 +123,28 @@ export class LessonClient {
   }
 
   async #repeat(body: () => Promise<void>): Promise<void> {
+    const { clock } = this.#process.ports
     while (this.#state === 'running') {
       try {
         await body()
       } catch (error) {
-        if (this.#state !== 'running') return
-        if (!(error instanceof Error && isRetriableError(error))) return this.#onError(error)
+        if (!(error instanceof Error && isRetriableError(error))) return this.#fail(error)
       }
+      // A body that never waits must not block the event loop.
+      await new Promise<void>((resolve) => clock.after(LOOP_PAUSE_MS, 'lesson.loop', resolve))
     }
+  }
+
+  /** Errors are expected once the clients are closing. */
+  #fail(error: unknown): void {
+    if (this.#state === 'running') this.#onError(error)
   }
 
   #merge(configs: Configs): Configs {
     if (this.#state !== 'running') {
       throw new KafketteError('LESSON_ENDED', `The process ${this.name} has ended`)
     }
+    checkConfigs(`The configs of ${this.name}`, configs)
     const own = Object.keys(configs).find((name) => name in this.#process.configs)
     if (own !== undefined) throw new ConfigError(`A lesson cannot set ${own} of ${this.name}`)
     return { ...configs, ...this.#process.configs }

@@ -1,8 +1,10 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Consumer, ConsumerRecord } from '../../src/client/index.ts'
+import type { Consumer, ConsumerRecord, ProducerRecord } from '../../src/client/index.ts'
+import { checkObject, invalid } from './checks.ts'
 import { numbered } from './phrases.ts'
 
 const POLL_MS = 100
+const RECORD_FIELDS = ['key', 'value', 'partition']
 
 /** A record to send. Short keys and values fit into the picture. */
 export interface NewRecord {
@@ -32,6 +34,20 @@ export function keyed(
   value = 'order',
 ): readonly NewRecord[] {
   return numbered(prefix, first, last).map((key) => ({ key, value }))
+}
+
+/** Throws `ConfigError` for an invalid record. */
+export function encodeRecord(topic: string, record: NewRecord): ProducerRecord {
+  const what = `A record for ${topic}`
+  const { key = null, value, partition = 0 } = checkObject(what, record, RECORD_FIELDS)
+  for (const [name, text] of Object.entries({ key, value })) {
+    if (text === null || typeof text === 'string') continue
+    throw invalid(`${what}: ${name}`, 'a string or null', text)
+  }
+  if (!(Number.isInteger(partition) && Number(partition) >= 0)) {
+    throw invalid(`${what}: partition`, 'a non-negative integer', partition)
+  }
+  return { ...record, topic }
 }
 
 export function decodeRecord(record: ConsumerRecord): LessonRecord {

@@ -50,8 +50,8 @@ export class SimLessonHost implements LessonHost {
   readonly #connect: LessonConnect | null
   readonly #events = new Map<string, LessonEvent[]>()
   readonly #faults = new Map<SimFault, FaultState>()
-  /** By process name. */
-  readonly #losses = new Map<string, { readonly api: ApiName; readonly fault: SimFault }>()
+  /** The `loseResponse` faults that have not fired yet. */
+  readonly #losses = new Map<SimFault, { readonly process: string; readonly api: ApiName }>()
   /** The processes that have exited cleanly, which their machines cannot tell from a crash. */
   readonly #stopped = new Set<string>()
   readonly #workerCount: number
@@ -178,9 +178,8 @@ export class SimLessonHost implements LessonHost {
   }
 
   loseResponse(process: string, api: ApiName, label: string): LessonFault {
-    this.#losses.get(process)?.fault.remove()
-    const fault = this.#addFault(label, () => this.#losses.delete(process))
-    this.#losses.set(process, { api, fault })
+    const fault: SimFault = this.#addFault(label, () => this.#losses.delete(fault))
+    this.#losses.set(fault, { process, api })
     return fault
   }
 
@@ -252,11 +251,12 @@ export class SimLessonHost implements LessonHost {
         const connection = network.connect(address, handler)
         const write = connection.write.bind(connection)
         connection.write = (chunks, onSent) => {
-          const loss = this.#losses.get(name)
-          if (loss !== undefined && apiOf(chunks) === loss.api) {
+          for (const [fault, { process, api }] of this.#losses) {
+            if (process !== name || api !== apiOf(chunks)) continue
             this.stage.backend.world.network.loseFrom(address.host, name)
-            loss.fault.hits += 1
-            this.#losses.delete(name)
+            fault.hits += 1
+            this.#losses.delete(fault)
+            break
           }
           return write(chunks, onSent)
         }
