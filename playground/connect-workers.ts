@@ -9,7 +9,7 @@ import {
   type Properties,
 } from '../connect/index.ts'
 import type { WorkerState } from '../observer/model/frame.ts'
-import { reportOf } from '../simulator/workload/connect/connect-operator.ts'
+import { runningTasks } from '../simulator/workload/connect/connect-operator.ts'
 import { ConnectWire } from '../simulator/workload/connect/connect-wire.ts'
 import { connectGroupSettings } from '../simulator/workload/connect/worker-settings.ts'
 import { messageOf } from '../src/base/errors.ts'
@@ -159,14 +159,4 @@ function machineName(worker: number): string {
 function isRejection(error: unknown): boolean {
   if (error instanceof ForwardError) return false
   return error instanceof RequestError && (error.status === 400 || error.status === 404)
-}
-
-function runningTasks(herder: Herder, address: string): readonly string[] {
-  return herder
-    .connectors()
-    .flatMap((connector) =>
-      (reportOf(herder, connector)?.tasks ?? [])
-        .filter(({ state, workerId }) => state === 'RUNNING' && workerId === address)
-        .map(({ task }) => `${connector}-${task}`),
-    )
 }

@@ -1,3 +1,4 @@
+import { describeSelector } from '../../simulator/plan/target.ts'
 import { parseDurationMs } from '../../src/base/duration.ts'
 import { isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import { formatMs } from '../run-clock.ts'
@@ -98,7 +99,7 @@ export function describeEffect(fault: ScheduledFault): string {
 
 function describeTarget(target: string | number | undefined): string {
   if (typeof target === 'number') return `broker ${target}`
-  if (target === 'controller') return 'the active controller'
+  if (target === undefined) return 'the receiving broker'
   if (target === 'worker') return 'the worker'
-  return target === 'app' ? 'the application' : (target ?? 'the receiving broker')
+  return target === 'app' ? 'the application' : (describeSelector(target) ?? target)
 }

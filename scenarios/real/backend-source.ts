@@ -2,6 +2,7 @@ import type { NodeStatus, TopicStatus } from '../../broker/index.ts'
 import { NodeReader, processStateOf, type TimedSource } from '../../fixture/internal.ts'
 import type { NodeSample } from '../../observer/node-sample.ts'
 import type { Frame } from '../../observer/model/frame.ts'
+import { hasExited } from '../../observer/model/process-state.ts'
 import type { Recorder } from '../../observer/recorder.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import { PlanObserver } from '../../simulator/replay/plan-observer.ts'
@@ -11,6 +12,16 @@ import type { ProcessNode } from './process-node.ts'
 
 /** A frame shows the last known state of a node that takes longer to report. */
 const STATUS_TIMEOUT_MS = 300
+const EXITS = new Set([
+  'shutdown',
+  'crash',
+  'power-cut',
+  'wipe-disk',
+  'corrupt-index',
+  'disk-full',
+  'fsync-error',
+  'log-dir-failure',
+])
 const METADATA_ONLY =
   'These brokers are observed through Metadata requests, so their logs, groups and transactions are unknown.'
 const NO_QUORUM = 'The controller quorum of an external cluster is unknown too.'
@@ -48,7 +59,9 @@ export class BackendSource implements TimedSource {
     if (this.#backend.mode === 'kafka') return this.#frameFromMetadata()
     const { nodes } = this.#backend
     const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))
-    return this.#observer.buildFrame(nodes.map((node, i) => sampleOf(node, statuses[i] ?? null)))
+    return this.#observer.buildFrame(
+      nodes.map((node, i) => this.#sampleOf(node, statuses[i] ?? null)),
+    )
   }
 
   #frameFromMetadata(): Frame {
@@ -61,13 +74,13 @@ export class BackendSource implements TimedSource {
       this.#snapshot = snapshot
     }
     const status = statusOf(this.#snapshot)
-    const frame = this.#observer.buildFrame(nodes.map((node) => sampleOf(node, status)))
+    const frame = this.#observer.buildFrame(nodes.map((node) => this.#sampleOf(node, status)))
     return {
       ...frame,
       nodes: frame.nodes.map((node) => ({
         ...node,
         isFenced: node.isFenced && this.#snapshot.responding.length > 0,
-        isActiveController: node.id === snapshot.controller && node.process !== 'stopped',
+        isActiveController: node.id === snapshot.controller && !hasExited(node.process),
         quorum: null,
       })),
     }
@@ -86,14 +99,16 @@ export class BackendSource implements TimedSource {
       report('controller.isr-changed', { isr, previousIsr: before.isr })
     }
   }
-}
 
-function sampleOf(
-  { id, isUp, isPaused, addresses }: ProcessNode,
-  status: NodeStatus | null,
-): NodeSample {
-  const address = `${addresses.host}:${addresses.client.proxyPort}`
-  return { id, address, status, process: processStateOf({ isRunning: isUp, isPaused }) }
+  #sampleOf(node: ProcessNode, status: NodeStatus | null): NodeSample {
+    const { id, name, isUp: isRunning, isPaused, addresses } = node
+    const address = `${addresses.host}:${addresses.client.proxyPort}`
+    const exit = this.#backend.fired.findLast(
+      (fault) => fault.node === name && !fault.isIdle && EXITS.has(fault.row.kind),
+    )
+    const wasKilled = exit !== undefined && exit.row.kind !== 'shutdown'
+    return { id, address, status, process: processStateOf({ isRunning, isPaused, wasKilled }) }
+  }
 }
 
 /** Only the metadata is known. The caller removes the placeholder for the quorum from the frame. */

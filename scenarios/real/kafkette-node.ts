@@ -62,7 +62,7 @@ export class KafketteNode implements ProcessNode {
   }
 
   status(): Promise<NodeStatus | null> {
-    return this.#isPaused ? Promise.resolve(null) : this.#broker.status()
+    return this.#isPaused ? Promise.resolve(null) : this.#broker.detailedStatus()
   }
 
   start(): Promise<void> {

@@ -116,6 +116,11 @@ export class SimBackend implements Backend {
     return this.fired.filter(({ row, isIdle }) => !isIdle && active.has(row))
   }
 
+  /** The clients that are fault targets. */
+  get actors(): readonly Actor[] {
+    return [...this.#actors.values()]
+  }
+
   get isHealed(): boolean {
     return this.#isHealed
   }

@@ -41,6 +41,8 @@ const common = {
   target: string,
   /** When the fault is undone. By default it lasts until the heal phase. */
   untilMs: v.optional(ms),
+  /** Describes the fault in the dashboard. It has no effect on the run. */
+  label: v.optional(nonEmptyString),
   /** Delays the fault until the n-th hit of a probe after `atMs`. Its duration is unchanged. */
   atProbe: v.optional(object({ name: nonEmptyString, hit: integer(1) })),
 }

@@ -59,6 +59,32 @@ export function parseTarget(text: string): Target | null {
   }
 }
 
+/** A selector in words, such as `the leader of t-0`; null for a name. */
+export function describeSelector(text: string): string | null {
+  const target = parseTarget(text)
+  switch (target?.kind) {
+    case 'leader':
+      return `the leader of ${target.topic}-${target.partition}`
+    case 'follower':
+    case 'replica':
+      return `a ${target.kind} of ${target.topic}-${target.partition}`
+    case 'coordinator':
+      return `the coordinator of group "${target.group}"`
+    case 'txn-coordinator':
+      return `the coordinator of transactional ID "${target.transactionalId}"`
+    case 'controller':
+      return 'the active controller'
+    case 'other-controller':
+      return 'a standby controller'
+    case 'any-broker':
+      return 'one of the brokers'
+    case 'all':
+      return 'every machine'
+    default:
+      return null
+  }
+}
+
 /** Splits a list of targets. A comma inside parentheses belongs to a selector. */
 export function splitTargets(text: string): readonly string[] {
   return text.split(/\s*,\s*(?![^(]*\))/)

@@ -4,9 +4,9 @@ import type { FaultState, Frame, LogTail } from '../../observer/model/frame.ts'
 import type { NodeSample } from '../../observer/node-sample.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
-import { describeFaultEnd, describeFired } from '../run/describe-fired.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import type { Backend } from '../run/backend.ts'
+import { explainFault, explainFaultEnd } from './fault-text.ts'
 import { withoutPadding } from './unpadded-cells.ts'
 
 /** The lists of a frame that do not come from the nodes. */
@@ -49,8 +49,9 @@ export class PlanObserver {
     const { fired, isHealed } = this.#backend
     for (; this.#reported < fired.length; this.#reported += 1) {
       const fault = fired[this.#reported] as FiredFault
-      if (fault.isIdle) this.#feed.note(fault.atMs, 'run', ['info', describeFired(fault)])
-      else this.#feed.noteFault(fault.atMs, describeFired(fault))
+      const text = explainFault(fault, this.#nameOf)
+      if (fault.isIdle) this.#feed.note(fault.atMs, 'run', ['info', text])
+      else if (!this.#hasActiveLabel(fault)) this.#feed.noteFault(fault.atMs, text)
       if (!fault.isIdle && FAULTS[fault.row.kind].lasts === true) this.#active.add(this.#reported)
     }
     const nowMs = this.#backend.nowMs()
@@ -60,9 +61,10 @@ export class PlanObserver {
       const isUndone = isHealed || this.#backend.isUndone?.(fault.row) === true
       if (nowMs < endMs && !isUndone && !fault.isIdle) continue
       this.#active.delete(index)
+      if (this.#hasActiveLabel(fault)) continue
       // With real processes, a fault turns out to have no effect only after it has fired.
-      const text = fault.isIdle ? describeFired(fault) : describeFaultEnd(fault)
-      this.#feed.noteAction(Math.min(nowMs, endMs), text)
+      const explain = fault.isIdle ? explainFault : explainFaultEnd
+      this.#feed.noteAction(Math.min(nowMs, endMs), explain(fault, this.#nameOf))
     }
   }
 
@@ -73,13 +75,27 @@ export class PlanObserver {
 
   buildFrame(nodes: readonly NodeSample[], extras: FrameExtras = {}): Frame {
     this.checkFaults()
-    const faults = [...this.#active].map((index): FaultState => ({
+    const all = [...this.#active].map((index): FaultState => ({
       id: String(index),
-      text: describeFired(this.#backend.fired[index] as FiredFault),
+      text: explainFault(this.#backend.fired[index] as FiredFault, this.#nameOf),
       hits: null,
       undo: null,
     }))
+    const faults = all.filter(({ text }, i) => all.findIndex((each) => each.text === text) === i)
     const atMs = this.#backend.nowMs()
     return this.#observer.buildFrame({ atMs, wallMs: null, nodes, workers: [], faults, ...extras })
+  }
+
+  /** Faults that share a label are shown as one. */
+  #hasActiveLabel({ row: { label } }: FiredFault): boolean {
+    const { fired } = this.#backend
+    return label !== undefined && [...this.#active].some((i) => fired[i]?.row.label === label)
+  }
+
+  readonly #nameOf = (machine: string): string => {
+    const id = this.#nodeIds.get(machine)
+    if (id === undefined) return `client ${machine}`
+    // Dedicated controllers are named c1, c2 and so on.
+    return `${machine.startsWith('c') ? 'controller' : 'broker'} ${id}`
   }
 }

@@ -1,9 +1,10 @@
 import { readLogTail, readNodeStatus, type NodeStatus, type NodeView } from '../../broker/index.ts'
 import type { NodeSample } from '../../observer/node-sample.ts'
-import type { Frame, ProcessState } from '../../observer/model/frame.ts'
+import type { Frame, ProcessState, WorkerState } from '../../observer/model/frame.ts'
 import type { CutState } from '../../observer/model/traffic.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { KafketteEvent, NodeEvent } from '../../src/ports/events.ts'
+import type { SimBackend } from '../cluster/sim-backend.ts'
 import type { SimCluster } from '../cluster/sim-cluster.ts'
 import type { PlanObserver } from './plan-observer.ts'
 
@@ -61,6 +62,20 @@ export function processOf(cluster: SimCluster, name: string): ProcessState {
 /** Undefined for a client. */
 export function nodeIdIn(cluster: SimCluster, name: string): number | undefined {
   return cluster.has(name) ? cluster.planned(name).nodeId : undefined
+}
+
+/** The Connect workers of a plan's workload, numbered from 1. */
+export function planWorkers({ actors, world }: SimBackend): readonly WorkerState[] {
+  return actors
+    .flatMap((actor) => {
+      const tasks = actor.tasks?.()
+      return tasks === undefined ? [] : [{ client: actor.name, tasks }]
+    })
+    .map(({ client, tasks }, index) => {
+      const { isUp, isPaused } = world.node(client)
+      const process = isUp ? (isPaused ? 'paused' : 'running') : 'killed'
+      return { id: index + 1, process, address: null, client, tasks: isUp ? tasks : [] }
+    })
 }
 
 /** A node that has not finished its start, or that a bug has broken, must not fail the run here. */

@@ -3,7 +3,7 @@ import type { MessageDetail, MessageState } from '../../observer/model/traffic.t
 import type { RunFeed } from '../../observer/run-feed.ts'
 import type { SimBackend } from '../cluster/sim-backend.ts'
 import { PlanObserver } from './plan-observer.ts'
-import { nodeIdIn, SimNodes } from './sim-nodes.ts'
+import { nodeIdIn, planWorkers, SimNodes } from './sim-nodes.ts'
 import { SimTraffic } from './sim-traffic.ts'
 
 /**
@@ -14,8 +14,8 @@ export class SimObserver {
   readonly feed: RunFeed
   /** Called when a message has arrived, before its receiver handles it. */
   onArrival: ((message: MessageState) => void) | null = null
-  /** Set by the owner of Connect workers that are not part of the plan. */
-  workers: (() => readonly WorkerState[]) | null = null
+  /** Replaced by the owner of Connect workers that are not part of the plan. */
+  workers: () => readonly WorkerState[]
   /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
   amend: (frame: Frame) => Frame = (frame) => frame
   readonly #nodes: SimNodes
@@ -25,6 +25,7 @@ export class SimObserver {
   constructor(backend: SimBackend, feed: RunFeed) {
     const { cluster, world } = backend
     this.feed = feed
+    this.workers = () => planWorkers(backend)
     this.#observer = new PlanObserver(backend, feed, { get: (name) => nodeIdIn(cluster, name) })
     this.#nodes = new SimNodes(cluster, this.#observer)
     this.#traffic = new SimTraffic(cluster)
@@ -34,10 +35,9 @@ export class SimObserver {
   }
 
   frame(): Frame {
-    const workers = this.workers?.() ?? []
     const frame = this.#observer.buildFrame(this.#nodes.sample(), {
       cuts: this.#nodes.cuts(),
-      workers,
+      workers: this.workers(),
       clients: this.#traffic.clients(),
       messages: this.#traffic.messages(),
     })

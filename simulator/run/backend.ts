@@ -38,6 +38,8 @@ export interface Actor {
   start(ports: NodePorts): void
   /** Called when the faults end: slow down and stop any churn, so that the run can finish. */
   calm?(): void
+  /** The running tasks of a Connect worker, as `connector-number`; undefined for other clients. */
+  tasks?(): readonly string[] | undefined
   /** Starts no new operations and lets those in flight finish. */
   stop(): void
   /** Describes what is still in flight after `stop`, or returns null. */

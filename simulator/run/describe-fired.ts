@@ -1,7 +1,7 @@
 import { faultName, type FaultKind } from '../plan/fault.ts'
 import type { FiredFault } from './run-result.ts'
 
-const FAULT_VERBS: Readonly<Record<FaultKind, string>> = {
+export const FAULT_VERBS: Readonly<Record<FaultKind, string>> = {
   crash: 'was killed',
   'power-cut': 'lost power',
   'power-cut-all': 'lost power',

@@ -22,6 +22,8 @@ export interface IncarnationContext extends WorkloadContext {
 /** One incarnation of an actor, from a start to the next crash. */
 export interface Incarnation {
   calm?(): void
+  /** See `Actor.tasks`. */
+  tasks?(): readonly string[]
   /** Starts no new operations. */
   stop(): void
   /** Describes the work still in flight, or returns null if there is none. */
@@ -79,6 +81,10 @@ export class WorkloadActor implements Actor {
   calm(): void {
     this.#isCalm = true
     this.#incarnation?.calm?.()
+  }
+
+  tasks(): readonly string[] | undefined {
+    return this.#incarnation?.tasks?.()
   }
 
   stop(): void {

@@ -69,6 +69,12 @@ class ConnectIncarnation implements Incarnation {
     void this.#run()
   }
 
+  tasks(): readonly string[] {
+    return (this.#worker?.status() ?? []).flatMap(({ connector, tasks }) =>
+      tasks.flatMap(({ task, state }) => (state === 'RUNNING' ? [`${connector}-${task}`] : [])),
+    )
+  }
+
   stop(): void {
     this.#isStopped = true
   }

@@ -4,7 +4,7 @@ import { clientNamesOf } from '../../plan/client-names.ts'
 import type { ConnectGroupPlan, WorkerRestart } from '../../plan/workload-plan.ts'
 import type { Actor } from '../../run/backend.ts'
 import { connectGroupSettings } from './worker-settings.ts'
-import { ConnectOperator, connectorNamesOf, reportOf } from './connect-operator.ts'
+import { ConnectOperator, connectorNamesOf, reportOf, runningTasks } from './connect-operator.ts'
 import { ConnectScript } from './connect-script.ts'
 import { ConnectWire } from './connect-wire.ts'
 import { groupConnectors } from './group-connectors.ts'
@@ -85,6 +85,11 @@ class WorkerIncarnation implements Incarnation {
 
   calm(): void {
     this.#isCalm = true
+  }
+
+  tasks(): readonly string[] {
+    const worker = this.#worker
+    return worker === null ? [] : runningTasks(worker.herder, new URL(worker.url).host)
   }
 
   stop(): void {

@@ -165,3 +165,14 @@ function propertiesOf(plan: ConnectGroupPlan, connector: string): Properties {
     }),
   }
 }
+
+/** The tasks that run on this worker according to its own status store, as `connector-number`. */
+export function runningTasks(herder: Herder, address: string): readonly string[] {
+  return herder
+    .connectors()
+    .flatMap((connector) =>
+      (reportOf(herder, connector)?.tasks ?? [])
+        .filter(({ state, workerId }) => state === 'RUNNING' && workerId === address)
+        .map(({ task }) => `${connector}-${task}`),
+    )
+}

@@ -84,6 +84,35 @@ describe('the state of a simulated cluster', () => {
     expect(second?.topics).toBe(first?.topics)
   })
 
+  it('describes faults in words, and faults with one label as one', async () => {
+    const common = { atMs: 100, untilMs: 200 }
+    const label = 'The followers stall'
+    const { feed, frames } = await observe(
+      withFaults(
+        { ...common, kind: 'pause', target: 'leader(t-0)' },
+        { ...common, kind: 'cut', target: 'b1', params: { peers: 'controller', direction: 'in' } },
+        { ...common, kind: 'hold', target: 'b2', label },
+        { ...common, kind: 'hold', target: 'b3', label },
+      ),
+      10,
+    )
+    const texts = frames.findLast(({ faults }) => faults.length > 2)?.faults.map(({ text }) => text)
+    expect(texts).toEqual([
+      expect.stringMatching(/^Broker \d, the leader of t-0, was paused$/),
+      'Broker 1 cannot receive from the active controller',
+      label,
+    ])
+    expect(feed.filter((text) => text.includes(label))).toEqual([label, `Ended: ${label}`])
+  })
+
+  it('lists the Connect workers of a plan with their tasks', async () => {
+    const plan = { ...planOfSeed(1, { profile: 'connect', size: 'small' }), faults: [] }
+    const { frames, result } = await observe(plan, 200)
+    const tasks = frames.flatMap(({ workers }) => workers.flatMap((each) => each.tasks))
+    expect(tasks).toContainEqual(expect.stringMatching(/-source-0$/))
+    expect(result.traceHash).toBe((await runPlanAsync(plan)).traceHash)
+  })
+
   it.for([
     ['groups', 3, 'classic'],
     ['groups', 3, 'consumer'],
