@@ -7,6 +7,7 @@ import { requestTopics } from '../by-topic.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from '../consumer/offset-lookup.ts'
 import { countRecords, type OffsetRange, type RecordCount } from './record-count.ts'
+import { readTransactionOutcomes, type TransactionOutcomes } from './transaction-outcomes.ts'
 
 const CONSUMER_REPLICA_ID = -1
 
@@ -69,6 +70,11 @@ export class AdminRecords extends AdminOperations {
   /** Counts the records in a range that a `read_committed` consumer receives, up to `limit`. */
   count(range: OffsetRange, limit = Infinity): Promise<RecordCount> {
     return countRecords(this.channel, range, limit)
+  }
+
+  /** @internal */
+  transactions(range: OffsetRange): Promise<TransactionOutcomes> {
+    return readTransactionOutcomes(this.channel, range)
   }
 
   /** Deletes the records before each offset and returns the new log start offsets. */

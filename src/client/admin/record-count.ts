@@ -6,6 +6,7 @@ import type { AdminChannel } from './admin-channel.ts'
 import { FetchedData } from '../consumer/fetched-data.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 
+const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const LAST_VERSION_WITH_NAMES = 12
 const FETCH_BYTES = 65_536
@@ -56,10 +57,11 @@ export async function countRecords(
   return { committed, unstable: 0 }
 }
 
-async function fetchFrom(
+export async function fetchFrom(
   channel: AdminChannel,
   { topic, partition }: TopicPartition,
   fetchOffset: Offset,
+  isCommittedOnly = true,
 ): Promise<FetchResponse['responses'][number]['partitions'][number]> {
   const outcomes = await requestFromLeaders({
     channel,
@@ -69,7 +71,7 @@ async function fetchFrom(
       api: fetchApi,
       limits: { max: LAST_VERSION_WITH_NAMES },
       body: () => ({
-        isolationLevel: READ_COMMITTED,
+        isolationLevel: isCommittedOnly ? READ_COMMITTED : READ_UNCOMMITTED,
         topics: [
           { topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }] },
         ],
