@@ -29,7 +29,7 @@ const FLOW: View = { name: 'flow', title: 'Flow', Component: FlowView }
 const VIEWS: readonly View[] = [
   FLOW,
   { name: 'cluster', title: 'Cluster', Component: ClusterView },
-  { name: 'topics', title: 'Topics', Component: TopicsView, needsServer: true },
+  { name: 'topics', title: 'Topics', Component: TopicsView },
   { name: 'groups', title: 'Groups', Component: GroupsView },
   { name: 'transactions', title: 'Transactions', Component: TransactionsView },
   { name: 'connect', title: 'Connect', Component: ConnectView, needsServer: true },

@@ -42,6 +42,7 @@ export function groupsOf(
       })),
       offsets: listed.map(({ key, startOffset }) => [key, startOffset] as const),
       lags: lags.slice(0, LISTED_PARTITIONS),
+      omittedOffsets: ordered.length - listed.length || undefined,
     }
   })
 }

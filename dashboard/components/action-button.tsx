@@ -2,6 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { request, useAction, type Call } from '../state/requests.ts'
 import type { ProcessState } from '../../observer/model/frame.ts'
+import { hasExited } from '../../observer/model/process-state.ts'
 import { useDashboard } from '../state/context.ts'
 
 interface ActionButtonProps {
@@ -43,7 +44,7 @@ interface ProcessButtonsProps {
 /** The buttons of a broker or worker. Each keeps its place, and the focus, when its verb changes. */
 export function ProcessButtons({ target, path, process }: ProcessButtonsProps): JSX.Element | null {
   if (useDashboard().page.features === null) return null
-  const isStopped = process === 'stopped'
+  const isStopped = hasExited(process)
   const button = (verb: string, isEnabled: boolean): JSX.Element => (
     <ActionButton
       verb={verb}

@@ -7,7 +7,7 @@ const STATE_TONES: ReadonlyMap<string, Tone> = new Map(
   Object.entries({
     good: 'running stable ok completecommit',
     warn: 'paused unassigned restarting preparingrebalance completingrebalance assigning reconciling warn ongoing preparecommit prepareabort',
-    bad: 'stopped failed err stop stall rewind completeabort prepareepochfence',
+    bad: 'stopped killed failed err stop stall rewind completeabort prepareepochfence',
   }).flatMap(([tone, states]) => states.split(' ').map((state) => [state, tone as Tone] as const)),
 )
 

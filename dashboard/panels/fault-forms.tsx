@@ -62,21 +62,24 @@ export function FaultForms({ features }: { readonly features: Features }): JSX.E
         </Form>
         <p class="muted">This affects your clients, but not the requests of this page.</p>
       </details>
-      <details name="fault">
-        <summary>Advance the clock</summary>
-        <p class="muted">Cluster time: {formatTimestamp(frame.wallMs ?? 0).slice(0, -4)}</p>
-        {features.canAdvanceClock ? (
-          <Form label="Advance the clock" onSubmit={advanceClock}>
-            <SelectField label="By" name="duration" choices={DURATIONS} initial="1m" />
-            <button>Advance</button>
-          </Form>
-        ) : (
-          <p>
-            This cluster uses the system clock. Start it with <code>clock: 'virtual'</code> or{' '}
-            <code>--clock virtual</code>.
-          </p>
-        )}
-      </details>
+      {/* The demo has no option for a virtual clock. */}
+      {(features.canAdvanceClock || !features.hasLessons) && (
+        <details name="fault">
+          <summary>Advance the clock</summary>
+          <p class="muted">Cluster time: {formatTimestamp(frame.wallMs ?? 0).slice(0, -4)}</p>
+          {features.canAdvanceClock ? (
+            <Form label="Advance the clock" onSubmit={advanceClock}>
+              <SelectField label="By" name="duration" choices={DURATIONS} initial="1m" />
+              <button>Advance</button>
+            </Form>
+          ) : (
+            <p>
+              This cluster uses the system clock. Start it with <code>clock: 'virtual'</code> or{' '}
+              <code>--clock virtual</code>.
+            </p>
+          )}
+        </details>
+      )}
     </div>
   )
 }

@@ -15,9 +15,22 @@ import { LogLegend } from './replica-log.tsx'
 
 const CARDS_PER_PAGE = 12
 
+/** Selecting it, as a lesson about controllers does, shows the quorum. */
+const METADATA_TOPIC = '__cluster_metadata'
+
 export function ClusterView(): JSX.Element {
   const { frame } = useDashboard()
-  const { id: topic } = useLocation()
+  const { id } = useLocation()
+  const [showsInternal, setShowsInternal] = useState(false)
+  const [quorumChoice, setQuorumChoice] = useState<readonly [id: string | null, isOn: boolean]>()
+  const showsQuorum = quorumChoice?.[0] === id ? quorumChoice[1] : id === METADATA_TOPIC
+  const topic = id === METADATA_TOPIC ? null : id
+  const isUserTopic = isUserTopicOf(frame)
+  const inScope = frame.partitions.filter((each) =>
+    topic === null
+      ? showsInternal || isUserTopic(each.topic)
+      : each.topic === topic || each.id === topic,
+  )
   const { items: nodes, pager } = usePage(frame.nodes, CARDS_PER_PAGE, 'nodes')
   // A node that has not reported counts as a voter, unless none has.
   const isKnown = frame.nodes.some(({ quorum }) => quorum !== null)
@@ -28,48 +41,71 @@ export function ClusterView(): JSX.Element {
     <>
       <section aria-labelledby="nodes-title">
         <div class="heading">
-          <h2 id="nodes-title">Brokers and controller quorum</h2>
-          {voters.length > 0 && (
+          <h2 id="nodes-title">Nodes</h2>
+          {showsQuorum && voters.length > 0 && (
             <span class="muted">
               {running} of {formatCount(voters.length, 'voter')} running; a majority is{' '}
               {Math.floor(voters.length / 2) + 1}
             </span>
           )}
           {voters.length > 0 && !hasController && <Badge tone="bad">No active controller</Badge>}
+          <div class="fields filters">
+            <Checkbox
+              key={id}
+              label="Controller quorum"
+              initial={showsQuorum}
+              onChange={(isOn) => setQuorumChoice([id, isOn])}
+            />
+          </div>
         </div>
         <div class="cards nodes">
           {nodes.map((node) => (
-            <NodeCard key={node.id} node={node} />
+            <NodeCard key={node.id} node={node} partitions={inScope} showsQuorum={showsQuorum} />
           ))}
         </div>
         {pager}
       </section>
-      <Partitions key={topic} topic={topic} />
+      <Partitions
+        key={topic}
+        topic={topic}
+        inScope={inScope}
+        showsInternal={showsInternal}
+        onShowInternal={setShowsInternal}
+      />
     </>
   )
 }
 
-/** Such offsets would leave no room for the log in a card of the usual width. */
-function hasLongOffsets({ replicas }: PartitionState): boolean {
-  return replicas.some(({ log }) => log !== null && log.end >= 100_000)
+/** Recent truncations come first, then recent elections, then unhealthy partitions. */
+function rankOf(partition: PartitionState): number {
+  if (partition.replicas.some(({ truncation }) => truncation !== undefined)) return 0
+  // Leader epoch 0 belongs to the first leader of a new partition.
+  const isElected = partition.election !== undefined && partition.leaderEpoch > 0
+  return 4 - Number(isElected) * 2 - Number(healthOf(partition) !== 'healthy')
 }
 
-/** `topic` limits the list to one topic or partition, even an internal one. */
-function Partitions({ topic }: { readonly topic: string | null }): JSX.Element {
-  const { frame, page } = useDashboard()
+interface PartitionsProps {
+  /** Limits the list to one topic or partition, even an internal one. */
+  readonly topic: string | null
+  readonly inScope: readonly PartitionState[]
+  readonly showsInternal: boolean
+  readonly onShowInternal: (isOn: boolean) => void
+}
+
+function Partitions({
+  topic,
+  inScope,
+  showsInternal,
+  onShowInternal,
+}: PartitionsProps): JSX.Element {
+  const { page } = useDashboard()
   const [search, setSearch] = useState('')
-  const [showsInternal, setShowsInternal] = useState(false)
   const [showsHealthy, setShowsHealthy] = useState(true)
-  const isUserTopic = isUserTopicOf(frame)
-  const inScope = frame.partitions.filter((each) =>
-    topic === null
-      ? showsInternal || isUserTopic(each.topic)
-      : each.topic === topic || each.id === topic,
-  )
   const shown = inScope.filter(
     (each) => each.id.includes(search.trim()) && (showsHealthy || healthOf(each) !== 'healthy'),
   )
-  const { items, pager } = usePage(shown, CARDS_PER_PAGE, 'partitions')
+  const ranked = [...Map.groupBy(shown, rankOf)].sort(([a], [b]) => a - b).flatMap(([, all]) => all)
+  const { items, pager } = usePage(ranked, CARDS_PER_PAGE, 'partitions')
   return (
     <section aria-labelledby="partitions-title">
       <div class="heading">
@@ -79,7 +115,9 @@ function Partitions({ topic }: { readonly topic: string | null }): JSX.Element {
         <div class="fields filters">
           <TextField label="Filter" type="search" onChange={setSearch} />
           <Checkbox label="Only unhealthy" onChange={(isOn) => setShowsHealthy(!isOn)} />
-          {topic === null && <Checkbox label="Internal topics" onChange={setShowsInternal} />}
+          {topic === null && (
+            <Checkbox label="Internal topics" initial={showsInternal} onChange={onShowInternal} />
+          )}
         </div>
       </div>
       {pager !== null && topic === null && (
@@ -95,7 +133,7 @@ function Partitions({ topic }: { readonly topic: string | null }): JSX.Element {
       ) : (
         <LogLegend />
       )}
-      <div class={`cards partitions${items.some(hasLongOffsets) ? ' wide' : ''}`}>
+      <div class="cards partitions">
         {items.map((partition) => (
           <PartitionCard key={partition.id} partition={partition} />
         ))}

@@ -4,6 +4,8 @@ import type { LogState, ReplicaState } from '../../../observer/model/frame.ts'
 const MIN_SPAN = 12
 /** Offsets shown before the first one at which the replicas differ. */
 const CONTEXT = 2
+/** The digits that fit above the narrowest log. */
+const RULER_CHARACTERS = 48
 
 /** The offsets that all replicas of a partition are drawn against. `to` is exclusive. */
 export interface Axis {
@@ -44,6 +46,20 @@ export function runsOf(log: LogState, axis: Axis): readonly Run[] {
       state: stateAt(log, from),
       epoch: log.epochs.findLast(([, start]) => start <= from)?.[0] ?? null,
     }))
+}
+
+/** Joins neighbouring runs of the same known epoch. */
+export function epochsOf(runs: readonly Run[]): readonly (Axis & { readonly epoch: number })[] {
+  return [...Map.groupBy(runs, ({ epoch }) => epoch)].flatMap(([epoch, all]) =>
+    epoch === null ? [] : [{ epoch, from: all[0]?.from ?? 0, to: all.at(-1)?.to ?? 0 }],
+  )
+}
+
+/** The offsets to label, so that their digits do not run together. */
+export function ticksOf({ from, to }: Axis): readonly number[] {
+  const step = Math.ceil(((to - from) * (String(to).length + 1)) / RULER_CHARACTERS)
+  const offsets = Array.from({ length: to - from }, (_, index) => from + index)
+  return offsets.filter((offset) => offset % step === 0)
 }
 
 function stateAt({ lastStable, highWatermark }: LogState, offset: number): Run['state'] {

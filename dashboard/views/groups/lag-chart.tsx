@@ -30,7 +30,7 @@ export function LagChart({ points }: { readonly points: readonly LagPoint[] }): 
   const last = points.at(-1)
   useLayoutEffect(() => {
     chart.current?.setData([points.map(({ atMs }) => atMs / 1000), points.map(({ lag }) => lag)])
-  }, [points, last])
+  }, [points])
   const peak = Math.max(0, ...points.map(({ lag }) => lag))
   const label =
     last === undefined

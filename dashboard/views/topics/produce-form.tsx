@@ -29,6 +29,7 @@ export function ProduceForm({ topic, subjects, onProduced }: ProduceFormProps): 
       <Form label="New record" onSubmit={produce}>
         <TextField label="Key" name="key" placeholder="none" />
         <TextField label="Value" name="value" type="textarea" />
+        <TextField label="Headers" name="headers" placeholder="name=value, …" />
         <TextField label="Partition" name="partition" type="number" placeholder="by key" />
         <Checkbox label="Tombstone" name="tombstone" />
         <button>Produce</button>
@@ -46,13 +47,29 @@ export function ProduceForm({ topic, subjects, onProduced }: ProduceFormProps): 
 function produceCall(topic: string, values: FormValues): Call {
   const partition = values('partition') || undefined
   const [hasKey, hasValue] = [values('key') !== '', values('tombstone') === '']
+  const headers = parseHeaders(values('headers'))
   if (values('key.subject') === '' && values('value.subject') === '') {
     const key = hasKey ? values('key') : undefined
-    const records = [{ key, value: hasValue ? values('value') : null, partition }]
+    const records = [{ key, value: hasValue ? values('value') : null, partition, headers }]
     const path = `control/topics/${encodeURIComponent(topic)}/records`
     return { method: 'POST', path, body: { records } }
   }
+  if (headers !== undefined)
+    throw new Error('This form cannot add headers to a record with a schema.')
   const key = hasKey ? inputOf(values, 'key') : undefined
   const value = hasValue ? inputOf(values, 'value') : undefined
   return { method: 'POST', path: 'api/records', body: { topic, partition, key, value } }
+}
+
+function parseHeaders(text: string): Readonly<Record<string, string>> | undefined {
+  if (text.trim() === '') return undefined
+  const headers = new Map<string, string>()
+  for (const pair of text.split(',')) {
+    const [, name = '', value = ''] = /^([^=]*)=(.*)$/.exec(pair)?.map((part) => part.trim()) ?? []
+    if (name === '' || headers.has(name)) {
+      throw new Error('Write headers as name=value, separated by commas, and use each name once.')
+    }
+    headers.set(name, value)
+  }
+  return Object.fromEntries(headers)
 }

@@ -46,7 +46,7 @@ export function RecordBrowser({ topic, revision }: RecordBrowserProps): JSX.Elem
     (name) => (query[name] ?? '') === '',
   )
   // The fragment is not sent. It only makes the same search run again.
-  const path = `${withQuery('api/records', { topic, ...query })}#${revision}-${searches}`
+  const path = `${withQuery('api/records', { topic, transactions: true, ...query })}#${revision}-${searches}`
   const { value: page, error } = usePolling<RecordPage>(path, isNewest ? REFRESH_MS : null)
   return (
     <section aria-labelledby="records-title">

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import type { TopicState } from '../../../observer/model/frame.ts'
 import { Checkbox, Form, TextField, type FormValues } from '../../components/fields.tsx'
 import { formatBytes, formatCount } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
@@ -9,6 +10,7 @@ import { isUserTopicOf, totalsByTopic, totalsOf } from '../partition-totals.ts'
 import { HealthBadges, TopicTable } from '../topic-table.tsx'
 import { ProduceForm } from './produce-form.tsx'
 import { RecordBrowser } from './record-browser.tsx'
+import { TailRecords } from './tail-records.tsx'
 import { TopicConfigs } from './topic-configs.tsx'
 import { RegistryUrl, TopicSchemas, useSubjects } from './topic-schemas.tsx'
 
@@ -18,7 +20,7 @@ export function TopicsView(): JSX.Element {
 }
 
 function TopicList(): JSX.Element {
-  const { frame } = useDashboard()
+  const { frame, page } = useDashboard()
   const [search, setSearch] = useState('')
   const [showsInternal, setShowsInternal] = useState(false)
   const isUserTopic = isUserTopicOf(frame)
@@ -38,15 +40,17 @@ function TopicList(): JSX.Element {
         </div>
         <TopicTable topics={topics} view="topics" pageSize={25} />
       </section>
-      <section aria-labelledby="create-title">
-        <h2 id="create-title">Create a topic</h2>
-        <Form label="New topic" onSubmit={createTopic}>
-          <TextField label="Name" name="name" isRequired />
-          <TextField label="Partitions" name="partitions" type="number" initial="3" isRequired />
-          <TextField label="Replicas" name="replicas" type="number" placeholder="default" />
-          <button>Create</button>
-        </Form>
-      </section>
+      {page.features !== null && (
+        <section aria-labelledby="create-title">
+          <h2 id="create-title">Create a topic</h2>
+          <Form label="New topic" onSubmit={createTopic}>
+            <TextField label="Name" name="name" isRequired />
+            <TextField label="Partitions" name="partitions" type="number" initial="3" isRequired />
+            <TextField label="Replicas" name="replicas" type="number" placeholder="default" />
+            <button>Create</button>
+          </Form>
+        </section>
+      )}
     </>
   )
 }
@@ -64,9 +68,7 @@ async function createTopic(values: FormValues): Promise<void> {
 }
 
 function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
-  const { frame } = useDashboard()
-  const [produced, setProduced] = useState(0)
-  const subjects = useSubjects()
+  const { frame, page } = useDashboard()
   const partitions = frame.partitions.filter((each) => each.topic === topic)
   const state = frame.topics.find(({ id }) => id === topic)
   const totals = totalsOf(partitions)
@@ -85,22 +87,36 @@ function TopicDetail({ topic }: { readonly topic: string }): JSX.Element {
         )}
         <a href={linkTo('topics')}>All topics</a>
       </div>
-      {state === undefined ? (
-        <p class="empty">This topic does not exist.</p>
-      ) : (
-        <>
-          {!state.isInternal && (
-            <ProduceForm
-              topic={topic}
-              subjects={subjects.value ?? []}
-              onProduced={() => setProduced((count) => count + 1)}
-            />
-          )}
-          <RecordBrowser topic={topic} revision={produced} />
-          {!state.isInternal && <TopicSchemas topic={topic} subjects={subjects} />}
-          <TopicConfigs topic={topic} />
-        </>
+      {state === undefined && <p class="empty">This topic does not exist.</p>}
+      {state !== undefined &&
+        (page.features === null ? (
+          <TailRecords partitions={partitions} />
+        ) : (
+          <LiveTopic state={state} />
+        ))}
+    </>
+  )
+}
+
+function LiveTopic({
+  state: { id: topic, isInternal },
+}: {
+  readonly state: TopicState
+}): JSX.Element {
+  const [produced, setProduced] = useState(0)
+  const subjects = useSubjects()
+  return (
+    <>
+      {!isInternal && (
+        <ProduceForm
+          topic={topic}
+          subjects={subjects.value ?? []}
+          onProduced={() => setProduced((count) => count + 1)}
+        />
       )}
+      <RecordBrowser topic={topic} revision={produced} />
+      {!isInternal && <TopicSchemas topic={topic} subjects={subjects} />}
+      <TopicConfigs topic={topic} />
     </>
   )
 }
