@@ -158,14 +158,21 @@ function describeFailover(fault: FaultReport, state: Observed): FigureRow {
 }
 
 const orders = { topic: 'orders' }
-const converter = 'org.apache.kafka.connect.storage.StringConverter'
+const worker = {
+  'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+  'offset.flush.interval.ms': 200,
+  // A worker that cannot reach its coordinator for one heartbeat interval stops its tasks, which then
+  // repeat the lines after their last commit. This interval outlasts the coordinator's failover.
+  'heartbeat.interval.ms': 20_000,
+  'session.timeout.ms': 60_000,
+}
 
 export default defineScenario({
   name: 'failover',
   cluster: {
     isolation: 'process',
     properties: { 'broker.session.timeout.ms': 1000 },
-    connect: { properties: { 'value.converter': converter, 'offset.flush.interval.ms': 200 } },
+    connect: { properties: worker },
   },
   topics: { orders: { partitions: 3 }, lines: { partitions: 1 } },
   setup,

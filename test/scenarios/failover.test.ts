@@ -3,7 +3,13 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { runScenario, type Hook, type TimelineEntry } from '../../chaos/index.ts'
+import {
+  coordinatorOf,
+  runScenario,
+  type Cluster,
+  type Hook,
+  type TimelineEntry,
+} from '../../chaos/index.ts'
 import { failoverProgram } from '../../scenarios/replication/failover-program.ts'
 
 interface Report {
@@ -72,6 +78,23 @@ it('reports one round per kill if a kill has to block replication again', async 
   expect(runs).toMatchObject([{ verdict: 'pass', error: null, violation: null }])
   const rounds = runs[0]!.faults.map(({ broker }) => ({ killed: broker }))
   expect(toJson!(runs[0]!)).toMatchObject({ rounds })
+})
+
+it("keeps the pipeline's tasks running while their worker's coordinator fails over", async () => {
+  const countJoins = (k: Cluster): string =>
+    String(
+      k.events({ kind: 'group.rebalanced' }).filter(({ fields }) => fields.group === 'connect-out')
+        .length,
+    )
+  const { runs } = await runScenario(
+    {
+      ...failoverProgram.default,
+      faults: [{ fault: 'kill', target: coordinatorOf('connect'), unreplicated: true }],
+      expect: [{ name: 'rebalances of the sink', check: countJoins }],
+    },
+    { shrink: 0 },
+  )
+  expect(runs).toMatchObject([{ verdict: 'pass', checks: [{ detail: '1' }] }])
 })
 
 it('lists the scenarios when none is named, and helps with a typo', async () => {
