@@ -5,6 +5,8 @@ import type { Lesson } from './api/lesson.ts'
 import { acksLesson } from './acks.ts'
 import { compactionLesson } from './compaction.ts'
 import { connectLesson } from './connect.ts'
+import { consumerProtocolLesson } from './consumer-protocol.ts'
+import { controllerLesson } from './controller.ts'
 import { deliveryLesson } from './delivery.ts'
 import { failoverLesson } from './failover.ts'
 import { groupsLesson } from './groups.ts'
@@ -13,23 +15,33 @@ import { isrLesson } from './isr.ts'
 import { keysLesson } from './keys.ts'
 import { lagLesson } from './lag.ts'
 import { offsetsLesson } from './offsets.ts'
+import { recordsLesson } from './records.ts'
+import { retentionLesson } from './retention.ts'
+import { shareGroupsLesson } from './share-groups.ts'
 import { transactionsLesson } from './transactions.ts'
+import { uncleanElectionLesson } from './unclean-election.ts'
 
 /**
  * The lessons in teaching order. A page also loads this file, so a lesson that needs Node has only
  * its summary here.
  */
 export const LESSONS: readonly (Lesson | LessonSummary)[] = [
+  recordsLesson,
   keysLesson,
   acksLesson,
   isrLesson,
   failoverLesson,
+  uncleanElectionLesson,
+  controllerLesson,
   groupsLesson,
+  consumerProtocolLesson,
   offsetsLesson,
   lagLesson,
+  shareGroupsLesson,
   idempotenceLesson,
   transactionsLesson,
   deliveryLesson,
+  retentionLesson,
   compactionLesson,
   {
     name: 'schemas',

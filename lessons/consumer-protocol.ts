@@ -5,7 +5,7 @@ const GROUP = 'billing'
 const PARTITIONS = 3
 const VIEW = ['flow', GROUP] as const
 
-export default defineLesson({
+export const consumerProtocolLesson = defineLesson({
   name: 'consumer-protocol',
   title: 'Incremental rebalances (KIP-848)',
   summary: 'How the consumer protocol moves partitions without stopping the group',

@@ -1,5 +1,5 @@
 import type { Admin } from '../src/client/index.ts'
-import { count, defineLesson, list, type LessonEnvironment, type LessonNode } from './index.ts'
+import { defineLesson, type LessonEnvironment, type LessonNode } from './index.ts'
 
 const VIEW = ['flow', 'quorum'] as const
 const CREATED = 'The topic is created'
@@ -7,7 +7,7 @@ const TIMES_OUT = 'The request times out'
 const FOLLOWER = 'A follower'
 const LEADER = 'The active controller again'
 
-export default defineLesson({
+export const controllerLesson = defineLesson({
   name: 'controller',
   title: 'Controller elections',
   summary: 'How the KRaft quorum replaces its leader, and why it needs a majority',
@@ -16,6 +16,10 @@ export default defineLesson({
   async prepare(env, settings) {
     const admin = env.client('operator').admin(settings.admin)
     const first = await env.activeController()
+    // A node that is down does not report its role.
+    const ids = (await env.nodes()).filter(({ quorum }) => quorum?.isVoter === true).map(({ id }) => id)
+    const voters = async (): Promise<readonly LessonNode[]> =>
+      (await env.nodes()).filter(({ id }) => ids.includes(id))
     const timeout = `${Number(settings.admin['default.api.timeout.ms']) / 1000} seconds`
     return [
       {
@@ -45,10 +49,10 @@ export default defineLesson({
         act: async () => {
           await env.start(first.id)
           const { quorum } = await env.until('the node to join the quorum', async () =>
-            (await voters(env)).find((each) => each.id === first.id && hasJoined(each)),
+            (await voters()).find((each) => each.id === first.id && hasJoined(each)),
           )
           const answer = quorum?.role === 'leader' ? LEADER : FOLLOWER
-          return { answer, facts: (await voters(env)).map(describe) }
+          return { answer, facts: (await voters()).map(describe) }
         },
       },
       {
@@ -62,12 +66,9 @@ export default defineLesson({
           'A metadata change takes effect only when a majority of the voters has stored it. A leader that no longer hears from a majority resigns. Three voters therefore tolerate one failure, and five tolerate two.',
         act: async () => {
           const { id: active } = await env.activeController()
-          for (const { id } of await voters(env)) if (id !== active) await env.kill(id)
+          for (const id of ids) if (id !== active) await env.kill(id)
           const answer = await tryCreateTopic(env, admin, 'payments')
-          const all = await voters(env)
-          const running = all.filter(({ process }) => process === 'running').map(({ id }) => id)
-          const fact = `${count(running.length, 'voter')} of ${all.length} running: ${list(running)}`
-          return { answer, facts: [fact, ...all.map(describe)] }
+          return { answer, facts: (await voters()).map(describe) }
         },
       },
     ]
@@ -81,10 +82,6 @@ function tryCreateTopic(env: LessonEnvironment, admin: Admin, name: string): Pro
       (error: Error) => (error.name === 'TimeoutError' ? TIMES_OUT : error.message),
     ),
   )
-}
-
-async function voters(env: LessonEnvironment): Promise<readonly LessonNode[]> {
-  return (await env.nodes()).filter(({ quorum }) => quorum?.isVoter === true)
 }
 
 function hasJoined({ process, quorum }: LessonNode): boolean {

@@ -6,7 +6,7 @@ const TOPIC = 'orders'
 const VIEW = ['flow', TOPIC] as const
 const RECORDS = ['0 records', '1 record', '4 records']
 
-export default defineLesson({
+export const recordsLesson = defineLesson({
   name: 'records',
   title: 'Records, offsets and partitions',
   summary: 'What a broker stores, and how producers and consumers use it',

@@ -6,7 +6,7 @@ const VIEW = ['flow', TOPIC] as const
 const GROUP = 'reports'
 const WAIT_MS = 8000
 
-export default defineLesson({
+export const retentionLesson = defineLesson({
   name: 'retention',
   title: 'Retention',
   summary: 'When records are deleted, and where a slow consumer continues',

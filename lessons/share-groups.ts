@@ -19,7 +19,7 @@ interface Delivery {
   readonly number: number
 }
 
-export default defineLesson({
+export const shareGroupsLesson = defineLesson({
   name: 'share-groups',
   title: 'Share groups',
   summary: 'Several consumers on one partition, with an acknowledgement for each record',
@@ -40,7 +40,8 @@ export default defineLesson({
         await env.step(`The office sends the job ${job}`)
         await env.send(producer, TOPIC, [{ key: job, value: job }])
       }
-      await waitUntilDone(env)
+      // A record counts as lag until it is accepted or archived.
+      await env.until('the group to finish', async () => (await env.admin.shareGroups.offsets(GROUP))[0]?.lag === 0)
       return deliveries.filter(({ job }) => jobs.includes(job))
     }
     const mode = configs['share.acknowledgement.mode']
@@ -120,15 +121,6 @@ async function startGroup(env: LessonEnvironment, configs: Configs): Promise<rea
     return ready.length === MEMBERS.length
   })
   return deliveries
-}
-
-/** The group's start offset passes a record when it is accepted or archived. */
-async function waitUntilDone(env: LessonEnvironment): Promise<void> {
-  const { log } = await env.partition(TOPIC)
-  await env.until('the group to finish', async () => {
-    const [first] = await env.admin.shareGroups.offsets(GROUP)
-    return (first?.startOffset ?? 0) >= log.end
-  })
 }
 
 function describe({ member, job, number }: Delivery): string {

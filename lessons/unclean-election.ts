@@ -10,7 +10,7 @@ const OFFLINE = 'It has no leader'
 /** More than twice `unclean.leader.election.interval.ms`. */
 const ELECTION_WAIT_MS = 5000
 
-export default defineLesson({
+export const uncleanElectionLesson = defineLesson({
   name: 'unclean-election',
   title: 'Unclean elections',
   summary: 'The choice between availability and acknowledged records',
@@ -31,16 +31,15 @@ export default defineLesson({
     return [
       {
         context:
-          'This partition has two replicas, and both have two records. The follower will stall until it leaves the ISR. The shop then sends two more records with `acks=all`.',
+          'This partition has two replicas, and both have two records. The follower will stall for good, and the shop then sends two more records with `acks=all`.',
         question: 'What happens to the new records?',
         choices: [ACKNOWLEDGED, REJECTED],
         action: 'Stall the follower, then send',
         view: VIEW,
         explanation:
-          '`acks=all` means all in-sync replicas. With `min.insync.replicas=1`, that can be the leader alone, so an acknowledged record may have only one copy.',
+          '`acks=all` waits for all in-sync replicas, and the stalled follower leaves the ISR after `replica.lag.time.max.ms`. With `min.insync.replicas=1`, the leader alone is enough, so an acknowledged record may have only one copy.',
         act: async () => {
           stall = await env.stallFollowers(TOPIC, 'The follower stalls')
-          await env.partition(TOPIC, 'the follower to leave the ISR', ({ isr }) => isr.length === 1)
           await env.step('The shop sends two more records')
           const errors: (string | null)[] = []
           for (const value of ['new-1', 'new-2']) {

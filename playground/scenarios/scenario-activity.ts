@@ -15,6 +15,7 @@ import { SimRun, type Wait } from '../../simulator/run/sim-run.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Activity, Stage } from '../activity.ts'
+import { Sandbox } from '../sandbox/sandbox.ts'
 import { withOwnClients } from './own-clients.ts'
 
 const SCENARIOS: readonly PlanScenario[] = Object.values(plans)
@@ -53,8 +54,11 @@ class ScenarioActivity implements Activity {
   phase: Activity['phase'] = 'preparing'
   readonly #scenario: PlanScenario
   readonly #steps: ReturnType<SimRun['steps']>
+  readonly #sandbox: Sandbox
+  readonly #notes: readonly string[]
   #events: ObservedEvent[] = []
-  #notes: readonly string[]
+  /** Whether the viewer acted before the scenario ended. */
+  #isChanged = false
   #outcome: Outcome | null = null
 
   constructor(scenario: PlanScenario, seed: number) {
@@ -68,7 +72,7 @@ class ScenarioActivity implements Activity {
       probes: PROBES,
       keepGoing: false,
       onEvent: (event) => {
-        if (this.#outcome === null) this.#events.push({ atMs: event.atMs, event })
+        if (this.phase !== 'waiting') this.#events.push({ atMs: event.atMs, event })
       },
       onPhase: (phase) => {
         if (phase === 'chaos') this.phase = 'running'
@@ -76,25 +80,29 @@ class ScenarioActivity implements Activity {
       createKafkajs: null,
     })
     this.stage = { backend: run.backend, observer: new SimObserver(run.backend, new RunFeed()) }
+    this.#sandbox = new Sandbox(this.stage)
     this.#steps = run.steps()
     this.waits = { current: null, resume: (isMet) => this.#resume(isMet) }
     this.#resume(true)
   }
 
   apply(action: Action): void {
-    throw new ConfigError(`A scenario has no action "${action.kind}"`)
+    this.#sandbox.apply(action)
+    if (this.phase === 'running') this.#isChanged = true
   }
 
   state(): ActivityState {
     const { name, summary } = this.#scenario
-    return { scenario: { name, summary, notes: this.#notes, outcome: this.#outcome } }
+    const notes = this.#isChanged ? [...this.#notes, NOTES.changed] : this.#notes
+    const scenario = { name, summary, notes, outcome: this.#outcome }
+    return { scenario, sandbox: this.#sandbox.state() }
   }
 
   #resume(isMet: boolean): void {
     const step = this.#steps.next(isMet)
     this.waits.current = step.done === true ? null : step.value
     if (step.done !== true) return
-    this.#outcome = this.#judge(step.value)
+    if (!this.#isChanged) this.#outcome = this.#judge(step.value)
     this.#events = []
     this.phase = 'waiting'
   }
