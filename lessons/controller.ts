@@ -17,7 +17,9 @@ export const controllerLesson = defineLesson({
     const admin = env.client('operator').admin(settings.admin)
     const first = await env.activeController()
     // A node that is down does not report its role.
-    const ids = (await env.nodes()).filter(({ quorum }) => quorum?.isVoter === true).map(({ id }) => id)
+    const ids = (await env.nodes())
+      .filter(({ quorum }) => quorum?.isVoter === true)
+      .map(({ id }) => id)
     const voters = async (): Promise<readonly LessonNode[]> =>
       (await env.nodes()).filter(({ id }) => ids.includes(id))
     const timeout = `${Number(settings.admin['default.api.timeout.ms']) / 1000} seconds`

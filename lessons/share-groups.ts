@@ -24,13 +24,13 @@ export const shareGroupsLesson = defineLesson({
   title: 'Share groups',
   summary: 'Several consumers on one partition, with an acknowledgement for each record',
   settings: {
-    'share consumer': {
+    printers: {
       'group.id': GROUP,
       'share.acknowledgement.mode': ['explicit', 'implicit'],
       'max.poll.records': '1',
     },
   },
-  async prepare(env, { 'share consumer': configs }) {
+  async prepare(env, { printers: configs }) {
     await env.createTopic(TOPIC)
     const deliveries = await startGroup(env, configs)
     const producer = env.client('office').producer()
@@ -41,7 +41,10 @@ export const shareGroupsLesson = defineLesson({
         await env.send(producer, TOPIC, [{ key: job, value: job }])
       }
       // A record counts as lag until it is accepted or archived.
-      await env.until('the group to finish', async () => (await env.admin.shareGroups.offsets(GROUP))[0]?.lag === 0)
+      await env.until(
+        'the group to finish',
+        async () => (await env.admin.shareGroups.offsets(GROUP))[0]?.lag === 0,
+      )
       return deliveries.filter(({ job }) => jobs.includes(job))
     }
     const mode = configs['share.acknowledgement.mode']

@@ -5,10 +5,43 @@ export const DEFAULTS = 'the defaults'
 const SWITCH = 'Some keys switch partition; their old records stay'
 const SUCCEEDS = 'The write succeeds'
 const REJECTED = 'The leader rejects the write'
+const TIMES_OUT = 'The request times out'
 const TRUNCATES = 'It deletes them from its log'
 
 /** The answers to the rounds of each portable lesson, by the one setting that was changed. */
 export const EXPECTED_ANSWERS: Readonly<Record<string, Readonly<Record<string, unknown[]>>>> = {
+  records: {
+    [DEFAULTS]: ['0, 1, 2', 'Offset 0', '4 records', '5 records'],
+    'consumer.auto.offset.reset=latest': ['0, 1, 2', 'Offset 0', '0 records', '5 records'],
+  },
+  retention: {
+    [DEFAULTS]: ['0 records', 'Offset 4'],
+    'topic.retention.ms=604800000': ['4 records', 'Offset 1'],
+  },
+  'unclean-election': {
+    [DEFAULTS]: ['Both are acknowledged', 'The follower becomes the leader', '2 records'],
+    'topic.unclean.leader.election.enable=false': [
+      'Both are acknowledged',
+      'It has no leader',
+      '4 records',
+    ],
+  },
+  controller: {
+    [DEFAULTS]: ['The topic is created', 'A follower', TIMES_OUT],
+    'admin.default.api.timeout.ms=500': [TIMES_OUT, 'A follower', TIMES_OUT],
+  },
+  'consumer-protocol': {
+    [DEFAULTS]: ['1 partition', '1 member'],
+    'consumer.group.protocol=classic': ['3 partitions', '2 members'],
+  },
+  'share-groups': {
+    [DEFAULTS]: ['3 printers', '5 times', 'Another member gets it'],
+    'printers.share.acknowledgement.mode=implicit': [
+      '3 printers',
+      '1 time',
+      'Another member gets it',
+    ],
+  },
   keys: {
     [DEFAULTS]: ['1 partition', SWITCH],
     // The partitions are random.
