@@ -24,6 +24,8 @@ interface LessonPanelProps {
   readonly commands: LessonCommands
   /** Why the state may be out of date. */
   readonly error?: string | null
+  /** Leaves the URL's view as it is until the lesson takes its next step. */
+  readonly keepsView?: boolean
   /** Shown above the list of lessons. */
   readonly introduction?: string
   /** Further buttons, shown once the round's action has ended. */
@@ -45,7 +47,11 @@ export function LessonPanel(props: LessonPanelProps): JSX.Element {
       await commands.start(name, settings)
       setShowsList(false)
     })
-  useEffect(() => openView(current), [current?.lesson, current?.step, current?.phase])
+  const keepsView = useRef(props.keepsView)
+  useEffect(() => {
+    if (keepsView.current !== true) openView(current)
+    keepsView.current = false
+  }, [current?.lesson, current?.step, current?.phase])
   useEffect(() => {
     // Each step removes the button that led to it. The focus stays put if it is anywhere else.
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })

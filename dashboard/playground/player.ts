@@ -20,6 +20,13 @@ const SKIP_MS = 500
 /** A key that is held down must not queue steps that continue long after its release. */
 const MAX_QUEUED_STEPS = 4
 
+/** What the page shows until a run is prepared. */
+const NOTHING: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = {
+  frame: EMPTY_FRAME,
+  feed: [],
+  activity: {},
+}
+
 export type Run = Omit<Update, 'patch' | 'feed' | 'activity' | 'message'>
 
 export interface PlayerState {
@@ -27,18 +34,31 @@ export interface PlayerState {
   readonly run: Run | null
   /** Counts the runs that were begun. */
   readonly runNumber: number
+  readonly isFromLink: boolean
   readonly frame: Frame
   readonly feed: readonly FeedItem[]
   readonly lagHistory: LagHistory
   readonly activity: ActivityState
-  /** `skipping` plays as fast as possible until the run waits. */
+  /** `skipping` plays as fast as possible while the activity has a result to come. */
   readonly mode: 'paused' | 'playing' | 'skipping'
   readonly speed: Speed
   readonly showsRoutine: boolean
   /** The message at which a step stopped. It changes with the frame, and before `selected`. */
   readonly stoppedAt: number | null
-  /** `detail` is null if the worker no longer keeps the message. */
-  readonly selected: { readonly id: number; readonly detail: MessageDetail | null } | null
+  readonly selected: Selection | null
+}
+
+interface Selection {
+  /** Null after a step that found no message. */
+  readonly id: number | null
+  /** Null if the worker no longer keeps the message. */
+  readonly detail: MessageDetail | null
+}
+
+/** Whether a lesson's action, a scenario or a challenge's test is under way. */
+export function awaitsResult({ lesson, scenario, sandbox }: ActivityState): boolean {
+  if (scenario !== undefined) return scenario.outcome === null
+  return lesson?.current?.phase === 'acting' || sandbox?.challenge?.verdict === 'testing'
 }
 
 /**
@@ -49,10 +69,9 @@ export class Player {
   state: PlayerState = {
     run: null,
     runNumber: 0,
-    frame: EMPTY_FRAME,
-    feed: [],
+    isFromLink: false,
+    ...NOTHING,
     lagHistory: new LagHistory(),
-    activity: {},
     mode: 'paused',
     speed: 1,
     showsRoutine: false,
@@ -61,7 +80,7 @@ export class Player {
   }
   readonly #api: PlaygroundApi
   readonly #listeners = new Set<() => void>()
-  #latest: Pick<PlayerState, 'frame' | 'feed' | 'activity'> = this.state
+  #latest = NOTHING
   #queue: Promise<unknown> = Promise.resolve()
   #queued = 0
   /** Increases with each command that makes the earlier ones obsolete. */
@@ -69,8 +88,6 @@ export class Player {
   #lastTickMs: number | null = null
   /** The run pauses only when it begins to wait, so the viewer can play a run that is waiting. */
   #wasWaiting = false
-  /** The message at which the latest update stopped, until it has been inspected. */
-  #stoppedAt: number | null = null
 
   constructor(api: PlaygroundApi) {
     this.#api = api
@@ -98,7 +115,9 @@ export class Player {
         this.#wasWaiting = false
         this.#lastTickMs = null
         this.#apply(update, {
+          ...NOTHING,
           runNumber: runNumber + 1,
+          isFromLink: isLink,
           lagHistory: new LagHistory(),
           mode: isLink ? 'paused' : 'playing',
           speed: run?.setup.kind === update.setup.kind ? speed : defaultSpeed,
@@ -124,6 +143,7 @@ export class Player {
 
   setMode(mode: PlayerState['mode']): void {
     if (this.state.run === null || this.state.run.phase === 'failed') return
+    if (mode === 'skipping' && !awaitsResult(this.state.activity)) return
     if (mode !== this.state.mode) this.#lastTickMs = null
     this.#set(mode === 'paused' ? { mode } : { mode, selected: null })
   }
@@ -140,10 +160,11 @@ export class Player {
   async step(direction: -1 | 1): Promise<void> {
     if (this.state.run === null || this.#queued > MAX_QUEUED_STEPS) return
     this.setMode('paused')
-    await this.#enqueue(async () => {
+    await this.#enqueue(async (epoch) => {
       const { showsRoutine } = this.state
       const call = direction === 1 ? this.#api.step(showsRoutine) : this.#api.back(showsRoutine)
-      this.#apply(await call, { selected: null })
+      this.#apply(await call)
+      if (await this.#finishSeek(epoch)) await this.#inspect(this.state.stoppedAt)
     })
   }
 
@@ -175,8 +196,9 @@ export class Player {
 
   /** Pauses and shows a message. Null closes the message. */
   async select(id: number | null): Promise<void> {
-    if (id === null) return this.#set({ selected: null })
+    if (id === null) return this.#set({ selected: null, stoppedAt: null })
     this.setMode('paused')
+    if (id !== this.state.stoppedAt) this.#set({ stoppedAt: null })
     await this.#enqueue(() => this.#inspect(id))
   }
 
@@ -193,21 +215,24 @@ export class Player {
   }
 
   /** Runs the command after the earlier ones, and completes the seek that it begins. */
-  #enqueue(command: () => Promise<void>): Promise<void> {
+  #enqueue(command: (epoch: number) => Promise<void>): Promise<void> {
     const epoch = this.#epoch
     const run = async (): Promise<void> => {
-      if (epoch === this.#epoch) await command()
-      while (epoch === this.#epoch && this.state.run?.phase === 'seeking') {
-        this.#apply(await this.#advance(0))
-      }
-      const message = this.#stoppedAt
-      this.#stoppedAt = null
-      if (epoch === this.#epoch && message !== null) await this.#inspect(message)
+      if (epoch === this.#epoch) await command(epoch)
+      await this.#finishSeek(epoch)
     }
     this.#queued += 1
     const result = this.#queue.then(run).finally(() => (this.#queued -= 1))
     this.#queue = result.catch(() => {})
     return result
+  }
+
+  /** Resolves with false if a later command has interrupted the seek. */
+  async #finishSeek(epoch: number): Promise<boolean> {
+    while (epoch === this.#epoch && this.state.run?.phase === 'seeking') {
+      this.#apply(await this.#advance(0))
+    }
+    return epoch === this.#epoch
   }
 
   /** A rejection ends the run, because the next animation frame would only repeat it. */
@@ -222,31 +247,31 @@ export class Player {
     }
   }
 
-  async #inspect(id: number): Promise<void> {
-    const detail = await this.#api.inspect(id)
+  async #inspect(id: number | null): Promise<void> {
+    const detail = id === null ? null : await this.#api.inspect(id)
     if (this.state.mode === 'paused') this.#set({ selected: { id, detail } })
   }
 
   /** The states that a seek passes are not shown, because the picture would flicker. */
   #apply(update: Update, changes: Partial<PlayerState> = {}): void {
     const { patch, feed, activity, message, ...run } = update
-    const { mode, runNumber, lagHistory } = { ...this.state, ...changes }
+    const { mode, lagHistory } = { ...this.state, ...changes }
     const latest = {
       frame: applyPatch(this.#latest.frame, patch),
       feed: feed ?? this.#latest.feed,
       activity: activity ?? this.#latest.activity,
     }
     const beginsToWait = run.phase === 'waiting' && !this.#wasWaiting
+    const hasSkipped = mode === 'skipping' && !awaitsResult(latest.activity)
     this.#latest = latest
     this.#wasWaiting = run.phase === 'waiting'
-    this.#stoppedAt = message
     lagHistory.add(latest.frame)
     this.#set({
       ...changes,
-      ...((run.phase !== 'seeking' || runNumber !== this.state.runNumber) && latest),
+      ...(run.phase !== 'seeking' && latest),
       run,
-      stoppedAt: message,
-      mode: beginsToWait || run.phase === 'failed' ? 'paused' : mode,
+      stoppedAt: run.phase === 'seeking' ? null : message,
+      mode: beginsToWait || run.phase === 'failed' ? 'paused' : hasSkipped ? 'playing' : mode,
     })
   }
 

@@ -12,9 +12,12 @@ import { speedFactor } from './speed.ts'
 import { Toolbar } from './toolbar.tsx'
 import { usePlayground, type Playground } from './use-playground.ts'
 
+const NO_MESSAGE =
+  'This step found no message. An idle cluster exchanges only routine messages, such as heartbeats.'
+
 /** The page that runs its own cluster in a Web Worker. */
 export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Element {
-  const playground = usePlayground()
+  const playground = usePlayground(page.startLesson)
   const { state, catalogue, controls } = playground
   const { run, frame, feed, lagHistory, mode, speed, selected, showsRoutine } = state
   const title = run === null ? page.title : titleOf(run.setup, catalogue)
@@ -50,6 +53,7 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
           <MessageInspector
             detail={selected.detail}
             message={frame.messages.find(({ id }) => id === selected.id)}
+            missingText={selected.id === null ? NO_MESSAGE : undefined}
             onClose={() => onSelectMessage(null)}
           />
         )
@@ -75,7 +79,8 @@ function titleOf(setup: Setup, { lessons, challenges, scenarios }: Catalogue): s
   return entries.find(({ name }) => name === setup.name)?.title ?? setup.name
 }
 
-function isComplete({ lesson }: ActivityState): boolean {
+function isComplete({ lesson, sandbox }: ActivityState): boolean {
+  if (sandbox?.challenge?.verdict === 'solved') return true
   const { phase, round } = lesson?.current ?? {}
   return phase === 'observed' && round?.number === round?.count
 }

@@ -12,6 +12,7 @@ const SHORTCUTS = [
   ['Space', 'Play or pause'],
   ['← →', 'Previous or next message'],
   ['- +', 'Slower or faster'],
+  ['End', 'Skip to the result'],
   ['Escape', 'Close the message'],
 ] as const
 
@@ -55,10 +56,11 @@ export function RunDialog({ run, controls, onClose }: RunDialogProps): JSX.Eleme
         <button>Restart with this seed</button>
       </form>
       <p>Two runs with the same trace hash had the same events at the same times.</p>
+      <div class="buttons">
+        <button onClick={showHash}>Show the trace hash</button>
+      </div>
       <div role="status">
-        {hash === null ? (
-          <button onClick={showHash}>Show the trace hash</button>
-        ) : (
+        {hash !== null && (
           <p>
             Trace hash at {formatPlayhead(hash.atMs)}: <code class="trace-hash">{hash.text}</code>
           </p>

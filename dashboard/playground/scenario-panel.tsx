@@ -1,15 +1,13 @@
-import type { ComponentChildren, JSX } from 'preact'
+import type { JSX } from 'preact'
 import type { ScenarioState } from '../../observer/model/playground.ts'
 import { OutcomePanel } from '../replay/outcome-panel.tsx'
 
 interface ScenarioPanelProps {
   readonly scenario: ScenarioState
   readonly onSeek: (atMs: number) => void
-  /** Shown until the scenario has ended. */
-  readonly children: ComponentChildren
 }
 
-export function ScenarioPanel({ scenario, onSeek, children }: ScenarioPanelProps): JSX.Element {
+export function ScenarioPanel({ scenario, onSeek }: ScenarioPanelProps): JSX.Element {
   const { name, summary, notes, outcome } = scenario
   return (
     <section class="scenario" aria-label="Scenario">
@@ -17,9 +15,7 @@ export function ScenarioPanel({ scenario, onSeek, children }: ScenarioPanelProps
       <p>{summary}</p>
       {notes.length > 0 && <p class="muted">{notes.join(' ')}</p>}
       <div aria-live="polite">
-        {outcome === null ? (
-          children
-        ) : (
+        {outcome !== null && (
           <OutcomePanel recording={{ steps: [], outcome, notes: [] }} onSelect={onSeek} />
         )}
       </div>

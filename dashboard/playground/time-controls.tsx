@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { PlayerState, Run } from './player.ts'
+import { awaitsResult, type PlayerState, type Run } from './player.ts'
 import { formatPlayhead, formatSpeed, nextSpeed, SPEEDS } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 
@@ -14,7 +14,7 @@ interface TimeControlsProps {
 
 export function TimeControls({ state, controls }: TimeControlsProps): JSX.Element {
   const { player, attempt } = controls
-  const { run, mode, speed, showsRoutine } = state
+  const { run, mode, speed, showsRoutine, activity } = state
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => handleKey(event, controls)
     addEventListener('keydown', onKeyDown)
@@ -38,6 +38,14 @@ export function TimeControls({ state, controls }: TimeControlsProps): JSX.Elemen
         {mode === 'paused' ? 'Play' : 'Pause'}
       </button>
       {stepButton(1, 'Next message', '→')}
+      <button
+        aria-label="Skip to the result"
+        title="Skip to the result (End)"
+        aria-disabled={!awaitsResult(activity)}
+        onClick={() => player.setMode('skipping')}
+      >
+        Skip
+      </button>
       <select
         aria-label="Speed"
         title="Speed (- and +)"
@@ -127,12 +135,19 @@ function handleKey(event: KeyboardEvent, { player, attempt }: Controls): void {
   const isIn = (selector: string): boolean =>
     target instanceof Element && target.closest(selector) !== null
   if (altKey || ctrlKey || metaKey || defaultPrevented) return
-  if (isIn('dialog, select, textarea, input:not([type=checkbox], [type=range])')) return
+  if (document.querySelector('dialog[open]') !== null) return
+  if (isIn('select, textarea, input:not([type=checkbox], [type=range])')) return
   if (key === ' ' && !isIn('button, [role=button], summary, [type=checkbox]')) player.toggle()
-  else if ((key === 'ArrowLeft' || key === 'ArrowRight') && !isIn('[type=range]')) {
+  else if ((key === 'ArrowLeft' || key === 'ArrowRight') && !isIn('[type=range], pre')) {
     attempt(player.step(key === 'ArrowLeft' ? -1 : 1))
   } else if (key === '-' || key === '+' || key === '=') {
     player.configure({ speed: nextSpeed(player.state.speed, key === '-' ? -1 : 1) })
+  } else if (
+    key === 'End' &&
+    !isIn('[type=range], pre, ol') &&
+    awaitsResult(player.state.activity)
+  ) {
+    player.setMode('skipping')
   } else if (key === 'Escape') attempt(player.select(null))
   else return
   event.preventDefault()

@@ -30,8 +30,8 @@ export interface Playground {
   readonly failure: string | null
 }
 
-/** Starts the worker, begins the run that the URL names, and plays it. */
-export function usePlayground(): Playground {
+/** Starts the worker, and plays the run that the URL names, or else `startLesson` or the first lesson. */
+export function usePlayground(startLesson: string | undefined): Playground {
   const [catalogue, setCatalogue] = useState(NO_CATALOGUE)
   const [problem, setProblem] = useState<string | null>(null)
   const [failure, setFailure] = useState<string | null>(null)
@@ -46,7 +46,9 @@ export function usePlayground(): Playground {
     attempt(
       api.catalogue().then((loaded) => {
         setCatalogue(loaded)
-        return addressBar.follow({ setup: firstSetup(loaded), seed: DEFAULT_SEED })
+        const name = startLesson ?? loaded.lessons[0]?.name
+        const setup: Setup = name === undefined ? { kind: 'sandbox' } : { kind: 'lesson', name }
+        return addressBar.follow({ setup, seed: DEFAULT_SEED })
       }),
     )
     return { player, addressBar, attempt, dismiss: () => setProblem(null) }
@@ -65,10 +67,6 @@ export function usePlayground(): Playground {
     return () => cancelAnimationFrame(request)
   }, [isMoving, player, attempt])
   return { controls, state, catalogue, problem, failure }
-}
-
-function firstSetup({ lessons: [first] }: Catalogue): Setup {
-  return first === undefined ? { kind: 'sandbox' } : { kind: 'lesson', name: first.name }
 }
 
 function shorten(text: string): string {
