@@ -4,12 +4,18 @@ import { formatElapsed } from '../../format.ts'
 import { useDashboard } from '../../state/context.ts'
 import { describeMessage } from './message-text.ts'
 
-/** One line with the active faults, and with a message or else the latest notable event. */
+/** An older event would seem to describe the picture, which has moved on. */
+const RECENT_MS = 3000
+
+/** One line with the active faults, and with a message or else a recent notable event. */
 export function Caption({ message }: { readonly message: MessageState | undefined }): JSX.Element {
   const { frame, feed } = useDashboard()
   const [fault] = frame.faults
   const more = frame.faults.length > 1 ? ` (+${frame.faults.length - 1})` : ''
-  const event = feed.findLast(({ level, text }) => level !== 'info' && text !== fault?.text)
+  const events = feed
+    .slice(-20)
+    .filter(({ atMs, text }) => frame.atMs - atMs < RECENT_MS && text !== fault?.text)
+  const event = events.findLast(({ level }) => level !== 'info')
   const text = message === undefined ? '' : describeMessage(message, frame.nodes)
   return (
     <p class="caption">

@@ -22,7 +22,7 @@ export function shorten(text: string, length: number): string {
   if (text.length <= length) return text
   const characters = Array.from(text)
   if (characters.length <= length) return text
-  const tail = Math.ceil((length - 1) / 2)
+  const tail = Math.ceil((length - 1) * 0.6)
   return `${characters.slice(0, length - 1 - tail).join('')}…${characters.slice(-tail).join('')}`
 }
 

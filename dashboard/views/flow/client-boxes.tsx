@@ -38,11 +38,11 @@ export function Client({ box, origin = { x: 0, y: 0 } }: ClientProps): JSX.Eleme
 export function Team({ box: { group, rect, members } }: { readonly box: TeamBox }): JSX.Element {
   const kind = group?.type === 'share' ? 'Share group' : 'Group'
   const name = group === null ? 'Consumers without a group' : `${kind} ${group.id}`
-  const state = group === null ? 'not group members' : describeState(group)
+  const state = group === null ? 'without a group' : describeState(group)
   const isChanging = /Rebalanc|Assigning|Reconciling/i.test(group?.state ?? '')
   return (
     <article class="team" style={styleOf(rect)} aria-label={name}>
-      <h3 title={name}>{group?.id ?? 'No group'}</h3>
+      <h3 title={name}>{group?.id ?? 'Consumers'}</h3>
       <span class={isChanging ? 'state changing' : 'state'} title={group?.state}>
         {state}
       </span>

@@ -6,6 +6,8 @@ import { clamp } from './geometry.ts'
 export const GLIDE_MS = 450
 /** In real milliseconds, how long a message stays where it arrived or was lost. */
 const [LINGER_MS, LINGER_PROBLEM_MS] = [120, 700]
+/** In real milliseconds, how long a record is in sight, even if it arrives sooner. */
+const MIN_SHOWN_MS = 110
 /** A flight that takes less time in the cluster is stretched. */
 const MIN_EXACT_MS = 20
 /** The real duration of a stretched flight. It shrinks while many flights are waiting. */
@@ -152,7 +154,10 @@ function exactProgress(message: MessageState, atMs: number, moment: Moment): num
   if (playhead.isPaused)
     return progress < 1 || status === 'in-flight' ? Math.min(1, progress) : null
   if (arrivalMs - sentMs < MIN_EXACT_MS) return null
-  const isGone = status !== 'in-flight' && atMs - arrivalMs > lingerOf(message) * playhead.speed
+  const shownMs = isProblem(message)
+    ? arrivalMs - sentMs + LINGER_PROBLEM_MS * playhead.speed
+    : importanceOf(message) * MIN_SHOWN_MS * playhead.speed
+  const isGone = status !== 'in-flight' && atMs > Math.max(arrivalMs, sentMs + shownMs)
   return isGone ? null : Math.min(1, progress)
 }
 

@@ -15,7 +15,7 @@ export interface Rect extends Point, Size {}
 /** A line through at least two points. */
 export type Path = readonly Point[]
 
-const CURVE_POINTS = 13
+const CURVE_POINTS = 21
 
 export function clamp(value: number, min: number, max: number): number {
   return Math.max(min, Math.min(max, value))

@@ -39,7 +39,9 @@ export function columnsOf(partition: PartitionState, count: number): readonly Co
   const exact = columnsBefore(partition, end, count)
   if (isInSight(exact)) return exact
   // In order of importance: where the logs end and part, and then what precedes the ends.
-  const wanted = [end - 1, stop, stop - 1, leaderEnd - 1, ...stops.map((each) => each - 1)]
+  const lasts = [leaderEnd, ...ends, ...stops].map((each) => each - 1)
+  const cuts = replicas.flatMap(({ truncation }) => (truncation ? truncation.from - 1 : []))
+  const wanted = [end - 1, stop, stop - 1, ...cuts, ...lasts]
   for (let back = 2; back <= count; back += 1) wanted.push(end - back, leaderEnd - back)
   return excerptsOf(
     wanted.filter((offset) => offset >= 0 && offset < end),

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { LogState, PartitionState, ReplicaState } from '../../../observer/model/frame.ts'
 import { cellText, describeCell, describeRecord, isTombstone, shorten } from './cell-text.ts'
 import { rem } from './geometry.ts'
@@ -40,6 +40,11 @@ export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
   const { box, replica, isCutAbove, isCutFromLeader } = props
   const { broker, log } = replica
   const [hasFocus, setHasFocus] = useState(false)
+  // A frame replaces the whole partition, although usually only one of its logs has changed.
+  const cells = useMemo(
+    () => (log === null ? <span class="log-note">log unknown</span> : <Log box={box} log={log} />),
+    [JSON.stringify([log, box.columns]), box.cellWidth, box.hasTwoLines],
+  )
   const [role, tone] = roleOf(replica, box.partition)
   const name = `${box.partition.id} on broker ${broker}, ${role}`
   const cut = isCutFromLeader ? ', cut off from the leader' : ''
@@ -62,7 +67,7 @@ export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
           </b>
           <span class="role">{role}</span>
         </div>
-        {log === null ? <span class="log-note">log unknown</span> : <Log box={box} log={log} />}
+        {cells}
       </div>
       <TruncatedRow box={box} replica={replica} />
       <div role="status">{hasFocus && log !== null && <RecordList box={box} log={log} />}</div>
@@ -167,7 +172,7 @@ function TruncatedRow({ box, replica: { broker, truncation } }: RowProps): JSX.E
       role="img"
       aria-label={[label, ...records.map(describeRecord)].join('; ')}
     >
-      <b class="replica-name">truncated</b>
+      <span class="replica-name">{end - start < 1000 && end - start} truncated</span>
       <div class="cells">
         {box.columns.map(({ from, to }) => {
           if (to <= start || from >= end) return <div key={from} class="cell free" />

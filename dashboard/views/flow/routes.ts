@@ -135,7 +135,10 @@ function routeToNode(
   if (node === undefined || client === undefined) return []
   const end = footOf(node)
   const start = portOf(client, end)
-  const path = curve(start, end, { x: (start.x + end.x) / 2, y: start.y }, { ...start, x: end.x })
+  // It goes around the partitions, which it does not concern.
+  const side = Math.sign(end.x - start.x)
+  const corner = { x: start.x + side * Math.min(3, Math.abs(end.x - start.x) / 2), y: end.y + 0.2 }
+  const path = [...curve(start, corner), { ...corner, x: end.x - side * 0.3 }, end]
   return [{ path: node === target ? path : path.toReversed(), barrier: 0.5, partition }]
 }
 
