@@ -11,6 +11,7 @@ import { FlowView } from './views/flow/flow-view.tsx'
 import { GroupsView } from './views/groups/groups-view.tsx'
 import { MirrorView } from './views/mirror/mirror-view.tsx'
 import { RequestsView } from './views/requests-view.tsx'
+import { SchemasView } from './views/schemas/schemas-view.tsx'
 import { TopicsView } from './views/topics/topics-view.tsx'
 import { TransactionsView } from './views/transactions-view.tsx'
 import { WindowsView } from './views/windows/windows-view.tsx'
@@ -18,11 +19,11 @@ import { WindowsView } from './views/windows/windows-view.tsx'
 interface View {
   readonly name: ViewName
   readonly title: string
-  readonly Component: () => JSX.Element
+  readonly Component: () => JSX.Element | null
   /** Whether it needs more than the frames, which is all that a replay has. */
   readonly needsServer?: boolean
-  /** Whether only a lesson supplies its data. */
-  readonly needsLessons?: boolean
+  /** Whether it shows a lesson's exhibit, and exists only while the frame has one. */
+  readonly isExhibit?: boolean
 }
 
 const FLOW: View = { name: 'flow', title: 'Flow', Component: FlowView }
@@ -33,8 +34,9 @@ const VIEWS: readonly View[] = [
   { name: 'groups', title: 'Groups', Component: GroupsView },
   { name: 'transactions', title: 'Transactions', Component: TransactionsView },
   { name: 'connect', title: 'Connect', Component: ConnectView, needsServer: true },
-  { name: 'windows', title: 'Windows', Component: WindowsView, needsLessons: true },
-  { name: 'mirror', title: 'Mirroring', Component: MirrorView, needsLessons: true },
+  { name: 'schemas', title: 'Schemas', Component: SchemasView, isExhibit: true },
+  { name: 'windows', title: 'Windows', Component: WindowsView, isExhibit: true },
+  { name: 'mirror', title: 'Mirroring', Component: MirrorView, isExhibit: true },
   { name: 'requests', title: 'Requests', Component: RequestsView, needsServer: true },
 ]
 
@@ -54,11 +56,15 @@ export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProp
   const [error, reportError] = useState<string | null>(null)
   const location = useLocation()
   const { features } = state.page
-  const views = VIEWS.filter(
-    ({ needsServer, needsLessons }) =>
-      (!needsServer || features !== null) && (!needsLessons || features?.hasLessons === true),
+  const { exhibits, nodes } = state.frame
+  // The recording of a lesson has nothing but its exhibits.
+  const hasCluster = nodes.length > 0 || exhibits.length === 0
+  const views = VIEWS.filter(({ name, needsServer, isExhibit }) =>
+    isExhibit
+      ? exhibits.some(({ view }) => view === name)
+      : hasCluster && (!needsServer || features !== null),
   )
-  const current = views.find(({ name }) => name === location.view) ?? FLOW
+  const current = views.find(({ name }) => name === location.view) ?? views[0] ?? FLOW
   return (
     <DashboardContext.Provider value={{ ...state, reportError }}>
       <header class="top">
@@ -94,7 +100,7 @@ export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProp
             <current.Component />
           </main>
           <aside aria-label="Faults and events">
-            <FaultPanel />
+            {hasCluster && <FaultPanel />}
             <FeedPanel />
           </aside>
         </div>

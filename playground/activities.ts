@@ -1,18 +1,19 @@
+import type { Lesson } from '../lessons/index.ts'
 import type { Catalogue, Setup } from '../observer/model/playground.ts'
-import { ConfigError } from '../src/base/errors.ts'
 import type { Activity } from './activity.ts'
 
 export interface PlaygroundOptions {
   /** A teacher's lessons, which are listed first. */
-  readonly lessons?: readonly never[]
+  readonly lessons?: readonly Lesson[]
 }
 
+const loadLessons = () => import('./lessons/lesson-activity.ts')
 const loadScenarios = () => import('./scenarios/scenario-activity.ts')
 const loadChallenges = () => import('./challenges/challenge-activity.ts')
 
-export async function listActivities(_options: PlaygroundOptions): Promise<Catalogue> {
+export async function listActivities(options: PlaygroundOptions): Promise<Catalogue> {
   return {
-    lessons: [],
+    lessons: (await loadLessons()).listPageLessons(options.lessons),
     challenges: (await loadChallenges()).listChallenges(),
     scenarios: (await loadScenarios()).listScenarios(),
   }
@@ -25,7 +26,7 @@ export async function listActivities(_options: PlaygroundOptions): Promise<Catal
 export async function activityFactory(
   setup: Setup,
   seed: number,
-  _options: PlaygroundOptions,
+  options: PlaygroundOptions,
 ): Promise<() => Activity> {
   switch (setup.kind) {
     case 'sandbox': {
@@ -34,9 +35,9 @@ export async function activityFactory(
     }
     case 'challenge':
       return (await loadChallenges()).challengeFactory(setup.name, seed)
+    case 'lesson':
+      return (await loadLessons()).lessonFactory(setup, seed, options.lessons)
     case 'scenario':
       return (await loadScenarios()).scenarioFactory(setup.name, seed)
-    default:
-      throw new ConfigError(`Unknown kind of run "${setup.kind}"`)
   }
 }

@@ -20,6 +20,8 @@ export interface Activity {
   readonly phase: 'preparing' | 'running' | 'waiting'
   /** Set while the activity itself waits for a condition. `resume` is called when the wait ends. */
   readonly waits?: { readonly current: Wait | null; resume(isMet: boolean): void }
+  /** A recording has no messages. It calls this instead wherever a single step should stop. */
+  onStep?: (() => void) | null
   /** Throws `ConfigError`, and changes nothing, if the action is not possible now. */
   apply(action: Action): void
   /** Must not affect the simulation, and must not modify an earlier result. */

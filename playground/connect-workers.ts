@@ -9,7 +9,7 @@ import {
   type Properties,
 } from '../connect/index.ts'
 import type { WorkerState } from '../observer/model/frame.ts'
-import { runningTasks } from '../simulator/workload/connect/connect-operator.ts'
+import { reportOf, runningTasks } from '../simulator/workload/connect/connect-operator.ts'
 import { ConnectWire } from '../simulator/workload/connect/connect-wire.ts'
 import { connectGroupSettings } from '../simulator/workload/connect/worker-settings.ts'
 import { messageOf } from '../src/base/errors.ts'

@@ -9,6 +9,9 @@ import type { RunSpec, TimedAction } from './link.ts'
 const PREPARATION_LIMIT_US = 300_000_000
 const CHECK_LENGTH = 8
 
+/** A message that has arrived or, without an ID, a step of a recording. */
+export type Stop = Pick<MessageState, 'kind'> & { readonly id: number | null }
+
 /**
  * Simulates an activity forwards, and applies the actions of its spec when their times come. It only
  * ever rests between two microseconds, so the trace does not depend on where it has rested.
@@ -22,7 +25,7 @@ export class Run {
   /** Whether the trace differs from the one of which the spec has a check. */
   hasDiverged = false
   /** The messages that arrived in the microsecond after which the run rests. */
-  arrivals: MessageState[] = []
+  arrivals: Stop[] = []
   readonly #world: SimWorld
   #spec: RunSpec
   #applied = 0
@@ -34,10 +37,12 @@ export class Run {
     this.activity = activity
     this.#world = backend.world
     this.#spec = spec
-    observer.onArrival = (message) => {
+    const arrive = (stop: Stop): void => {
       this.#forgetOldArrivals()
-      this.arrivals.push(message)
+      this.arrivals.push(stop)
     }
+    observer.onArrival = arrive
+    activity.onStep = () => arrive({ id: null, kind: 'coordinate' })
   }
 
   /** Includes the actions that are still to come. */

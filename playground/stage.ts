@@ -6,7 +6,10 @@ import { SimObserver } from '../simulator/replay/sim-observer.ts'
 import { worldOf } from '../simulator/run/sim-run.ts'
 import type { Stage } from './activity.ts'
 
-export type StageShape = Partial<Pick<ClusterPlan, 'brokers' | 'controllers' | 'properties'>>
+export type StageShape = Partial<Pick<ClusterPlan, 'brokers' | 'controllers' | 'properties'>> & {
+  /** Leaves the nodes stopped, for a recording, which needs only the clock and the feed. */
+  readonly isIdle?: boolean
+}
 
 /** A slow network, on which a viewer can follow a message. */
 const NETWORK = { minUs: 60_000, maxUs: 80_000, tailPermille: 0, tailFactor: 1, cutPermille: 0 }
@@ -42,6 +45,6 @@ export function startStage(seed: number, shape: StageShape = {}): Stage {
   const world = worldOf(plan)
   const backend = new SimBackend(plan, world, new History(() => world.scheduler.nowMs))
   const observer = new SimObserver(backend, new RunFeed())
-  backend.cluster.start()
+  if (shape.isIdle !== true) backend.cluster.start()
   return { backend, observer }
 }

@@ -2,9 +2,8 @@ import type { FeedItem } from '../observer/model/feed-item.ts'
 import { applyPatch, diffFrames, EMPTY_FRAME } from '../observer/model/frame-patch.ts'
 import type { Frame } from '../observer/model/frame.ts'
 import type { ActivityState } from '../observer/model/playground.ts'
-import type { MessageState } from '../observer/model/traffic.ts'
 import type { Activity } from './activity.ts'
-import type { Run } from './run.ts'
+import type { Run, Stop } from './run.ts'
 
 const MAX_SNAPSHOTS = 2000
 const MAX_ARRIVALS = 4000
@@ -20,7 +19,7 @@ export interface Snapshot {
 
 export interface Arrival {
   readonly atUs: number
-  readonly message: number
+  readonly message: number | null
   readonly isRoutine: boolean
 }
 
@@ -36,7 +35,7 @@ export class Timeline {
   #activityJson = ''
 
   /** Adds the arrivals after which the run rests. */
-  addArrivals(atUs: number, messages: readonly MessageState[]): void {
+  addArrivals(atUs: number, messages: readonly Stop[]): void {
     // Messages of the same microsecond are one step.
     const message = messages.find(({ kind }) => kind !== 'routine') ?? messages[0]
     if (message === undefined) return

@@ -265,15 +265,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   compose: ['src', 'fixture', 'launch', 'registry', 'connectors', ...CONNECT_ENTRIES],
   scenarios: ['src', 'streams', 'observer', 'simulator', 'fixture', 'launch', 'chaos', 'campaigns'],
   'scenarios/real': ['src', 'broker/index.ts', 'observer', 'simulator', 'fixture', 'launch'],
-  lessons: [
-    'src',
-    'streams',
-    'registry/client',
-    'registry/formats',
-    'observer/model',
-    'fixture',
-    'launch',
-  ],
+  lessons: ['src', 'streams', 'registry/client', 'registry/formats', 'observer', 'fixture'],
   // Only dump-log decodes bytes itself; the other tools use the client.
   cli: [
     'src/base',

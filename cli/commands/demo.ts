@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { findLesson, LESSONS, summaryOf } from '../../lessons/runner/old-catalogue.ts'
+import { findLesson, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
 import { columns, widthOf } from '../columns.ts'
 import { parsePort } from '../http-flags.ts'
 import { readToken, tokenFileOption, type TokenFlags } from '../secret-input.ts'
@@ -29,13 +29,13 @@ export function demoCommand(): Command {
 
 async function run(lesson: string | undefined, flags: Flags): Promise<void> {
   const { list, port, json } = flags
-  if (lesson !== undefined) findLesson(lesson)
+  if (lesson !== undefined) findLesson(lesson, LESSONS)
   if (list === true) return console.log(json ? JSON.stringify(LESSONS.map(summaryOf)) : listText())
   if (flags.html !== undefined) {
     const { writePage } = await import('../../playground/page/playground-page.ts')
     return writePage(flags.html, lesson)
   }
-  // Imported lazily, because it loads the broker, Connect and kafkajs.
+  // Imported lazily, because it loads the broker and Connect.
   const { runDemo } = await import('../demo/run-demo.ts')
   await runDemo({ lesson, port, token: readToken(flags) }, json === true)
 }

@@ -1,13 +1,23 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { LessonState } from '../../observer/model/lesson-state.ts'
+import type { Recording } from '../../observer/model/recording.ts'
+import { ReplayApp } from '../replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../shell.tsx'
-import { request, usePolling } from '../state/requests.ts'
+import { request, useAction, usePolling } from '../state/requests.ts'
+import { LessonButton } from './lesson-button.tsx'
 import { LessonPanel, type LessonCommands } from './lesson-panel.tsx'
 
 const POLL_MS = 250
+const GET_REPLAY = { method: 'GET', path: 'api/lessons/replay' } as const
 const INTRODUCTION =
   'Predict what this live cluster will do, then watch it. You can break the cluster at any time; starting a lesson resets it.'
+
+interface RoundReplay {
+  readonly step: number | undefined
+  /** Null if another tab has restarted the lesson. */
+  readonly recording: Recording | null
+}
 
 interface Lessons {
   /** Null until the server has responded. */
@@ -16,10 +26,32 @@ interface Lessons {
   readonly commands: LessonCommands
 }
 
-/** The live page of `kafkette demo`. */
+/** The live page of `kafkette demo`, which can switch to a replay of the round's action. */
 export function DemoApp(live: ShellProps): JSX.Element {
   const lessons = useLessons()
-  return <Shell {...live} guide={<LessonPanel {...lessons} introduction={INTRODUCTION} />} />
+  const [replay, setReplay] = useState<RoundReplay | null>(null)
+  const step = lessons.state?.current?.step
+  const recording = replay?.step === step && lessons.error === null ? replay?.recording : undefined
+  const load = async (): Promise<void> => {
+    const response = await request<Pick<RoundReplay, 'recording'>>(GET_REPLAY)
+    setReplay({ ...response, step })
+  }
+  const guide = (
+    <LessonPanel {...lessons} introduction={INTRODUCTION}>
+      {recording ? (
+        <LessonButton onPress={() => setReplay(null)}>Back to the live cluster</LessonButton>
+      ) : (
+        <ReplayButton onPress={load} />
+      )}
+    </LessonPanel>
+  )
+  if (!recording) return <Shell {...live} guide={guide} />
+  return <ReplayApp page={{ ...live.page, features: null }} recording={recording} guide={guide} />
+}
+
+function ReplayButton({ onPress }: { readonly onPress: () => Promise<void> }): JSX.Element {
+  const run = useAction()
+  return <LessonButton onPress={() => run(onPress)}>Step through it</LessonButton>
 }
 
 /** The server holds the progress, so that it survives a reload and all tabs share it. */
@@ -34,8 +66,7 @@ function useLessons(): Lessons {
   const send = async (command: string, body: object): Promise<void> =>
     setResponse(await request({ method: 'POST', path: `api/lessons/${command}`, body }))
   const commands: LessonCommands = {
-    start: (name, settings) =>
-      send('start', Object.keys(settings).length === 0 ? { name } : { name, settings }),
+    start: (name, settings) => send('start', { name, settings }),
     predict: (choice) => send('predict', { step, prediction: round?.choices[choice] }),
     nextRound: () => send('advance', { step }),
   }

@@ -1,6 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
+import type {
+  LessonProgress,
+  LessonState,
+  LessonSummary,
+} from '../../observer/model/lesson-state.ts'
 import { Badge } from '../components/badge.tsx'
 import { Problem } from '../components/problem.tsx'
 import { linkTo } from '../state/location.ts'
@@ -57,9 +61,6 @@ export function LessonPanel(props: LessonPanelProps): JSX.Element {
     if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
     heading.current?.closest('.guide')?.scrollTo(0, 0)
   }, [shown?.lesson, shown?.step, shown?.phase])
-  const next = lessons[index + 1]
-  const isObserved = shown?.phase === 'observed'
-  const isLastRound = shown?.round?.number === shown?.round?.count
   return (
     <section class="lessons" aria-label="Lesson">
       <div class="heading">
@@ -82,41 +83,77 @@ export function LessonPanel(props: LessonPanelProps): JSX.Element {
           <LessonList state={state} onStart={start} />
         </>
       )}
+      {shown !== null && lessons[index]?.isRecorded && <RecordingLabel lesson={shown.lesson} />}
       {shown !== null && (
         <div class="lesson-body">
           <Step progress={shown} commands={commands} />
-          <div class="lesson-controls">
-            <div class="buttons">
-              {isObserved && !isLastRound && (
-                <LessonButton isPrimary onPress={() => run(() => commands.nextRound())}>
-                  Continue
-                </LessonButton>
-              )}
-              {isObserved && isLastRound && next !== undefined && (
-                <LessonButton isPrimary onPress={() => start(next.name)}>
-                  Next lesson: {next.title}
-                </LessonButton>
-              )}
-              {isObserved && children}
-            </div>
-            <LessonSettings
-              key={JSON.stringify([shown.lesson, shown.settings])}
-              settings={shown.settings}
-              onRun={(settings) => start(shown.lesson, settings)}
-            />
-            <div class="buttons">
-              <LessonButton
-                isPrimary={shown.phase === 'failed'}
-                onPress={() => start(shown.lesson, changedSettings(shown.settings))}
-              >
-                Restart
-              </LessonButton>
-              <LessonButton onPress={() => setShowsList(true)}>All lessons</LessonButton>
-            </div>
-          </div>
+          <Controls
+            progress={shown}
+            next={lessons[index + 1]}
+            onStart={start}
+            onContinue={() => run(() => commands.nextRound())}
+            onList={() => setShowsList(true)}
+          >
+            {children}
+          </Controls>
         </div>
       )}
     </section>
+  )
+}
+
+function RecordingLabel({ lesson }: { readonly lesson: string }): JSX.Element {
+  return (
+    <p class="recorded">
+      <Badge tone="warn">Recording</Badge> This lesson needs Node, so the page plays a recorded run.{' '}
+      <code>kafkette demo {lesson}</code> runs it live.
+    </p>
+  )
+}
+
+interface ControlsProps {
+  readonly progress: LessonProgress
+  readonly next: LessonSummary | undefined
+  readonly onStart: (name: string, settings?: Settings) => unknown
+  readonly onContinue: () => unknown
+  readonly onList: () => unknown
+  readonly children: ComponentChildren
+}
+
+function Controls(props: ControlsProps): JSX.Element {
+  const { progress, next, onStart, onContinue, onList, children } = props
+  const isObserved = progress.phase === 'observed'
+  const isLastRound = progress.round?.number === progress.round?.count
+  return (
+    <div class="lesson-controls">
+      <div class="buttons">
+        {isObserved && !isLastRound && (
+          <LessonButton isPrimary onPress={onContinue}>
+            Continue
+          </LessonButton>
+        )}
+        {isObserved && isLastRound && next !== undefined && (
+          <LessonButton isPrimary onPress={() => onStart(next.name)}>
+            Next lesson: {next.title}
+          </LessonButton>
+        )}
+        {isObserved && children}
+      </div>
+      <LessonSettings
+        key={JSON.stringify([progress.lesson, progress.settings])}
+        settings={progress.settings}
+        onRun={(settings) => onStart(progress.lesson, settings)}
+      />
+      <div class="buttons">
+        <LessonButton
+          isPrimary={progress.phase === 'failed'}
+          onPress={() => onStart(progress.lesson, changedSettings(progress.settings))}
+        >
+          Restart
+        </LessonButton>
+        <LessonButton onPress={onList}>All lessons</LessonButton>
+      </div>
+    </div>
   )
 }
 
@@ -126,15 +163,9 @@ interface StepProps {
 }
 
 function Step({ progress, commands }: StepProps): JSX.Element {
-  const { step, phase, round, prediction, waitingFor, result, error, isRecorded } = progress
+  const { step, phase, round, prediction, waitingFor, result, error } = progress
   return (
     <div class="step" aria-live="polite">
-      {isRecorded && (
-        <p class="recorded">
-          <Badge tone="warn">Recording</Badge> This is a recorded run, because the lesson needs
-          Node. <code>kafkette demo {progress.lesson}</code> runs it live.
-        </p>
-      )}
       {round !== null && (phase === 'predicting' || phase === 'acting') && (
         <Question
           key={step}
@@ -170,11 +201,12 @@ interface LessonListProps {
 function LessonList({ state, onStart }: LessonListProps): JSX.Element {
   return (
     <ol class="lesson-list">
-      {state.lessons.map(({ name, title, summary }) => (
+      {state.lessons.map(({ name, title, summary, isRecorded }) => (
         <li key={name}>
           <LessonButton onPress={() => onStart(name)}>
             <span class="heading">
-              {title} {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
+              {title} {isRecorded && <Badge tone="warn">Recording</Badge>}{' '}
+              {state.completed.includes(name) && <Badge tone="good">✓ Done</Badge>}
             </span>
             <small class="muted">{summary}</small>
           </LessonButton>

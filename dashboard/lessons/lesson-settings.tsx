@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useId, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { SettingState } from '../../observer/model/lesson-state.ts'
 import { LessonButton } from './lesson-button.tsx'
 
@@ -11,47 +11,62 @@ interface LessonSettingsProps {
 }
 
 export function LessonSettings({ settings, onRun }: LessonSettingsProps): JSX.Element | null {
-  const id = useId()
   const [chosen, setChosen] = useState(settings)
   if (settings.length === 0) return null
-  const choose = (name: string, value: string): void =>
-    setChosen(chosen.map((each) => (each.name === name ? { ...each, value } : each)))
+  const choose = (id: string, value: string): void =>
+    setChosen(chosen.map((each) => (each.id === id ? { ...each, value } : each)))
   const hasChanges = chosen.some(({ value }, index) => value !== settings[index]?.value)
   return (
-    <div class="lesson-settings" role="group" aria-labelledby={id}>
-      <h3 id={id}>Settings</h3>
-      <dl>
-        {chosen.map(({ name, client, value, defaultValue, choices }) => (
-          <div key={`${client} ${name}`}>
-            <dt>
-              <span class="muted">{client}</span> <code>{name}</code>
-            </dt>
-            <dd>
-              {choices.length === 0 ? (
-                <code>{value}</code>
-              ) : (
-                <select
-                  aria-label={name}
-                  class={value === defaultValue ? undefined : 'changed'}
-                  value={value}
-                  onChange={({ currentTarget }) => choose(name, currentTarget.value)}
-                >
-                  {choices.map((choice) => (
-                    <option key={choice} value={choice}>
-                      {choice}
-                    </option>
-                  ))}
-                </select>
-              )}
-            </dd>
-          </div>
-        ))}
-      </dl>
+    <div class="lesson-settings" role="group" aria-label="Settings">
+      {[...Map.groupBy(chosen, ({ client }) => client)].map(([group, configs]) => (
+        <div key={group}>
+          <h3>Settings: {group}</h3>
+          <dl>
+            {configs.map((setting) => (
+              <Setting key={setting.id} setting={setting} onChoose={choose} />
+            ))}
+          </dl>
+        </div>
+      ))}
       {hasChanges && (
         <LessonButton isPrimary onPress={() => onRun(changedSettings(chosen))}>
           Run again with these settings
         </LessonButton>
       )}
+    </div>
+  )
+}
+
+interface SettingProps {
+  readonly setting: SettingState
+  readonly onChoose: (id: string, value: string) => void
+}
+
+function Setting({ setting, onChoose }: SettingProps): JSX.Element {
+  const { id, client, name, value, defaultValue, choices } = setting
+  return (
+    <div>
+      <dt>
+        <code>{name}</code>
+      </dt>
+      <dd>
+        {choices.length === 0 ? (
+          <code>{value}</code>
+        ) : (
+          <select
+            aria-label={`${client} ${name}`}
+            class={value === defaultValue ? undefined : 'changed'}
+            value={value}
+            onChange={({ currentTarget }) => onChoose(id, currentTarget.value)}
+          >
+            {choices.map((each) => (
+              <option key={each} value={each}>
+                {each}
+              </option>
+            ))}
+          </select>
+        )}
+      </dd>
     </div>
   )
 }

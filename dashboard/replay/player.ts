@@ -16,9 +16,9 @@ export interface Player {
 }
 
 /** The position in a replay, which the keyboard also controls. */
-export function usePlayer(replay: Replay): Player {
+export function usePlayer(replay: Replay, openingStep: number): Player {
   const { frames, lastStep, notableSteps } = replay
-  const [{ step, isPlaying }, setState] = useState({ step: replay.openingStep, isPlaying: false })
+  const [{ step, isPlaying }, setState] = useState({ step: openingStep, isPlaying: false })
   const seek = (to: number): void =>
     setState({ step: Math.max(0, Math.min(lastStep, to)), isPlaying: false })
   const player: Player = {

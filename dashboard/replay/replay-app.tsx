@@ -12,18 +12,24 @@ import { Timeline } from './timeline.tsx'
 interface ReplayAppProps {
   readonly page: PageData
   readonly recording: Recording
+  /** A lesson's panel. It replaces the outcome, and the replay opens at its first step. */
+  readonly guide?: JSX.Element
 }
 
 /** The page of a finished run. */
-export function ReplayApp({ page, recording }: ReplayAppProps): JSX.Element {
+export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Element {
   const replay = useMemo(() => new Replay(recording), [recording])
-  const player = usePlayer(replay)
+  const player = usePlayer(replay, guide === undefined ? replay.openingStep : 0)
   const state = useMemo(() => replay.stateAt(player.step), [replay, player.step])
   const toolbar = (
     <>
-      <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
+      {guide === undefined && (
+        <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
+      )}
       {recording.steps.length > 0 && <Timeline replay={replay} player={player} />}
     </>
   )
-  return <Shell page={page} {...state} status={<Badge>Replay</Badge>} toolbar={toolbar} />
+  return (
+    <Shell page={page} {...state} status={<Badge>Replay</Badge>} toolbar={toolbar} guide={guide} />
+  )
 }

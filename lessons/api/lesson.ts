@@ -27,6 +27,7 @@ const VIEWS: readonly LessonView[0][] = [
   'windows',
   'mirror',
   'schemas',
+  'schemas',
 ]
 
 /** A question, and the action that answers it. In the texts, backticks enclose code. */

@@ -1,54 +1,65 @@
-import type { Cluster } from '../../fixture/index.ts'
-import type { ClusterSource } from '../../fixture/internal.ts'
+import { shorten } from '../../observer/event-feed.ts'
 import type { FaultState } from '../../observer/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
-import type { MirrorState } from '../../observer/model/mirror-state.ts'
-import type { WindowRun } from '../../observer/model/windows-state.ts'
-import { ConfigError, messageOf, TimeoutError } from '../../src/base/errors.ts'
-import { findLesson, summaryOf } from './old-catalogue.ts'
-import { cleanUp } from './cleanup.ts'
-import type { Lesson, Round } from './lesson.ts'
-import { LessonEnvironment } from './environment.ts'
+import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { LessonEnvironment } from '../api/environment.ts'
+import type { LessonHost } from '../api/host.ts'
+import { prepareLesson, type Lesson, type PreparedRound } from '../api/lesson.ts'
+import { listSettings, type Configs } from '../api/settings.ts'
+import { findLesson, summaryOf } from '../catalogue.ts'
 
 const PREPARE_TIMEOUT_MS = 60_000
 const ACTION_TIMEOUT_MS = 30_000
 const NO_RESULT = { prediction: null, waitingFor: null, result: null, error: null } as const
 
+/** Where one attempt at a lesson takes place: a simulation, or the demo's cluster. */
+export interface Venue {
+  readonly host: LessonHost
+  /** Resolves when the cluster is running, and has nothing left of an earlier attempt. */
+  open(env: LessonEnvironment): Promise<void>
+  /** Runs the lesson's preparation or a round's action, and lets the student follow it. */
+  present<T>(
+    env: LessonEnvironment,
+    part: 'preparation' | 'action',
+    run: () => Promise<T>,
+  ): Promise<T>
+  /** The active faults, whether the lesson or the student has caused them. */
+  faults(): readonly FaultState[]
+  /** Called once, after the environment is closed. */
+  close(): void
+}
+
 /** One run of a lesson, from its start until another lesson starts. */
 interface Attempt {
   readonly lesson: Lesson
+  readonly venue: Venue
   readonly env: LessonEnvironment
-  rounds: readonly Round[]
+  isClosed: boolean
+  rounds: readonly PreparedRound[]
   progress: LessonProgress
-  /** The faults that were active when the current question was shown. */
-  faults: readonly FaultState[]
+  /** The IDs of the active faults that the lesson has caused. */
+  ownFaults: ReadonlySet<string>
 }
 
 /**
- * Runs one lesson at a time, for all viewers. Commands return at once, and the work continues in
- * the background. A command that does not fit the current step is a repetition, and is ignored.
+ * Runs one lesson at a time. Commands return at once, and the work continues on the host's clock. A
+ * command that does not fit the current step is a repetition, and is ignored.
  */
 export class LessonRunner {
-  readonly #k: Cluster
-  readonly #source: ClusterSource
   readonly #lessons: readonly Lesson[]
+  readonly #createVenue: (lesson: Lesson) => Venue
   readonly #actionTimeoutMs: number
   readonly #completed = new Set<string>()
-  /** The closed environments whose requests may still be in flight. */
-  readonly #abandoned = new Set<LessonEnvironment>()
-  #cleanup: Promise<unknown> = Promise.resolve()
   #attempt: Attempt | null = null
   #revision = 0
 
   constructor(
-    k: Cluster,
-    source: ClusterSource,
     lessons: readonly Lesson[],
+    createVenue: (lesson: Lesson) => Venue,
     actionTimeoutMs: number = ACTION_TIMEOUT_MS,
   ) {
-    this.#k = k
-    this.#source = source
     this.#lessons = lessons
+    this.#createVenue = createVenue
     this.#actionTimeoutMs = actionTimeoutMs
   }
 
@@ -57,41 +68,45 @@ export class LessonRunner {
       revision: this.#revision,
       lessons: this.#lessons.map(summaryOf),
       completed: [...this.#completed],
-      current: this.#attempt?.progress ?? null,
+      current: this.progress,
     }
   }
 
-  /** Null unless the current lesson has a second cluster. */
-  get mirror(): MirrorState | null {
-    return this.#attempt?.env.mirror?.state() ?? null
+  /** Null before the first lesson. */
+  get progress(): LessonProgress | null {
+    return this.#attempt?.progress ?? null
   }
 
-  /** Empty unless the current lesson has run a windowed count. */
-  get windowRuns(): readonly WindowRun[] {
-    return this.#attempt?.env.windowRuns.map((run) => run.state()) ?? []
-  }
-
-  /** Starts or restarts a lesson. Throws `ConfigError` for an unknown name. */
-  start(name: string): void {
+  /** Starts or restarts a lesson. Throws `ConfigError` for an unknown name or setting. */
+  start(name: string, changes: Configs = {}): void {
     const lesson = findLesson(name, this.#lessons)
-    if (this.#attempt?.lesson === lesson && this.#attempt.progress.phase === 'preparing') return
+    const settings = listSettings(lesson.settings ?? {}, changes)
+    const last = this.progress
+    const isSame =
+      last?.lesson === name && settings.every(({ value }, at) => value === last.settings[at]?.value)
+    if (isSame && last.phase === 'preparing') return
     this.close()
     const step = ++this.#revision
+    const venue = this.#createVenue(lesson)
+    const env = new LessonEnvironment(venue.host, (waitingFor) =>
+      this.#update(attempt, { waitingFor }),
+    )
     const attempt: Attempt = {
       lesson,
-      env: new LessonEnvironment(this.#k, this.#source, (waitingFor) =>
-        this.#update(attempt, { waitingFor }),
-      ),
+      venue,
+      env,
+      isClosed: false,
       rounds: [],
-      progress: { lesson: name, step, phase: 'preparing', round: null, settings: [], ...NO_RESULT },
-      faults: [],
+      progress: { lesson: name, step, phase: 'preparing', round: null, settings, ...NO_RESULT },
+      ownFaults: new Set(),
     }
     this.#attempt = attempt
     void this.#run(attempt, PREPARE_TIMEOUT_MS, async () => {
-      await attempt.env.during('the cluster to be reset', () => this.#cleanUp(attempt.env))
-      this.#note(`Lesson started: ${lesson.title}`)
-      attempt.rounds = await (await lesson.load()).prepare(attempt.env)
-      attempt.faults = (await this.#source.frame()).faults
+      await venue.open(env)
+      env.host.note(`Lesson started: ${lesson.title}`)
+      const prepare = (): Promise<readonly PreparedRound[]> => prepareLesson(lesson, env, changes)
+      attempt.rounds = await venue.present(env, 'preparation', prepare)
+      attempt.ownFaults = new Set(venue.faults().map(({ id }) => id))
       this.#ask(attempt, 0)
     })
   }
@@ -105,7 +120,6 @@ export class LessonRunner {
       throw new ConfigError(`Expected one of ${JSON.stringify(round.choices)}, not "${prediction}"`)
     }
     this.#update(attempt, { phase: 'acting', prediction })
-    this.#note(`Lesson action: ${round.action}`)
     void this.#run(attempt, this.#actionTimeoutMs, () => this.#act(attempt, round))
   }
 
@@ -115,27 +129,18 @@ export class LessonRunner {
     if (attempt !== null) this.#ask(attempt, attempt.progress.round?.number ?? 0)
   }
 
-  /** Ends the current lesson and kills its clients. */
+  /** Ends the current lesson, kills its clients and removes its faults. */
   close(): void {
-    if (this.#attempt === null) return
-    this.#attempt.env.close()
-    this.#abandoned.add(this.#attempt.env)
+    const attempt = this.#attempt
+    if (attempt === null || attempt.isClosed) return
+    attempt.isClosed = true
+    attempt.env.close()
+    attempt.venue.close()
   }
 
   #attemptAt(step: number, phase: LessonProgress['phase']): Attempt | null {
-    const progress = this.#attempt?.progress
+    const { progress } = this
     return progress?.step === step && progress.phase === phase ? this.#attempt : null
-  }
-
-  /** Cleanups run one after another, or a late one would delete the topics of a newer lesson. */
-  #cleanUp(next: LessonEnvironment): Promise<void> {
-    const cleanup = this.#cleanup.then(async () => {
-      const envs = [...this.#abandoned]
-      await withTimeout(cleanUp(next.k, envs), PREPARE_TIMEOUT_MS)
-      for (const env of envs) this.#abandoned.delete(env)
-    })
-    this.#cleanup = cleanup.catch(() => undefined)
-    return cleanup
   }
 
   #ask(attempt: Attempt, index: number): void {
@@ -146,53 +151,49 @@ export class LessonRunner {
     this.#update(attempt, { step: this.#revision + 1, phase: 'predicting', round, ...NO_RESULT })
   }
 
-  async #act(attempt: Attempt, round: Round): Promise<void> {
-    const known = new Set(attempt.faults.map(({ id }) => id))
-    const added = (await this.#source.frame()).faults.filter(({ id }) => !known.has(id))
-    const observation = await round.act()
-    // The viewer's faults stay unknown, so that later rounds report them too.
-    const { faults } = await this.#source.frame()
-    attempt.faults = faults.filter(({ id }) => !added.some((fault) => fault.id === id))
-    attempt.env.signal.throwIfAborted()
+  async #act(attempt: Attempt, round: PreparedRound): Promise<void> {
+    const { venue, env } = attempt
+    const others = venue.faults().filter(({ id }) => !attempt.ownFaults.has(id))
+    const observation = await venue.present(env, 'action', () => {
+      env.host.note(`Lesson action: ${round.action}`)
+      return round.act()
+    })
+    if (attempt.isClosed) return
+    // The student's faults stay apart, so that later rounds report them too.
+    const own = venue.faults().filter(({ id }) => !others.some((fault) => fault.id === id))
+    attempt.ownFaults = new Set(own.map(({ id }) => id))
     if (round === attempt.rounds.at(-1)) this.#completed.add(attempt.lesson.name)
-    const otherFaults = added.map(({ text }) => text)
-    const result = { ...observation, explanation: round.explanation, otherFaults }
-    this.#update(attempt, { phase: 'observed', result })
+    const otherFaults = others.map(({ text }) => text)
+    const { answer, facts } = observation
+    const result = { answer, facts: [...facts], explanation: round.explanation, otherFaults }
+    this.#update(attempt, { phase: 'observed', waitingFor: null, result })
   }
 
-  /** Never rejects. A failure ends the attempt, and leaves the cluster as it is for inspection. */
+  /** Never rejects. A failure ends the attempt, and leaves the nodes as they are for inspection. */
   async #run(attempt: Attempt, timeoutMs: number, work: () => Promise<void>): Promise<void> {
     try {
-      await withTimeout(work(), timeoutMs)
+      await attempt.env.run(work, timeoutMs)
     } catch (error) {
-      if (attempt.env.signal.aborted) return
-      const { waitingFor } = attempt.progress
-      const faults = (await this.#source.frame()).faults.map(({ text }) => text)
-      const message = [
-        `The lesson failed${waitingFor === null ? '' : ` while waiting for ${waitingFor}`}:`,
-        `${messageOf(error).split('\n')[0]?.replace(/\.$/, '')}.`,
-        ...(faults.length === 0 ? [] : [`Active faults: ${faults.join('; ')}.`]),
-        'Restart the lesson to repair the cluster.',
-      ].join(' ')
+      if (attempt.isClosed) return
+      const message = describeFailure(error, attempt)
       this.#update(attempt, { phase: 'failed', waitingFor: null, error: message })
-      attempt.env.close()
+      this.close()
     }
   }
 
   #update(attempt: Attempt, change: Partial<LessonProgress>): void {
-    if (attempt.env.signal.aborted) return
+    if (attempt.isClosed) return
     attempt.progress = { ...attempt.progress, ...change }
     this.#revision += 1
   }
-
-  #note(text: string): void {
-    this.#source.feed.note(this.#source.nowMs(), 'lesson', ['notice', text])
-  }
 }
 
-async function withTimeout(work: Promise<void>, timeoutMs: number): Promise<void> {
-  const { promise, reject } = Promise.withResolvers<never>()
-  const error = new TimeoutError(`Timed out after ${timeoutMs / 1000} s`)
-  const timer = setTimeout(() => reject(error), timeoutMs).unref()
-  await Promise.race([work, promise]).finally(() => clearTimeout(timer))
+function describeFailure(error: unknown, { progress, venue }: Attempt): string {
+  const when = progress.waitingFor === null ? '' : ` while waiting for ${progress.waitingFor}`
+  const [firstLine = ''] = messageOf(error).split('\n')
+  const reason = shorten(firstLine).replace(/\.$/, '') || 'an error without a message'
+  const failure = `The lesson failed${when}: ${reason}.`
+  const faults = venue.faults().map(({ text }) => text)
+  if (faults.length === 0) return failure
+  return `${failure} Active faults: ${faults.join('; ')}. Restart the lesson to repair the cluster.`
 }

@@ -1,8 +1,11 @@
 import { lazy } from '../../fixture/internal.ts'
-import { startCluster } from '../../fixture/index.ts'
-import { LESSONS } from './old-catalogue.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
+import { LESSON_PROPERTIES } from '../api/host.ts'
+import type { Lesson } from '../api/lesson.ts'
+import { NODE_LESSONS } from '../node/node-lessons.ts'
+import { listLessons } from './lesson-list.ts'
 import { lessonRoutes } from './lesson-routes.ts'
-import { LessonRunner } from './lesson-runner.ts'
+import { LiveLessons } from './live-lessons.ts'
 
 export interface DemoOptions {
   /** The dashboard's port; 0 picks a free one. */
@@ -11,6 +14,8 @@ export interface DemoOptions {
   readonly token?: string
   /** The lesson to start with. */
   readonly lesson?: string
+  /** A teacher's lessons, which are listed first. */
+  readonly lessons?: readonly Lesson[]
 }
 
 export interface Demo {
@@ -20,26 +25,24 @@ export interface Demo {
   stop(): Promise<void>
 }
 
-const PROPERTIES = {
-  // Each partition of an internal topic adds its elections and ISR changes to the event feed.
-  'offsets.topic.num.partitions': 1,
-  'transaction.state.log.num.partitions': 1,
-  // Long enough to produce to stalled followers on a busy machine, and short enough to wait for.
-  'replica.lag.time.max.ms': 6000,
-}
-
-/** Starts three brokers, two Connect workers, a schema registry and a dashboard with the lessons. */
-export async function startDemo({ port, token, lesson }: DemoOptions): Promise<Demo> {
-  const k = await startCluster({
+/** Starts three brokers, two Connect workers and a schema registry, configured for the lessons. */
+export function startLessonCluster(): Promise<Cluster> {
+  return startCluster({
     brokers: 3,
     connect: { workers: 2 },
     registry: true,
-    properties: PROPERTIES,
+    properties: LESSON_PROPERTIES,
     leaks: 'ignore',
   })
-  let runner: LessonRunner | undefined
+}
+
+/** Starts the lessons' cluster and a dashboard with the lessons. */
+export async function startDemo({ port, token, lesson, lessons }: DemoOptions): Promise<Demo> {
+  const all = listLessons(NODE_LESSONS, lessons)
+  const k = await startLessonCluster()
+  let live: LiveLessons | undefined
   const stop = async (): Promise<void> => {
-    runner?.close()
+    live?.runner.close()
     // A clean shutdown of the workers would wait for brokers that the viewer may have broken.
     await k.connect.kill()
     await k.stop()
@@ -50,11 +53,11 @@ export async function startDemo({ port, token, lesson }: DemoOptions): Promise<D
       http: { port, token },
       title: 'Demo',
       addLessons: (source) => {
-        runner = new LessonRunner(k, source, LESSONS)
-        return lessonRoutes(runner)
+        live = new LiveLessons(k, source, all)
+        return { routes: lessonRoutes(live), exhibits: live.exhibits.bind(live) }
       },
     })
-    if (lesson !== undefined) runner?.start(lesson)
+    if (lesson !== undefined) live?.runner.start(lesson)
     const { bootstrapServers, registry } = k
     return { dashboardUrl: url, bootstrapServers, schemaRegistryUrl: registry.url, stop }
   } catch (error) {

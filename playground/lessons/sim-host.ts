@@ -27,7 +27,7 @@ import { apiByKey } from '../../src/wire/messages/index.ts'
 import type { ApiName } from '../../src/wire/request.ts'
 import type { Stage } from '../activity.ts'
 import { ConnectWorkers } from '../connect-workers.ts'
-import { startStage } from '../stage.ts'
+import { startStage, type StageShape } from '../stage.ts'
 
 const POLL_MS = 50
 const KEPT_EVENTS = 200
@@ -58,8 +58,12 @@ export class SimLessonHost implements LessonHost {
   #faultCount = 0
   #started: Promise<void> | null = null
 
-  constructor(seed: number, { controllers = 1, connectWorkers = 0 }: LessonCluster = {}) {
-    this.stage = startStage(seed, { controllers, properties: LESSON_PROPERTIES })
+  constructor(
+    seed: number,
+    { controllers = 1, connectWorkers = 0 }: LessonCluster = {},
+    shape: StageShape = {},
+  ) {
+    this.stage = startStage(seed, { controllers, properties: LESSON_PROPERTIES, ...shape })
     const { world } = this.stage.backend
     const harness = world.node(HARNESS)
     harness.mayAwait = true

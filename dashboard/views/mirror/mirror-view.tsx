@@ -1,25 +1,18 @@
 import type { JSX } from 'preact'
 import type { MirrorSide, MirrorState } from '../../../observer/model/mirror-state.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Problem } from '../../components/problem.tsx'
 import { formatCount, formatNumber } from '../../format.ts'
-import { usePolling } from '../../state/requests.ts'
+import { useDashboard } from '../../state/context.ts'
 import { MirroredLogs } from './mirrored-logs.tsx'
 
-const POLL_MS = 200
 const LINK_TONES = { stopped: 'neutral', running: 'good', cut: 'bad' } as const
 
 export function MirrorView(): JSX.Element {
-  const { value, error } = usePolling<{ mirror: MirrorState | null }>('api/mirror', POLL_MS)
-  const mirror = value?.mirror ?? null
+  const mirror = useDashboard().frame.exhibits.find((each) => each.view === 'mirror')?.mirror
   return (
     <section aria-labelledby="mirror-title">
       <h2 id="mirror-title">Mirroring</h2>
-      <Problem error={error} />
-      {value !== null && mirror === null && (
-        <p class="empty">The lesson “Mirroring and failover” links this cluster to a second one.</p>
-      )}
-      {mirror !== null && (
+      {mirror !== undefined && (
         <>
           <div class="cards mirror">
             <ClusterCard side={mirror.source} group={mirror.group} />

@@ -1,12 +1,10 @@
 import type { JSX } from 'preact'
 import type { WindowRun } from '../../../observer/model/windows-state.ts'
 import { Badge } from '../../components/badge.tsx'
-import { Problem } from '../../components/problem.tsx'
 import { formatCount } from '../../format.ts'
-import { usePolling } from '../../state/requests.ts'
+import { useDashboard } from '../../state/context.ts'
 import { RunChart } from './run-chart.tsx'
 
-const POLL_MS = 100
 /** Fits the lesson's runs, so that the axis does not move while one is in progress. */
 const MIN_SPAN_MS = 3400
 const MARGIN_MS = 200
@@ -19,17 +17,15 @@ const MARKS = {
 }
 
 export function WindowsView(): JSX.Element {
-  const { value, error } = usePolling<{ runs: readonly WindowRun[] }>('api/windows', POLL_MS)
-  const runs = value?.runs ?? []
+  const { exhibits } = useDashboard().frame
+  const runs = exhibits.flatMap((each) => (each.view === 'windows' ? (each.run ?? []) : []))
   const spanMs = Math.max(MIN_SPAN_MS, ...runs.map(({ elapsedMs }) => elapsedMs + MARGIN_MS))
   return (
     <section class="windows" aria-labelledby="windows-title">
       <h2 id="windows-title">Windows</h2>
-      <Problem error={error} />
-      {value !== null && runs.length === 0 && (
+      {runs.length === 0 && (
         <p class="empty">
-          Each round of the lesson “Windows and commits” runs a Kafka Streams application, and adds
-          its timeline here.
+          Each round runs a Kafka Streams application, and adds its timeline here.
         </p>
       )}
       {runs.length > 0 && (

@@ -1,41 +1,61 @@
-import { setTimeout as pause } from 'node:timers/promises'
-import type { MirrorRow } from '../observer/model/mirror-state.ts'
-import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../fixture/index.ts'
-import { present } from '../src/base/assert.ts'
-import { trySend } from '../launch/app-client.ts'
-import type { Round } from './runner/lesson.ts'
-import { MirrorWatch } from './runner/mirror-watch.ts'
-import { count, list, numbered } from './api/phrases.ts'
-import type { LessonEnvironment } from './runner/environment.ts'
+import type { MirrorRow } from '../../observer/model/mirror-state.ts'
+import { linkClusters, startCluster, type Cluster, type ClusterLink } from '../../fixture/index.ts'
+import type { Producer } from '../../src/client/index.ts'
+import { present } from '../../src/base/assert.ts'
+import { MirrorWatch } from './mirror-watch.ts'
+import { count, list, numbered } from '../api/phrases.ts'
+import type { LessonEnvironment } from '../api/environment.ts'
+import { LessonClient } from '../api/lesson-client.ts'
+import type { ChosenSettings } from '../api/settings.ts'
+import { defineLesson, type Lesson, type Round } from '../api/lesson.ts'
+import { findLesson, LESSONS } from '../catalogue.ts'
+import { fixtureOf, processOf } from '../runner/fixture-host.ts'
 
 const TOPIC = 'orders'
 const GROUP = 'billing'
 const VIEW = ['mirror'] as const
 const DELETED_RECORDS = 100
-/** Lets the viewer see the lag grow. */
-const SEND_INTERVAL_MS = 250
 
 const ACKNOWLEDGED = 'They are acknowledged'
 const REJECTED = 'They are rejected'
 
+const SETTINGS = {
+  MirrorMaker: {
+    'replication.policy.class': ['DefaultReplicationPolicy', 'IdentityReplicationPolicy'],
+    'offset.lag.max': '0',
+  },
+  producer: { acks: 'all' },
+  consumer: { 'group.id': GROUP, 'enable.auto.commit': 'false' },
+} as const
+
 interface Setup {
   readonly env: LessonEnvironment
+  readonly settings: ChosenSettings<typeof SETTINGS>
+  readonly producer: Producer
   readonly backup: Cluster
   readonly watch: MirrorWatch
 }
 
-export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
-  const backup = await env.own('the backup cluster', () => startCluster({ leaks: 'ignore' }))
-  await env.createTopic(TOPIC)
-  await env.produce(TOPIC, numbered('old', 1, DELETED_RECORDS))
-  await env.k.admin.records.delete([{ topic: TOPIC, partition: 0, offset: DELETED_RECORDS }])
-  const { k: primary, signal } = env
-  const watch = new MirrorWatch({ primary, backup, topic: TOPIC, group: GROUP, signal })
-  await watch.refresh()
-  env.mirror = watch
-  const rounds = [nameRound, offsetRound, checkpointRound, cutRound, crashRound, failoverRound]
-  return rounds.map((round) => round({ env, backup, watch }))
-}
+export const mirroring: Lesson = defineLesson({
+  ...findLesson('mirroring', LESSONS),
+  settings: SETTINGS,
+  async prepare(env, settings) {
+    const host = fixtureOf(env)
+    const backup = await env.during('the backup cluster to start', () =>
+      host.own(() => startCluster({ leaks: 'ignore' })),
+    )
+    await env.createTopic(TOPIC)
+    const producer = env.client('shop').producer(settings.producer)
+    await env.send(producer, TOPIC, records('old', 1, DELETED_RECORDS))
+    await env.admin.records.delete([{ topic: TOPIC, partition: 0, offset: DELETED_RECORDS }])
+    const { k: primary, signal } = host
+    const watch = new MirrorWatch({ primary, backup, topic: TOPIC, group: GROUP, signal })
+    await watch.refresh()
+    host.exhibits = () => [{ id: 'mirror', view: 'mirror', mirror: watch.state() }]
+    const rounds = [nameRound, offsetRound, checkpointRound, cutRound, crashRound, failoverRound]
+    return rounds.map((round) => round({ env, settings, producer, backup, watch }))
+  },
+})
 
 function nameRound(setup: Setup): Round {
   const { env, backup, watch } = setup
@@ -47,10 +67,16 @@ function nameRound(setup: Setup): Round {
     action: 'Start MirrorMaker',
     view: VIEW,
     explanation:
-      "By default, a remote topic has the source cluster's alias as a prefix. The prefix separates copies from local records, and prevents a loop when two clusters mirror each other.",
+      "By default, a remote topic has the source cluster's alias as a prefix. The prefix separates copies from local records, and prevents a loop when two clusters mirror each other. `IdentityReplicationPolicy` keeps the name, so it suits only mirroring in one direction.",
     act: async () => {
-      watch.link = await env.own('MirrorMaker', () =>
-        linkClusters({ primary: env.k, backup }, { topics: [TOPIC], groups: [GROUP] }),
+      await env.step('MirrorMaker starts')
+      const host = fixtureOf(env)
+      const { MirrorMaker: chosen } = setup.settings
+      const policy = `org.apache.kafka.connect.mirror.${chosen['replication.policy.class']}`
+      const properties = { ...chosen, 'replication.policy.class': policy }
+      const options = { topics: [TOPIC], groups: [GROUP], properties }
+      watch.link = await env.during('MirrorMaker to start', () =>
+        host.own(() => linkClusters({ primary: host.k, backup }, options)),
       )
       await catchUp(setup)
       const others = (await backup.admin.listTopics())
@@ -76,7 +102,8 @@ function offsetRound(setup: Setup): Round {
     explanation:
       'MirrorMaker is an ordinary producer, so the target assigns its own offsets, and its log never had the deleted records. The partition, key, value, headers and timestamp are preserved. Compaction, transaction markers and duplicates also shift offsets, so the difference is not constant in general.',
     act: async () => {
-      await env.produce(TOPIC, numbered('order', 1, 4))
+      await env.step('The producer sends order-1 to order-4')
+      await env.send(setup.producer, TOPIC, records('order', 1, 4))
       await catchUp(setup)
       const orders = watch.rows().filter(({ value }) => /^order-[14]$/.test(value ?? ''))
       const offset = orders[0]?.copy?.offset
@@ -126,22 +153,20 @@ function cutRound(setup: Setup): Round {
     explanation:
       "Mirroring is asynchronous. `acks=all` waits for the ISR of the producer's own cluster, and MirrorMaker is only a consumer there. The replication lag grows until the link is restored and MirrorMaker catches up.",
     act: async () => {
-      await env.produce(TOPIC, numbered('order', 5, 7))
+      await env.step('The producer sends order-5 to order-7')
+      await env.send(setup.producer, TOPIC, records('order', 5, 7))
       await catchUp(setup)
+      await env.step('The link between the clusters is cut')
       watch.cut()
-      const producer = await env.client('shop').producer()
       const facts: string[] = []
       let isRejected = false
       for (const value of numbered('order', 8, 11)) {
-        const error = await env.during(`${value} to be acknowledged`, async () => {
-          await pause(SEND_INTERVAL_MS)
-          return trySend(producer, { topic: TOPIC, acks: -1, messages: [{ value }] })
-        })
+        await env.step(`The producer sends ${value}`)
+        const error = await env.trySend(setup.producer, TOPIC, { value })
         await watch.refresh()
         isRejected ||= error !== null
         facts.push(`${value}: ${error ?? 'acknowledged'}, lag ${watch.state().lag}`)
       }
-      await producer.disconnect()
       return { answer: isRejected ? REJECTED : ACKNOWLEDGED, facts }
     },
   }
@@ -161,7 +186,8 @@ function crashRound(setup: Setup): Round {
     act: async () => {
       await processOnPrimary(setup, 'order-6')
       await watch.refresh()
-      await Promise.all(env.k.brokers.map((broker) => broker.kill()))
+      await env.step('Every broker of primary is killed')
+      await Promise.all(fixtureOf(env).k.brokers.map((broker) => broker.kill()))
       await watch.refresh()
       const { source, checkpoint } = watch.state()
       const facts = [`billing committed offset ${source.committed} on primary.`]
@@ -176,7 +202,7 @@ function failoverRound(setup: Setup): Round {
   const { env, backup, watch } = setup
   return {
     context:
-      '`billing` will fail over. The translated offset is committed on `backup`, and a consumer reads `primary.orders` from there to the end.',
+      '`billing` will fail over. The translated offset is committed on `backup`, and a consumer reads the remote topic from there to the end.',
     question: 'How many of the 11 orders are lost, and how many are processed twice?',
     choices: [cost(0, 0), cost(4, 0), cost(4, 2), cost(5, 6)],
     action: 'Move billing to backup',
@@ -186,16 +212,17 @@ function failoverRound(setup: Setup): Round {
     act: async () => {
       const link = linkOf(setup)
       const { log } = watch.target.state
+      await env.step(`${GROUP} moves to backup`)
       await env.during('the translated offset to be committed', () => link.moveGroup(GROUP))
-      await env.client('billing-2', backup).consumer({
-        group: GROUP,
-        topic: link.remoteTopic(TOPIC),
-        onRecord: async ({ offset }) => void watch.target.processed.add(Number(offset)),
-      })
-      await env.until('billing to reach the end of the remote topic', async () => {
+      const failure = Promise.withResolvers<never>()
+      const client = new LessonClient('billing-2', processOf(backup, 'billing-2'), failure.reject)
+      await fixtureOf(env).own(async () => ({ stop: async () => client.kill() }))
+      consumeAndCommit(setup, client, link.remoteTopic(TOPIC), watch.target.processed)
+      const finished = env.until('billing to reach the end of the remote topic', async () => {
         await watch.refresh()
         return watch.target.state.committed === log?.end
       })
+      await Promise.race([finished, failure.promise])
       const rows = watch.rows()
       const lost = rows.filter(({ original, copy }) => !original.isProcessed && !copy?.isProcessed)
       const twice = rows.filter(({ original, copy }) => original.isProcessed && copy?.isProcessed)
@@ -211,25 +238,39 @@ function failoverRound(setup: Setup): Round {
   }
 }
 
-/** Runs a consumer that commits each record, and stops it after the record `last`. */
-async function processOnPrimary({ env, watch }: Setup, last: string): Promise<void> {
+/** Runs a consumer until it has processed the record `last`. */
+async function processOnPrimary(setup: Setup, last: string): Promise<void> {
+  const { env, watch } = setup
+  await env.step(`${GROUP} processes the orders up to ${last}`)
+  const client = env.client('billing-1')
+  const isDone = consumeAndCommit(setup, client, TOPIC, watch.source.processed, last)
+  await env.until(`${GROUP} to process ${last}`, isDone)
+  await env.during(`${GROUP} to stop`, () => client.stop())
+}
+
+/** Commits each record that it processes. The result tells whether it has processed `last`. */
+function consumeAndCommit(
+  { settings }: Setup,
+  client: LessonClient,
+  topic: string,
+  processed: Set<number>,
+  last?: string,
+): () => boolean {
   let isDone = false
-  const { consumer } = await env.during(`${GROUP} to join`, () =>
-    env.client('billing-1').consumer({
-      group: GROUP,
-      topic: TOPIC,
-      autoCommit: false,
-      onRecord: async ({ offset, value }, own) => {
-        watch.source.processed.add(Number(offset))
-        const next = String(Number(offset) + 1)
-        await own.commitOffsets([{ topic: TOPIC, partition: 0, offset: next }])
-        isDone = String(value) === last
-        if (isDone) own.pause([{ topic: TOPIC }])
-      },
-    }),
-  )
-  await env.until(`${GROUP} to process ${last}`, () => isDone)
-  await consumer.disconnect()
+  const configs = { ...settings.consumer, 'auto.offset.reset': 'earliest' }
+  client.consume(topic, configs, {
+    onRecord: async ({ partition, offset, value }, consumer) => {
+      if (isDone) return
+      processed.add(offset)
+      await consumer.commitSync([{ topic, partition, offset: offset + 1 }])
+      isDone = value === last
+    },
+  })
+  return () => isDone
+}
+
+function records(prefix: string, first: number, last: number): readonly { value: string }[] {
+  return numbered(prefix, first, last).map((value) => ({ value }))
 }
 
 async function catchUp(setup: Setup): Promise<void> {

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { CountedWindow, WindowRun } from '../../observer/model/windows-state.ts'
 import {
   KafkaStreams,
@@ -7,9 +6,10 @@ import {
   TimeWindows,
   type Topology,
 } from '../../streams/index.ts'
-import type { LessonEnvironment } from './environment.ts'
+import type { LessonEnvironment } from '../api/environment.ts'
+import { fixtureOf } from '../runner/fixture-host.ts'
 
-const WINDOW_MS = 1000
+export const WINDOW_MS = 1000
 const PAGE = 'home'
 /** The demo prints nothing. A fatal error fails the round instead. */
 const SILENT = { warn: () => undefined, error: () => undefined }
@@ -19,6 +19,7 @@ export interface ClickCountOptions {
   readonly name: string
   readonly title: string
   readonly commitIntervalMs: number
+  readonly graceMs: number
   readonly isCached?: boolean
   readonly isSuppressed?: boolean
 }
@@ -64,7 +65,7 @@ export class ClickCount {
     return {
       title: this.#options.title,
       elapsedMs: this.elapsedMs,
-      commitsMs: this.#commitsMs,
+      commitsMs: [...this.#commitsMs],
       windows: [...sent].map(([startMs, inputsMs]) => this.#describeWindow(startMs, inputsMs)),
     }
   }
@@ -72,21 +73,23 @@ export class ClickCount {
   /** Runs the application until `work` has finished. Rejects if the application fails. */
   async run(work: () => Promise<void>): Promise<void> {
     const env = this.#env
+    const host = fixtureOf(env)
     await Promise.all([env.createTopic(this.#input), env.createTopic(this.#output)])
     const streams = new KafkaStreams(this.#topology(), {
       applicationId: this.#applicationId,
-      bootstrapServers: env.k.bootstrapServers,
+      bootstrapServers: host.k.bootstrapServers,
       clientId: 'counter',
       commitIntervalMs: this.#options.commitIntervalMs,
       logger: SILENT,
     })
-    // A clean shutdown would wait for brokers that the viewer may have broken.
+    // A clean shutdown would wait for brokers that the student may have broken.
     const abandon = (): void => {
       this.#endedMs ??= performance.now()
       streams.kill()
     }
-    env.signal.addEventListener('abort', abandon, { once: true })
-    await env.during('the application to start', () => env.change(streams.start()))
+    host.signal.addEventListener('abort', abandon, { once: true })
+    await env.during('the application to start', () => host.change(streams.start()))
+    host.note(`The application starts: ${this.#options.title}`)
     this.#startedMs = performance.now()
     streams.on('commit', () => {
       if (this.#endedMs === null) this.#commitsMs.push(this.elapsedMs)
@@ -94,7 +97,7 @@ export class ClickCount {
     await Promise.race([work(), streams.closed])
     this.#endedMs ??= performance.now()
     await env.during('the application to close', () => streams.close())
-    env.signal.removeEventListener('abort', abandon)
+    host.signal.removeEventListener('abort', abandon)
   }
 
   /** Sends each click when the run reaches its time, and waits until the last one is committed. */
@@ -103,27 +106,31 @@ export class ClickCount {
     this.#plannedMs.push(...timesMs)
     await env.during('the clicks to be sent', async () => {
       for (const timeMs of timesMs) {
-        await pause(Math.max(0, timeMs - this.elapsedMs))
+        await env.sleep(Math.max(0, timeMs - this.elapsedMs))
         this.#sentCount += 1
         const click = { key: PAGE, value: 'click', timestampMs: this.#originMs + timeMs }
-        await env.k.produce(this.#input, [click])
+        await fixtureOf(env).k.produce(this.#input, [click])
       }
     })
-    await env.caughtUp(this.#applicationId, this.#input)
+    const { highWatermark } = (await env.partition(this.#input)).log
+    await env.until('the application to commit the last click', async () => {
+      const offsets = await env.admin.groups.offsets(this.#applicationId)
+      return (offsets.get(`${this.#input}-0`)?.offset ?? 0) >= highWatermark
+    })
   }
 
   /** The number of records in the output topic. */
   async countOutput(): Promise<number> {
-    return (await this.#env.k.read(this.#output)).length
+    return (await this.#env.read(this.#output)).length
   }
 
   #topology(): Topology {
-    const { isCached = true, isSuppressed = false } = this.#options
+    const { graceMs, isCached = true, isSuppressed = false } = this.#options
     const builder = new StreamsBuilder()
     const counts = builder
       .stream(this.#input)
       .groupByKey()
-      .windowedBy(TimeWindows.of({ sizeMs: WINDOW_MS }))
+      .windowedBy(TimeWindows.of({ sizeMs: WINDOW_MS, graceMs }))
       .count({ materialized: { name: 'counts', storeType: 'inMemory', caching: isCached } })
     const results = isSuppressed ? counts.suppress(Suppressed.untilWindowCloses()) : counts
     results

@@ -1,15 +1,18 @@
-import type { Observation } from '../observer/model/lesson-state.ts'
-import { RegistryError } from '../registry/client/registry-types.ts'
-import { PREFIX_BYTES, readSchemaId } from '../registry/client/wire-format.ts'
-import type { Incompatibility, ParsedSchema } from '../registry/formats/schema-format.ts'
-import { jsonText, type Json } from '../src/base/exact-json.ts'
-import type { Round } from './runner/lesson.ts'
-import { count } from './api/phrases.ts'
-import type { LessonEnvironment } from './runner/environment.ts'
+import type { Observation } from '../../observer/model/lesson-state.ts'
+import { RegistryError } from '../../registry/client/registry-types.ts'
+import { PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
+import type { Incompatibility, ParsedSchema } from '../../registry/formats/schema-format.ts'
+import { count } from '../api/phrases.ts'
+import type { LessonEnvironment } from '../api/environment.ts'
+import { defineLesson, type Lesson, type Round } from '../api/lesson.ts'
+import { findLesson, LESSONS } from '../catalogue.ts'
+import { fixtureOf } from '../runner/fixture-host.ts'
+import { hex, readSchemas } from './read-schemas.ts'
 
 const TOPIC = 'orders'
 const SUBJECT = `${TOPIC}-value`
-const VIEW = ['topics', TOPIC] as const
+const SHOWN_RECORDS = 5
+const VIEW = ['schemas'] as const
 
 const ITEM = { name: 'item', type: 'string' }
 const PRICE = { name: 'price', type: 'int' }
@@ -28,11 +31,30 @@ const PRODUCERS = 'Producers first'
 const EITHER = 'Any order works'
 const ORDERS = [CONSUMERS, PRODUCERS, EITHER]
 
-export async function prepare(env: LessonEnvironment): Promise<readonly Round[]> {
-  await env.createTopic(TOPIC)
-  await register(env, [ITEM, PRICE])
-  return [recordRound(env), ...newFieldRounds(env), ...upgradeRounds(env)]
-}
+export const schemas: Lesson = defineLesson({
+  ...findLesson('schemas', LESSONS),
+  settings: {
+    subject: { compatibility: ['BACKWARD', 'NONE'] },
+    producer: { 'use.latest.version': 'true' },
+  },
+  async prepare(env, { subject }) {
+    await env.createTopic(TOPIC)
+    await setLevel(env, subject.compatibility)
+    await register(env, [ITEM, PRICE])
+    let shown = await readSchemas(fixtureOf(env).k, TOPIC)
+    fixtureOf(env).exhibits = () => [{ id: 'schemas', view: 'schemas', schemas: shown }]
+    const level = subject.compatibility
+    const rounds = [recordRound(env), ...newFieldRounds(env, level), ...upgradeRounds(env, level)]
+    return rounds.map((round) => ({
+      ...round,
+      act: async () => {
+        const observation = await round.act()
+        shown = await readSchemas(fixtureOf(env).k, TOPIC)
+        return observation
+      },
+    }))
+  },
+})
 
 function recordRound(env: LessonEnvironment): Round {
   return {
@@ -47,13 +69,13 @@ function recordRound(env: LessonEnvironment): Round {
     act: async () => {
       const bytes = await produce(env, { item: 'tea', price: 4 })
       const id = readSchemaId(bytes)
-      const { schema } = await env.k.registry.components.client.schema(id)
+      const { schema } = await fixtureOf(env).k.registry.components.client.schema(id)
       const names = bytes.includes(ITEM.name) ? FIELD_NAMES : SCHEMA_ID
       return {
         answer: bytes.includes(schema) ? WHOLE_SCHEMA : names,
         facts: [
-          `Magic byte and schema ID ${id}: ${hex(bytes.subarray(0, PREFIX_BYTES))}`,
-          `Field values: ${hex(bytes.subarray(PREFIX_BYTES))}`,
+          `Magic byte and schema ID ${id}: \`${hex(bytes.subarray(0, PREFIX_BYTES))}\``,
+          `Field values: \`${hex(bytes.subarray(PREFIX_BYTES))}\``,
           `The value has ${count(bytes.length, 'byte')}, and its schema has ${schema.length}.`,
         ],
       }
@@ -61,17 +83,16 @@ function recordRound(env: LessonEnvironment): Round {
   }
 }
 
-function newFieldRounds(env: LessonEnvironment): readonly Round[] {
+function newFieldRounds(env: LessonEnvironment, level: string): readonly Round[] {
   return [
     {
-      context:
-        'The default compatibility level is `BACKWARD`: a consumer with the new schema must be able to read records that were written with the previous version. The new schema adds the field `currency`, without a default.',
+      context: `With the default compatibility level, \`BACKWARD\`, a consumer with the new schema must be able to read records of the previous version. This subject's level is \`${level}\`. The new schema adds the field \`currency\`, without a default.`,
       question: 'What happens to the new schema?',
       choices: [ACCEPTED, REJECTED],
       action: 'Register the schema',
       view: VIEW,
       explanation:
-        'Old records have no `currency`, so a consumer with the new schema would have no value for the field. A serializer needs a schema ID, so a rejected schema stops the producer before it writes a record.',
+        'Old records have no `currency`, so a consumer with the new schema would have no value for the field. `BACKWARD` therefore rejects the schema, which stops a producer before it writes a record. `NONE` checks nothing, and the consumer would fail later.',
       act: () => tryRegister(env, [ITEM, PRICE, CURRENCY]),
     },
     {
@@ -94,40 +115,30 @@ function newFieldRounds(env: LessonEnvironment): readonly Round[] {
         'Registering a schema does not rewrite records. Each record keeps the ID of the schema that it was written with, so old and new records share the topic, and consumers must be able to read both.',
       act: async () => {
         await produce(env, { item: 'coffee', price: 5, currency: 'USD' })
-        const records = (await env.k.read(TOPIC)).flatMap((record) => {
-          const { offset, bytes } = record
-          // The viewer may have produced records that have no schema.
-          try {
-            return bytes === null
-              ? []
-              : [{ offset, id: readSchemaId(bytes), value: record.decoded }]
-          } catch {
-            return []
-          }
-        })
+        const { records } = await readSchemas(fixtureOf(env).k, TOPIC)
+        // The student may have produced records that have no schema.
+        const serialized = records.filter(({ schemaId }) => schemaId !== null)
         return {
-          answer: count(new Set(records.map(({ id }) => id)).size, 'schema'),
-          facts: records.map(
-            ({ offset, id, value }) =>
-              `Offset ${offset}, schema ID ${id}: \`${jsonText(value as Json)}\``,
-          ),
+          answer: count(new Set(serialized.map(({ schemaId }) => schemaId)).size, 'schema'),
+          facts: serialized
+            .slice(-SHOWN_RECORDS)
+            .map(({ offset, schemaId }) => `Offset ${offset} has schema ID ${schemaId}.`),
         }
       },
     },
   ]
 }
 
-function upgradeRounds(env: LessonEnvironment): readonly Round[] {
+function upgradeRounds(env: LessonEnvironment, level: string): readonly Round[] {
   return [
     {
-      context:
-        'Producers and consumers are upgraded at different times. The level is still `BACKWARD`, and the next version changes the type of `price` from `int` to `long`.',
+      context: `Producers and consumers are upgraded at different times. The level is still \`${level}\`, and the next version changes the type of \`price\` from \`int\` to \`long\`.`,
       question: 'In which order must the applications be upgraded?',
       choices: ORDERS,
       action: 'Register and compare',
       view: VIEW,
       explanation:
-        '`BACKWARD` guarantees only that upgraded consumers can read old records. Old consumers may fail on new records, so upgrade every consumer before the first producer.',
+        'Avro can read an `int` as a `long`, but not the reverse. Such a change is only backward compatible: upgraded consumers can read old records, but old consumers fail on new records, so upgrade every consumer before the first producer.',
       act: () => findUpgradeOrder(env, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY]),
     },
     {
@@ -140,20 +151,26 @@ function upgradeRounds(env: LessonEnvironment): readonly Round[] {
       explanation:
         '`FORWARD` guarantees only that old consumers can read new records. Upgrade the producers first, and the consumers when they have read all old records. `FULL` requires both directions, so any order works. The `_TRANSITIVE` levels check all earlier versions instead of only the latest.',
       act: async () => {
-        const config = { compatibility: 'FORWARD' }
-        await env.during('the registry to change the level', () =>
-          env.change(env.k.registry.request('PUT', `config/${SUBJECT}`, config)),
-        )
+        await env.step('The level changes to FORWARD')
+        await setLevel(env, 'FORWARD')
         return findUpgradeOrder(env, [ITEM, LONG_PRICE, OPTIONAL_CURRENCY, CUSTOMER])
       },
     },
   ]
 }
 
+async function setLevel(env: LessonEnvironment, compatibility: string): Promise<void> {
+  const host = fixtureOf(env)
+  await env.during('the registry to set the level', () =>
+    host.change(host.k.registry.request('PUT', `config/${SUBJECT}`, { compatibility })),
+  )
+}
+
 function register(env: LessonEnvironment, fields: readonly object[]): Promise<number> {
+  const host = fixtureOf(env)
   const schema = { type: 'record', name: 'Order', fields }
   return env.during('the registry to respond', () =>
-    env.change(env.k.registry.register(SUBJECT, { schema })),
+    host.change(host.k.registry.register(SUBJECT, { schema })),
   )
 }
 
@@ -161,9 +178,10 @@ async function tryRegister(
   env: LessonEnvironment,
   fields: readonly object[],
 ): Promise<Observation> {
+  await env.step('A producer registers the new schema')
   try {
     const id = await register(env, fields)
-    const { version } = await env.k.registry.components.client.version(SUBJECT, 'latest')
+    const { version } = await fixtureOf(env).k.registry.components.client.version(SUBJECT, 'latest')
     return { answer: ACCEPTED, facts: [`Schema ID: ${id}`, `Latest version: ${version}`] }
   } catch (error) {
     if (!(error instanceof RegistryError) || error.status >= 500) throw error
@@ -201,7 +219,7 @@ interface Version {
 }
 
 async function latestVersion(env: LessonEnvironment): Promise<Version> {
-  const { client } = env.k.registry.components
+  const { client } = fixtureOf(env).k.registry.components
   const found = await client.version(SUBJECT, 'latest')
   return { version: found.version, parsed: await client.parse(found, SUBJECT) }
 }
@@ -213,16 +231,13 @@ function describeReading(reader: Version, writer: Version, problem?: Incompatibi
 }
 
 /** Serializes the order with the latest version, and returns the value that the broker stored. */
-function produce(env: LessonEnvironment, order: object): Promise<Buffer> {
+async function produce(env: LessonEnvironment, order: object): Promise<Buffer> {
+  await env.step(`A producer sends ${JSON.stringify(order)}`)
   return env.during('the order to be acknowledged', async () => {
-    const [written] = await env.change(
-      env.k.produce(TOPIC, [{ value: order }], { valueSchema: 'latest' }),
+    const [written] = await fixtureOf(env).change(
+      fixtureOf(env).k.produce(TOPIC, [{ value: order }], { valueSchema: 'latest' }),
     )
-    const [record] = await env.k.read(TOPIC, { from: written?.offset, count: 1 })
+    const [record] = await fixtureOf(env).k.read(TOPIC, { from: written?.offset, count: 1 })
     return record?.bytes ?? Buffer.alloc(0)
   })
-}
-
-function hex(bytes: Buffer): string {
-  return `\`${bytes.toString('hex').replaceAll(/..(?!$)/g, '$& ')}\``
 }

@@ -1,0 +1,76 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { TimedSource } from '../../fixture/internal.ts'
+import type { Outcome, Recording } from '../../observer/model/recording.ts'
+import { Recorder } from '../../observer/recorder.ts'
+
+const POLL_MS = 20
+/** A lesson's own view is a chart, which should grow smoothly. */
+const EXHIBIT_INTERVAL_MS = 100
+/** The lesson panel reports a round's result. */
+const NO_VERDICT: Outcome = {
+  verdict: 'pass',
+  summary: '',
+  details: [],
+  violationMs: null,
+  timeline: [],
+}
+
+/** Records the frames and the feed of a live cluster during one action. */
+export class RoundRecorder {
+  readonly #recorder = new Recorder()
+  readonly #source: TimedSource
+  readonly #signal: AbortSignal
+  #feedVersion: number
+  #exhibitDueMs = Infinity
+
+  /** `signal` ends the recording of an action that never settles. */
+  constructor(source: TimedSource, signal: AbortSignal) {
+    this.#source = source
+    this.#signal = signal
+    this.#feedVersion = source.feed.version
+  }
+
+  get recording(): Recording {
+    return this.#recorder.toRecording(NO_VERDICT, [])
+  }
+
+  /** The first step precedes the action, and the last one follows it. */
+  async record<T>(action: () => Promise<T>): Promise<T> {
+    await this.#addStep()
+    const ended = new AbortController()
+    const recorded = this.#follow(AbortSignal.any([ended.signal, this.#signal]))
+    try {
+      return await action()
+    } finally {
+      ended.abort()
+      await recorded
+    }
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await pause(POLL_MS)
+      this.#copyFeed()
+      const nowMs = this.#source.nowMs()
+      if (signal.aborted || this.#recorder.isDue(nowMs) || nowMs >= this.#exhibitDueMs) {
+        await this.#addStep()
+      }
+    }
+  }
+
+  async #addStep(): Promise<void> {
+    const frame = await this.#source.frame()
+    this.#copyFeed()
+    this.#recorder.add(frame)
+    if (frame.exhibits.length > 0) this.#exhibitDueMs = frame.atMs + EXHIBIT_INTERVAL_MS
+  }
+
+  #copyFeed(): void {
+    const { feed } = this.#source
+    for (const { id, atMs, kind, level, text } of feed.since(this.#feedVersion)) {
+      // An older item is a summary whose count has grown.
+      if (id > this.#feedVersion) this.#recorder.feed.note(atMs, kind, [level, text])
+    }
+    this.#feedVersion = feed.version
+  }
+}

@@ -1,0 +1,60 @@
+import type { TestContext } from 'vitest'
+import { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
+import type { Configs, Lesson } from '../../../lessons/index.ts'
+import { NODE_LESSONS } from '../../../lessons/node/node-lessons.ts'
+import { listLessons } from '../../../lessons/runner/lesson-list.ts'
+import { LiveLessons } from '../../../lessons/runner/live-lessons.ts'
+import { startLessonCluster } from '../../../lessons/runner/start-demo.ts'
+import type { RecordedRun } from '../../../playground/lessons/recorded-lesson.ts'
+import { RECORDINGS } from '../../../playground/lessons/recordings.ts'
+import { recordRun } from '../../../tools/lesson-recordings.ts'
+
+interface LiveOptions {
+  readonly lessons?: readonly Lesson[]
+  readonly timeoutMs?: number
+}
+
+/** Starts the demo's cluster and runner for one test. */
+export async function startLive({ onTestFinished }: TestContext, options: LiveOptions = {}) {
+  const k = await startLessonCluster()
+  const source = new ClusterSource(k.components)
+  const lessons = listLessons(NODE_LESSONS, options.lessons)
+  const live = new LiveLessons(k, source, lessons, options.timeoutMs)
+  onTestFinished(async () => {
+    live.runner.close()
+    source.close()
+    await k.connect.kill()
+    await k.stop()
+  })
+  return { k, source, live, runner: live.runner }
+}
+
+/** Runs a lesson that needs Node, and compares its texts and answers with the page's recording. */
+export async function checkRecording(context: TestContext, lesson: Lesson, changes: Configs) {
+  const { live } = await startLive(context)
+  const recording = RECORDINGS.find(({ name }) => name === lesson.name)
+  const run = recording?.runs.find(
+    (each) => JSON.stringify(each.changes) === JSON.stringify(changes),
+  )
+  const fresh = await recordRun(live, lesson.name, changes)
+  context
+    .expect([recording?.settings, run && textsOf(run)], 'run "node tools/lesson-recordings.ts"')
+    .toEqual([lesson.settings, textsOf(fresh)])
+  return fresh
+}
+
+function textsOf({ exhibits, rounds }: RecordedRun) {
+  return {
+    exhibits,
+    rounds: rounds.map(({ steps, facts, ...texts }) => ({
+      ...texts,
+      notes: steps.flatMap(([, , ...notes]) => notes),
+      // The intermediate counts of a window, and the number of commits, depend on timing.
+      facts: exhibits[0]?.view === 'windows' ? facts.map(withoutCounts) : facts,
+    })),
+  }
+}
+
+function withoutCounts(fact: string) {
+  return fact.replace(/: (\d+, )+/, ': ').replace(/\d+ records? after \d+ commits?/, '')
+}
