@@ -7,6 +7,9 @@ import { DemoApp } from './lessons/demo-app.tsx'
 import { PlaygroundApp } from './playground/playground-app.tsx'
 import { Shell } from './shell.tsx'
 import { useStream } from './state/stream.ts'
+import type { MessageDetail } from '../observer/model/traffic.ts'
+import { useInspector } from './messages/use-inspector.tsx'
+import { request } from './state/requests.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
 
@@ -22,11 +25,17 @@ if (page.runId !== undefined) void followRuns(page.runId)
 /** The page of a running cluster. */
 function LiveApp({ page }: { readonly page: PageData }): JSX.Element {
   const { connection, ...state } = useStream()
+  const inspection = useInspector(state.frame, fetchDetail)
   const status = {
     connecting: <Badge>Connecting</Badge>,
     live: <Badge tone="good">Live</Badge>,
     lost: <Badge tone="bad">Disconnected: showing the last state</Badge>,
   }
   const Layout = page.features?.hasLessons === true ? DemoApp : Shell
-  return <Layout page={page} {...state} status={status[connection]} />
+  return <Layout page={page} {...state} {...inspection} status={status[connection]} />
+}
+
+async function fetchDetail(id: number): Promise<MessageDetail | null> {
+  const call = { method: 'GET', path: `api/message?id=${id}` } as const
+  return (await request<{ readonly detail: MessageDetail | null }>(call)).detail
 }

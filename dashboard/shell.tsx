@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import { ThemeToggle } from './components/theme-toggle.tsx'
 import { FaultPanel } from './panels/fault-panel.tsx'
 import { FeedPanel } from './panels/feed-panel.tsx'
+import { TrafficPanel } from './panels/traffic-panel.tsx'
 import { DashboardContext, type Dashboard } from './state/context.ts'
 import { linkTo, useLocation, type ViewName } from './state/location.ts'
 import { ClusterView } from './views/cluster/cluster-view.tsx'
@@ -100,6 +101,7 @@ export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProp
             <current.Component />
           </main>
           <aside aria-label="Faults and events">
+            {features?.hasSampleClients === true && <TrafficPanel />}
             {hasCluster && <FaultPanel />}
             <FeedPanel />
           </aside>

@@ -51,6 +51,8 @@ export interface SplitExchange {
 export class RequestExchange {
   /** The decoded body. The handler receives this same object, including any changes to it. */
   readonly request: unknown
+  /** The request as it arrived, without its size prefix; null if this is only a part of it. */
+  readonly frame: Buffer | null
   readonly #handler: RequestHandler<unknown, unknown>
   readonly #context: RequestContext
   readonly #queuedFrames: readonly Buffer[]
@@ -60,7 +62,9 @@ export class RequestExchange {
     context: RequestContext,
     request: unknown,
     queuedFrames: readonly Buffer[] = [],
+    frame: Buffer | null = null,
   ) {
+    this.frame = frame
     this.#queuedFrames = queuedFrames
     this.#handler = handler
     this.#context = context
@@ -112,6 +116,12 @@ export class RequestExchange {
     return topics.map((topic) =>
       isNameless(topic) ? { ...topic, name: byId.get(topic.id)?.name ?? '' } : topic,
     )
+  }
+
+  /** Returns a function that resolves a topic ID, and returns an unknown ID as it is. */
+  topicNames(): (id: string) => string {
+    const { services } = this.#context
+    return (id) => services.image().topicsById.get(id)?.name ?? id
   }
 
   /** The batches of a Produce request. Call it before `handle`, which modifies them in place. */

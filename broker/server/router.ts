@@ -99,7 +99,7 @@ export class Router implements FrameRoute {
       client: clientId ?? '',
     })
     const target = quota === undefined ? handler : withQuota(handler, quota)
-    const exchange = new RequestExchange(target, context, request, origin.queuedFrames)
+    const exchange = new RequestExchange(target, context, request, origin.queuedFrames, frame)
     const respond: Respond<unknown> = (response) => {
       let outcome: RoutedResponse = 'none'
       if (response === 'close') outcome = 'close'

@@ -6,7 +6,11 @@ import { Dialog } from './dialog.tsx'
 const CONFIRMATION_MS = 2000
 
 /** Shows the link for copying by hand where the page may not use the clipboard, as over HTTP. */
-export function CopyLink({ addressBar }: { readonly addressBar: AddressBar }): JSX.Element {
+export function CopyLink({
+  addressBar,
+}: {
+  readonly addressBar: Pick<AddressBar, 'url'>
+}): JSX.Element {
   const [isCopied, setIsCopied] = useState(false)
   const [shown, setShown] = useState<string | null>(null)
   useEffect(() => {

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { awaitsResult, type PlayerState, type Run } from './player.ts'
-import { formatPlayhead, formatSpeed, nextSpeed, SPEEDS } from './speed.ts'
+import { SpeedSelect } from './speed-select.tsx'
+import { formatPlayhead, nextSpeed, SPEEDS } from './speed.ts'
 import type { Controls } from './use-playground.ts'
 
 /** A shorter seek would only make its progress bar flash. */
@@ -46,16 +47,11 @@ export function TimeControls({ state, controls }: TimeControlsProps): JSX.Elemen
       >
         Skip
       </button>
-      <select
-        aria-label="Speed"
-        title="Speed (- and +)"
-        value={String(speed)}
-        onChange={({ currentTarget }) =>
-          player.configure({ speed: SPEEDS[currentTarget.selectedIndex] ?? speed })
-        }
-      >
-        {SPEED_OPTIONS}
-      </select>
+      <SpeedSelect
+        speeds={SPEEDS}
+        speed={speed}
+        onChange={(chosen) => player.configure({ speed: chosen })}
+      />
       <Scrubber run={run} controls={controls} />
       <label class="checkbox" title="Heartbeats, empty fetches and other messages that repeat">
         <input
@@ -70,12 +66,6 @@ export function TimeControls({ state, controls }: TimeControlsProps): JSX.Elemen
     </div>
   )
 }
-
-const SPEED_OPTIONS = SPEEDS.map((speed) => (
-  <option key={speed} value={String(speed)}>
-    {formatSpeed(speed)}
-  </option>
-))
 
 interface ScrubberProps {
   readonly run: Run | null

@@ -1,11 +1,15 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { Replay } from './replay.ts'
 
-/** Playback follows the run's time, but shows each step for at least and at most this long. */
+/** Playback follows the run's time, within these limits for one step at normal speed. */
 const MIN_STEP_MS = 100
 const MAX_STEP_MS = 1000
 
+export const REPLAY_SPEEDS: readonly number[] = [0.05, 0.1, 0.25, 0.5, 1, 2, 5]
+
 export interface Player {
+  readonly speed: number
+  readonly setSpeed: (speed: number) => void
   readonly step: number
   readonly isPlaying: boolean
   /** Moves to a step, and pauses. */
@@ -19,11 +23,14 @@ export interface Player {
 export function usePlayer(replay: Replay, openingStep: number): Player {
   const { frames, lastStep, notableSteps } = replay
   const [{ step, isPlaying }, setState] = useState({ step: openingStep, isPlaying: false })
+  const [speed, setSpeed] = useState(1)
   const seek = (to: number): void =>
     setState({ step: Math.max(0, Math.min(lastStep, to)), isPlaying: false })
   const player: Player = {
     step,
     isPlaying,
+    speed,
+    setSpeed,
     seek,
     skip: (direction) =>
       seek(
@@ -41,9 +48,9 @@ export function usePlayer(replay: Replay, openingStep: number): Player {
       setState((now) =>
         now.isPlaying ? { step: now.step + 1, isPlaying: now.step + 1 < lastStep } : now,
       )
-    const timer = setTimeout(advance, Math.max(MIN_STEP_MS, Math.min(MAX_STEP_MS, gapMs)))
+    const timer = setTimeout(advance, Math.max(MIN_STEP_MS, Math.min(MAX_STEP_MS, gapMs)) / speed)
     return () => clearTimeout(timer)
-  }, [frames, lastStep, step, isPlaying])
+  }, [frames, lastStep, step, isPlaying, speed])
   useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => handleKey(event, player, lastStep)
     addEventListener('keydown', onKeyDown)
@@ -56,13 +63,17 @@ export function usePlayer(replay: Replay, openingStep: number): Player {
 function handleKey(event: KeyboardEvent, player: Player, lastStep: number): void {
   const { key, shiftKey, altKey, ctrlKey, metaKey, target } = event
   const isIn = (selector: string): boolean => target instanceof Element && target.matches(selector)
-  if (altKey || ctrlKey || metaKey || isIn('input[type=search], select, textarea')) return
+  if (altKey || ctrlKey || metaKey || isIn('input[type=search], select, textarea, dialog *, pre'))
+    return
   if (key === 'ArrowLeft' || key === 'ArrowRight') {
     const direction = key === 'ArrowLeft' ? -1 : 1
     if (shiftKey) player.skip(direction)
     else player.seek(player.step + direction)
   } else if (key === 'Home' || key === 'End') player.seek(key === 'Home' ? 0 : lastStep)
   else if (key === ' ' && !isIn('button, summary, input[type=checkbox]')) player.toggle()
-  else return
+  else if (key === '-' || key === '+' || key === '=') {
+    const index = REPLAY_SPEEDS.indexOf(player.speed) + (key === '-' ? -1 : 1)
+    player.setSpeed(REPLAY_SPEEDS[index] ?? player.speed)
+  } else return
   event.preventDefault()
 }

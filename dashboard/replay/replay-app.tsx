@@ -1,8 +1,9 @@
 import type { JSX } from 'preact'
-import { useMemo } from 'preact/hooks'
+import { useCallback, useMemo } from 'preact/hooks'
 import type { PageData } from '../../observer/model/page-data.ts'
 import type { Recording } from '../../observer/model/recording.ts'
 import { Badge } from '../components/badge.tsx'
+import { useInspector } from '../messages/use-inspector.tsx'
 import { Shell } from '../shell.tsx'
 import { OutcomePanel } from './outcome-panel.tsx'
 import { usePlayer } from './player.ts'
@@ -21,15 +22,32 @@ export function ReplayApp({ page, recording, guide }: ReplayAppProps): JSX.Eleme
   const replay = useMemo(() => new Replay(recording), [recording])
   const player = usePlayer(replay, guide === undefined ? replay.openingStep : 0)
   const state = useMemo(() => replay.stateAt(player.step), [replay, player.step])
+  const load = useCallback(
+    (id: number) => Promise.resolve(recording.details?.[id] ?? null),
+    [recording],
+  )
+  const inspection = useInspector(state.frame, load)
+  const playback = { isContinuous: false, speed: player.speed, isPaused: !player.isPlaying }
   const toolbar = (
     <>
       {guide === undefined && (
         <OutcomePanel recording={recording} onSelect={(atMs) => player.seek(replay.stepAt(atMs))} />
       )}
-      {recording.steps.length > 0 && <Timeline replay={replay} player={player} />}
+      {recording.steps.length > 0 && (
+        <Timeline replay={replay} player={player} hasLink={guide === undefined} />
+      )}
     </>
   )
   return (
-    <Shell page={page} {...state} status={<Badge>Replay</Badge>} toolbar={toolbar} guide={guide} />
+    <Shell
+      page={page}
+      {...state}
+      {...inspection}
+      playback={playback}
+      showsRoutine={false}
+      status={<Badge>Replay</Badge>}
+      toolbar={toolbar}
+      guide={guide}
+    />
   )
 }

@@ -1,14 +1,18 @@
 import type { JSX } from 'preact'
 import { formatElapsed, formatNumber } from '../format.ts'
-import type { Player } from './player.ts'
+import { SpeedSelect } from '../playground/speed-select.tsx'
+import { REPLAY_SPEEDS, type Player } from './player.ts'
 import type { Replay } from './replay.ts'
+import { StepLink } from './step-link.tsx'
 
 interface TimelineProps {
   readonly replay: Replay
   readonly player: Player
+  /** False inside the playground, which has its own links. */
+  readonly hasLink: boolean
 }
 
-export function Timeline({ replay, player }: TimelineProps): JSX.Element {
+export function Timeline({ replay, player, hasLink }: TimelineProps): JSX.Element {
   const { frames, marks, lastStep } = replay
   const { step, isPlaying, seek, skip, toggle } = player
   const timeOf = (at: number): string => formatElapsed(frames[at]?.atMs ?? 0)
@@ -17,25 +21,26 @@ export function Timeline({ replay, player }: TimelineProps): JSX.Element {
   return (
     <section class="timeline" aria-label="Timeline">
       <div class="buttons">
-        <button aria-disabled={isFirst} onClick={() => skip(-1)}>
+        <button title="Shift+←" aria-disabled={isFirst} onClick={() => skip(-1)}>
           Previous event
         </button>
-        <button aria-disabled={isFirst} onClick={() => seek(step - 1)}>
+        <button title="←" aria-disabled={isFirst} onClick={() => seek(step - 1)}>
           Previous step
         </button>
-        <button class="play" onClick={toggle}>
+        <button class="play" title="Space" onClick={toggle}>
           {isPlaying ? 'Pause' : 'Play'}
         </button>
-        <button aria-disabled={isLast} onClick={() => seek(step + 1)}>
+        <button title="→" aria-disabled={isLast} onClick={() => seek(step + 1)}>
           Next step
         </button>
-        <button aria-disabled={isLast} onClick={() => skip(1)}>
+        <button title="Shift+→" aria-disabled={isLast} onClick={() => skip(1)}>
           Next event
         </button>
+        <SpeedSelect speeds={REPLAY_SPEEDS} speed={player.speed} onChange={player.setSpeed} />
+        {hasLink && <StepLink player={player} lastStep={lastStep} />}
         <strong>{position}</strong>
         <span class="muted keys">
-          <span class="mark fault" /> fault · <span class="mark violation" /> violation · ← → step ·
-          Shift+← → event · Space play
+          <span class="mark fault" /> fault · <span class="mark violation" /> violation
         </span>
       </div>
       <div class="marks">

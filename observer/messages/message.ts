@@ -19,7 +19,9 @@ export interface MessageOptions {
 }
 
 /** The fields of a `MessageState` that its bytes do not determine. */
-export type Transit = Pick<MessageState, 'id' | 'from' | 'to' | 'sentMs' | 'arrivalMs' | 'status'>
+type Transit = Pick<MessageState, 'id' | 'from' | 'to' | 'sentMs' | 'arrivalMs' | 'status'>
+
+export type MessageContent = Omit<MessageState, keyof Transit>
 
 /** A request or a response, which is decoded only if a viewer needs it. */
 export class Message {
@@ -55,19 +57,18 @@ export class Message {
     return describeMessage(this.#decode(), this.summary, (this.request ?? this).summary)
   }
 
-  toState(transit: Transit): MessageState {
+  content(): MessageContent {
     const { kind, partitions, error } = this.summary
     const api = this.header.api.name
     const isQuorum = QUORUM_API.test(api) || (this.request ?? this).summary.fetcher === 'quorum'
-    const state = {
-      ...transit,
+    return {
       api,
       isResponse: this.request !== null,
       kind,
       partitions,
       ...(isQuorum && { isQuorum }),
+      ...(error !== undefined && { error }),
     }
-    return error === undefined ? state : { ...state, error }
   }
 
   #decode(): Decoded {

@@ -21,7 +21,7 @@ import type { Outcome } from '../../observer/model/recording.ts'
 import type { RunViewer } from '../../fixture/internal.ts'
 import { describeCheck } from '../../observer/describe-check.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import type { Evidence, Mode, ObservedEvent } from './evidence.ts'
+import { chaosBeginMs, type Evidence, type Mode, type ObservedEvent } from './evidence.ts'
 import { STANDARD_FIGURES } from './figures.ts'
 import { verdictOf, type JudgedExpectation, type PlanVerdict } from './plan-verdict.ts'
 import type { PlanScenario } from './scenario.ts'
@@ -114,7 +114,10 @@ export async function runPlanScenario(
     timeline: timelineOf(evidence, scenario.watch),
     history: result.history,
   }
-  choice.viewer?.conclude(outcomeOf(scenario, report, result))
+  choice.viewer?.conclude({
+    ...outcomeOf(scenario, report, result),
+    originMs: chaosBeginMs(evidence),
+  })
   return { evidence, report }
 }
 

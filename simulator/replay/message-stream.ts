@@ -1,4 +1,4 @@
-import type { Message, Transit } from '../../observer/messages/message.ts'
+import type { Message } from '../../observer/messages/message.ts'
 import type { Endpoint, MessageState } from '../../observer/model/traffic.ts'
 import { WireError } from '../../src/base/errors.ts'
 import type { Scheduler } from '../../src/sim/scheduler.ts'
@@ -94,6 +94,11 @@ export class Flight {
     this.#sentMs = stream.options.scheduler.nowMs
   }
 
+  get isBetweenNodes(): boolean {
+    const { from, to } = this.#stream.options
+    return typeof from === 'number' && typeof to === 'number'
+  }
+
   end(outcome: 'arrived' | 'lost'): void {
     const { scheduler, onEnded } = this.#stream.options
     this.#outcome = outcome
@@ -106,13 +111,21 @@ export class Flight {
     const { pipe, from, to } = this.#stream.options
     const status = this.#outcome ?? (pipe.isStopped ? 'blocked' : 'in-flight')
     const arrivalMs = this.#outcome === null ? this.#stream.dueMs(this) : this.endedMs
-    const transit: Transit = { id: this.id, from, to, sentMs: this.#sentMs, arrivalMs, status }
-    const padded = this.message.toState(transit)
-    const partitions = padded.partitions.map((each) => ({
+    const content = this.message.content()
+    const partitions = content.partitions.map((each) => ({
       ...each,
       records: each.records.map(unpadCell),
     }))
-    const state = { ...padded, partitions }
+    const state: MessageState = {
+      id: this.id,
+      from,
+      to,
+      sentMs: this.#sentMs,
+      arrivalMs,
+      status,
+      ...content,
+      partitions,
+    }
     if (this.#outcome !== null) this.#finalState = state
     return state
   }

@@ -5,6 +5,7 @@ import type { SimBackend } from '../cluster/sim-backend.ts'
 import { PlanObserver } from './plan-observer.ts'
 import { nodeIdIn, planWorkers, SimNodes } from './sim-nodes.ts'
 import { SimTraffic } from './sim-traffic.ts'
+import type { Flight } from './message-stream.ts'
 
 /**
  * Builds the frames and the feed of a simulated cluster. It reads the nodes between two scheduler
@@ -14,6 +15,8 @@ export class SimObserver {
   readonly feed: RunFeed
   /** Called when a message has arrived, before its receiver handles it. */
   onArrival: ((message: MessageState) => void) | null = null
+  /** Called when a follower has received a response that may make it truncate its log. */
+  beforeTruncation: (() => void) | null = null
   /** Replaced by the owner of Connect workers that are not part of the plan. */
   workers: () => readonly WorkerState[]
   /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
@@ -29,7 +32,10 @@ export class SimObserver {
     this.#observer = new PlanObserver(backend, feed, { get: (name) => nodeIdIn(cluster, name) })
     this.#nodes = new SimNodes(cluster, this.#observer)
     this.#traffic = new SimTraffic(cluster)
-    this.#traffic.onArrival = (flight) => this.onArrival?.(flight.toState())
+    this.#traffic.onArrival = (flight) => {
+      this.onArrival?.(flight.toState())
+      if (this.beforeTruncation !== null && mayTruncate(flight)) this.beforeTruncation()
+    }
     world.onEvent((event) => this.#observer.onEvent(event))
     world.afterStep(() => this.#observer.checkFaults())
   }
@@ -48,4 +54,11 @@ export class SimObserver {
   inspect(message: number): MessageDetail | null {
     return this.#traffic.inspect(message)
   }
+}
+
+/** After OFFSET_OUT_OF_RANGE, a follower truncates to the offset in a ListOffsets response. */
+function mayTruncate({ message, isBetweenNodes }: Flight): boolean {
+  if (message.request === null || !isBetweenNodes) return false
+  const { name } = message.header.api
+  return name === 'ListOffsets' || (name === 'Fetch' && message.summary.isDiverging === true)
 }

@@ -27,9 +27,13 @@ export class SimRecording implements RunObserver {
   onStart({ plan, world, backend }: SimRun): void {
     const recorder = this.#viewer.begin(`${plan.name} (mode sim, seed ${plan.seed})`)
     const observer = new SimObserver(backend, recorder.feed)
-    this.#sample = () => recorder.add(observer.frame())
+    this.#sample = () => recorder.add(observer.frame(), (id) => observer.inspect(id))
+    let hasTruncated = false
+    observer.beforeTruncation = this.#sample
+    world.onEvent(({ kind }) => (hasTruncated ||= kind === 'replica.truncated'))
     world.afterStep(() => {
-      if (recorder.isDue(backend.nowMs())) this.#sample()
+      if (hasTruncated || recorder.isDue(backend.nowMs())) this.#sample()
+      hasTruncated = false
     })
   }
 

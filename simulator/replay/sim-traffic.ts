@@ -1,6 +1,7 @@
 import { ClientRoles } from '../../observer/messages/client-roles.ts'
 import { Conversation } from '../../observer/messages/conversation.ts'
 import type { Message } from '../../observer/messages/message.ts'
+import { newestMessages } from '../../observer/messages/newest-messages.ts'
 import type {
   ClientState,
   Endpoint,
@@ -20,8 +21,7 @@ import { MessageStream, type Flight } from './message-stream.ts'
 const KEPT_MESSAGES = 4096
 /** A frame shows a message for this long after it has arrived or was lost. */
 const SHOWN_MS = 400
-/** The limit for a frame, which applies separately to routine messages and to all others. */
-const MAX_SHOWN = 100
+const MAX_SHOWN = { routine: 100, other: 100 }
 const MAX_CLIENTS = 200
 const MAX_TOPICS = 4096
 const MAX_UNANSWERED = 256
@@ -52,12 +52,8 @@ export class SimTraffic {
   messages(): readonly MessageState[] {
     this.#expire()
     const flights = [...this.#inFlight.values(), ...this.#ended].sort((a, b) => a.id - b.id)
-    const isRoutine = ({ message }: Flight): boolean => message.summary.kind === 'routine'
-    const shown = new Set([
-      ...flights.filter(isRoutine).slice(-MAX_SHOWN),
-      ...flights.filter((flight) => !isRoutine(flight)).slice(-MAX_SHOWN),
-    ])
-    return flights.filter((flight) => shown.has(flight)).map((flight) => flight.toState())
+    const shown = newestMessages(flights, MAX_SHOWN, ({ message }) => message.summary.kind)
+    return shown.map((flight) => flight.toState())
   }
 
   clients(): readonly ClientState[] {

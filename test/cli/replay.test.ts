@@ -61,6 +61,20 @@ describe.concurrent('--html and --dashboard', () => {
     })
   })
 
+  it('has the times of the report', async ({ expect }) => {
+    const html = inDirectory('times.html')
+    const { stdout } = await kafkette(...SIMULATED, '--json', '--html', html).end()
+    const timeline: { atMs: number; text: string }[] = JSON.parse(stdout).timeline
+    const { feed, frames } = readReplay(html)
+    for (const word of ['was paused', 'truncated']) {
+      const timeIn = (rows: typeof timeline) => rows.find(({ text }) => text.includes(word))!.atMs
+      expect(Math.abs(timeIn(feed) - timeIn(timeline))).toBeLessThanOrEqual(1)
+    }
+    for (const { atMs, messages } of frames) {
+      for (const { sentMs } of messages) expect(sentMs).toBeLessThanOrEqual(atMs + 1)
+    }
+  })
+
   it('records the violation of a saved schedule', async ({ expect }) => {
     const [file, html] = [inDirectory('schedule.json'), inDirectory('schedule.html')]
     const plan = { ...shortPlan, faults: [at('100ms', 'kill', 'b1')] }

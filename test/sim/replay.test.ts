@@ -32,7 +32,7 @@ describe('the recording of a simulation', () => {
   })
 
   it('shows a fault, the election, the end of the fault and the truncation in that order', async () => {
-    const { frames, result } = await record(zombieLeader.plan(1))
+    const { frames, result, details } = await record(zombieLeader.plan(1))
     const partitions = frames.map((frame) => frame.partitions.find(({ id }) => id === 't-0'))
     const paused = frames.findIndex(({ faults }) => faults.length > 0)
     const elected = partitions.findIndex((each) => each?.election !== undefined)
@@ -45,5 +45,15 @@ describe('the recording of a simulation', () => {
     expect(elected).toBeGreaterThan(paused)
     expect(resumed).toBeGreaterThan(elected)
     expect(truncated).toBeGreaterThanOrEqual(resumed)
+
+    const { broker, truncation } = partitions[truncated]!.replicas.find((r) => r.truncation)!
+    const before = partitions[truncated - 1]!.replicas.find((r) => r.broker === broker)!.log!
+    expect(before.end).toBe(truncation!.from)
+    expect(before.tail!.cells.at(-1)).toEqual(truncation!.records!.at(-1))
+    const purposes = frames[truncated - 1]!.messages.map(({ id }) => details![id]!.purpose)
+    expect(purposes.join()).toContain('must truncate')
+    const kinds = frames.flatMap(({ messages }) => messages.map(({ kind }) => kind))
+    expect(new Set(kinds)).toEqual(new Set(['produce', 'replicate', 'consume', 'coordinate']))
+    expect(frames.flatMap(({ messages }) => messages.filter(({ id }) => !details![id]))).toEqual([])
   })
 })

@@ -1,0 +1,51 @@
+import type { JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { Problem } from '../components/problem.tsx'
+import { formatNumber } from '../format.ts'
+import { CopyLink } from '../playground/copy-link.tsx'
+import { parseFragment } from '../state/location.ts'
+import type { Player } from './player.ts'
+
+/** Browsers limit how often a page may replace its URL. */
+const WRITE_DELAY_MS = 350
+
+interface StepLinkProps {
+  readonly player: Player
+  readonly lastStep: number
+}
+
+/** Keeps the fragment's `step`, which counts from 1, and the player in agreement. */
+export function StepLink({ player, lastStep }: StepLinkProps): JSX.Element {
+  const { step, isPlaying, seek } = player
+  const [problem, setProblem] = useState<string | null>(null)
+  const [firstStep] = useState(step)
+  const url = (): string => {
+    const { view, query } = parseFragment(location.hash)
+    query.set('step', String(step + 1))
+    return new URL(`#${view || 'flow'}?${query.toString()}`, location.href).href
+  }
+  useEffect(() => {
+    const read = (): void => {
+      const text = parseFragment(location.hash).query.get('step')
+      const isValid = text !== null && /^[1-9]\d*$/.test(text) && Number(text) <= lastStep + 1
+      if (isValid) seek(Number(text) - 1)
+      const range = `The link's step must be a number from 1 to ${formatNumber(lastStep + 1)}.`
+      setProblem(isValid || text === null ? null : range)
+    }
+    read()
+    addEventListener('hashchange', read)
+    return () => removeEventListener('hashchange', read)
+  }, [lastStep])
+  useEffect(() => {
+    const isUntouched = step === firstStep && !parseFragment(location.hash).query.has('step')
+    if (isPlaying || isUntouched) return undefined
+    const timer = setTimeout(() => history.replaceState(null, '', url()), WRITE_DELAY_MS)
+    return () => clearTimeout(timer)
+  }, [step, isPlaying])
+  return (
+    <>
+      <CopyLink addressBar={{ url }} />
+      <Problem error={problem} />
+    </>
+  )
+}
