@@ -51,7 +51,7 @@ it.each(['inline', 'process'])(
     expect(await offsetsOf(page, 'orders-0', killed)).toEqual([3, 3, 3])
     if (isolation === 'inline') await checkPage(page, 'cluster-failover')
 
-    await button(page, `Undo Broker ${killed} is stopped`).click()
+    await button(page, `Undo Broker ${killed} was killed`).click()
     await page.getByText('All in sync').waitFor()
     expect(await faults(page).count()).toBe(0)
   },
@@ -73,11 +73,14 @@ it('shows an isolated leader diverge, and truncate when the partition is undone'
   await card(page, 'orders-0').getByText('stale leader').waitFor()
   await control('POST', 'topics/orders/records', { records: ['d'] })
   await expect.poll(() => offsetsOf(page, 'orders-0', isolated)).toEqual([5, 3, 3])
+  const titles = (offset: number) => card(page, 'orders-0').getByTitle(`Offset ${offset}:`)
+  await expect.poll(async () => (await titles(3).allInnerTexts()).sort()).toEqual(['d', 'd', 'x'])
+  await card(page, 'orders-0').getByText('Latest records').click()
   await checkPage(page, 'cluster-diverged')
 
   await faults(page).getByRole('button').click()
   await card(page, 'orders-0')
-    .getByText(`Broker ${isolated} truncated its log from offset 5 to 3.`)
+    .getByText(`Broker ${isolated} truncated its log from offset 5 to 3. It removed x, y.`)
     .waitFor()
   await expect.poll(() => offsetsOf(page, 'orders-0', isolated)).toEqual([4, 4, 4])
   await checkPage(page, 'cluster-truncated')
@@ -92,7 +95,7 @@ it('injects, lists and undoes the other faults', async () => {
   const send = () => producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
 
   await inject(page, 'Fail the next request', { Error: 'POLICY_VIOLATION' })
-  await faults(page).getByText('Produce gets POLICY_VIOLATION').waitFor()
+  await faults(page).getByText('Produce request gets POLICY_VIOLATION').waitFor()
   await expect(send()).rejects.toMatchObject({ type: 'POLICY_VIOLATION' })
   await faults(page).getByText('1 hit').waitFor()
   await send()
@@ -141,7 +144,7 @@ it('works with the keyboard alone, and keeps the chosen theme', async () => {
   await press('Light theme')
   await press('Kill broker 2')
   await expect.poll(focused).toBe('Start broker 2')
-  await press('Undo Broker 2 is stopped')
+  await press('Undo Broker 2 was killed')
   await expect.poll(() => faults(page).count()).toBe(0)
   expect(await focused()).toBe('Active faults')
 

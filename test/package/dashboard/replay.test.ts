@@ -94,7 +94,7 @@ describe('a replay', () => {
     const partition = page.getByRole('article', { name: 't-0' })
     await region(page, 'Verdict').getByText('Verdict: pass').waitFor()
     const opening = await stepOf(page)
-    expect(await feed.textContent()).not.toContain('Fault pause')
+    expect(await feed.textContent()).not.toContain('was paused')
 
     await button(page, 'Next step').click()
     await faults.getByText('was paused').waitFor()
@@ -118,7 +118,7 @@ describe('a replay', () => {
     await expectStep(page, opening)
     await button(page, 'Previous step').click()
     await expectStep(page, opening - 1)
-    expect(await feed.textContent()).not.toMatch(/Fault pause|truncated/)
+    expect(await feed.textContent()).not.toMatch(/was paused|truncated/)
 
     const slider = page.getByRole('slider')
     const last = Number(await slider.getAttribute('max'))

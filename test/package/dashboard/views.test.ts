@@ -53,8 +53,13 @@ it('creates a topic, produces to it and browses it by offset, time and key', asy
   expect(await column(page, 'configs', 1)).toContain('cleanup.policy')
   await checkPage(page, 'topic')
 
+  await page.getByLabel('Headers').fill('trace = a=1, source=')
+  await click(page, 'Produce')
+  await page.getByText('2 headers').click()
+  await page.getByText('trace: a=1').waitFor()
+
   await page.getByRole('link', { name: 'All topics' }).click()
-  await expect.poll(() => column(page, 'topics', 4)).toEqual(['61'])
+  await expect.poll(() => column(page, 'topics', 4)).toEqual(['62'])
   await checkPage(page, 'topics')
 })
 
@@ -98,7 +103,7 @@ it('encodes and decodes records with registered schemas', async () => {
     .waitFor()
   const value = `{"id":9223372036854775807,"note":${JSON.stringify(MARKUP)}}`
   await produce(value)
-  await expect.poll(newest).toBe(`${value} Avro · ID 4`)
+  await expect.poll(newest).toBe(`{\n  "id": 9223372036854775807,\n  "note": ${JSON.stringify(MARKUP)}\n} Avro · ID 4`)
   await page.getByLabel('Value version').selectOption('1')
   await produce('{"id":1}')
   await expect.poll(newest).toBe('{"id":1} Avro · ID 2')
@@ -138,6 +143,7 @@ it('shows a group, its lag, an open transaction and their requests', async () =>
   const records = [0, 0, 0, 1, 1, 1].map((partition) => ({ partition, value: 'b' }))
   await control('POST', 'topics/orders/records', { records })
   await page.getByText(/^Lag over time: now 3 records/).waitFor()
+  expect(await column(page, 'groups', 6)).toEqual(['3'])
   await expect.poll(() => column(page, 'groups', 7)).toEqual(['ERR'])
   await expect
     .poll(() => column(page, 'partitions', 4))
@@ -154,9 +160,16 @@ it('shows a group, its lag, an open transaction and their requests', async () =>
   expect(await column(page, 'transactions', 1)).toEqual([MARKUP])
   await expect.poll(() => column(page, 'partitions', 1)).toEqual(['orders-1'])
   await checkPage(page, 'transactions')
-  await transaction.commit()
+  await transaction.abort()
   await producer.disconnect()
-  await expect.poll(() => column(page, 'transactions', 2)).toEqual(['CompleteCommit'])
+  await expect.poll(() => column(page, 'transactions', 2)).toEqual(['CompleteAbort'])
+  await page.goto(`${url}/#topics?id=orders`)
+  await expect.poll(async () => (await column(page, 'records', 5))[0]).toBe('abort marker')
+  expect(await page.locator('s').allInnerTexts()).toEqual(['none', 'c'])
+  await page.getByRole('link', { name: 'Show its replicas' }).click()
+  await page.getByTitle('c (aborted transaction)').first().waitFor()
+  await page.getByText(`Committed offsets: ${MARKUP} at 1`).waitFor()
+  await checkPage(page, 'cluster-aborted')
 
   await page.getByRole('link', { name: 'Requests' }).click()
   await expect.poll(() => column(page, 'requests', 4)).toContain(MARKUP)
