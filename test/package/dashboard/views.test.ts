@@ -103,7 +103,9 @@ it('encodes and decodes records with registered schemas', async () => {
     .waitFor()
   const value = `{"id":9223372036854775807,"note":${JSON.stringify(MARKUP)}}`
   await produce(value)
-  await expect.poll(newest).toBe(`{\n  "id": 9223372036854775807,\n  "note": ${JSON.stringify(MARKUP)}\n} Avro · ID 4`)
+  await expect
+    .poll(newest)
+    .toBe(`{\n  "id": 9223372036854775807,\n  "note": ${JSON.stringify(MARKUP)}\n} Avro · ID 4`)
   await page.getByLabel('Value version').selectOption('1')
   await produce('{"id":1}')
   await expect.poll(newest).toBe('{"id":1} Avro · ID 2')
