@@ -1,4 +1,10 @@
-// The public API of `kafkette/lesson`. It must load in a browser, so it imports no Node module.
+/**
+ * Defines lessons for `kafkette demo` and its playground.
+ *
+ * @module kafkette/lesson
+ */
+
+// This file must load in a browser, so it imports no Node module.
 export { defineLesson } from './api/lesson.ts'
 export type { Lesson, LessonCluster, Round } from './api/lesson.ts'
 export type { ChosenSettings, Configs, Settings } from './api/settings.ts'

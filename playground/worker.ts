@@ -2,6 +2,7 @@
 import './page/globals.browser.ts'
 import type { WorkerCall, WorkerReply } from '../observer/model/playground.ts'
 import { messageOf } from '../src/base/errors.ts'
+import { loadPackedLessons } from './page/packed-lessons.ts'
 import { Playground } from './playground.ts'
 
 interface WorkerScope {
@@ -10,8 +11,9 @@ interface WorkerScope {
 }
 
 const scope = globalThis as unknown as WorkerScope
-const playground = new Playground()
-let previous = Promise.resolve()
+const loading = loadPackedLessons(scope).then((lessons) => new Playground({ lessons }))
+// Each call reports a failure to load.
+let previous: Promise<unknown> = loading.catch(() => undefined)
 
 scope.onmessage = ({ data }) => {
   previous = previous.then(() => respond(data))
@@ -19,6 +21,7 @@ scope.onmessage = ({ data }) => {
 
 async function respond({ id, method, args }: WorkerCall): Promise<void> {
   try {
+    const playground = await loading
     const result: unknown = await Reflect.apply(playground[method], playground, args)
     scope.postMessage({ id, result })
   } catch (error) {

@@ -283,6 +283,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'compose',
     'scenarios',
     'lessons',
+    'observer/model',
     'playground/page',
     'simulator/invariants.ts',
     'connect/check/index.ts',

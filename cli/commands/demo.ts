@@ -1,55 +1,51 @@
-import { Command } from 'commander'
-import { findLesson, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
-import { columns, widthOf } from '../columns.ts'
-import { parsePort } from '../http-flags.ts'
-import { readToken, tokenFileOption, type TokenFlags } from '../secret-input.ts'
-
-interface Flags extends TokenFlags {
-  readonly list?: true
-  readonly html?: string
-  readonly port: number
-  readonly json?: true
-}
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { DEFAULT_HTTP_HOST } from '../../src/base/http-options.ts'
+import type { DemoFlags } from '../demo/run-demo.ts'
+import { allowedHostOption, parseHost, parsePort } from '../http-flags.ts'
+import { tokenFileOption } from '../secret-input.ts'
 
 export function demoCommand(): Command {
   return new Command('demo')
     .description('Learn Kafka in the browser, with short lessons on a live cluster.')
-    .argument('[lesson]', 'the lesson to start with; omit it to choose in the browser')
+    .argument('[lesson...]', 'the lesson to start with, and files with lessons of your own')
     .option('--list', 'list the lessons')
-    .option('--html <file>', 'write a page that runs its own cluster in the browser, and exit')
+    .addOption(
+      new Option('--html <file>', 'write a page that runs its own cluster in the browser, and exit')
+        .argParser(parsePagePath)
+        .conflicts(['list', 'port', 'host', 'allowedHost', 'tokenFile']),
+    )
     .option('-p, --port <port>', 'dashboard port; 0 picks a free port', parsePort, 0)
+    .option(
+      '--host <address>',
+      'address for the dashboard to listen on',
+      parseHost,
+      DEFAULT_HTTP_HOST,
+    )
+    .addOption(allowedHostOption())
     .addOption(tokenFileOption())
     .option(
       '--json',
       'print one line of JSON when ready; exit when a pipe on standard input closes',
     )
     .addHelpText('after', EXAMPLES)
-    .action(run)
+    .action(async (lessons: readonly string[], flags: DemoFlags) => {
+      // Imported lazily to keep --help and usage errors fast.
+      const { runDemo } = await import('../demo/run-demo.ts')
+      await runDemo(lessons, flags)
+    })
 }
 
-async function run(lesson: string | undefined, flags: Flags): Promise<void> {
-  const { list, port, json } = flags
-  if (lesson !== undefined) findLesson(lesson, LESSONS)
-  if (list === true) return console.log(json ? JSON.stringify(LESSONS.map(summaryOf)) : listText())
-  if (flags.html !== undefined) {
-    const { writePage } = await import('../../playground/page/playground-page.ts')
-    return writePage(flags.html, lesson)
-  }
-  // Imported lazily, because it loads the broker and Connect.
-  const { runDemo } = await import('../demo/run-demo.ts')
-  await runDemo({ lesson, port, token: readToken(flags) }, json === true)
-}
-
-function listText(): string {
-  const width = widthOf(
-    0,
-    LESSONS.map(({ name }) => name),
-  )
-  return LESSONS.map(({ name, summary }) => columns([width + 1], [name, summary])).join('\n')
+/** If the user omits the page's name, the flag takes the next argument, which may be a lesson file. */
+function parsePagePath(path: string): string {
+  if (path !== '' && !/^-|\.([cm]?[jt]s|json)$/i.test(path)) return path
+  throw new InvalidArgumentError('Expected the name of the page to write, such as playground.html.')
 }
 
 const EXAMPLES = `
 Examples:
   kafkette demo
   kafkette demo failover --port 8080
+  kafkette demo --html playground.html
+  kafkette demo ./my-lesson.ts --html class.html
+  kafkette demo --host 0.0.0.0 --port 8080 --token-file token.txt
   kafkette demo --list --json`

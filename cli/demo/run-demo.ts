@@ -1,44 +1,77 @@
-import { startDemo, type Demo, type DemoOptions } from '../../lessons/runner/start-demo.ts'
-import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
-import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
+import { resolve } from 'node:path'
+import { findLesson, LESSONS, summaryOf } from '../../lessons/catalogue.ts'
+import type { LessonSummary } from '../../observer/model/lesson-state.ts'
+import { loadLessonFiles, type LessonFile } from '../../playground/page/lesson-files.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { TOKEN_VARIABLE } from '../../src/base/http-options.ts'
+import { columns, widthOf } from '../columns.ts'
+import { ignoreWarnings } from '../ignore-warnings.ts'
+import { printWarning } from '../print-problem.ts'
+import type { ServeFlags } from './serve-demo.ts'
 
-/** Serves the demo until shutdown is requested, and then ends the process. */
-export async function runDemo(options: DemoOptions, json: boolean): Promise<void> {
-  silenceClients()
-  const stop = listenForShutdown({ stopsOnStdinEnd: json, repeatGraceMs: REPEAT_GRACE_MS })
-  try {
-    const demo = await startDemo(options)
-    if (!stop.signal.aborted) console.log(json ? readyLine(demo) : readyText(demo))
-    await stop.requested
-    await demo.stop()
-  } finally {
-    stop.release()
+const EXIT_DELAY_MS = 1000
+
+export interface DemoFlags extends ServeFlags {
+  readonly list?: true
+  readonly html?: string
+}
+
+/** Each argument is a lesson file, or the name of the lesson to start with. */
+export async function runDemo(args: readonly string[], flags: DemoFlags): Promise<void> {
+  // Node marks its removal of TypeScript's types as experimental.
+  ignoreWarnings('ExperimentalWarning')
+  const { list, html, json } = flags
+  const files = await loadLessonFiles(args.filter(isFileName), { needsPage: html !== undefined })
+  const lessons = [...files.map(({ lesson }) => lesson), ...LESSONS].map(summaryOf)
+  const names = args.filter((each) => !isFileName(each))
+  for (const name of names) findLesson(name, lessons)
+  if (names.length > 1) {
+    throw new ConfigError(`Expected one lesson to start with, found ${names.join(' and ')}`)
   }
-  // Killed kafkajs clients have retry timers that cannot be cancelled.
-  process.exit()
+  const start = names[0] ?? (files.length === 1 ? files[0]?.lesson.name : undefined)
+  if (list === true) console.log(json ? JSON.stringify(lessons) : listText(lessons))
+  else if (html !== undefined) await writeHtml(html, { files, start, lessons }, flags)
+  // Imported lazily, because it loads the broker, Connect and kafkajs.
+  else await (await import('./serve-demo.ts')).serveDemo(files, start, flags)
+  // A lesson file may have left a timer or a connection open.
+  setTimeout(() => process.exit(), EXIT_DELAY_MS).unref()
 }
 
-function readyLine({ dashboardUrl, bootstrapServers, schemaRegistryUrl }: Demo): string {
-  return JSON.stringify({ dashboardUrl, bootstrapServers, schemaRegistryUrl, pid: process.pid })
+/** A lesson's name has no dot or slash. */
+function isFileName(argument: string): boolean {
+  return /[./\\]/.test(argument)
 }
 
-function readyText({ dashboardUrl, bootstrapServers, schemaRegistryUrl }: Demo): string {
-  return [
-    'The demo is ready. Open the dashboard in a browser, and press Ctrl-C to stop.',
-    `  dashboard          ${dashboardUrl}`,
-    `  bootstrap servers  ${bootstrapServers}`,
-    `  schema registry    ${schemaRegistryUrl}`,
-  ].join('\n')
+function listText(lessons: readonly LessonSummary[]): string {
+  const width = widthOf(
+    0,
+    lessons.map(({ name }) => name),
+  )
+  return lessons.map(({ name, summary }) => columns([width + 1], [name, summary])).join('\n')
 }
 
-/**
- * kafkajs 2.2.4 can leave a rejection unhandled when a connection breaks. Lessons break
- * connections on purpose, and report the failures that matter.
- */
-function silenceClients(): void {
-  // The fixture's warnings give advice on writing tests, for example about a deleted topic.
-  ignoreWarnings(KAFKAJS_WARNING, 'KafketteWarning')
-  process.on('unhandledRejection', (reason) => {
-    if (!(reason instanceof Error && reason.name.startsWith('KafkaJS'))) throw reason
-  })
+interface PageContent {
+  readonly files: readonly LessonFile[]
+  readonly start: string | undefined
+  readonly lessons: readonly LessonSummary[]
+}
+
+async function writeHtml(path: string, content: PageContent, { json }: DemoFlags): Promise<void> {
+  const names = content.lessons.map(({ name }) => name)
+  if (names.includes(path)) {
+    throw new ConfigError(`--html needs a file name, as in "${path} --html ${path}.html"`)
+  }
+  const { createPage, writePage } = await import('../../playground/page/playground-page.ts')
+  const page = await createPage(content.files, content.start)
+  writePage(page, path, '--html')
+  for (const warning of page.warnings) printWarning(warning)
+  if (process.env[TOKEN_VARIABLE] !== undefined) {
+    printWarning(`${TOKEN_VARIABLE} does not apply to --html; anyone with the file can open it`)
+  }
+  const bytes = Buffer.byteLength(page.html)
+  console.log(
+    json
+      ? JSON.stringify({ file: resolve(path), bytes, lessons: names })
+      : `Wrote ${path} (${(bytes / 1e6).toFixed(1)} MB). Open it in a browser, or put it on any web server.`,
+  )
 }

@@ -1,10 +1,7 @@
-import { readFileSync } from 'node:fs'
-import { registerHooks } from 'node:module'
 import { basename } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { defineScenario, type Scenario } from '../../chaos/index.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { resolveProvided } from '../../src/real/user-module.ts'
+import { importDefault } from '../../src/real/import-default.ts'
 import { guardExit } from '../guard-exit.ts'
 import { writeJUnit } from '../junit-file.ts'
 import { runAndReport } from './run-and-report.ts'
@@ -26,34 +23,12 @@ export async function runFile(path: string, flags: RunFlags): Promise<void> {
 
 async function loadScenario(path: string): Promise<Scenario> {
   try {
-    const loaded = (await importFile(path)).default
-    // A CommonJS module that was compiled from an ES module has one more level.
-    const scenario = loaded?.default ?? loaded
+    const scenario = (await importDefault(path)) as Scenario | undefined
     if (scenario !== undefined) return defineScenario(scenario)
   } catch (error) {
     throw new ConfigError(`${path}: ${describeLoadError(error)}`)
   }
   throw new ConfigError(`${path}: expected "export default defineScenario({ ... })"`)
-}
-
-/** `npm init` makes a project CommonJS, in which Node would reject `import` in a .ts or .js file. */
-async function importFile(
-  path: string,
-): Promise<{ readonly default?: Scenario & { readonly default?: Scenario } }> {
-  const isModule = /^\s*export default\b/m.test(readFileSync(path, 'utf8'))
-  const href = pathToFileURL(path).href
-  const format = path.endsWith('ts') ? 'module-typescript' : 'module'
-  const hooks = registerHooks({
-    resolve: (specifier, context, next) => {
-      const resolved = resolveProvided(specifier, context, next)
-      return isModule && specifier === href ? { ...resolved, format } : resolved
-    },
-  })
-  try {
-    return (await import(href)) as Awaited<ReturnType<typeof importFile>>
-  } finally {
-    hooks.deregister()
-  }
 }
 
 /** A mistake in the user's code is easier to find with its line. */

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { LessonState } from '../../observer/model/lesson-state.ts'
+import { PLAYGROUND_PATH } from '../../observer/model/page-data.ts'
 import type { Recording } from '../../observer/model/recording.ts'
 import { ReplayApp } from '../replay/replay-app.tsx'
 import { Shell, type ShellProps } from '../shell.tsx'
@@ -45,7 +46,15 @@ export function DemoApp(live: ShellProps): JSX.Element {
       )}
     </LessonPanel>
   )
-  if (!recording) return <Shell {...live} guide={guide} />
+  const status = (
+    <>
+      <a href={`.${PLAYGROUND_PATH}`} target="_blank" title="A private cluster in your browser">
+        Playground
+      </a>{' '}
+      {live.status}
+    </>
+  )
+  if (!recording) return <Shell {...live} status={status} guide={guide} />
   return <ReplayApp page={{ ...live.page, features: null }} recording={recording} guide={guide} />
 }
 

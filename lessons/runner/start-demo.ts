@@ -1,5 +1,6 @@
 import { lazy } from '../../fixture/internal.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
+import type { HttpOptions } from '../../src/base/http-options.ts'
 import { LESSON_PROPERTIES } from '../api/host.ts'
 import type { Lesson } from '../api/lesson.ts'
 import { NODE_LESSONS } from '../node/node-lessons.ts'
@@ -8,10 +9,10 @@ import { lessonRoutes } from './lesson-routes.ts'
 import { LiveLessons } from './live-lessons.ts'
 
 export interface DemoOptions {
-  /** The dashboard's port; 0 picks a free one. */
-  readonly port: number
-  /** The token that the dashboard requires. */
-  readonly token?: string
+  /** The dashboard's address and token. */
+  readonly http: HttpOptions
+  /** The page that gives each visitor a private cluster. */
+  readonly playgroundHtml: string
   /** The lesson to start with. */
   readonly lesson?: string
   /** A teacher's lessons, which are listed first. */
@@ -37,7 +38,8 @@ export function startLessonCluster(): Promise<Cluster> {
 }
 
 /** Starts the lessons' cluster and a dashboard with the lessons. */
-export async function startDemo({ port, token, lesson, lessons }: DemoOptions): Promise<Demo> {
+export async function startDemo(options: DemoOptions): Promise<Demo> {
+  const { http, playgroundHtml, lesson, lessons } = options
   const all = listLessons(NODE_LESSONS, lessons)
   const k = await startLessonCluster()
   let live: LiveLessons | undefined
@@ -50,7 +52,8 @@ export async function startDemo({ port, token, lesson, lessons }: DemoOptions): 
   try {
     const { serveClusterDashboard } = await lazy.clusterDashboard()
     const { url } = await serveClusterDashboard(k, {
-      http: { port, token },
+      http,
+      playgroundHtml,
       title: 'Demo',
       addLessons: (source) => {
         live = new LiveLessons(k, source, all)

@@ -17,6 +17,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Activity, Stage } from '../activity.ts'
 import { Sandbox } from '../sandbox/sandbox.ts'
 import { withOwnClients } from './own-clients.ts'
+import { needsNativeCodec, withGzip } from './page-compression.ts'
 
 const SCENARIOS: readonly PlanScenario[] = Object.values(plans)
   .filter(({ modes }) => modes.includes('sim'))
@@ -27,6 +28,7 @@ const NOTES = {
     "kafkajs needs Node, so Kafkette's own client takes its place here. The invariants are checked, but the scenario's expectations are not.",
   sweep:
     'The command repeats this workload for every point at which the broker can crash. This run has no crash, so you can kill the broker yourself.',
+  gzip: "A browser has no snappy, LZ4 or zstd, so the producers use gzip here. The trace therefore differs from the command's.",
   changed:
     'You have changed this run, so it has no verdict: the checks assume that only the faults and clients of the scenario exist.',
 }
@@ -67,8 +69,9 @@ class ScenarioActivity implements Activity {
     this.#notes = [
       ...(plan.workload.some(usesKafkajs) ? [NOTES.kafkajs] : []),
       ...(scenario.simulate === null ? [] : [NOTES.sweep]),
+      ...(plan.workload.some(needsNativeCodec) ? [NOTES.gzip] : []),
     ]
-    const run = new SimRun(withOwnClients(plan), {
+    const run = new SimRun(withGzip(withOwnClients(plan)), {
       probes: PROBES,
       keepGoing: false,
       onEvent: (event) => {
@@ -109,7 +112,7 @@ class ScenarioActivity implements Activity {
 
   #judge(result: RunResult): Outcome {
     const { plan, history, fired, probes, traceHash, atMs } = result
-    const isOriginal = this.#notes.length === 0
+    const isOriginal = this.#notes.every((note) => note === NOTES.gzip)
     const scenario = isOriginal ? this.#scenario : { ...this.#scenario, expect: [], invariants: [] }
     const evidence = { mode: 'sim', plan, history, events: this.#events, fired, probes } as const
     const expectations = scenario.expect.map((each) => ({

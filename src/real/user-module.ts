@@ -12,8 +12,8 @@ export const resolveProvided: ResolveHookSync = (specifier, context, next) => {
     return next(specifier, context)
   } catch (error) {
     if (!PROVIDED.test(specifier)) throw error
-    // For `require`, Node ignores a changed `parentURL`.
-    if (context.conditions.includes('require')) {
+    // For `require`, Node ignores a changed `parentURL`, and Node 22.18 passes a Set.
+    if (new Set(context.conditions).has('require')) {
       return next(modules.createRequire(import.meta.url).resolve(specifier), context)
     }
     return next(specifier, { ...context, parentURL: import.meta.url })

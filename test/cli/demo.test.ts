@@ -1,8 +1,24 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { LessonState, LessonSummary } from '../../observer/model/lesson-state.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafkette } from '../support/process/cli-process.ts'
+
+const LESSON = `export default {
+  name: 'mine', title: 'Mine', summary: 'My lesson', prepare: async () => [],
+}`
+
+/** Writes the files into a CommonJS project, and returns their paths. */
+function writeFiles(files: Readonly<Record<string, string | Buffer>>): readonly string[] {
+  const directory = mkdtempSync(join(tmpdir(), 'kafkette-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  writeFileSync(join(directory, 'package.json'), '{ "type": "commonjs" }')
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text)
+  return Object.keys(files).map((name) => join(directory, name))
+}
 
 describe('kafkette demo', () => {
   it('lists the lessons as text and as JSON', async () => {
@@ -22,6 +38,41 @@ describe('kafkette demo', () => {
     expect(code).toBe(2)
   })
 
+  it("lists a teacher's files first, even those that only Node can run", async () => {
+    const [first, second] = writeFiles({
+      'first.ts': `import { name } from './name.ts'\n${LESSON.replace("name: 'mine'", 'name')}`,
+      'second.mjs': `import 'node:fs'\n${LESSON}`,
+      'name.ts': Buffer.from("\uFEFFexport const name: string = 'imported'", 'utf16le'),
+    })
+    const { stdout, stderr } = await kafkette('demo', first!, second!, first!, '--list').end()
+    expect(stdout).toMatch(/^imported +My lesson\nmine +My lesson\n/)
+    expect(stderr).toBe('')
+  })
+
+  it.each([
+    ['export const lesson = 1', 'a.ts: expected "export default defineLesson({ ... })"'],
+    [
+      LESSON.replace('mine', 'keys'),
+      'a.ts:2: the name "keys" is already used by a built-in lesson',
+    ],
+    [`\nnull!.x\n${LESSON}`, 'a.ts:2: Cannot read properties of null'],
+    [`import 'node:fs'\n${LESSON}`, 'a.ts:1: cannot import "node:fs" in a page'],
+  ])('reports a mistake in a lesson file in one line: %#', async (text, message) => {
+    const [file] = writeFiles({ 'a.ts': text })
+    const { code, stderr } = await kafkette('demo', file!, '--html', `${file}.html`).end()
+    expect(stderr.trimEnd().split('\n')).toEqual([expect.stringContaining(message)])
+    expect(code).toBe(2)
+  })
+
+  it.each([
+    [['--html', 'my-lesson.ts'], 'Expected the name of the page to write'],
+    [['--html', 'page.html', '--port', '1'], "cannot be used with option '-p, --port <port>'"],
+  ])('rejects %j', async (args, message) => {
+    const { code, stderr } = await kafkette('demo', ...args).end()
+    expect(stderr).toContain(message)
+    expect(code).toBe(2)
+  })
+
   it('starts a lesson, and stops quietly on Ctrl-C although the cluster is broken', async () => {
     const port = await findFreePort()
     const demo = kafkette('demo', 'groups', '--json', '--port', String(port))
@@ -29,6 +80,7 @@ describe('kafkette demo', () => {
     const url = `http://127.0.0.1:${port}`
     expect(JSON.parse((await demo.text(/^.*\n/))[0])).toMatchObject({
       dashboardUrl: url,
+      playgroundUrl: `${url}/playground`,
       bootstrapServers: expect.stringMatching(/^(127\.0\.0\.1:\d+,?){3}$/),
       schemaRegistryUrl: expect.stringMatching(/^http:\/\/127\.0\.0\.1:\d+$/),
     })

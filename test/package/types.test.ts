@@ -7,6 +7,7 @@ import { startCluster, type Cluster } from 'kafkette'
 import { Struct, structSchema } from 'kafkette/connect'
 import { startConnector } from 'kafkette/connect/testing'
 import type {} from 'kafkette/jest'
+import { defineLesson } from 'kafkette/lesson'
 import { useCluster } from 'kafkette/node-test'
 import { defineScenario } from 'kafkette/scenario'
 import { Serdes, StreamsBuilder } from 'kafkette/streams'
@@ -20,6 +21,8 @@ export async function typesOnly(): Promise<Cluster[]> {
   await startConnector(new Struct(structSchema({})))
   // @ts-expect-error
   defineScenario({ faults: [{ fault: 'kil' }], expect: [] })
+  // @ts-expect-error
+  defineLesson({ name: 'a', title: 'A', summary: 'A', prepare: (env) => env.kill('first') })
   // @ts-expect-error
   new StreamsBuilder().stream('in').to('out', { valueSerde: Serdes.long() })
   // @ts-expect-error

@@ -17,8 +17,17 @@ export async function bundleWorker(): Promise<OutputChunk> {
     onLog: filterBundlerLog,
     plugins: [rejectNodeModules(), addCodecs()],
     write: false,
-    // Class names appear in errors, which Connect writes to its status topic.
-    output: { format: 'iife', strict: true, minify: true, keepNames: true, comments: false },
+    output: {
+      format: 'iife',
+      strict: true,
+      // A teacher's files precede the script, so its "use strict" has to be inside a function.
+      postBanner: '(() => {',
+      postFooter: '})()',
+      minify: true,
+      // Class names appear in errors, which Connect writes to its status topic.
+      keepNames: true,
+      comments: false,
+    },
   })
   return output[0]
 }
