@@ -118,7 +118,7 @@ export interface SandboxState {
   readonly challenge?: ChallengeState
 }
 
-/** These count the records of the sandbox's own producers and source connectors. */
+/** These count the records of all producers, and of the sandbox's source connectors. */
 export interface RecordCounts {
   /** The producer reported success. */
   readonly acknowledged: number

@@ -53,7 +53,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'With acks=all, the leader responds only when its followers have the record. Which value makes it respond sooner?',
       'Keep the followers from fetching while the leader still accepts records.',
-      'Set acks=1, cut b1 off from the other brokers, wait two seconds and kill b1.',
+      'Set acks=1, cut broker 1 off from the other brokers, wait two seconds and kill broker 1.',
     ],
     explanation:
       'With acks=1, the leader responds before any follower has fetched the record. A follower that lacks the record can still be in the ISR, so it can be elected. When the old leader returns, it truncates its log to match.',
@@ -72,7 +72,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       'A producer retries when it gets no response. It cannot know whether the broker appended the record.',
       'The broker recognizes a retry by its producer ID and sequence number. Which setting adds those?',
-      'Set enable.idempotence=false, and make b1 lose its responses.',
+      'Set enable.idempotence=false, and make broker 1 lose its responses.',
     ],
     explanation:
       'The leader appended the batch, but its response never arrived, so the producer sent the batch again. With enable.idempotence=true, the batch has a producer ID and a sequence number, and the leader acknowledges the retry without appending it.',
@@ -104,7 +104,7 @@ export const CHALLENGES: readonly Challenge[] = [
     hints: [
       '"All" means all replicas in the ISR. A replica outside the ISR may lack acknowledged records.',
       'The controller leaves a partition without a leader rather than elect such a replica, unless a topic setting allows it.',
-      'Set unclean.leader.election.enable=true. Kill b3, and wait until it has left the ISR and more records are acknowledged. Then kill b1 and b2, and start b3.',
+      'Set unclean.leader.election.enable=true. Kill broker 3, and wait until it has left the ISR and more records are acknowledged. Then kill brokers 1 and 2, and start broker 3.',
     ],
     explanation:
       'acks=all promises only that the replicas in the ISR have the record in memory. An unclean election makes a replica from outside the ISR the leader, and the others then truncate their logs to match. A power cut on all of them can lose records too, because Kafka does not fsync each write.',

@@ -17,7 +17,7 @@ export function findMissing(
   const where = `${offset} of ${first.topic}-${first.partition}`
   return (
     `Missing: ${missing.length} of ${acknowledged.length} acknowledged records. ` +
-    `${recordName(first.id)} was acknowledged${offset === '' ? '' : where} but is not in the log.`
+    `Record ${recordName(first.id)} was acknowledged${offset === '' ? '' : where} but is not in the log.`
   )
 }
 
@@ -29,7 +29,7 @@ export function findDuplicated(log: readonly PlacedRecord[]): string | null {
   if (first === undefined) return null
   const offsets = groups.find(({ id }) => id === first.id)?.found.map(({ offset }) => offset) ?? []
   return (
-    `Duplicated: ${duplicated.length} of ${log.length} records in the log. ${recordName(first.id)} ` +
+    `Duplicated: ${duplicated.length} of ${log.length} records in the log. Record ${recordName(first.id)} ` +
     `was sent once but is at offsets ${offsets.join(' and ')} of ${first.topic}-${first.partition}.`
   )
 }

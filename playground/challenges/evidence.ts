@@ -9,7 +9,7 @@ import { invariantLabel } from '../../simulator/invariants.ts'
 import type { GroupPlan } from '../../simulator/plan/workload-plan.ts'
 import { LogReader } from '../sandbox/log-reader.ts'
 import type { PlacedRecord, RecordListener } from '../sandbox/record-counter.ts'
-import { recordName } from '../sandbox/record-id.ts'
+import { idOf, recordName } from '../sandbox/record-id.ts'
 
 export interface AcknowledgedRecord extends PlacedRecord {
   readonly acks: -1 | 0 | 1
@@ -57,12 +57,14 @@ export function readLogs({ cluster }: SimBackend, topic: string): Evidence['logs
     const replica = cluster.views.get(leader)?.partition(`${topic}-${partition}`)
     if (replica?.isLeader !== true || replica.leaderEpoch !== leaderEpoch) return null
     const { highWatermark } = replica.log
-    logs[partition] = new LogReader(cluster, leader, replica.log).read().map((record) => ({
-      ...record,
-      topic,
-      partition,
-      isCommitted: record.offset < highWatermark,
-    }))
+    logs[partition] = new LogReader(cluster, leader, replica.log, (_topic, record) => idOf(record))
+      .read()
+      .map((record) => ({
+        ...record,
+        topic,
+        partition,
+        isCommitted: record.offset < highWatermark,
+      }))
   }
   return logs
 }

@@ -2,6 +2,7 @@ import type { SimCluster } from '../../simulator/cluster/sim-cluster.ts'
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { LogReader, type LoggedRecord, type Replica } from './log-reader.ts'
+import type { Identify } from './record-id.ts'
 import type { RecordLedger } from './record-ledger.ts'
 
 interface Entry extends LoggedRecord {
@@ -15,16 +16,17 @@ interface Entry extends LoggedRecord {
  */
 export class LeaderLogs {
   readonly #cluster: SimCluster
-  readonly #ledger: RecordLedger
+  readonly #createLog: () => LeaderLog
   readonly #topics = new Set<string>()
   /** By topic ID and partition, so that deleting a topic does not count as loss. */
   readonly #logs = new Map<string, LeaderLog>()
   /** The newest log for each `topic-partition`. */
   readonly #logsByKey = new Map<string, LeaderLog>()
 
-  constructor(cluster: SimCluster, ledger: RecordLedger) {
+  constructor(cluster: SimCluster, ledger: RecordLedger, identify: Identify) {
     this.#cluster = cluster
-    this.#ledger = ledger
+    this.#createLog = () =>
+      new LeaderLog(ledger, (nodeId, log) => new LogReader(cluster, nodeId, log, identify))
     cluster.world.afterStep((node) => {
       if (node !== null && this.#topics.size > 0) this.#inspect(node)
     })
@@ -50,7 +52,7 @@ export class LeaderLogs {
     for (const replica of view.partitions()) {
       if (!replica.isLeader || !this.#topics.has(replica.topic)) continue
       const log = getOrInsert(this.#logs, `${replica.topicId}-${replica.partition}`, () => {
-        const created = new LeaderLog(this.#cluster, this.#ledger)
+        const created = this.#createLog()
         this.#logsByKey.set(replica.key, created)
         return created
       })
@@ -59,8 +61,10 @@ export class LeaderLogs {
   }
 }
 
+type OpenReader = (nodeId: number, log: Replica['log']) => LogReader
+
 class LeaderLog {
-  readonly #cluster: SimCluster
+  readonly #openReader: OpenReader
   readonly #ledger: RecordLedger
   /** The offset after the furthest record that each group has processed. */
   readonly #reached = new Map<string, number>()
@@ -71,8 +75,8 @@ class LeaderLog {
   /** Only below this offset can a copy have expired. */
   #expiredTo = 0
 
-  constructor(cluster: SimCluster, ledger: RecordLedger) {
-    this.#cluster = cluster
+  constructor(ledger: RecordLedger, openReader: OpenReader) {
+    this.#openReader = openReader
     this.#ledger = ledger
   }
 
@@ -85,7 +89,7 @@ class LeaderLog {
     if (leaderEpoch < this.#epoch) return
     if (leaderEpoch > this.#epoch || this.#reader?.log !== log) {
       this.#epoch = leaderEpoch
-      this.#reader = new LogReader(this.#cluster, nodeId, log)
+      this.#reader = this.#openReader(nodeId, log)
       this.#replace(this.#reader)
     }
     for (const record of this.#reader.read()) {

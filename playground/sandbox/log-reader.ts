@@ -8,7 +8,7 @@ import {
   readBatch,
 } from '../../simulator/state/batch.ts'
 import { readRecords } from '../../src/wire/record-batch.ts'
-import { idOf } from './record-id.ts'
+import type { Identify } from './record-id.ts'
 
 const READ_BYTES = 64 * 1024 * 1024
 
@@ -19,16 +19,18 @@ export interface LoggedRecord {
   readonly id: number
 }
 
-/** Reads the sandbox's records from a replica's files. Unlike a fetch, this triggers no disk fault. */
+/** Reads the counted records from a replica's files. Unlike a fetch, this triggers no disk fault. */
 export class LogReader {
   readonly log: Replica['log']
+  readonly #identify: Identify
   readonly #cluster: SimCluster
   readonly #nodeId: number
   #segmentBase = -1
   #position = 0
   #nextOffset = 0
 
-  constructor(cluster: SimCluster, nodeId: number, log: Replica['log']) {
+  constructor(cluster: SimCluster, nodeId: number, log: Replica['log'], identify: Identify) {
+    this.#identify = identify
     this.log = log
     this.#cluster = cluster
     this.#nodeId = nodeId
@@ -56,9 +58,9 @@ export class LogReader {
       const batch = readBatch(bytes, position, NO_CHAIN)
       if (batch === null) return position
       this.#nextOffset = batch.end
-      if (batch.isTransactional || !isBatchCrcValid(bytes, position)) continue
+      if (batch.isControl || !isBatchCrcValid(bytes, position)) continue
       for (const record of readRecords(bytes, position)) {
-        const id = idOf(record)
+        const id = this.#identify(this.log.topic, record)
         const { offset } = record
         if (id !== null && offset >= this.log.logStartOffset) records.push({ offset, id })
       }

@@ -1,11 +1,13 @@
 import type { GroupCounts } from '../../observer/model/sandbox.ts'
-import type { SimCluster } from '../../simulator/cluster/sim-cluster.ts'
+import type { SimBackend } from '../../simulator/cluster/sim-backend.ts'
 import { getOrInsert } from '../../src/base/get-or-insert.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { DenseNumbers } from './dense-numbers.ts'
 import { LeaderLogs } from './leader-logs.ts'
 import type { LoggedRecord } from './log-reader.ts'
+import { idOf, type Identify } from './record-id.ts'
 import { RecordLedger } from './record-ledger.ts'
+import { ScenarioRecords } from './scenario-records.ts'
 
 const PASSED = 1
 const PROCESSED = 2
@@ -31,18 +33,21 @@ interface Group {
   readonly counts: { processed: number; skipped: number; repeated: number }
 }
 
-/** Counts the sandbox's records from its clients' reports and the leaders' logs. It only observes. */
+/** Counts a run's records from its clients' reports and the leaders' logs. It only observes. */
 export class RecordCounter {
   readonly ledger: RecordLedger
   readonly logs: LeaderLogs
+  readonly identify: Identify
   /** Whether any group has processed a record. */
   hasProcessed = false
   readonly #listener: RecordListener | undefined
   readonly #groups = new Map<string, Group>()
 
-  constructor(cluster: SimCluster, { listener, recordLimit }: CounterOptions) {
+  constructor(backend: SimBackend, { listener, recordLimit }: CounterOptions) {
     this.ledger = new RecordLedger(recordLimit)
-    this.logs = new LeaderLogs(cluster, this.ledger)
+    const scenario = new ScenarioRecords(backend, this.ledger, (topic) => this.logs.follow(topic))
+    this.identify = (topic, record) => idOf(record) ?? scenario.idOf(topic, record.value)
+    this.logs = new LeaderLogs(backend.cluster, this.ledger, this.identify)
     this.#listener = listener
   }
 

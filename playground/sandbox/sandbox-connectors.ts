@@ -125,11 +125,11 @@ export class SandboxConnectors {
         group = groupOf(name)
       },
       put: (records) => {
-        for (const { headers, originalTopic, originalPartition, offset } of records) {
-          const header = headers.find(({ key }) => key === ID_HEADER)
-          if (header === undefined) continue
-          const at = { topic: originalTopic, partition: originalPartition, offset }
-          this.#counter.process(group, { ...at, id: Number(header.value) })
+        for (const record of records) {
+          const { originalTopic: topic, originalPartition: partition, offset } = record
+          const headers = record.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }))
+          const id = this.#counter.identify(topic, { headers, value: bytesOf(record.value) })
+          if (id !== null) this.#counter.process(group, { topic, partition, offset, id })
         }
       },
       stop: () => undefined,
@@ -139,4 +139,9 @@ export class SandboxConnectors {
 
 function groupOf(sink: string): string {
   return `connect-${sink}`
+}
+
+/** Reverses the workers' converters, which turn a header such as "42" into a number. */
+function bytesOf(value: unknown): Buffer | null {
+  return typeof value === 'string' || typeof value === 'number' ? Buffer.from(String(value)) : null
 }

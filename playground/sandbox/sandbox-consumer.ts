@@ -13,7 +13,6 @@ import { NO_HOOKS } from '../../src/client/consumer/rebalance-steps.ts'
 import { ShareConsumerCore } from '../../src/client/share/share-consumer-core.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { PlacedRecord } from './record-counter.ts'
-import { idOf } from './record-id.ts'
 import {
   assertSetting,
   commonProperties,
@@ -36,7 +35,7 @@ export interface Subscription {
   readonly protocol: GroupProtocol
 }
 
-type PolledRecord = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'headers'>
+type PolledRecord = Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'value' | 'headers'>
 
 interface Process {
   readonly ports: NodePorts
@@ -71,7 +70,7 @@ export class SandboxConsumer implements ClientApplication {
   /** The records that this consumer will still process, unless it is killed. */
   get held(): readonly PlacedRecord[] {
     if (!this.#context.backend.world.node(this.name).isUp) return []
-    return this.#process?.held.flatMap((record) => placed(record) ?? []) ?? []
+    return this.#process?.held.flatMap((record) => this.#placed(record) ?? []) ?? []
   }
 
   start(ports: NodePorts): void {
@@ -133,7 +132,7 @@ export class SandboxConsumer implements ClientApplication {
   }
 
   #finishRecord({ held }: Process): void {
-    const record = placed(present(held.shift(), 'a held record'))
+    const record = this.#placed(present(held.shift(), 'a held record'))
     const { group, protocol } = this.subscription
     if (record !== null) this.#context.counter.process(group, record, protocol !== 'share')
   }
@@ -198,11 +197,11 @@ export class SandboxConsumer implements ClientApplication {
     client.subscribe({ kind: 'topics', topics: [topic] }, NO_HOOKS)
     return client
   }
-}
 
-/** Null for a record of a scenario's producer. */
-function placed(record: PolledRecord): PlacedRecord | null {
-  const { topic, partition, offset } = record
-  const id = idOf(record)
-  return id === null ? null : { topic, partition, offset, id }
+  /** Null for a record that is not counted, such as one of a scenario's source connector. */
+  #placed(record: PolledRecord): PlacedRecord | null {
+    const { topic, partition, offset } = record
+    const id = this.#context.counter.identify(topic, record)
+    return id === null ? null : { topic, partition, offset, id }
+  }
 }

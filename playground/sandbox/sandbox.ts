@@ -36,7 +36,7 @@ export class Sandbox {
   constructor(stage: Stage, options: CounterOptions = {}) {
     const { backend } = stage
     this.#backend = backend
-    this.counter = new RecordCounter(backend.cluster, options)
+    this.counter = new RecordCounter(backend, options)
     this.#faults = new SandboxFaults(backend)
     this.#connectors = new SandboxConnectors(stage, this.counter)
     const notify = (text: string, isError = false): void => {
@@ -149,8 +149,8 @@ export class Sandbox {
     if (cluster.nodes.filter(({ isBroker }) => isBroker).length >= SANDBOX_LIMITS.brokers) {
       throw new ConfigError(`The sandbox can have at most ${SANDBOX_LIMITS.brokers} brokers`)
     }
-    const { name } = cluster.addBroker()
-    const text = `${name} gets no replicas until you reassign a topic, or add a topic or a partition.`
+    const { nodeId } = cluster.addBroker()
+    const text = `Broker ${nodeId} gets no replicas until you reassign a topic, or add a topic or a partition.`
     this.#notice = { text, isError: false }
   }
 

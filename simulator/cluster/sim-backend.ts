@@ -53,6 +53,7 @@ export class SimBackend implements Backend {
   readonly schedule: FaultSchedule
   readonly #context: FaultContext
   readonly #actors = new Map<string, Actor>()
+  readonly #removed = new Set<string>()
   readonly #begun = new Set<string>()
   /** The active faults by their undo functions, oldest first. */
   readonly #undos = new Map<() => void, Fault>()
@@ -105,6 +106,10 @@ export class SimBackend implements Backend {
     return this.#context.plan
   }
 
+  get history(): History {
+    return this.#context.history
+  }
+
   /** The names of the clients that are fault targets. */
   get clients(): readonly string[] {
     return [...this.#actors.keys()]
@@ -142,9 +147,14 @@ export class SimBackend implements Backend {
   /** Ends a client's process and its faults. It is no longer a fault target. */
   removeClient(name: string): void {
     this.#actors.delete(name)
+    this.#removed.add(name)
     for (const { row, node } of this.activeFaults) if (node === name) this.undo(row)
     const machine = this.world.node(name)
     if (machine.isUp) machine.crash()
+  }
+
+  isRemoved(client: string): boolean {
+    return this.#removed.has(client)
   }
 
   clientPorts(name: string): NodePorts {

@@ -21,6 +21,7 @@ export class SimObserver {
   workers: () => readonly WorkerState[]
   /** Lets the stage's owner add what only it knows, such as the labels of its own faults. */
   amend: (frame: Frame) => Frame = (frame) => frame
+  readonly #backend: SimBackend
   readonly #nodes: SimNodes
   readonly #traffic: SimTraffic
   readonly #observer: PlanObserver
@@ -28,6 +29,7 @@ export class SimObserver {
   constructor(backend: SimBackend, feed: RunFeed) {
     const { cluster, world } = backend
     this.feed = feed
+    this.#backend = backend
     this.workers = () => planWorkers(backend)
     this.#observer = new PlanObserver(backend, feed, { get: (name) => nodeIdIn(cluster, name) })
     this.#nodes = new SimNodes(cluster, this.#observer)
@@ -44,7 +46,7 @@ export class SimObserver {
     const frame = this.#observer.buildFrame(this.#nodes.sample(), {
       cuts: this.#nodes.cuts(),
       workers: this.workers(),
-      clients: this.#traffic.clients(),
+      clients: this.#traffic.clients().filter(({ id }) => !this.#backend.isRemoved(id)),
       messages: this.#traffic.messages(),
     })
     return this.amend(frame)

@@ -23,18 +23,19 @@ export function MachineCard({ machine, detail, children }: MachineCardProps): JS
   const { name: target, process, cuts, error } = machine
   const [isOpen, setOpen] = useState(false)
   const { allows } = useSandbox()
+  const title = titleOf(machine)
   const isDown = process === 'killed' || process === 'stopped'
   const isPaused = process === 'paused'
   return (
     <li class="sandbox-card">
       <div class="card-head">
-        <strong>{target}</strong>
-        <ActButton action={{ kind: isDown ? 'start' : 'kill', target }} of={target}>
+        <strong>{title}</strong>
+        <ActButton action={{ kind: isDown ? 'start' : 'kill', target }} of={title}>
           {isDown ? 'Start' : 'Kill'}
         </ActButton>
         <ActButton
           action={{ kind: isPaused ? 'start' : 'pause', target }}
-          of={target}
+          of={title}
           isDisabled={isDown}
         >
           {isPaused ? 'Resume' : 'Pause'}
@@ -42,7 +43,7 @@ export function MachineCard({ machine, detail, children }: MachineCardProps): JS
         {allows('cut') && (
           <button
             type="button"
-            aria-label={`More: ${target}`}
+            aria-label={`More: ${title}`}
             aria-expanded={isOpen}
             onClick={() => setOpen(!isOpen)}
           >
@@ -50,7 +51,7 @@ export function MachineCard({ machine, detail, children }: MachineCardProps): JS
           </button>
         )}
       </div>
-      <p class="muted">
+      <p class="muted" hidden={detail === '' && process === 'running' && cuts.length === 0}>
         {process !== 'running' && <Badge tone={isPaused ? 'warn' : 'bad'}>{process}</Badge>}{' '}
         {cuts.length > 0 && <Badge tone="warn">cut off</Badge>} {detail}
       </p>
@@ -64,22 +65,23 @@ export function MachineCard({ machine, detail, children }: MachineCardProps): JS
 function MoreFaults({ machine }: { readonly machine: Machine }): JSX.Element {
   const { name: target, process, cuts } = machine
   const { nodes } = useSandbox().state
+  const title = titleOf(machine)
   const isRunning = process === 'running'
   const button = (
     kind: MachineAction | 'remove',
     text: string,
     isPossible: boolean,
   ): JSX.Element => (
-    <ActButton action={{ kind, target }} of={target} isDisabled={!isPossible}>
+    <ActButton action={{ kind, target }} of={title} isDisabled={!isPossible}>
       {text}
     </ActButton>
   )
   const isNode = 'id' in machine
   const peers = [
-    ...(isNode ? CUT_PEERS : ['all']),
+    ...(isNode ? CUT_PEERS : ['all']).map((name) => [name, name] as const),
     ...nodes
       .filter(({ name, isBroker }) => name !== target && (isNode || isBroker))
-      .map(({ name }) => name),
+      .map((node) => [node.name, titleOf(node).toLowerCase()] as const),
   ]
   return (
     <div class="more-faults">
@@ -90,19 +92,25 @@ function MoreFaults({ machine }: { readonly machine: Machine }): JSX.Element {
         {isNode && machine.isBroker && button('lose-responses', 'Lose responses', isRunning)}
         {'settings' in machine && button('remove', 'Remove', true)}
       </div>
-      <div class="buttons" role="group" aria-label={`Cut ${target} off from`}>
+      <div class="buttons" role="group" aria-label={`Cut ${title} off from`}>
         <span>Cut off from</span>
-        {peers.map((from) => (
+        {peers.map(([from, text]) => (
           <ActButton
             key={from}
             action={{ kind: 'cut', target, from }}
             isPressed={cuts.includes(from)}
           >
-            {from}
+            {text}
           </ActButton>
         ))}
         {button('heal', 'Heal', cuts.length > 0)}
       </div>
     </div>
   )
+}
+
+/** Nodes have the names that the views and the events give them. */
+function titleOf(machine: Machine): string {
+  if (!('id' in machine)) return machine.name
+  return `${machine.isBroker ? 'Broker' : 'Controller'} ${machine.id}`
 }

@@ -37,11 +37,11 @@ export function Brokers({
       <ul>
         {nodes.map((node) => {
           const { id, isBroker, isController } = node
-          const role = [isBroker && 'broker', isController && 'controller'].filter(Boolean)
-          const led = leads[id] === undefined ? '' : `, leads ${leads[id]}`
-          return (
-            <MachineCard key={id} machine={node} detail={`${role.join(' and ')} ${id}${led}`} />
-          )
+          const roles = [
+            isBroker && isController && 'also a controller',
+            isBroker && `leads ${leads[id] ?? 'no partition'}`,
+          ]
+          return <MachineCard key={id} machine={node} detail={roles.filter(Boolean).join(', ')} />
         })}
       </ul>
       <div class="buttons">
@@ -236,7 +236,7 @@ export function ScenarioClients(): JSX.Element {
   return (
     <ul>
       {useClients('other').map((client) => (
-        <MachineCard key={client.name} machine={client} detail="a client of the scenario" />
+        <MachineCard key={client.name} machine={client} detail="" />
       ))}
     </ul>
   )

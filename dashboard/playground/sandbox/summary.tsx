@@ -49,7 +49,6 @@ export function ChallengeHelp({ challenge }: { readonly challenge: ChallengeStat
 
 export function Counter({ state }: { readonly state: SandboxState }): JSX.Element {
   const { acknowledged, lost, duplicated, failed } = state.counts
-  const isScenario = state.clients.some(({ role }) => role === 'other')
   return (
     <>
       <dl class="counter" aria-label="Records">
@@ -62,7 +61,6 @@ export function Counter({ state }: { readonly state: SandboxState }): JSX.Elemen
           title="Extra copies in the leader's log"
         />
       </dl>
-      {isScenario && <p class="muted">Only the records of producers that you add are counted.</p>}
       {failed > 0 && <p class="problem">{formatCount(failed, 'send')} failed.</p>}
       {state.groups.length > 0 && (
         <table class="group-counts">

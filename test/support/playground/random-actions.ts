@@ -9,9 +9,14 @@ import {
 import type { SimRandom } from '../../../src/sim/sim-random.ts'
 
 /** Returns an action that is valid, but may not be possible. Only `isHarsh` risks committed records. */
-export function randomAction(state: SandboxState, random: SimRandom, isHarsh: boolean): SandboxAction {
+export function randomAction(
+  state: SandboxState,
+  random: SimRandom,
+  isHarsh: boolean,
+): SandboxAction {
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)]!
-  const nameOf = (items: readonly { name: string }[]): string => items.length === 0 ? 'none' : pick(items).name
+  const nameOf = (items: readonly { name: string }[]): string =>
+    items.length === 0 ? 'none' : pick(items).name
   const set = (role: string, table: Readonly<Record<string, readonly string[]>>): SandboxAction => {
     const [name, values] = pick(Object.entries(table))
     const target = nameOf(state.clients.filter((client) => client.role === role))

@@ -82,16 +82,23 @@ export async function performAction(page: Page, action: SandboxAction): Promise<
     case 'cut':
       await show(sectionOf(action.target))
       await expand(panel, action.target)
-      return press(group(panel, `Cut ${action.target} off from`), action.from)
+      return press(
+        group(panel, `Cut ${titleOf(action.target)} off from`),
+        titleOf(action.from).toLowerCase(),
+      )
     default:
       await show(sectionOf(action.target))
       if (!['kill', 'pause', 'start'].includes(action.kind)) await expand(panel, action.target)
-      return press(panel, new RegExp(`^${VERBS[action.kind]}: ${action.target}$`))
+      return press(panel, new RegExp(`^${VERBS[action.kind]}: ${titleOf(action.target)}$`))
   }
 }
 
 function sectionOf(target: string): string {
   return SECTIONS.find(([pattern]) => pattern.test(target))?.[1] ?? 'Scenario'
+}
+
+function titleOf(target: string): string {
+  return target.replace(/^[bn](\d)$/, 'Broker $1').replace(/^c(\d)$/, 'Controller 10$1')
 }
 
 function group(panel: Locator, name: string): Locator {
@@ -103,7 +110,11 @@ function press(scope: Locator, name: string | RegExp): Promise<void> {
 }
 
 async function expand(panel: Locator, target: string): Promise<void> {
-  const more = panel.getByRole('button', { name: `More: ${target}`, exact: true, expanded: false })
+  const more = panel.getByRole('button', {
+    name: `More: ${titleOf(target)}`,
+    exact: true,
+    expanded: false,
+  })
   if ((await more.count()) > 0) await more.click()
 }
 

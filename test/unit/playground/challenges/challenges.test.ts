@@ -19,10 +19,11 @@ type Name = keyof typeof SOLUTIONS
 
 const SEEDS = Array.from({ length: Number(process.env['CHALLENGE_SEEDS'] ?? 3) }, (_, at) => at + 1)
 const EVIDENCE: Readonly<Record<Name, RegExp>> = {
-  'lose-a-record': /^Missing: \d+ of \d+ acknowledged records\. record-\d+ was acknowledged at offset/,
+  'lose-a-record':
+    /^Missing: \d+ of \d+ acknowledged records\. Record #\d+ was acknowledged at offset/,
   'write-a-duplicate': /^Duplicated: .* is at offsets \d+ and \d+ of orders-0\.$/,
-  'skip-a-record': /^delivery-semantics \(G6\): record-\d+ .* was never delivered to billing/,
-  'defeat-acks-all': /^acknowledged-writes-survive \(D1\): record-\d+ was acknowledged at offset/,
+  'skip-a-record': /^delivery-semantics \(G6\): #\d+ .* was never delivered to billing/,
+  'defeat-acks-all': /^acknowledged-writes-survive \(D1\): #\d+ was acknowledged at offset/,
   'survive-the-faults': /^Each of the test's \d{3} records is in the log exactly once\.$/,
 }
 
@@ -88,7 +89,12 @@ const WRONG: readonly (readonly [
     ],
   ],
   ['defeat-acks-all', 'a clean election', withoutFirst('defeat-acks-all')],
-  ['defeat-acks-all', 'a loss with acks=1', SOLUTIONS['lose-a-record'], ({ counts }) => counts.lost],
+  [
+    'defeat-acks-all',
+    'a loss with acks=1',
+    SOLUTIONS['lose-a-record'],
+    ({ counts }) => counts.lost,
+  ],
 ]
 
 const start = (name: string, seed: number) => SandboxDriver.start(challengeFactory(name, seed)())

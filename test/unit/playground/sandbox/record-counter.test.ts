@@ -29,7 +29,10 @@ const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, index) => F
 const CLEAN = { lost: 0, duplicated: 0 }
 
 /** One partition, which b1 leads. */
-function startSingle(configs: Record<string, string> = {}, start: SandboxStart = {}): Promise<Driver> {
+function startSingle(
+  configs: Record<string, string> = {},
+  start: SandboxStart = {},
+): Promise<Driver> {
   const topic = { name: 'orders', replicas: [[1, 2, 3]], configs }
   return SandboxDriver.start(new SandboxActivity(1, { topic, ...start }))
 }
@@ -132,71 +135,79 @@ describe('the record counter', () => {
     expect(driver.state.counts).toMatchObject(CLEAN)
   })
 
-  it.each(SEEDS)('agrees with a full read after random actions, seed %i', async (seed) => {
-    const isHarsh = seed % 2 === 0
-    const records = new AllRecords()
-    const driver = await SandboxDriver.start(
-      new SandboxActivity(seed, {
-        listener: records,
-        producer: { rate: '5', 'enable.idempotence': 'false', acks: seed % 4 < 2 ? '1' : 'all' },
-        consumer: seed % 3 === 0 ? {} : { commit: 'before', processing: '100' },
-      }),
-    )
-    if (isHarsh) driver.act(setTopic('unclean.leader.election.enable', 'true'))
-    const random = driver.world.random('test')
-    for (let step = 1; step <= 50; step += 1) {
-      if (step % 17 === 0) driver.act({ kind: 'repair' })
-      attempt(driver, randomAction(driver.state, random, isHarsh))
-      await driver.run(random.below(1500))
-    }
-    const isDurable = !(await settle(driver)) && !isHarsh
-    const { counts, groups, topics } = driver.state
-    const logs: LeaderRecord[][][] = []
-    for (const topic of topics) logs.push(await readAll(driver, topic))
-    const log = logs.flat(2)
-    const acknowledged = unique(records.acknowledged)
-    const by = ({ id }: PlacedRecord): number => id
-    expect(counts).toMatchObject({
-      acknowledged: acknowledged.length,
-      lost: compareRecords(acknowledged, log, { by }).missing.length,
-      duplicated: compareRecords(unique(log), log, { by }).duplicated.length,
-    })
-
-    const evidence = topics.map(({ name }, index): Evidence => {
-      const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
-        [...all].filter(({ topic }) => topic === name)
-      return {
-        backend: driver.activity.stage.backend,
-        topic: name,
-        acknowledged: ofTopic(records.acknowledged),
-        delivered: new Map([...records.deliveries].map(([group, all]) => [group, ofTopic(all)])),
-        logs: logs[index]!,
+  it.each(SEEDS)(
+    'agrees with a full read after random actions, seed %i',
+    async (seed) => {
+      const isHarsh = seed % 2 === 0
+      const records = new AllRecords()
+      const driver = await SandboxDriver.start(
+        new SandboxActivity(seed, {
+          listener: records,
+          producer: { rate: '5', 'enable.idempotence': 'false', acks: seed % 4 < 2 ? '1' : 'all' },
+          consumer: seed % 3 === 0 ? {} : { commit: 'before', processing: '100' },
+        }),
+      )
+      if (isHarsh) driver.act(setTopic('unclean.leader.election.enable', 'true'))
+      const random = driver.world.random('test')
+      for (let step = 1; step <= 50; step += 1) {
+        if (step % 17 === 0) driver.act({ kind: 'repair' })
+        attempt(driver, randomAction(driver.state, random, isHarsh))
+        await driver.run(random.below(1500))
       }
-    })
-    const isViolated = (rule: typeof durability): boolean =>
-      evidence.some((each) => violationOf(rule, each) !== null)
-    const lostWithAll = compareRecords(unique(records.acknowledged.filter(isWithAll)), log, { by })
-    if (lostWithAll.missing.length > 0) expect(isViolated(durability)).toBe(true)
-    // The rules identify a record by its offset, so a surviving duplicate does not satisfy them.
-    if (isDurable) expect(isViolated(durability)).toBe(false)
-
-    for (const { group, processed, repeated, skipped } of groups) {
-      const deliveries = records.deliveries.get(group)
-      if (deliveries === undefined) continue
-      const once = unique(deliveries)
-      expect({ processed, repeated }).toEqual({
-        processed: once.length,
-        repeated: deliveries.length - once.length,
+      const isDurable = !(await settle(driver)) && !isHarsh
+      const { counts, groups, topics } = driver.state
+      const logs: LeaderRecord[][][] = []
+      for (const topic of topics) logs.push(await readAll(driver, topic))
+      const log = logs.flat(2)
+      const acknowledged = unique(records.acknowledged)
+      const by = ({ id }: PlacedRecord): number => id
+      expect(counts).toMatchObject({
+        acknowledged: acknowledged.length,
+        lost: compareRecords(acknowledged, log, { by }).missing.length,
+        duplicated: compareRecords(unique(log), log, { by }).duplicated.length,
       })
-      const passed = unique(logs.flat().flatMap((each) => passedIn(each, deliveries)))
-      // A record that the group skipped still counts if a later leader does not have it.
-      const gone = driver.activity.sandbox.counter.ledger.lastId - unique([...log, ...once]).length
-      expect(skipped).toBeGreaterThanOrEqual(passed.length)
-      expect(skipped).toBeLessThanOrEqual(passed.length + (isDurable ? 0 : gone))
-      if (isDurable && skipped > 0) expect(isViolated(groupDelivery)).toBe(true)
-    }
-    if (process.env['SANDBOX_SEEDS'] !== undefined) console.log(seed, JSON.stringify({ counts, groups })) //DEBUG
-  }, 120_000)
+
+      const evidence = topics.map(({ name }, index): Evidence => {
+        const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
+          [...all].filter(({ topic }) => topic === name)
+        return {
+          backend: driver.activity.stage.backend,
+          topic: name,
+          acknowledged: ofTopic(records.acknowledged),
+          delivered: new Map([...records.deliveries].map(([group, all]) => [group, ofTopic(all)])),
+          logs: logs[index]!,
+        }
+      })
+      const isViolated = (rule: typeof durability): boolean =>
+        evidence.some((each) => violationOf(rule, each) !== null)
+      const lostWithAll = compareRecords(unique(records.acknowledged.filter(isWithAll)), log, {
+        by,
+      })
+      if (lostWithAll.missing.length > 0) expect(isViolated(durability)).toBe(true)
+      // The rules identify a record by its offset, so a surviving duplicate does not satisfy them.
+      if (isDurable) expect(isViolated(durability)).toBe(false)
+
+      for (const { group, processed, repeated, skipped } of groups) {
+        const deliveries = records.deliveries.get(group)
+        if (deliveries === undefined) continue
+        const once = unique(deliveries)
+        expect({ processed, repeated }).toEqual({
+          processed: once.length,
+          repeated: deliveries.length - once.length,
+        })
+        const passed = unique(logs.flat().flatMap((each) => passedIn(each, deliveries)))
+        // A record that the group skipped still counts if a later leader does not have it.
+        const gone =
+          driver.activity.sandbox.counter.ledger.lastId - unique([...log, ...once]).length
+        expect(skipped).toBeGreaterThanOrEqual(passed.length)
+        expect(skipped).toBeLessThanOrEqual(passed.length + (isDurable ? 0 : gone))
+        if (isDurable && skipped > 0) expect(isViolated(groupDelivery)).toBe(true)
+      }
+      if (process.env['SANDBOX_SEEDS'] !== undefined)
+        console.log(seed, JSON.stringify({ counts, groups })) //DEBUG
+    },
+    120_000,
+  )
 })
 
 class AllRecords extends ClientRecords {
@@ -271,7 +282,10 @@ async function readAll(
 }
 
 /** The unprocessed records of a partition's log that come before a processed one. */
-function passedIn(log: readonly LeaderRecord[], deliveries: readonly PlacedRecord[]): PlacedRecord[] {
+function passedIn(
+  log: readonly LeaderRecord[],
+  deliveries: readonly PlacedRecord[],
+): PlacedRecord[] {
   const ids = new Set(deliveries.map(({ id }) => id))
   const places = new Set(deliveries.map(({ id, offset }) => `${id}@${offset}`))
   const last = log.findLastIndex(({ id, offset }) => places.has(`${id}@${offset}`))

@@ -98,7 +98,9 @@ describe('the sandbox', { timeout: 60_000 }, () => {
       /^The request to create topic wide failed: .*only 3 .* \(INVALID_REPLICATION_FACTOR\)\.$/,
     )
     driver.act(setTopic('min.insync.replicas', '3'), { kind: 'stop', target: 'b3' })
-    await driver.until((state) => named(state, 'producer-1')!.error?.includes('NOT_ENOUGH') === true)
+    await driver.until(
+      (state) => named(state, 'producer-1')!.error?.includes('NOT_ENOUGH') === true,
+    )
     expect(named(driver.state, 'b3')!.process).toBe('stopped')
     driver.act({ kind: 'start', target: 'b3' })
     await driver.until((state) => named(state, 'producer-1')!.error === null)
