@@ -27,7 +27,7 @@ export class ClientRecords implements RecordListener {
 
   onProcessed(group: string, record: PlacedRecord): void {
     const records = this.processed.get(group) ?? new Map<string, PlacedRecord>()
-    records.set(`${record.topic}-${record.partition}@${record.offset}`, record)
+    records.set(`${record.id}@${record.offset}`, record)
     this.processed.set(group, records)
   }
 }
@@ -86,34 +86,41 @@ export function violationOf(rule: HistoryRule, evidence: Evidence): string | nul
   return first === undefined ? null : `${invariantLabel(rule.invariant)}: ${first.message}.`
 }
 
+/** The rules identify a record by its offset, so here any copy of a record stands for the others. */
 function historyOf({ topic, acknowledged, delivered, logs }: Evidence): History {
   const history = new History(() => 0)
-  for (const { partition, offset, id, acks } of acknowledged) {
+  const copies = new Map(logs.flat().map((record) => [record.id, record]))
+  for (const { id, acks, ...place } of acknowledged) {
+    const { partition, offset } = copies.get(id) ?? place
     const session = { idempotent: false, producerId: -1, producerEpoch: -1 }
     const value = recordName(id)
     const send = { op: 'send', topic, partition, value, key: null, acks, ...session } as const
     history.end(history.invoke('producer', send), 'producer', 'ok', { ...send, offset })
   }
   for (const [group, records] of delivered) {
-    for (const record of records) {
-      history.note(`${group}-1`, pollOf('group', record, record.offset, [record]))
+    const ids = new Set(records.map(({ id }) => id))
+    const places = new Set(records.map(({ id, offset }) => `${id}@${offset}`))
+    for (const [partition, log] of logs.entries()) {
+      const end = log.findLastIndex(({ id, offset }) => places.has(`${id}@${offset}`)) + 1
+      const seen = log.slice(0, end).filter(({ id }) => ids.has(id))
+      history.note(`${group}-1`, pollOf('group', topic, partition, seen))
     }
   }
   for (const [partition, records] of logs.entries()) {
-    history.note('final', pollOf('final', { topic, partition }, 0, records))
+    history.note('final', pollOf('final', topic, partition, records))
   }
   return history
 }
 
 function pollOf(
   purpose: PollOperation['purpose'],
-  { topic, partition }: Pick<PlacedRecord, 'topic' | 'partition'>,
-  position: number,
+  topic: string,
+  partition: number,
   placed: readonly PlacedRecord[],
 ): PollOperation {
   const records = placed.map(({ offset, id }) => ({ offset, value: recordName(id), key: null }))
   const isolation = 'read_uncommitted'
-  return { op: 'poll', topic, partition, position, isolation, isFirst: true, purpose, records }
+  return { op: 'poll', topic, partition, position: 0, isolation, isFirst: true, purpose, records }
 }
 
 function groupPlan(group: string, topic: string): GroupPlan {

@@ -121,7 +121,7 @@ describe('a challenge', { timeout: 120_000 }, () => {
     })
   })
 
-  it.each(WRONG)('%s is not solved by %s', async (name, _attempt, actions, moved = () => 1) => {
+  it.for(WRONG)('%s is not solved by %s', async ([name, , actions, moved = () => 1]) => {
     const driver = await start(name, 1)
     await driver.play(actions)
     await driver.run(15_000)

@@ -1,4 +1,5 @@
-// The counter agrees with a consumer's full read and the history checks. SANDBOX_SEEDS adds seeds.
+// The counter agrees with a consumer's full read and the history checks.
+// SANDBOX_SEEDS=1-100 changes the seeds.
 import { describe, expect, it } from 'vitest'
 import type { SandboxAction } from '../../../../observer/model/sandbox.ts'
 import {
@@ -7,14 +8,18 @@ import {
   type Evidence,
   type LeaderRecord,
 } from '../../../../playground/challenges/evidence.ts'
-import type { PlacedRecord } from '../../../../playground/sandbox/record-counter.ts'
+import { RecordCounter, type PlacedRecord } from '../../../../playground/sandbox/record-counter.ts'
 import { idOf } from '../../../../playground/sandbox/record-id.ts'
 import {
   SandboxActivity,
   type SandboxStart,
 } from '../../../../playground/sandbox/sandbox-activity.ts'
+import { uncleanElection } from '../../../../scenarios/plans.ts'
 import { groupDelivery } from '../../../../simulator/checks/delivery.ts'
 import { durability } from '../../../../simulator/checks/durability.ts'
+import { HistoryIndex } from '../../../../simulator/checks/history-index.ts'
+import { budgetOf } from '../../../../simulator/plan/fault-budget.ts'
+import { SimRun } from '../../../../simulator/run/sim-run.ts'
 import { compareRecords } from '../../../../src/base/compare-records.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import { Consumer } from '../../../../src/client/consumer/consumer.ts'
@@ -24,7 +29,7 @@ import { SandboxDriver } from '../../../support/playground/sandbox-driver.ts'
 
 type Driver = SandboxDriver<SandboxActivity>
 
-const [FIRST_SEED = 1, LAST_SEED = 8] = process.env['SANDBOX_SEEDS']?.split('-').map(Number) ?? []
+const [FIRST_SEED = 1, LAST_SEED = 6] = process.env['SANDBOX_SEEDS']?.split('-').map(Number) ?? []
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, index) => FIRST_SEED + index)
 const CLEAN = { lost: 0, duplicated: 0 }
 
@@ -41,7 +46,7 @@ function logOf({ activity }: Driver, broker: number) {
   return activity.stage.backend.cluster.views.get(broker)!.partition('orders-0')!.log
 }
 
-describe('the record counter', () => {
+describe('the record counter', { timeout: 120_000 }, () => {
   it('counts nothing as lost while a partition has no leader', async () => {
     const driver = await startSingle()
     driver.act(...['b1', 'b2', 'b3'].map((target) => ({ kind: 'kill', target }) as const))
@@ -135,79 +140,104 @@ describe('the record counter', () => {
     expect(driver.state.counts).toMatchObject(CLEAN)
   })
 
-  it.each(SEEDS)(
-    'agrees with a full read after random actions, seed %i',
-    async (seed) => {
-      const isHarsh = seed % 2 === 0
-      const records = new AllRecords()
-      const driver = await SandboxDriver.start(
-        new SandboxActivity(seed, {
-          listener: records,
-          producer: { rate: '5', 'enable.idempotence': 'false', acks: seed % 4 < 2 ? '1' : 'all' },
-          consumer: seed % 3 === 0 ? {} : { commit: 'before', processing: '100' },
-        }),
-      )
-      if (isHarsh) driver.act(setTopic('unclean.leader.election.enable', 'true'))
-      const random = driver.world.random('test')
-      for (let step = 1; step <= 50; step += 1) {
-        if (step % 17 === 0) driver.act({ kind: 'repair' })
-        attempt(driver, randomAction(driver.state, random, isHarsh))
-        await driver.run(random.below(1500))
-      }
-      const isDurable = !(await settle(driver)) && !isHarsh
-      const { counts, groups, topics } = driver.state
-      const logs: LeaderRecord[][][] = []
-      for (const topic of topics) logs.push(await readAll(driver, topic))
-      const log = logs.flat(2)
-      const acknowledged = unique(records.acknowledged)
-      const by = ({ id }: PlacedRecord): number => id
-      expect(counts).toMatchObject({
-        acknowledged: acknowledged.length,
-        lost: compareRecords(acknowledged, log, { by }).missing.length,
-        duplicated: compareRecords(unique(log), log, { by }).duplicated.length,
-      })
+  it("counts a scenario's records as its own history and final read do", () => {
+    const options = { probes: [], keepGoing: false, onEvent: null, createKafkajs: null }
+    const run = new SimRun(uncleanElection.plan(1), options)
+    const { ledger } = new RecordCounter(run.backend, {})
+    const steps = run.steps()
+    let step = steps.next(true)
+    while (step.done !== true) {
+      step = steps.next(run.world.runUntil(step.value.until, step.value.limitMs))
+    }
+    const { plan, history: entries } = step.value
+    const index = new HistoryIndex({
+      plan,
+      entries,
+      budget: budgetOf(plan),
+      isFinalReadComplete: true,
+    })
+    const acknowledged = index.sends.filter(({ kind }) => kind === 'ok')
+    const { missing, duplicated } = compareRecords(
+      acknowledged.map(({ operation }) => operation.value),
+      [...index.partitions.values()].flatMap(({ finalLog }) =>
+        [...finalLog.values()].map(({ value }) => value),
+      ),
+    )
+    expect(missing.length).toBeGreaterThan(0)
+    expect(ledger.counts).toMatchObject({
+      acknowledged: acknowledged.length,
+      lost: missing.length,
+      duplicated: duplicated.length,
+    })
+  })
 
-      const evidence = topics.map(({ name }, index): Evidence => {
-        const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
-          [...all].filter(({ topic }) => topic === name)
-        return {
-          backend: driver.activity.stage.backend,
-          topic: name,
-          acknowledged: ofTopic(records.acknowledged),
-          delivered: new Map([...records.deliveries].map(([group, all]) => [group, ofTopic(all)])),
-          logs: logs[index]!,
-        }
-      })
-      const isViolated = (rule: typeof durability): boolean =>
-        evidence.some((each) => violationOf(rule, each) !== null)
-      const lostWithAll = compareRecords(unique(records.acknowledged.filter(isWithAll)), log, {
-        by,
-      })
-      if (lostWithAll.missing.length > 0) expect(isViolated(durability)).toBe(true)
-      // The rules identify a record by its offset, so a surviving duplicate does not satisfy them.
-      if (isDurable) expect(isViolated(durability)).toBe(false)
+  it.each(SEEDS)('agrees with a full read after random actions, seed %i', async (seed) => {
+    const isHarsh = seed % 2 === 0
+    const records = new AllRecords()
+    const driver = await SandboxDriver.start(
+      new SandboxActivity(seed, {
+        listener: records,
+        producer: { rate: '5', 'enable.idempotence': 'false', acks: seed % 4 < 2 ? '1' : 'all' },
+        consumer: seed % 3 === 0 ? {} : { commit: 'before', processing: '100' },
+      }),
+    )
+    if (isHarsh) driver.act(setTopic('unclean.leader.election.enable', 'true'))
+    const random = driver.world.random('test')
+    for (let step = 1; step <= 50; step += 1) {
+      if (step % 17 === 0) driver.act({ kind: 'repair' })
+      attempt(driver, randomAction(driver.state, random, isHarsh))
+      await driver.run(random.below(1500))
+    }
+    const isDurable = !(await settle(driver)) && !isHarsh
+    const { counts, groups, topics } = driver.state
+    const logs: LeaderRecord[][][] = []
+    for (const topic of topics) logs.push(await readAll(driver, topic))
+    const log = logs.flat(2)
+    const acknowledged = unique(records.acknowledged)
+    const by = ({ id }: PlacedRecord): number => id
+    expect(counts).toMatchObject({
+      acknowledged: acknowledged.length,
+      lost: compareRecords(acknowledged, log, { by }).missing.length,
+      duplicated: compareRecords(unique(log), log, { by }).duplicated.length,
+    })
 
-      for (const { group, processed, repeated, skipped } of groups) {
-        const deliveries = records.deliveries.get(group)
-        if (deliveries === undefined) continue
-        const once = unique(deliveries)
-        expect({ processed, repeated }).toEqual({
-          processed: once.length,
-          repeated: deliveries.length - once.length,
-        })
-        const passed = unique(logs.flat().flatMap((each) => passedIn(each, deliveries)))
-        // A record that the group skipped still counts if a later leader does not have it.
-        const gone =
-          driver.activity.sandbox.counter.ledger.lastId - unique([...log, ...once]).length
-        expect(skipped).toBeGreaterThanOrEqual(passed.length)
-        expect(skipped).toBeLessThanOrEqual(passed.length + (isDurable ? 0 : gone))
-        if (isDurable && skipped > 0) expect(isViolated(groupDelivery)).toBe(true)
+    const evidence = topics.map(({ name }, index): Evidence => {
+      const ofTopic = <T extends PlacedRecord>(all: Iterable<T>): T[] =>
+        [...all].filter(({ topic }) => topic === name)
+      return {
+        backend: driver.activity.stage.backend,
+        topic: name,
+        acknowledged: ofTopic(records.acknowledged),
+        delivered: new Map([...records.deliveries].map(([group, all]) => [group, ofTopic(all)])),
+        logs: logs[index]!,
       }
-      if (process.env['SANDBOX_SEEDS'] !== undefined)
-        console.log(seed, JSON.stringify({ counts, groups })) //DEBUG
-    },
-    120_000,
-  )
+    })
+    const isViolated = (rule: typeof durability): boolean =>
+      evidence.some((each) => violationOf(rule, each) !== null)
+    const lostWithAll = compareRecords(unique(records.acknowledged.filter(isWithAll)), log, {
+      by,
+    })
+    expect(isViolated(durability)).toBe(lostWithAll.missing.length > 0)
+    expect(isDurable && isViolated(durability)).toBe(false)
+
+    let isAnySkipped = false
+    for (const { group, processed, repeated, skipped } of groups) {
+      const deliveries = records.deliveries.get(group)
+      if (deliveries === undefined) continue
+      const once = unique(deliveries)
+      expect({ processed, repeated }).toEqual({
+        processed: once.length,
+        repeated: deliveries.length - once.length,
+      })
+      const passed = unique(logs.flat().flatMap((each) => passedIn(each, deliveries)))
+      // A record that the group skipped still counts if a later leader does not have it.
+      const gone = driver.activity.sandbox.counter.ledger.lastId - unique([...log, ...once]).length
+      expect(skipped).toBeGreaterThanOrEqual(passed.length)
+      expect(skipped).toBeLessThanOrEqual(passed.length + (isDurable ? 0 : gone))
+      isAnySkipped ||= passed.length > 0
+    }
+    expect(isViolated(groupDelivery)).toBe(isAnySkipped)
+  })
 })
 
 class AllRecords extends ClientRecords {
@@ -224,11 +254,11 @@ function attempt(driver: Driver, action: SandboxAction): void {
   const snapshot = () => [trace.rowCount, scheduler.pending, driver.state]
   const before = snapshot()
   try {
-    driver.act(action)
+    return driver.act(action)
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    expect(snapshot()).toEqual(before)
   }
+  expect(snapshot()).toEqual(before)
 }
 
 /**

@@ -43,7 +43,12 @@ describe('the sandbox', { timeout: 60_000 }, () => {
     await driver.until(({ topics }) => topics[0]!.partitions === 4)
     driver.act({ kind: 'reassign', topic: 'orders' })
     const first = () => frame().partitions.find(({ id }) => id === 'orders-0')!
-    await driver.until(() => first().isr.toSorted().join() === '2,3,4')
+    await driver.until(
+      () =>
+        first()
+          .isr.toSorted((a, b) => a - b)
+          .join() === '2,3,4',
+    )
     driver.act({ kind: 'elect-preferred' })
     await driver.until(() => first().leader === 4)
     expect(driver.state.topics[0]).toMatchObject({ replicas: 3 })
@@ -183,8 +188,7 @@ describe('the sandbox', { timeout: 60_000 }, () => {
       return peaks
     }
     const [early, late] = [await peakBytes(3), await peakBytes(3)]
-    for (const name of ['orders', '__consumer_offsets', '__cluster_metadata']) {
-      expect(late.get(name), name).toBeLessThan(1.25 * early.get(name)!)
-    }
+    const logs = ['orders', '__consumer_offsets', '__cluster_metadata']
+    expect(logs.filter((name) => late.get(name)! < 1.25 * early.get(name)!)).toEqual(logs)
   })
 })
