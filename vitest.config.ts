@@ -44,7 +44,7 @@ const DEFAULT_PROJECTS = [
 ]
 
 // Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
-const PROGRAMS = ['programs', 'lesson-variants'].map((name) => `test/sim/catalogue/${name}.test.ts`)
+const PROGRAMS = ['programs', 'live-lessons'].map((name) => `test/sim/catalogue/${name}.test.ts`)
 const CATALOGUE = [
   project('simulated', ['test/sim/catalogue/*.test.ts'], {
     ...COMPUTING,

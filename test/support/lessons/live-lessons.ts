@@ -49,12 +49,12 @@ function textsOf({ exhibits, rounds }: RecordedRun) {
     rounds: rounds.map(({ steps, facts, ...texts }) => ({
       ...texts,
       notes: steps.flatMap(([, , ...notes]) => notes),
-      // The intermediate counts of a window, and the number of commits, depend on timing.
+      // The intermediate counts, the last click's window and the commits depend on timing.
       facts: exhibits[0]?.view === 'windows' ? facts.map(withoutCounts) : facts,
     })),
   }
 }
 
 function withoutCounts(fact: string) {
-  return fact.replace(/: (\d+, )+/, ': ').replace(/\d+ records? after \d+ commits?/, '')
+  return fact.replace(/\d+–\d+ s: (\d+, )*/, '').replace(/\d+ records? after \d+ commits?/, '')
 }
