@@ -1,6 +1,7 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { OWN_CLIENT_ID, workerScope, type ClusterSource } from '../../fixture/internal.ts'
 import type { Exhibit } from '../../observer/model/exhibit.ts'
+import type { Frame, ProcessState } from '../../observer/model/frame.ts'
 import type { Endpoint } from '../../observer/model/traffic.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import type { EventKind } from '../../src/ports/events.ts'
@@ -35,6 +36,7 @@ export class FixtureHost implements LessonHost {
   readonly #isAboutControllers: boolean
   readonly #abort = new AbortController()
   readonly #changes = new Set<Promise<unknown>>()
+  readonly #exits = new Map<string, ProcessState>()
   readonly #owned: Promise<Stoppable>[] = []
 
   constructor(k: Cluster, source: ClusterSource, { controllers = 1 }: LessonCluster = {}) {
@@ -79,7 +81,25 @@ export class FixtureHost implements LessonHost {
   }
 
   startProcess(name: string): HostProcess {
-    return processOf(this.k, name)
+    const started = processOf(this.k, name)
+    this.#exits.delete(name)
+    const end: HostProcess['end'] = (how) => {
+      started.end(how)
+      if (this.signal.aborted) return
+      this.#exits.set(name, how)
+      if (how !== 'killed') return
+      this.#source.feed.note(this.#source.nowMs(), 'fault', ['problem', `${name} was killed`])
+    }
+    return { ...started, end }
+  }
+
+  /** Adds what the brokers cannot know: the lesson's exhibits, and how its processes have ended. */
+  amend(frame: Frame): Frame {
+    const clients = frame.clients.map((client) => ({
+      ...client,
+      process: this.#exits.get(client.id) ?? client.process,
+    }))
+    return { ...frame, clients, exhibits: this.exhibits() }
   }
 
   state(): Promise<ClusterState> {

@@ -1,7 +1,7 @@
 import { shorten } from '../../observer/event-feed.ts'
 import type { FaultState } from '../../observer/model/frame.ts'
 import type { LessonProgress, LessonState } from '../../observer/model/lesson-state.ts'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { ConfigError, hasErrorCode, messageOf } from '../../src/base/errors.ts'
 import { LessonEnvironment } from '../api/environment.ts'
 import type { LessonHost } from '../api/host.ts'
 import { prepareLesson, type Lesson, type PreparedRound } from '../api/lesson.ts'
@@ -25,7 +25,7 @@ export interface Venue {
   ): Promise<T>
   /** The active faults, whether the lesson or the student has caused them. */
   faults(): readonly FaultState[]
-  /** Called once, after the environment is closed. */
+  /** Called once, when the attempt ends. */
   close(): void
 }
 
@@ -129,13 +129,20 @@ export class LessonRunner {
     if (attempt !== null) this.#ask(attempt, attempt.progress.round?.number ?? 0)
   }
 
+  /** Fails the current lesson with an error that its code has left unhandled. */
+  fail(error: unknown): void {
+    // An abandoned lesson's pending calls reject with this code.
+    if (this.#attempt === null || hasErrorCode(error, 'LESSON_ENDED')) return
+    this.#fail(this.#attempt, error)
+  }
+
   /** Ends the current lesson, kills its clients and removes its faults. */
   close(): void {
     const attempt = this.#attempt
     if (attempt === null || attempt.isClosed) return
     attempt.isClosed = true
-    attempt.env.close()
     attempt.venue.close()
+    attempt.env.close()
   }
 
   #attemptAt(step: number, phase: LessonProgress['phase']): Attempt | null {
@@ -169,16 +176,21 @@ export class LessonRunner {
     this.#update(attempt, { phase: 'observed', waitingFor: null, result })
   }
 
-  /** Never rejects. A failure ends the attempt, and leaves the nodes as they are for inspection. */
+  /** Never rejects. */
   async #run(attempt: Attempt, timeoutMs: number, work: () => Promise<void>): Promise<void> {
     try {
       await attempt.env.run(work, timeoutMs)
     } catch (error) {
-      if (attempt.isClosed) return
-      const message = describeFailure(error, attempt)
-      this.#update(attempt, { phase: 'failed', waitingFor: null, error: message })
-      this.close()
+      this.#fail(attempt, error)
     }
+  }
+
+  /** Ends the attempt, and leaves the nodes as they are for inspection. */
+  #fail(attempt: Attempt, error: unknown): void {
+    if (attempt.isClosed) return
+    const message = describeFailure(error, attempt)
+    this.#update(attempt, { phase: 'failed', waitingFor: null, result: null, error: message })
+    this.close()
   }
 
   #update(attempt: Attempt, change: Partial<LessonProgress>): void {

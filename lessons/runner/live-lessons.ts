@@ -39,6 +39,11 @@ export class LiveLessons {
     return this.#host?.exhibits() ?? []
   }
 
+  /** Adds the current lesson's part to a frame of the cluster. */
+  amend(frame: Frame): Frame {
+    return this.#host?.amend(frame) ?? frame
+  }
+
   #createVenue({ cluster }: Lesson): Venue {
     const host = new FixtureHost(this.#k, this.#source, cluster)
     this.#host = host
@@ -60,6 +65,9 @@ export class LiveLessons {
     const cleanup = this.#cleanup.then(async () => {
       const ended = [...this.#ended]
       await cleanUp(next.k, ended)
+      // A client that is still running returns to the picture with its next request.
+      const { messages } = this.#source
+      await Promise.all(messages.clients().map(({ id }) => messages.forget(id)))
       for (const host of ended) this.#ended.delete(host)
     })
     const limit = pause(CLEANUP_LIMIT_MS, undefined, { ref: false })
@@ -68,12 +76,7 @@ export class LiveLessons {
   }
 
   #record<T>(host: FixtureHost, action: () => Promise<T>): Promise<T> {
-    const frame = async (): Promise<Frame> => ({
-      ...(await this.#source.frame()),
-      exhibits: host.exhibits(),
-    })
-    const nowMs = (): number => this.#source.nowMs()
-    this.#recorder = new RoundRecorder({ feed: this.#source.feed, frame, nowMs }, host.signal)
+    this.#recorder = new RoundRecorder(this.#source, host)
     return this.#recorder.record(action)
   }
 }

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { TimedSource } from '../../fixture/internal.ts'
+import type { ClusterSource } from '../../fixture/internal.ts'
 import type { Outcome, Recording } from '../../observer/model/recording.ts'
 import { Recorder } from '../../observer/recorder.ts'
+import type { FixtureHost } from './fixture-host.ts'
 
 const POLL_MS = 20
 /** A lesson's own view is a chart, which should grow smoothly. */
@@ -18,15 +19,14 @@ const NO_VERDICT: Outcome = {
 /** Records the frames and the feed of a live cluster during one action. */
 export class RoundRecorder {
   readonly #recorder = new Recorder()
-  readonly #source: TimedSource
-  readonly #signal: AbortSignal
+  readonly #source: ClusterSource
+  readonly #host: FixtureHost
   #feedVersion: number
   #exhibitDueMs = Infinity
 
-  /** `signal` ends the recording of an action that never settles. */
-  constructor(source: TimedSource, signal: AbortSignal) {
+  constructor(source: ClusterSource, host: FixtureHost) {
     this.#source = source
-    this.#signal = signal
+    this.#host = host
     this.#feedVersion = source.feed.version
   }
 
@@ -38,7 +38,8 @@ export class RoundRecorder {
   async record<T>(action: () => Promise<T>): Promise<T> {
     await this.#addStep()
     const ended = new AbortController()
-    const recorded = this.#follow(AbortSignal.any([ended.signal, this.#signal]))
+    // The end of the attempt also ends the recording of an action that never settles.
+    const recorded = this.#follow(AbortSignal.any([ended.signal, this.#host.signal]))
     try {
       return await action()
     } finally {
@@ -59,9 +60,9 @@ export class RoundRecorder {
   }
 
   async #addStep(): Promise<void> {
-    const frame = await this.#source.frame()
+    const frame = this.#host.amend(await this.#source.frame())
     this.#copyFeed()
-    this.#recorder.add(frame)
+    this.#recorder.add(frame, (message) => this.#source.inspect(message))
     if (frame.exhibits.length > 0) this.#exhibitDueMs = frame.atMs + EXHIBIT_INTERVAL_MS
   }
 

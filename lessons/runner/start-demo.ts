@@ -23,6 +23,8 @@ export interface Demo {
   readonly dashboardUrl: string
   readonly bootstrapServers: string
   readonly schemaRegistryUrl: string
+  /** Fails the current lesson with an error that its code has left unhandled. */
+  failLesson(error: unknown): void
   stop(): Promise<void>
 }
 
@@ -57,12 +59,13 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       title: 'Demo',
       addLessons: (source) => {
         live = new LiveLessons(k, source, all)
-        return { routes: lessonRoutes(live), exhibits: live.exhibits.bind(live) }
+        return { routes: lessonRoutes(live), amend: live.amend.bind(live) }
       },
     })
     if (lesson !== undefined) live?.runner.start(lesson)
     const { bootstrapServers, registry } = k
-    return { dashboardUrl: url, bootstrapServers, schemaRegistryUrl: registry.url, stop }
+    const failLesson = (error: unknown): void => live?.runner.fail(error)
+    return { dashboardUrl: url, bootstrapServers, schemaRegistryUrl: registry.url, failLesson, stop }
   } catch (error) {
     await stop()
     throw error
