@@ -29,6 +29,7 @@ export function groupsOf(
     return {
       id,
       type: group.type,
+      isConnect: group.isConnect,
       state: group.state,
       coordinator,
       generation: group.generation,

@@ -230,6 +230,7 @@ function groupViews(shard: GroupShard, image: MetadataImage): readonly GroupView
     generation: group.generation,
     leader: group instanceof ClassicGroup ? group.leaderId : null,
     protocol: group instanceof ClassicGroup ? group.protocolName : null,
+    isConnect: group instanceof ClassicGroup && group.protocolType === 'connect',
     members: [...group.memberIds],
     offsets: committedOffsets(shard, group.groupId),
     isSubscribedTo: (topic) => group.isSubscribedTo(topic),

@@ -87,6 +87,7 @@ export interface GroupStatus {
   readonly offsets: readonly (readonly [topicPartition: string, committed: number])[]
   /** The first members. Only in a detailed status. */
   readonly assignments?: readonly MemberView[]
+  readonly isConnect?: true
 }
 
 /** A detailed status also has records and assignments, which only the dashboard needs. */
@@ -118,6 +119,7 @@ export function readGroups(view: NodeView, isDetailed = false): readonly GroupSt
       awaited: group.awaitedMembers(),
       offsets: [...group.offsets],
       assignments: isDetailed ? firstMembers(group) : undefined,
+      ...(group.isConnect === true && { isConnect: true }),
     }))
 }
 

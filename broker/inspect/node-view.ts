@@ -98,6 +98,8 @@ export interface GroupView {
   readonly generation: number
   readonly leader: string | null
   readonly protocol: string | null
+  /** Whether its members are Connect workers. */
+  readonly isConnect?: boolean
   readonly members: readonly string[]
   readonly offsets: ReadonlyMap<string, number>
   isSubscribedTo(topic: string): boolean

@@ -40,7 +40,7 @@ export function DemoApp(live: ShellProps): JSX.Element {
   const guide = (
     <LessonPanel {...lessons} introduction={INTRODUCTION}>
       {recording ? (
-        <LessonButton onPress={() => setReplay(null)}>Back to the live cluster</LessonButton>
+        <LessonButton onPress={() => setReplay(null)}>Back to live</LessonButton>
       ) : (
         <ReplayButton onPress={load} />
       )}

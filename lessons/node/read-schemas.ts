@@ -2,7 +2,9 @@ import type { Cluster, ReadRecord } from '../../fixture/index.ts'
 import type { SchemasState, SerializedRecord } from '../../observer/model/exhibit.ts'
 import { hasSchemaPrefix, PREFIX_BYTES, readSchemaId } from '../../registry/client/wire-format.ts'
 import { jsonText, type Json } from '../../src/base/exact-json.ts'
+import type { FixtureHost } from '../runner/fixture-host.ts'
 
+const REFRESH_MS = 1500
 const SHOWN_RECORDS = 20
 const SHOWN_BYTES = 40
 const SHOWN_LENGTH = 200
@@ -11,6 +13,31 @@ interface Field {
   readonly name: string
   readonly type: unknown
   readonly default?: unknown
+}
+
+/**
+ * Supplies the Schemas view, and keeps it current while frames are read, because the student can
+ * also register and produce. Returns a function that reads at once.
+ */
+export function watchSchemas(host: FixtureHost, topic: string): () => Promise<void> {
+  let schemas: SchemasState | null = null
+  let [started, applied, dueMs] = [0, 0, Infinity]
+  const refresh = async (): Promise<void> => {
+    const number = ++started
+    dueMs = Infinity
+    try {
+      const read = await readSchemas(host.k, topic)
+      if (number > applied) [schemas, applied] = [read, number]
+    } finally {
+      dueMs = host.clock.monoMs() + REFRESH_MS
+    }
+  }
+  host.exhibits = () => {
+    // The view keeps its last state while the registry is down.
+    if (host.clock.monoMs() >= dueMs) refresh().catch(() => undefined)
+    return schemas === null ? [] : [{ id: 'schemas', view: 'schemas', schemas }]
+  }
+  return refresh
 }
 
 /** Reads the subject of a topic's values, and the topic's last records. */

@@ -7,7 +7,7 @@ import type { LessonEnvironment } from '../api/environment.ts'
 import { defineLesson, type Lesson, type Round } from '../api/lesson.ts'
 import { findLesson, LESSONS } from '../catalogue.ts'
 import { fixtureOf } from '../runner/fixture-host.ts'
-import { hex, readSchemas } from './read-schemas.ts'
+import { hex, readSchemas, watchSchemas } from './read-schemas.ts'
 
 const TOPIC = 'orders'
 const SUBJECT = `${TOPIC}-value`
@@ -41,15 +41,15 @@ export const schemas: Lesson = defineLesson({
     await env.createTopic(TOPIC)
     await setLevel(env, subject.compatibility)
     await register(env, [ITEM, PRICE])
-    let shown = await readSchemas(fixtureOf(env).k, TOPIC)
-    fixtureOf(env).exhibits = () => [{ id: 'schemas', view: 'schemas', schemas: shown }]
+    const refresh = watchSchemas(fixtureOf(env), TOPIC)
+    await refresh()
     const level = subject.compatibility
     const rounds = [recordRound(env), ...newFieldRounds(env, level), ...upgradeRounds(env, level)]
     return rounds.map((round) => ({
       ...round,
       act: async () => {
         const observation = await round.act()
-        shown = await readSchemas(fixtureOf(env).k, TOPIC)
+        await refresh()
         return observation
       },
     }))

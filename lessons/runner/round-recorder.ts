@@ -70,7 +70,9 @@ export class RoundRecorder {
     const { feed } = this.#source
     for (const { id, atMs, kind, level, text } of feed.since(this.#feedVersion)) {
       // An older item is a summary whose count has grown.
-      if (id > this.#feedVersion) this.#recorder.feed.note(atMs, kind, [level, text])
+      if (id <= this.#feedVersion) continue
+      if (kind === 'fault' && level === 'problem') this.#recorder.feed.noteFault(atMs, text)
+      else this.#recorder.feed.note(atMs, kind, [level, text])
     }
     this.#feedVersion = feed.version
   }

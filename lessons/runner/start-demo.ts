@@ -65,7 +65,13 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     if (lesson !== undefined) live?.runner.start(lesson)
     const { bootstrapServers, registry } = k
     const failLesson = (error: unknown): void => live?.runner.fail(error)
-    return { dashboardUrl: url, bootstrapServers, schemaRegistryUrl: registry.url, failLesson, stop }
+    return {
+      dashboardUrl: url,
+      bootstrapServers,
+      schemaRegistryUrl: registry.url,
+      failLesson,
+      stop,
+    }
   } catch (error) {
     await stop()
     throw error

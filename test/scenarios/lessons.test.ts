@@ -43,11 +43,14 @@ describe.concurrent('on the fixture', () => {
     expect(rounds.map(({ answer }) => answer)).toEqual(NODE_ANSWERS[lesson.name])
   })
 
-  it.for(LESSONS.filter(isPortable))("$name gives the simulator's answers", async ({ name }, context) => {
-    const { expect } = context
-    const { live, runner } = await startLive(context)
-    const { rounds } = await recordRun(live, name)
-    expect(rounds.map(({ answer }) => answer)).toEqual(EXPECTED_ANSWERS[name]?.[DEFAULTS])
-    expect(runner.state.completed).toEqual([name])
-  })
+  it.for(LESSONS.filter(isPortable))(
+    "$name gives the simulator's answers",
+    async ({ name }, context) => {
+      const { expect } = context
+      const { live, runner } = await startLive(context)
+      const { rounds } = await recordRun(live, name)
+      expect(rounds.map(({ answer }) => answer)).toEqual(EXPECTED_ANSWERS[name]?.[DEFAULTS])
+      expect(runner.state.completed).toEqual([name])
+    },
+  )
 })

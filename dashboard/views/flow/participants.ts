@@ -47,7 +47,7 @@ export function participantsOf(
     const used = topicsOf(group, frame)
     if (used.size > 0) return usesTopics(used)
     // A new group has no assignments yet. The group of Connect's workers never has any.
-    return (group.assignments ?? []).some(({ client }) => !isWorker(client))
+    return !group.isConnect && (group.assignments ?? []).some(({ client }) => !isWorker(client))
   })
   const members = new Set(
     frame.groups.flatMap(({ assignments = [] }) => assignments.map(({ client }) => client)),
@@ -56,8 +56,13 @@ export function participantsOf(
     ({ id, consumes }) => subject.kind !== 'group' && !members.has(id) && usesTopics(consumes),
   )
   const writers = clients.filter(({ id, produces }) => !isWorker(id) && usesTopics(produces))
+  // The demo's workers also run during the lessons that have no connector.
+  const isIdle = workers.every(
+    ({ process, tasks = [] }) => process === 'running' && tasks.length === 0,
+  )
+  const busy = isIdle ? workers.filter(({ client }) => client !== undefined) : workers
   return {
-    producers: [...writers.map(toProducer), ...workers.map((worker) => toWorker(worker, frame))],
+    producers: [...writers.map(toProducer), ...busy.map((worker) => toWorker(worker, frame))],
     teams: [
       ...groups.map((group) => ({
         group,

@@ -16,7 +16,9 @@ const TEXTS = { context: 'c', question: 'q', choices: ['a', 'b'], action: 'Go', 
 const ONLY_ADDRESSES = { topics: ['addresses'], groups: [], faults: [], exhibits: [] }
 /** test/scenarios/lessons.test.ts checks the recordings with the default settings. */
 const VARIANTS = NODE_LESSONS.flatMap((lesson) =>
-  variantsOf(lesson).slice(1).map((changes) => ({ lesson, changes })),
+  variantsOf(lesson)
+    .slice(1)
+    .map((changes) => ({ lesson, changes })),
 )
 
 async function settled(runner: LessonRunner) {
@@ -153,6 +155,7 @@ describe.concurrent('the live lessons', () => {
     expect(states).toContain('leader 1, broker 1 running at 5')
     expect(states.at(-1)).toBe('leader 2, broker 1 killed at 5')
     const killed = frames.find(({ nodes }) => nodes[0]?.process === 'killed')
+    expect(killed?.groups.filter(({ isConnect }) => isConnect)).toHaveLength(1)
     expect(killed?.nodes.map((node) => node.isActiveController)).toEqual([false, false, true])
   })
 
@@ -172,6 +175,20 @@ describe.concurrent('the live lessons', () => {
     expect(await answer(runner)).toBe('The registry accepts it')
     await k.produce('orders', ['from the student'])
     expect(await answer(runner)).toBe('2 schemas')
+  })
+
+  it('show a crashed consumer as killed, and not in the next lesson', async (context) => {
+    const { expect } = context
+    const { source, live, runner } = await startLive(context)
+    const clients = async () => live.amend(await source.frame()).clients
+    runner.start('delivery')
+    await answer(runner)
+    expect(await clients()).toContainEqual(
+      expect.objectContaining({ id: 'app-1', process: 'killed' }),
+    )
+    runner.start('compaction')
+    await settled(runner)
+    expect((await clients()).map(({ id }) => id)).not.toContain('app-1')
   })
 
   it("mirror the student's records", async (context) => {
