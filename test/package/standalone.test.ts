@@ -85,6 +85,12 @@ describe('the self-contained build', () => {
     }
   })
 
+  it("packs a teacher's lesson into a page", async () => {
+    project.copy('examples/lesson')
+    await run('kafkette demo ./adding-partitions.ts --html class.html')
+    expect(project.read('class.html')).toContain('"startLesson":"adding-partitions"')
+  })
+
   it('includes pg and mysql2', async () => {
     project.write(
       'drivers.cjs',
