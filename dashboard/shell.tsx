@@ -98,7 +98,7 @@ export function Shell({ status, toolbar, guide, inspector, ...state }: ShellProp
         {guide !== undefined && <div class="guide">{guide}</div>}
         <div class={current === FLOW ? 'content fitted' : 'content'}>
           <main tabIndex={-1}>
-            <current.Component />
+            <current.Component key={state.playback?.runNumber} />
           </main>
           <aside aria-label="Faults and events">
             {features?.hasSampleClients === true && <TrafficPanel />}

@@ -40,6 +40,7 @@ export function PlaygroundApp({ page }: { readonly page: PageData }): JSX.Elemen
         isContinuous: true,
         speed: speedFactor(speed, frame),
         isPaused: mode === 'paused',
+        runNumber: state.runNumber,
         stoppedAt: state.stoppedAt,
       }}
       selectedMessage={selected?.id ?? null}

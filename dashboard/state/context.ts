@@ -29,6 +29,8 @@ export interface Playback {
   /** The cluster's milliseconds per real millisecond. */
   readonly speed: number
   readonly isPaused: boolean
+  /** Changes with each new run, so that a view forgets the previous one. */
+  readonly runNumber?: number
   /** The `id` of the message at whose arrival a single step stopped. */
   readonly stoppedAt?: number | null
 }

@@ -63,7 +63,7 @@ export function FlowView(): JSX.Element {
         <h2 id="flow-title">Flow of</h2>
         <SubjectSelect subject={subject} />
         <Omitted layout={layout} />
-        {layout?.isQuorum === false && (
+        {layout?.partitions.some(({ partition }) => partition.replicas.length > 1) === true && (
           <Toggle label="Followers" isOn={layout.showsFollowers} onChange={setShowsFollowers} />
         )}
         {dashboard.showsRoutine === undefined && (

@@ -17,14 +17,14 @@ const NO_KEY = '#d5dbe5'
 
 /**
  * A background colour for dark text, which depends only on the key. Keys that count up (`k0`, `k1`;
- * `user-a`, `user-b`) and names with consecutive initials (`alice`, `bob`) get different colours.
+ * `user-a`, `user-b`) and names with the initials A to F (`alice`, `bob`) get different colours.
  */
 export function keyColour(key: string | null): string {
   return key === null ? NO_KEY : (COLOURS[indexOf(key) % COLOURS.length] ?? NO_KEY)
 }
 
 function indexOf(key: string): number {
-  if (/^[a-z]+$/i.test(key)) return letterIndex(key)
+  if (/^([a-f][a-z]+|[a-z])$/i.test(key)) return letterIndex(key)
   const number = /\d{1,9}$/.exec(key)
   if (number !== null) return hash(key.slice(0, number.index)) + Number(number[0])
   if (/[^a-z][a-z]$/i.test(key)) return hash(key.slice(0, -1)) + letterIndex(key.slice(-1))

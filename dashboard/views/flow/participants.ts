@@ -55,6 +55,7 @@ export function participantsOf(
   const readers = clients.filter(
     ({ id, consumes }) => subject.kind !== 'group' && !members.has(id) && usesTopics(consumes),
   )
+  const grouped = new Set(groups.flatMap((group) => [...topicsOf(group, frame)]))
   const writers = clients.filter(({ id, produces }) => !isWorker(id) && usesTopics(produces))
   // The demo's workers also run during the lessons that have no connector.
   const isIdle = workers.every(
@@ -70,7 +71,9 @@ export function participantsOf(
           .map((member) => toMember(member, group, frame, topics.size === 1))
           .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
       })),
-      ...(readers.length > 0 ? [{ group: null, members: readers.map(toReader) }] : []),
+      ...(readers.length > 0
+        ? [{ group: null, members: readers.map((each) => toReader(each, grouped)) }]
+        : []),
     ],
   }
 }
@@ -95,9 +98,14 @@ function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame
   }
 }
 
-function toReader({ id, process, produces, consumes }: ClientState): Participant {
+/** It gets no link to a topic in `grouped`, because it may be a former member that has stopped. */
+function toReader(
+  { id, process, produces, consumes }: ClientState,
+  grouped: ReadonlySet<string>,
+): Participant {
   const notes = produces.length > 0 ? ['also produces'] : []
-  return { key: `c:${id}`, client: id, name: id, notes, process, topics: consumes, partitions: [] }
+  const topics = consumes.filter((topic) => !grouped.has(topic))
+  return { key: `c:${id}`, client: id, name: id, notes, process, topics, partitions: [] }
 }
 
 function toMember(

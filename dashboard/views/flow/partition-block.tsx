@@ -21,7 +21,7 @@ interface PartitionBlockProps {
 export function PartitionBlock({ box, cuts, isLow }: PartitionBlockProps): JSX.Element {
   const { partition, rect, columns, rows, lanes, rowHeight, labelWidth, cellWidth } = box
   const sizes = `--row:${rowHeight.toFixed(3)}rem;--label:${rem(labelWidth)};--cell:${cellWidth.toFixed(3)}rem`
-  const style = `${styleOf(rect)};${sizes}`
+  const style = `${styleOf(rect)};${sizes};--zoom:${box.zoom.toFixed(2)};--cell-zoom:${box.cellZoom.toFixed(2)}`
   return useMemo(
     () => (
       <article
@@ -67,7 +67,9 @@ function Header({ partition }: { readonly partition: PartitionState }): JSX.Elem
     <header>
       <h3 title={id}>{shorten(id, 24)}</h3>
       <span class="muted facts">
-        ISR [{isr.toSorted((a, b) => a - b).join(',')}] · epoch {leaderEpoch}
+        {replicas.length > 1 || leaderEpoch > 0
+          ? `ISR [${isr.toSorted((a, b) => a - b).join(',')}] · epoch ${leaderEpoch}`
+          : `partition ${partition.partition}`}
       </span>
       {leader < 0 && <Badge tone="bad">no leader</Badge>}
       {healthOf(partition) === 'under-min-isr' && (
@@ -80,7 +82,7 @@ function Header({ partition }: { readonly partition: PartitionState }): JSX.Elem
       )}
       {log !== null && (
         <span class="marks">
-          {log.start > 0 && <span>start {log.start}</span>}
+          {log.start > 0 && <span>log start {log.start}</span>}
           {log.lastStable < log.highWatermark && (
             <span>
               <i class="last-stable" /> LSO {log.lastStable}

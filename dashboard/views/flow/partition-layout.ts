@@ -11,8 +11,10 @@ const LANE = 1.05
 const TRUNCATED_ROW = 1.3
 const PADDING = 0.25
 const GAP = 0.35
-const [MIN_ROW, TWO_LINE_ROW, MAX_ROW] = [1.25, 1.7, 2.7]
-const CHARACTER = 0.45
+const [MIN_ROW, TWO_LINE_ROW, MAX_ROW] = [1.25, 1.7, 3.6]
+/** The text of rows that have more room than this grows, by at most `MAX_ZOOM`. */
+const [ROOMY_ROW, MAX_ZOOM] = [2.6, 1.3]
+const CHARACTER = 0.435
 const [MIN_COLUMNS, MAX_COLUMNS] = [8, 16]
 export const MAX_LANES = 3
 
@@ -31,6 +33,9 @@ export interface LogStyle {
   /** The distance from the partition's left edge to its first column. */
   readonly labelWidth: number
   readonly cellWidth: number
+  /** The factors by which the labels and the text of the cells are enlarged. */
+  readonly zoom: number
+  readonly cellZoom: number
   /** The number of characters that fit into a cell. */
   readonly characters: number
 }
@@ -117,7 +122,8 @@ function styleOf(
   width: number,
 ): LogStyle & { readonly count: number } {
   const hasTwoLines = rowHeight >= TWO_LINE_ROW
-  const labelWidth = hasTwoLines ? 6 : 7.4
+  const zoom = clamp(Math.min(rowHeight / ROOMY_ROW, width / 32), 1, MAX_ZOOM)
+  const labelWidth = hasTwoLines ? 6 * zoom : 7.4
   const logWidth = width - labelWidth - 0.5
   let [longest, digits] = [0, 0]
   for (const { log } of replicas) {
@@ -127,10 +133,15 @@ function styleOf(
     }
   }
   // There are only two widths, so that a new key rarely changes the columns.
-  const forText = Math.min(longest <= 6 ? 3.2 : 4.6, Math.max(2.7, logWidth / MIN_COLUMNS))
+  const forText = Math.min(
+    (longest <= 6 ? 3.2 : 4.6) * zoom,
+    Math.max(2.92, logWidth / MIN_COLUMNS),
+  )
   const wanted = Math.max(forText, digits * CHARACTER + 0.4)
   const count = clamp(Math.floor(logWidth / wanted + 0.01), 2, MAX_COLUMNS)
   const cellWidth = logWidth / count
-  const characters = Math.floor((cellWidth - 0.35) / CHARACTER)
-  return { rowHeight, hasTwoLines, labelWidth, cellWidth, characters, count }
+  const room = (cellWidth - 0.3) / CHARACTER
+  const cellZoom = clamp(room / Math.max(6, longest), 1, zoom)
+  const characters = Math.floor(room / cellZoom + 0.01)
+  return { rowHeight, hasTwoLines, labelWidth, cellWidth, zoom, cellZoom, characters, count }
 }

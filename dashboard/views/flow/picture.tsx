@@ -40,7 +40,7 @@ export function Picture({ layout, nodes, cuts }: PictureProps): JSX.Element {
       {headings !== null && (
         <div class="side" style={styleOf(headings[0])}>
           <h3>Producers</h3>
-          {producers.length === 0 && <span>none yet</span>}
+          {producers.length === 0 && <span>none</span>}
         </div>
       )}
       {producers.map((box) => (
@@ -57,7 +57,7 @@ export function Picture({ layout, nodes, cuts }: PictureProps): JSX.Element {
       {headings !== null && (
         <div class="side" style={styleOf(headings[1])}>
           <h3>Consumers</h3>
-          {teams.length === 0 && <span>none yet</span>}
+          {teams.length === 0 && <span>none</span>}
         </div>
       )}
       {teams.map((box) => (

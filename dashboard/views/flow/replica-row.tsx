@@ -43,7 +43,7 @@ export function ReplicaRow(props: ReplicaRowProps): JSX.Element {
   // A frame replaces the whole partition, although usually only one of its logs has changed.
   const cells = useMemo(
     () => (log === null ? <span class="log-note">log unknown</span> : <Log box={box} log={log} />),
-    [JSON.stringify([log, box.columns]), box.cellWidth, box.hasTwoLines],
+    [JSON.stringify([log, box.columns]), box.cellWidth, box.characters, box.hasTwoLines],
   )
   const [role, tone] = roleOf(replica, box.partition)
   const name = `${box.partition.id} on broker ${broker}, ${role}`
@@ -118,7 +118,7 @@ function cellOf(box: PartitionBox, log: LogState, column: Column): JSX.Element |
   if (slot.kind !== 'record') {
     return (
       <div key={from} class={`cell ${slot.kind}${pending}`} title={describeSlot(log, column) ?? ''}>
-        <span>{slot.kind === 'deleted' && box.characters < 7 ? 'del.' : SLOTS[slot.kind][0]}</span>
+        <span>{slot.kind === 'deleted' && box.cellWidth < 3.1 ? 'del.' : SLOTS[slot.kind][0]}</span>
         {tag}
       </div>
     )
@@ -177,7 +177,7 @@ function TruncatedRow({ box, replica: { broker, truncation } }: RowProps): JSX.E
         {box.columns.map(({ from, to }) => {
           if (to <= start || from >= end) return <div key={from} class="cell free" />
           const record = records.find(({ offset }) => offset === from && to === from + 1)
-          const text = record === undefined ? '…' : (cellText(record, true).at(-1) ?? '')
+          const text = record === undefined ? '…' : cellText(record, false).join()
           return (
             <div key={from} class="cell truncated" title={record ? describeRecord(record) : label}>
               <span>{shorten(text, box.characters)}</span>

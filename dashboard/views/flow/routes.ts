@@ -59,7 +59,10 @@ export function linksOf(layout: Layout, cuts: readonly CutState[]): readonly Lin
     const row = box.rows.find(({ replica }) => replica.broker === leader)
     if (row === undefined) return []
     return clientsOf(layout)
-      .filter(({ participant: p }) => p.topics.includes(topic) || p.partitions.includes(id))
+      .filter(
+        ({ participant: p }) =>
+          p.partitions.includes(id) || (p.process === 'running' && p.topics.includes(topic)),
+      )
       .map((client) => {
         const path = pathToRow(client, box, row)
         return {

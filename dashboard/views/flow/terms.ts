@@ -51,7 +51,7 @@ export const TERMS = {
   },
   deleted: {
     name: 'before the log start',
-    sample: ['cell deleted', 'del.'],
+    sample: ['cell deleted', 'deleted'],
     meaning: 'Retention or a DeleteRecords request removed these offsets.',
   },
   cut: {
@@ -68,9 +68,10 @@ export const TERMS = {
     meaning: 'The controller considers the broker offline, so it leads no partition.',
   },
   record: {
-    name: 'record, coloured by key',
+    name: 'record: key, then value',
     sample: ['cell plain', 'key'],
-    meaning: 'A cell shows the key above the value. Focus a row to read its records in full.',
+    meaning:
+      'A cell shows the key above the value, and has the colour of its key. Focus a row to read its records in full.',
   },
   highWatermark: {
     name: 'high watermark (HW)',
@@ -103,8 +104,9 @@ export const TERMS = {
     meaning: 'A record in a request or a response. Select it to see the whole message.',
   },
   isr: {
-    name: 'ISR',
-    meaning: 'The in-sync replicas: the leader, and the followers that keep up with it.',
+    name: 'in-sync replicas',
+    sample: ['', 'ISR'],
+    meaning: 'The leader, and the followers that keep up with it.',
   },
   leader: {
     name: 'leader, follower',
@@ -132,7 +134,6 @@ const BASIC: readonly TermName[] = [
   'highWatermark',
   'pending',
   'message',
-  'isr',
   'leader',
   'offset',
 ]
@@ -148,7 +149,7 @@ export function termsIn(layout: Layout, hasCuts: boolean): readonly TermName[] {
 }
 
 function termsOfPartition({ partition, rows, columns, lanes }: PartitionBox): readonly TermName[] {
-  const terms = new Set<TermName>()
+  const terms = new Set<TermName>(partition.replicas.length > 1 ? ['isr'] : [])
   for (const { isShareGroup } of lanes) terms.add(isShareGroup ? 'shareStart' : 'committed')
   for (const { replica } of rows) {
     const { broker, down, log, truncation } = replica

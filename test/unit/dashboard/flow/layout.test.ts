@@ -264,6 +264,17 @@ describe('a route', () => {
     ])
   })
 
+  it('has no link to a client that was killed or has left its group', () => {
+    const clients = [
+      client('shop', { produces: ['orders'], process: 'killed' }),
+      client('gone', { consumes: ['orders'] }),
+    ]
+    const links = linksOf(draw(classroom({ clients })), [])
+    expect(links.map(({ key }) => key)).toEqual(
+      range(0, 3).map((n) => `m:billing:member-${n} orders-${n}`),
+    )
+  })
+
   it('marks the links that a network partition cuts', () => {
     const links = linksOf(layout, [{ id: 'cut', from: 2, to: 'shop' }])
     expect(links.length).toBe(6)

@@ -96,6 +96,7 @@ it.each([
   [['alice', 'bob', 'carol', 'dave', 'erin', 'frank', null]],
   [range(0, 12).map((index) => `k${index}`)],
   [range(95, 105).map((index) => `customer-${index}`)],
+  [['ann', 'bob', 'cho', 'dev', 'eli']],
   [['user-a', 'user-b', 'user-c']],
 ])('gives %j different colours', (keys) => {
   expect(new Set(keys.map(keyColour)).size).toBe(keys.length)
