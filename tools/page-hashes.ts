@@ -3,7 +3,7 @@
 import { launchChromium } from '../bench/support/chromium.ts'
 import { parseArgs } from 'node:util'
 import { createPage } from '../playground/page/playground-page.ts'
-import { withOwnClients } from '../playground/scenarios/own-clients.ts'
+import { createKafkajsFactory } from '../campaigns/kafkajs/kafkajs-actor.ts'
 import { withGzip } from '../playground/scenarios/page-compression.ts'
 import { PLANS } from '../scenarios/catalogue.ts'
 import { runPlanAsync } from '../simulator/run/run-plan.ts'
@@ -24,13 +24,16 @@ const scenarios = simulated.filter(
 await using browser = await launchChromium()
 const page = await browser.newPage()
 await page.setContent((await createPage([], undefined)).html)
+const createKafkajs = createKafkajsFactory()
 let failures = 0
 for (const scenario of scenarios) {
   const { verdict, traceHash, notes } = await playScenario(page, scenario.name, seed)
   const plan = scenario.plan(seed)
   // Unless the page says that it has adapted the plan, it must match `kafkette scenario`.
   const isAdapted = notes.length > 0
-  const inNode = await runPlanAsync(isAdapted ? withGzip(withOwnClients(plan)) : plan)
+  const inNode = await runPlanAsync(isAdapted ? withGzip(plan) : plan, {
+    createKafkajs: (client, context) => [createKafkajs(client, context)],
+  })
   const isEqual = traceHash === inNode.traceHash
   if (!isEqual) failures += 1
   const columns = [isEqual ? 'equal  ' : 'DIFFERS', scenario.name.padEnd(32), verdict]

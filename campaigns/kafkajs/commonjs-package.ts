@@ -1,17 +1,12 @@
-import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { dirname } from 'node:path'
-import { compileFunction } from 'node:vm'
 import { present } from '../../src/base/assert.ts'
 
-const MODULE_PARAMETERS = 'exports, require, module, __filename, __dirname'
+type ModuleFunction = (exports: unknown, require: unknown, module: unknown) => void
 
-type ModuleFunction = (...values: readonly unknown[]) => void
-type BoundToGlobals = (...globals: readonly unknown[]) => ModuleFunction
-
-interface CompiledModule {
-  readonly bind: BoundToGlobals
-  readonly resolve: (request: string) => string
+/** A file of a package. It is stateless, so all instances of the package share it. */
+export interface CompiledModule {
+  /** Takes the values of the globals that the module was compiled with. */
+  readonly bind: (...globals: readonly unknown[]) => ModuleFunction
+  readonly resolve: (request: string) => CompiledModule
 }
 
 /** Replacements for Node's globals and built-in modules. */
@@ -21,57 +16,50 @@ export interface SandboxNames {
   readonly modules: Readonly<Record<string, unknown>>
 }
 
+export const SANDBOX_GLOBALS = [
+  'setTimeout',
+  'clearTimeout',
+  'setInterval',
+  'clearInterval',
+  'setImmediate',
+  'clearImmediate',
+  'Date',
+  'Math',
+  'process',
+  'performance',
+  'crypto',
+  'console',
+  'global',
+  'globalThis',
+] as const
+
 /**
- * An unmodified CommonJS package that can be instantiated many times, each with its own globals.
- * Function parameters shadow the globals, so only the package sees the replacements. The compiled
- * functions are stateless and shared by all instances.
+ * The body of `bind`, whose parameters are `SANDBOX_GLOBALS`. They shadow the globals, so only the
+ * package sees the replacements. The inner function lets a module declare one of those names.
  */
-export class CommonjsPackage {
-  readonly #entry: string
-  readonly #globalNames: readonly string[]
-  readonly #compiled = new Map<string, CompiledModule>()
+export function bindSource(file: string, text: string): string {
+  const body = file.endsWith('.json') ? `module.exports = ${text}` : text
+  return `return function (exports, require, module) {${body}\n}`
+}
 
-  constructor(name: string, globalNames: readonly string[]) {
-    this.#entry = createRequire(import.meta.url).resolve(name)
-    this.#globalNames = globalNames
-  }
-
-  instantiate(names: SandboxNames): unknown {
-    const values = this.#globalNames.map((name) =>
-      present(names.globals[name] ?? null, `the global ${name} of a sandbox`),
-    )
-    const loaded = new Map<string, { exports: unknown }>()
-    const load = (file: string): unknown => {
-      const known = loaded.get(file)
-      if (known !== undefined) return known.exports
-      const module = { exports: {} as unknown }
-      loaded.set(file, module)
-      if (file.endsWith('.json')) {
-        module.exports = JSON.parse(readFileSync(file, 'utf8'))
-        return module.exports
-      }
-      const { bind, resolve } = this.#compile(file)
-      const require = (request: string): unknown => {
-        if (request.startsWith('.')) return load(resolve(request))
-        if (Object.hasOwn(names.modules, request)) return names.modules[request]
-        throw new Error(`the sandbox has no module "${request}"`)
-      }
-      bind(...values)(module.exports, require, module, file, dirname(file))
-      return module.exports
+/** Creates another instance of an unmodified CommonJS package, with its own globals. */
+export function instantiate(entry: CompiledModule, names: SandboxNames): unknown {
+  const values = SANDBOX_GLOBALS.map((name) =>
+    present(names.globals[name] ?? null, `the global ${name} of a sandbox`),
+  )
+  const loaded = new Map<CompiledModule, { exports: unknown }>()
+  const load = (compiled: CompiledModule): unknown => {
+    const known = loaded.get(compiled)
+    if (known !== undefined) return known.exports
+    const module = { exports: {} as unknown }
+    loaded.set(compiled, module)
+    const require = (request: string): unknown => {
+      if (request.startsWith('.')) return load(compiled.resolve(request))
+      if (Object.hasOwn(names.modules, request)) return names.modules[request]
+      throw new Error(`the sandbox has no module "${request}"`)
     }
-    return load(this.#entry)
+    compiled.bind(...values)(module.exports, require, module)
+    return module.exports
   }
-
-  #compile(file: string): CompiledModule {
-    const known = this.#compiled.get(file)
-    if (known !== undefined) return known
-    // Two nested functions let a module declare a name that is also one of the globals.
-    const source = `return function (${MODULE_PARAMETERS}) {${readFileSync(file, 'utf8')}\n}`
-    const compiled: CompiledModule = {
-      bind: compileFunction(source, [...this.#globalNames], { filename: file }) as BoundToGlobals,
-      resolve: createRequire(file).resolve,
-    }
-    this.#compiled.set(file, compiled)
-    return compiled
-  }
+  return load(entry)
 }

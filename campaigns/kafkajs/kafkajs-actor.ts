@@ -1,11 +1,12 @@
+import { compileKafkajs } from '#kafkajs-platform'
 import type { KafkajsProgramPlan } from '../../simulator/plan/workload-plan.ts'
 import type { Actor } from '../../simulator/run/backend.ts'
 import { WorkloadActor, type WorkloadContext } from '../../simulator/workload/workload-actor.ts'
-import { CommonjsPackage } from './commonjs-package.ts'
+import { instantiate } from './commonjs-package.ts'
 import { addCodecs } from './kafkajs-codecs.ts'
 import { KafkajsCopier } from './kafkajs-copier.ts'
 import { KafkajsIncarnation, type KafkajsExports } from './kafkajs-incarnation.ts'
-import { SANDBOX_GLOBALS, sandboxNames } from './sandbox-globals.ts'
+import { sandboxNames } from './sandbox-globals.ts'
 import { SandboxProcess } from './sandbox-process.ts'
 
 /** A factory holds only compiled code, so all runs in a process can share one. */
@@ -13,11 +14,11 @@ export type KafkajsFactory = (plan: KafkajsProgramPlan, context: WorkloadContext
 
 /** Throws when kafkajs is not installed. */
 export function createKafkajsFactory(): KafkajsFactory {
-  const library = new CommonjsPackage('kafkajs', SANDBOX_GLOBALS)
+  const library = compileKafkajs()
   return (plan, context) =>
     new WorkloadActor(plan.name, context, (incarnation) => {
       const program = new SandboxProcess(incarnation.ports)
-      const kafkajs = library.instantiate(sandboxNames(program.ports)) as KafkajsExports
+      const kafkajs = instantiate(library, sandboxNames(program.ports)) as KafkajsExports
       addCodecs(kafkajs)
       const sandbox = { kafkajs, exit: () => program.exit() }
       return plan.kind === 'copier'

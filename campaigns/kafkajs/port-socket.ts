@@ -1,4 +1,4 @@
-import { EventEmitter } from 'node:events'
+import { EventEmitter } from '#kafkajs-platform'
 import type { Address, Connection } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 

@@ -1,9 +1,7 @@
-import { createHash, createHmac } from 'node:crypto'
-import assertModule from 'node:assert'
-import { EventEmitter } from 'node:events'
-import { isIP } from 'node:net'
-import util from 'node:util'
-import zlib from 'node:zlib'
+import { gunzip, gzip } from '#compression'
+import { createHash, createHmac } from '#hashes'
+import { EventEmitter, format, nextTick, promisify } from '#kafkajs-platform'
+import { assert } from '../../src/base/assert.ts'
 import type { Timer } from '../../src/ports/clock.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { SandboxNames } from './commonjs-package.ts'
@@ -13,24 +11,8 @@ import { PortSocket } from './port-socket.ts'
  * With Node's 1 ms, a program that keeps setting overdue timers would crawl through virtual time.
  */
 const NEGATIVE_DELAY_MS = 50
+const MAX_UNZIPPED_BYTES = 2 ** 30
 const UINT32 = 2 ** 32
-
-export const SANDBOX_GLOBALS = [
-  'setTimeout',
-  'clearTimeout',
-  'setInterval',
-  'clearInterval',
-  'setImmediate',
-  'clearImmediate',
-  'Date',
-  'Math',
-  'process',
-  'performance',
-  'crypto',
-  'console',
-  'global',
-  'globalThis',
-] as const
 
 type Callback = (...values: unknown[]) => void
 
@@ -71,15 +53,14 @@ export function sandboxNames(ports: NodePorts): SandboxNames {
   return {
     globals: { ...globals, global, globalThis: global },
     modules: {
-      assert: assertModule,
+      assert: (value: unknown, message: string) => assert(Boolean(value), message),
       crypto,
       events: EventEmitter,
       net: {
-        isIP,
         connect: (options: object, onConnect: () => void) => connect(ports, options, onConnect),
       },
       tls: { connect: rejectTls },
-      util,
+      util: { format, promisify },
       zlib: zlibOf(),
     },
   }
@@ -157,7 +138,7 @@ function processOf({ clock }: NodePorts): unknown {
     hrtime: Object.assign(hrtime, {
       bigint: () => BigInt(Math.round(clock.monoMs() * 1000)) * 1000n,
     }),
-    nextTick: (fn: Callback, ...values: unknown[]) => process.nextTick(fn, ...values),
+    nextTick: (fn: Callback, ...values: unknown[]) => nextTick(() => fn(...values)),
     emitWarning: ignore,
     on: ignore,
   }
@@ -180,9 +161,9 @@ type ZlibDone = (error: Error | null, bytes?: Buffer) => void
 
 function zlibOf(): object {
   const later =
-    (work: (bytes: Uint8Array) => Buffer) =>
-    (bytes: Uint8Array, done: ZlibDone): void => {
-      process.nextTick(() => {
+    (work: (bytes: Buffer) => Buffer) =>
+    (bytes: Buffer, done: ZlibDone): void => {
+      nextTick(() => {
         try {
           done(null, work(bytes))
         } catch (error) {
@@ -191,9 +172,8 @@ function zlibOf(): object {
       })
     }
   return {
-    gzip: later((bytes) => zlib.gzipSync(bytes)),
-    gunzip: later((bytes) => zlib.gunzipSync(bytes)),
-    unzip: later((bytes) => zlib.unzipSync(bytes)),
+    gzip: later((bytes) => gzip(bytes)),
+    unzip: later((bytes) => gunzip(bytes, MAX_UNZIPPED_BYTES)),
   }
 }
 

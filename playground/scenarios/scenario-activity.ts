@@ -1,3 +1,4 @@
+import { createKafkajsFactory } from '../../campaigns/kafkajs/kafkajs-actor.ts'
 import { describeCheck } from '../../observer/describe-check.ts'
 import type { Action, ActivityState, Catalogue } from '../../observer/model/playground.ts'
 import type { Outcome } from '../../observer/model/recording.ts'
@@ -7,7 +8,6 @@ import type { ObservedEvent } from '../../scenarios/lib/evidence.ts'
 import { verdictOf } from '../../scenarios/lib/plan-verdict.ts'
 import { SECTIONS, type PlanScenario } from '../../scenarios/lib/scenario.ts'
 import * as plans from '../../scenarios/plans.ts'
-import { usesKafkajs } from '../../simulator/plan/client-names.ts'
 import { PROBES } from '../../simulator/probes/index.ts'
 import { SimObserver } from '../../simulator/replay/sim-observer.ts'
 import type { RunResult } from '../../simulator/run/run-result.ts'
@@ -16,7 +16,6 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import type { Activity, Stage } from '../activity.ts'
 import { Sandbox } from '../sandbox/sandbox.ts'
-import { withOwnClients } from './own-clients.ts'
 import { needsNativeCodec, withGzip } from './page-compression.ts'
 
 const SCENARIOS: readonly PlanScenario[] = Object.values(plans)
@@ -24,8 +23,6 @@ const SCENARIOS: readonly PlanScenario[] = Object.values(plans)
   .sort((a, b) => a.section.charCodeAt(0) - b.section.charCodeAt(0) || a.number - b.number)
 
 const NOTES = {
-  kafkajs:
-    "kafkajs needs Node, so Kafkette's own client takes its place here. The invariants are checked, but the scenario's expectations are not.",
   sweep:
     'The command repeats this workload for every point at which the broker can crash. This run has no crash, so you can kill the broker yourself.',
   gzip: "A browser has no snappy, LZ4 or zstd, so the producers use gzip here. The trace therefore differs from the command's.",
@@ -67,11 +64,10 @@ class ScenarioActivity implements Activity {
     const plan = scenario.plan(seed)
     this.#scenario = scenario
     this.#notes = [
-      ...(plan.workload.some(usesKafkajs) ? [NOTES.kafkajs] : []),
       ...(scenario.simulate === null ? [] : [NOTES.sweep]),
       ...(plan.workload.some(needsNativeCodec) ? [NOTES.gzip] : []),
     ]
-    const run = new SimRun(withGzip(withOwnClients(plan)), {
+    const run = new SimRun(withGzip(plan), {
       probes: PROBES,
       keepGoing: false,
       onEvent: (event) => {
@@ -80,7 +76,7 @@ class ScenarioActivity implements Activity {
       onPhase: (phase) => {
         if (phase === 'chaos') this.phase = 'running'
       },
-      createKafkajs: null,
+      createKafkajs: (client, context) => [createKafkajsFactory()(client, context)],
     })
     this.stage = { backend: run.backend, observer: new SimObserver(run.backend, new RunFeed()) }
     this.#sandbox = new Sandbox(this.stage)
@@ -112,7 +108,7 @@ class ScenarioActivity implements Activity {
 
   #judge(result: RunResult): Outcome {
     const { plan, history, fired, probes, traceHash, atMs } = result
-    const isOriginal = this.#notes.every((note) => note === NOTES.gzip)
+    const isOriginal = this.#scenario.simulate === null
     const scenario = isOriginal ? this.#scenario : { ...this.#scenario, expect: [], invariants: [] }
     const evidence = { mode: 'sim', plan, history, events: this.#events, fired, probes } as const
     const expectations = scenario.expect.map((each) => ({

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { build, type OutputChunk } from 'rolldown'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { DIST, ROOT } from './manifest.ts'
+import { KAFKAJS_ENTRY } from './page-kafkajs.ts'
 import { bundleWorker } from './page-worker.ts'
 
 const CHART_STYLE = 'node_modules/uplot/dist/uPlot.min.css'
@@ -13,7 +14,7 @@ export async function writeDashboard(): Promise<readonly string[]> {
   if (/<\/script|<!--/i.test(app.code)) throw new Error('The script cannot be inlined in HTML')
   const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
   const sheets = globSync('dashboard/**/*.css', { cwd: ROOT }).sort()
-  const modules = [...app.moduleIds, ...worker.moduleIds]
+  const modules = [...app.moduleIds, ...worker.moduleIds, KAFKAJS_ENTRY]
   const assets = {
     'app.js': app.code,
     'app.css': [CHART_STYLE, ...sheets].map(read).join('\n'),

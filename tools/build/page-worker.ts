@@ -6,6 +6,7 @@ import { isFlexible } from '../../src/wire/schema.ts'
 import { filterBundlerLog } from './bundler-log.ts'
 import { ROOT } from './manifest.ts'
 import { messageSchemas } from './message-schemas.ts'
+import { kafkajsFiles } from './page-kafkajs.ts'
 
 /** Bundles a classic script, because a page from `file://` cannot start a module worker. */
 export async function bundleWorker(): Promise<OutputChunk> {
@@ -15,7 +16,11 @@ export async function bundleWorker(): Promise<OutputChunk> {
     platform: 'browser',
     transform: { target: 'es2023' },
     onLog: filterBundlerLog,
-    plugins: [rejectNodeModules(), addCodecs()],
+    plugins: [
+      rejectNodeModules(),
+      fillIn(/codecs\.browser\.ts$/, 'FACTORIES', allCodecs),
+      fillIn(/kafkajs[\\/]platform\.browser\.ts$/, 'FILES', kafkajsFiles),
+    ],
     write: false,
     output: {
       format: 'iife',
@@ -50,15 +55,16 @@ function rejectNodeModules(): Plugin {
   }
 }
 
-function addCodecs(): Plugin {
+/** Replaces the empty declaration of a constant with generated code. */
+function fillIn(file: RegExp, constant: string, generate: () => Promise<string> | string): Plugin {
   return {
-    name: 'add-codecs',
+    name: `fill-in-${constant}`,
     transform: {
-      filter: { id: /codecs\.browser\.ts$/ },
+      filter: { id: file },
       async handler(code, id) {
-        const empty = /^const FACTORIES\b.* = \{\}$/m
-        if (!empty.test(code)) throw new Error(`Expected an empty FACTORIES in ${id}`)
-        const source = await allCodecs()
+        const empty = new RegExp(String.raw`^const ${constant}\b.* = (\{\}|\[\])$`, 'm')
+        if (!empty.test(code)) throw new Error(`Expected an empty ${constant} in ${id}`)
+        const source = await generate()
         return code.replace(empty, () => source)
       },
     },

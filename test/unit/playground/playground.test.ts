@@ -182,13 +182,13 @@ describe('a scenario', () => {
     expect(viewer.activity.scenario).toMatchObject({ notes: [], outcome })
   })
 
-  it('says that it replaces kafkajs, and has no verdict once the viewer has changed it', async () => {
+  it('has no verdict once the viewer has changed it', async () => {
     const viewer = await start({ kind: 'scenario', name: kafkajsInTheBox.name })
     await viewer.show(viewer.api.act({ kind: 'add-broker' }))
     await viewer.show(viewer.api.act({ kind: 'add-producer', topic: 't' }))
     await viewer.play(Infinity, 1000)
     expect(viewer.last.phase).toBe('waiting')
-    const notes = [expect.stringContaining('kafkajs'), expect.stringContaining('no verdict')]
+    const notes = [expect.stringContaining('no verdict')]
     expect(viewer.activity.scenario).toMatchObject({ notes, outcome: null })
     expect(viewer.activity.sandbox?.counts.acknowledged).toBeGreaterThan(0)
   })
