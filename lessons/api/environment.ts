@@ -84,6 +84,8 @@ export class LessonEnvironment {
     this.#host = host
     this.#onWait = onWait
     this.#ended.promise.catch(() => undefined)
+    host.clients = () =>
+      [...this.#clients.values()].flatMap((each) => (each.name === HARNESS ? [] : each.describe()))
   }
 
   /**

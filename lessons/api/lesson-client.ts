@@ -1,5 +1,7 @@
+import type { ClientState } from '../../observer/model/traffic.ts'
 import type { UnknownName } from '../../src/base/config-def.ts'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { requiredAcks } from '../../src/client/client-config.ts'
 import {
   Admin,
   Consumer,
@@ -43,7 +45,7 @@ export class LessonClient {
   readonly #process: HostProcess
   readonly #onError: (error: unknown) => void
   readonly #clients = new Set<Closeable>()
-  #state: 'running' | 'stopping' | 'ended' = 'running'
+  #state: 'running' | 'stopping' | 'stopped' | 'killed' = 'running'
 
   /** @internal */
   constructor(name: string, process: HostProcess, onError: (error: unknown) => void) {
@@ -53,7 +55,7 @@ export class LessonClient {
   }
 
   get isRunning(): boolean {
-    return this.#state !== 'ended'
+    return this.#state === 'running' || this.#state === 'stopping'
   }
 
   producer(configs: Configs = {}): Producer {
@@ -116,6 +118,23 @@ export class LessonClient {
     this.#end('stopped')
   }
 
+  /**
+   * A producer counts for the topics whose metadata it has requested.
+   * @internal
+   */
+  describe(): ClientState {
+    const producers = [...this.#clients].filter((client) => client instanceof Producer)
+    const topics = producers.flatMap(({ cluster }) => [...cluster.metadata.topics.keys()])
+    const [first, second] = producers
+    return {
+      id: this.name,
+      process: this.#state === 'stopping' ? 'running' : this.#state,
+      produces: [...new Set(topics)],
+      consumes: [],
+      ...(first !== undefined && second === undefined && { acks: requiredAcks(first.config) }),
+    }
+  }
+
   /** @internal */
   async release(client: Closeable): Promise<void> {
     this.#clients.delete(client)
@@ -162,7 +181,7 @@ export class LessonClient {
 
   #end(how: 'killed' | 'stopped'): void {
     if (!this.isRunning) return
-    this.#state = 'ended'
+    this.#state = how
     this.#process.end(how)
   }
 }

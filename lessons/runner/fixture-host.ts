@@ -1,8 +1,8 @@
 import type { Cluster } from '../../fixture/index.ts'
 import { OWN_CLIENT_ID, workerScope, type ClusterSource } from '../../fixture/internal.ts'
 import type { Exhibit } from '../../observer/model/exhibit.ts'
-import type { Frame, ProcessState } from '../../observer/model/frame.ts'
-import type { Endpoint } from '../../observer/model/traffic.ts'
+import type { Frame } from '../../observer/model/frame.ts'
+import type { ClientState, Endpoint } from '../../observer/model/traffic.ts'
 import { KafketteError } from '../../src/base/errors.ts'
 import type { EventKind } from '../../src/ports/events.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
@@ -10,6 +10,7 @@ import type { ApiName } from '../../src/wire/request.ts'
 import type { LessonEnvironment } from '../api/environment.ts'
 import {
   HARNESS,
+  withClients,
   type ClusterState,
   type HostProcess,
   type LessonConnect,
@@ -31,12 +32,12 @@ export class FixtureHost implements LessonHost {
   readonly stepMs: number = 300
   /** Supplies the lesson's own view. It is called for every frame. */
   exhibits: () => readonly Exhibit[] = () => []
+  clients: () => readonly ClientState[] = () => []
   readonly #k: Cluster
   readonly #source: ClusterSource
   readonly #isAboutControllers: boolean
   readonly #abort = new AbortController()
   readonly #changes = new Set<Promise<unknown>>()
-  readonly #exits = new Map<string, ProcessState>()
   readonly #owned: Promise<Stoppable>[] = []
 
   constructor(k: Cluster, source: ClusterSource, { controllers = 1 }: LessonCluster = {}) {
@@ -82,24 +83,17 @@ export class FixtureHost implements LessonHost {
 
   startProcess(name: string): HostProcess {
     const started = processOf(this.k, name)
-    this.#exits.delete(name)
     const end: HostProcess['end'] = (how) => {
       started.end(how)
-      if (this.signal.aborted) return
-      this.#exits.set(name, how)
-      if (how !== 'killed') return
+      if (this.signal.aborted || how !== 'killed') return
       this.#source.feed.note(this.#source.nowMs(), 'fault', ['problem', `${name} was killed`])
     }
     return { ...started, end }
   }
 
-  /** Adds what the brokers cannot know: the lesson's exhibits, and how its processes have ended. */
+  /** Adds what the brokers cannot know: the lesson's exhibits, and the state of its processes. */
   amend(frame: Frame): Frame {
-    const clients = frame.clients.map((client) => ({
-      ...client,
-      process: this.#exits.get(client.id) ?? client.process,
-    }))
-    return { ...frame, clients, exhibits: this.exhibits() }
+    return withClients({ ...frame, exhibits: this.exhibits() }, this.clients())
   }
 
   state(): Promise<ClusterState> {

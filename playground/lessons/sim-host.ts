@@ -2,6 +2,7 @@ import { readNodeStatus } from '../../broker/index.ts'
 import {
   HARNESS,
   LESSON_PROPERTIES,
+  withClients,
   type ClusterState,
   type HostProcess,
   type LessonConnect,
@@ -13,7 +14,7 @@ import {
 import type { LessonCluster } from '../../lessons/index.ts'
 import { ClusterObserver } from '../../observer/cluster-observer.ts'
 import type { FaultState, Frame, WorkerState } from '../../observer/model/frame.ts'
-import type { Endpoint } from '../../observer/model/traffic.ts'
+import type { ClientState, Endpoint } from '../../observer/model/traffic.ts'
 import { Holds } from '../../simulator/cluster/holds.ts'
 import { nodeIdIn, processOf } from '../../simulator/replay/sim-nodes.ts'
 import { bootstrapServers } from '../../simulator/workload/client-link.ts'
@@ -46,14 +47,13 @@ export class SimLessonHost implements LessonHost {
   readonly stage: Stage
   readonly clock: Clock
   readonly stepMs = 1000
+  clients: () => readonly ClientState[] = () => []
   readonly #holds: Holds
   readonly #connect: LessonConnect | null
   readonly #events = new Map<string, LessonEvent[]>()
   readonly #faults = new Map<SimFault, FaultState>()
   /** The `loseResponse` faults that have not fired yet. */
   readonly #losses = new Map<SimFault, { readonly process: string; readonly api: ApiName }>()
-  /** The processes that have exited cleanly, which their machines cannot tell from a crash. */
-  readonly #stopped = new Set<string>()
   readonly #workerCount: number
   #faultCount = 0
   #started: Promise<void> | null = null
@@ -87,7 +87,6 @@ export class SimLessonHost implements LessonHost {
     // The harness has to stay up, because it has the lesson's clock.
     if (name === HARNESS) return { ports: machine.ports, configs, end: () => undefined }
     machine.mayAwait = true
-    this.#stopped.delete(name)
     backend.startClient({
       name,
       start: () => undefined,
@@ -101,7 +100,6 @@ export class SimLessonHost implements LessonHost {
       end: (how) => {
         machine.crash()
         if (how === 'killed') this.#noteFault(`${name} was killed`)
-        else this.#stopped.add(name)
       },
     }
   }
@@ -270,10 +268,8 @@ export class SimLessonHost implements LessonHost {
   }
 
   #amend(frame: Frame): Frame {
-    const clients = frame.clients.map((client) =>
-      this.#stopped.has(client.id) ? { ...client, process: 'stopped' as const } : client,
-    )
-    return { ...frame, clients, faults: [...frame.faults, ...this.#faults.values()] }
+    const faults = [...frame.faults, ...this.#faults.values()]
+    return withClients({ ...frame, faults }, this.clients())
   }
 
   #addFault(label: string, undo: () => void): SimFault {
