@@ -64,7 +64,7 @@ export const acksLesson = defineLesson({
       },
       {
         context:
-          'Only the leader has the three small records, and stalled followers soon drop out of the in-sync replicas (ISR). Replication will now resume, and no producer sends anything again.',
+          'Only the leader has the three small records, and the producer with `acks=all` has reported an error. Replication will now resume, and no producer sends anything again.',
         question: 'How many of the small records can a consumer read afterwards?',
         choices: ['0 records', '1 record', '2 records', '3 records'],
         action: 'Resume replication',

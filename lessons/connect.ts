@@ -5,7 +5,7 @@ const TOPIC = 'numbers'
 const CRASHING_WORKER = 2
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 const TRANSFORMS = 'org.apache.kafka.connect.transforms'
-/** Task N counts in partition N. The transforms reduce each record to that number. */
+/** Task N counts in partition N. The transforms leave N as the key, and the count as the value. */
 const CONFIG = {
   'connector.class': 'org.apache.kafka.connect.tools.SchemaSourceConnector',
   'num.messages': '1000000',
@@ -13,9 +13,9 @@ const CONFIG = {
   'value.converter': STRING_CONVERTER,
   transforms: 'copy,key,value',
   'transforms.copy.type': `${TRANSFORMS}.ValueToKey`,
-  'transforms.copy.fields': 'seqno',
+  'transforms.copy.fields': 'id',
   'transforms.key.type': `${TRANSFORMS}.ExtractField$Key`,
-  'transforms.key.field': 'seqno',
+  'transforms.key.field': 'id',
   'transforms.value.type': `${TRANSFORMS}.ExtractField$Value`,
   'transforms.value.field': 'seqno',
 }
@@ -43,7 +43,7 @@ export const connectLesson = defineLesson({
     return [
       {
         ...TASKS,
-        context: `Kafka Connect moves data between Kafka and other systems. A connector splits its work into tasks, and a group of workers runs them. Here two workers share ${tasks} tasks, each of which writes consecutive numbers to its own partition. Worker 2 will crash.`,
+        context: `Kafka Connect moves data between Kafka and other systems. A connector splits its work into tasks, and a group of workers runs them. Here two workers share ${tasks} tasks. Each task counts upwards in its own partition, with its ID as the key. Worker 2 will crash.`,
         question: 'How many tasks are running after its session has timed out?',
         action: 'Kill worker 2',
         explanation:

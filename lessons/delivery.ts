@@ -47,7 +47,7 @@ export const deliveryLesson = defineLesson({
       question: `How many receipts does \`${FATAL_PAYMENT}\` get?`,
       choices: ['0 receipts', '1 receipt', '2 receipts'],
       action: 'Run, crash and restart',
-      view: ['flow', OUTPUT],
+      view: ['flow'],
       act: async () => {
         if (guarantee !== 'at-most-once') await startOver(env)
         const producerConfigs = guarantee === 'exactly-once' ? settings['apps in round 3'] : {}
@@ -58,7 +58,7 @@ export const deliveryLesson = defineLesson({
     return [
       round(
         'at-most-once',
-        'An application reads three payments. For each, it first commits the offset and then writes a receipt to another topic. At `pay-2`, the instance `app-1` crashes between the two steps, and `app-2` takes over.',
+        'An application reads the three records of `payments`. For each, it first commits the offset and then writes a record to `receipts`. At `pay-2`, the instance `app-1` crashes between the two steps, and `app-2` takes over.',
         'This is at-most-once delivery. The new instance resumes at the committed offset, so a record that was committed but not processed is skipped.',
       ),
       round(

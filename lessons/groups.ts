@@ -28,7 +28,12 @@ export const groupsLesson = defineLesson({
     let received = 0
     const join = (name: string): void => {
       running.add(name)
-      env.client(name).consume(TOPIC, settings.consumers, { onRecord: () => void (received += 1) })
+      env.client(name).consume(TOPIC, settings.consumers, {
+        onRecord: (_, consumer) => {
+          received += 1
+          consumer.commitAsync()
+        },
+      })
     }
     /** Waits for the assignment, and shows it with a record for each partition. */
     const observe = async (): Promise<Observation> => {
@@ -58,7 +63,7 @@ export const groupsLesson = defineLesson({
         },
       },
       {
-        context: `Members send heartbeats to the group's coordinator, which is a broker. One of the busy members will crash without leaving the group. Its session timeout is ${Number(settings.consumers['session.timeout.ms']) / 1000} seconds.`,
+        context: `Members send heartbeats to the group's coordinator, which is a broker. One of the busy members will crash without leaving the group. The session timeout, which counts from its last heartbeat, is ${Number(settings.consumers['session.timeout.ms']) / 1000} seconds.`,
         question: 'How many members have a partition after the timeout?',
         choices: ['0 members', '2 members', '3 members'],
         action: 'Kill a busy consumer',

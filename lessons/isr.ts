@@ -32,7 +32,8 @@ export const isrLesson = defineLesson({
     const { replicas } = await env.createTopic(TOPIC, { configs: settings.topic })
     const victim = replicas[1] ?? -1
     const shop = env.client('shop').producer(settings.shop)
-    await env.send(shop, TOPIC, keyed('ord', 1, 2))
+    const hasty = env.client('hasty-shop').producer(settings['hasty-shop'])
+    await Promise.all([env.send(shop, TOPIC, keyed('ord', 1, 2)), hasty.partitionsFor(TOPIC)])
     await env.replicated(TOPIC)
     const prompt = {
       question: `What then happens to a write with \`acks=${settings.shop.acks}\`?`,
@@ -65,7 +66,6 @@ export const isrLesson = defineLesson({
         act: async () => {
           stall = await env.stallFollowers(TOPIC, 'The remaining follower stalls')
           // A follower that has every record counts as in sync, even if it does not fetch.
-          const hasty = env.client('hasty-shop').producer(settings['hasty-shop'])
           await env.send(hasty, TOPIC, [{ key: 'hasty', value: 'order' }])
           await env.partition(TOPIC, 'the follower to leave the ISR', ({ isr }) => isr.length === 1)
           return write('ord-4')
@@ -84,7 +84,6 @@ export const isrLesson = defineLesson({
           await env.start(victim)
           const { isr } = await env.replicated(TOPIC)
           const { facts } = await write('ord-5')
-          await env.replicated(TOPIC)
           return { answer: count(isr.length, 'replica'), facts }
         },
       },
@@ -99,7 +98,13 @@ async function observeWrite(
 ): Promise<Observation> {
   await env.step(`shop sends ${key}`)
   const error = await env.trySend(shop, TOPIC, { key, value: 'order' })
-  const { isr, log } = await env.partition(TOPIC)
+  // A follower learns the new high watermark only from its next Fetch response.
+  const { isr, log } = await env.partition(TOPIC, 'the followers to catch up', (now) =>
+    [...now.logs].every(
+      ([id, { end, highWatermark }]) =>
+        !now.isr.includes(id) || (end === now.log.end && highWatermark === now.log.highWatermark),
+    ),
+  )
   return {
     answer: error === null ? ACCEPTED : (ANSWERS[error] ?? `The write fails with ${error}`),
     facts: [

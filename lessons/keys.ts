@@ -2,7 +2,7 @@ import type { Producer } from '../src/client/index.ts'
 import { count, defineLesson, list, type LessonEnvironment, type Round } from './index.ts'
 
 const TOPIC = 'orders'
-const CUSTOMERS = ['alice', 'bob', 'carol', 'dave']
+const CUSTOMERS = ['alice', 'bob', 'carol', 'frank']
 const LATER_ORDER = 'order-4'
 const NONE_MOVE = 'Every key keeps its partition'
 const NEW_RECORDS_MOVE = 'Some keys switch partition; their old records stay'
@@ -66,7 +66,7 @@ function addPartition(env: LessonEnvironment, shop: Producer): Round {
       return {
         answer: differs(later) ? movement : NONE_MOVE,
         facts: CUSTOMERS.map(
-          (key) => `${key}: old orders in partition ${list(old(key))}, new in ${list(later(key))}`,
+          (key) => `${key}: old in ${list(old(key))}; new in ${list(later(key))}`,
         ),
       }
     },

@@ -6,6 +6,7 @@ import {
   type Configs,
   type LessonEnvironment,
   type Observation,
+  type RunningConsumer,
 } from './index.ts'
 
 const TOPIC = 'orders'
@@ -25,10 +26,24 @@ export const offsetsLesson = defineLesson({
     await env.createTopic(TOPIC, { replicas: 1 })
     const shop = env.client('shop').producer()
     await env.send(shop, TOPIC, keyed('ord', 1, 4))
-    await consumeAll(env, 'billing', settings.billing)
+    const billing = await startConsumer(env, 'billing', settings.billing)
     return [
       {
-        context: `The group \`billing\` has read all four records of \`orders\`. A new group, \`shipping\`, will now subscribe with \`auto.offset.reset=${settings.shipping['auto.offset.reset']}\`.`,
+        context:
+          "A consumer saves its position by committing an offset. The group's coordinator writes each commit to the internal topic `__consumer_offsets`. The group `billing` has processed the offsets 0 to 3 of `orders`, and will now commit.",
+        question: 'Which offset does the commit contain?',
+        choices: ['Offset 0', 'Offset 3', 'Offset 4'],
+        action: 'Commit',
+        view: ['flow', TOPIC],
+        explanation:
+          'The committed offset is the next offset to read. Commits are ordinary replicated records whose key is the group, topic and partition, so they survive the loss of a consumer or a broker.',
+        act: async () => {
+          await env.during('the commit', () => billing.consumer.commitSync())
+          return readLatestCommit(env, 'billing')
+        },
+      },
+      {
+        context: `\`billing\` has read all four records. A new group, \`shipping\`, will now subscribe with \`auto.offset.reset=${settings.shipping['auto.offset.reset']}\`, and then commit its position.`,
         question: 'How many records does `shipping` receive?',
         choices: ['0 records', '2 records', '4 records'],
         action: 'Start shipping',
@@ -36,17 +51,6 @@ export const offsetsLesson = defineLesson({
         explanation:
           'Reading does not remove records from a topic. Each group has its own position in each partition, so any number of groups can read the same records independently. A new group starts at the beginning with `earliest`, and at the end with `latest`, which is the default.',
         act: () => consumeAll(env, 'shipping', settings.shipping),
-      },
-      {
-        context:
-          "A consumer saves its position by committing an offset. The group's coordinator writes each commit to the internal topic `__consumer_offsets`. `billing` has processed the offsets 0 to 3.",
-        question: 'Which offset does the latest commit of `billing` contain?',
-        choices: ['Offset 0', 'Offset 3', 'Offset 4'],
-        action: 'Read __consumer_offsets',
-        view: ['flow', TOPIC],
-        explanation:
-          'The committed offset is the next offset to read. Commits are ordinary replicated records whose key is the group, topic and partition, so they survive the loss of a consumer or a broker.',
-        act: () => readLatestCommit(env, 'billing'),
       },
       {
         context:
@@ -71,16 +75,25 @@ export const offsetsLesson = defineLesson({
   },
 })
 
-/** Starts a consumer, which commits once it has reached the end of the topic. */
+/** Resolves when the group's consumer has reached the end of the topic. */
+async function startConsumer(
+  env: LessonEnvironment,
+  group: string,
+  configs: Configs,
+): Promise<RunningConsumer> {
+  const running = env.client(`${group}-1`).consume(TOPIC, { ...configs, 'group.id': group })
+  await env.caughtUp(running)
+  return running
+}
+
+/** Starts a consumer, which commits at the end of the topic. */
 async function consumeAll(
   env: LessonEnvironment,
   group: string,
   configs: Configs,
 ): Promise<Observation> {
-  const name = `${group}-1`
-  const running = env.client(name).consume(TOPIC, { ...configs, 'group.id': group })
-  await env.caughtUp(running)
-  await env.step(`${name} commits its position`)
+  const running = await startConsumer(env, group, configs)
+  await env.step(`${group}-1 commits its position`)
   await env.during('the commit', () => running.consumer.commitSync())
   const committed = (await env.admin.groups.offsets(group)).get(`${TOPIC}-0`)?.offset
   const offsets = running.records.map(({ offset }) => offset)

@@ -10,7 +10,7 @@ export const transactionsLesson = defineLesson({
   title: 'Transactions',
   summary: 'How the last stable offset holds back read_committed consumers',
   settings: {
-    'audit-1': {
+    audit: {
       'isolation.level': ['read_committed', 'read_uncommitted'],
       'auto.offset.reset': 'earliest',
     },
@@ -21,16 +21,16 @@ export const transactionsLesson = defineLesson({
     await env.createTopic(TOPIC, { replicas: 1 })
     const till = env.client('till').producer()
     const checkout = env.client('checkout').producer(settings.checkout)
-    const configs = { ...settings['audit-1'], 'group.id': 'audit', 'enable.auto.commit': 'false' }
-    const audit = env.client('audit-1').consume(TOPIC, configs)
+    const audit = env.client('audit').consume(TOPIC, settings.audit)
     await Promise.all([
       env.send(till, TOPIC, keyed('cash', 1, 1, 'payment')),
       env.during('the producer to start', () => checkout.initTransactions()),
+      checkout.partitionsFor(TOPIC),
     ])
     await env.caughtUp(audit)
-    const isolation = `\`isolation.level=${configs['isolation.level']}\``
+    const isolation = `\`isolation.level=${settings.audit['isolation.level']}\``
     const prompt = {
-      question: 'How many records has `audit-1` received in total afterwards?',
+      question: 'How many records has `audit` received in total afterwards?',
       choices: ['1 record', '2 records', '4 records'],
       view: ['flow', TOPIC],
     } as const
@@ -42,14 +42,14 @@ export const transactionsLesson = defineLesson({
         facts: [
           ...notes,
           `The last stable offset is ${log.lastStable}, and the high watermark is ${log.highWatermark}.`,
-          `Received with ${isolation}: ${list(audit.records.map(({ key }) => key))}`,
+          `\`audit\` has received ${list(audit.records.map(({ key }) => key))}`,
         ],
       }
     }
     return [
       {
         ...prompt,
-        context: `The records of a transaction are committed together or not at all. The consumer \`audit-1\` has ${isolation}, and has received the ordinary record \`cash-1\`. \`checkout\` will add two records in a transaction that stays open, and then \`till\` adds the ordinary record \`cash-2\`.`,
+        context: `The records of a transaction are committed together or not at all. The consumer \`audit\` has ${isolation}, and has received the ordinary record \`cash-1\`. \`checkout\` will add two records in a transaction that stays open, and then \`till\` adds the ordinary record \`cash-2\`.`,
         action: 'Send three records',
         explanation:
           'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers. A `read_uncommitted` consumer, which is the default, reads up to the high watermark.',

@@ -78,12 +78,20 @@ export class LessonClient {
     return this.#track(new Admin(this.#merge(configs), this.#process.ports))
   }
 
-  /** Subscribes a new consumer, which needs a `group.id`, and polls until the process ends. */
+  /**
+   * Starts a consumer that polls until the process ends. It subscribes to the topic, or without a
+   * `group.id` assigns itself the topic's current partitions.
+   */
   consume(topic: string, configs: Configs, options: ConsumeOptions = {}): RunningConsumer {
     const consumer = this.consumer(configs)
     const records: LessonRecord[] = []
-    consumer.subscribe([topic], options)
+    const hasGroup = configs['group.id'] !== undefined
+    if (hasGroup) consumer.subscribe([topic], options)
     this.loop(async () => {
+      if (!hasGroup && consumer.assignment().length === 0) {
+        const { partitions } = await consumer.partitionsFor(topic)
+        consumer.assign(partitions.map(({ partition }) => ({ topic, partition })))
+      }
       for (const record of (await consumer.poll(POLL_MS)).map(decodeRecord)) {
         if (!this.isRunning) return
         if (records.push(record) > KEPT_RECORDS) records.shift()

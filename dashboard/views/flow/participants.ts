@@ -91,7 +91,7 @@ function toWorker({ id, process, client, tasks = [] }: WorkerState, frame: Frame
     key: `w:${id}`,
     client: client ?? null,
     name: `Worker ${id}`,
-    notes: tasks.length > 0 ? tasks.map((task) => `task ${task}`) : ['no tasks'],
+    notes: describeTasks(tasks),
     process,
     topics: frame.clients.find((each) => each.id === client)?.produces ?? [],
     partitions: [],
@@ -126,6 +126,17 @@ function toMember(
     topics: [],
     partitions,
   }
+}
+
+/** A box has room for three notes, so the tasks of a single connector share one. */
+function describeTasks(tasks: readonly string[]): readonly string[] {
+  if (tasks.length === 0) return ['no tasks']
+  // A task's ID has the same form as a partition's.
+  const [connector, other] = new Set(tasks.map(topicOf))
+  if (connector === undefined || other !== undefined || tasks.length === 1) {
+    return tasks.map((task) => `task ${task}`)
+  }
+  return [connector, `tasks ${tasks.map((task) => task.slice(connector.length + 1)).join(', ')}`]
 }
 
 function describeAssignment(partitions: readonly string[], omitsTopic: boolean): string {

@@ -67,8 +67,8 @@ export const EXPECTED_ANSWERS: Readonly<Record<string, Readonly<Record<string, u
     'consumers.session.timeout.ms=12000': ['3 members', '3 members'],
   },
   offsets: {
-    [DEFAULTS]: ['4 records', 'Offset 4', '2 records'],
-    'shipping.auto.offset.reset=latest': ['0 records', 'Offset 4', '2 records'],
+    [DEFAULTS]: ['Offset 4', '4 records', '2 records'],
+    'shipping.auto.offset.reset=latest': ['Offset 4', '0 records', '2 records'],
   },
   lag: {
     [DEFAULTS]: ['4 records', '4 records', '0 records'],
@@ -81,7 +81,7 @@ export const EXPECTED_ANSWERS: Readonly<Record<string, Readonly<Record<string, u
   },
   transactions: {
     [DEFAULTS]: ['1 record', '2 records'],
-    'audit-1.isolation.level=read_uncommitted': ['4 records', '4 records'],
+    'audit.isolation.level=read_uncommitted': ['4 records', '4 records'],
   },
   delivery: {
     [DEFAULTS]: ['0 receipts', '2 receipts', '1 receipt'],

@@ -68,6 +68,19 @@ it('tells a stopped process from a killed one, and starts it again by name', asy
   expect(process()).toBe('killed')
 })
 
+it('shows a producer before it sends, and a consumer without a group', async () => {
+  const { env, run, frame } = await withOrder()
+  await run(() => env.client('till').producer({ acks: '1' }).partitionsFor('orders'))
+  const audit = env.client('audit').consume('orders', { 'auto.offset.reset': 'earliest' })
+  await run(() => env.caughtUp(audit))
+  expect(audit.records).toMatchObject([ORDER])
+  expect(frame().groups).toEqual([])
+  expect(frame().clients.slice(1)).toEqual([
+    { id: 'till', process: 'running', produces: ['orders'], consumes: [], acks: 1 },
+    { id: 'audit', process: 'running', produces: [], consumes: ['orders'] },
+  ])
+})
+
 it('fails the action if a record handler throws, even with a retriable error', async () => {
   const { env, run } = await withOrder()
   const onRecord = () => Promise.reject(new TimeoutError('The handler failed'))
