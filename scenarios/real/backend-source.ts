@@ -1,12 +1,19 @@
 import type { NodeStatus, TopicStatus } from '../../broker/index.ts'
-import { NodeReader, processStateOf, type TimedSource } from '../../fixture/internal.ts'
+import {
+  lazy,
+  NodeReader,
+  processStateOf,
+  type LiveMessages,
+  type TimedSource,
+} from '../../fixture/internal.ts'
 import type { NodeSample } from '../../observer/node-sample.ts'
 import type { Frame } from '../../observer/model/frame.ts'
 import { hasExited } from '../../observer/model/process-state.ts'
+import type { ClientState, CutState, MessageDetail } from '../../observer/model/traffic.ts'
 import type { Recorder } from '../../observer/recorder.ts'
 import type { RunFeed } from '../../observer/run-feed.ts'
 import { PlanObserver } from '../../simulator/replay/plan-observer.ts'
-import type { ClusterSnapshot, WatchedPartition } from './cluster-watch.ts'
+import { CLIENT_ID, type ClusterSnapshot, type WatchedPartition } from './cluster-watch.ts'
 import type { ProcessBackend } from './process-backend.ts'
 import type { ProcessNode } from './process-node.ts'
 
@@ -22,6 +29,7 @@ const EXITS = new Set([
   'fsync-error',
   'log-dir-failure',
 ])
+const HARNESS_CLIENTS = [CLIENT_ID, 'administrator']
 const METADATA_ONLY =
   'These brokers are observed through Metadata requests, so their logs, groups and transactions are unknown.'
 const NO_QUORUM = 'The controller quorum of an external cluster is unknown too.'
@@ -38,6 +46,7 @@ export class BackendSource implements TimedSource {
   )
   /** The latest snapshot to which any node responded. */
   #snapshot: ClusterSnapshot
+  #messages: LiveMessages | null = null
 
   constructor(backend: ProcessBackend, { feed, notes }: Recorder) {
     this.feed = feed
@@ -58,9 +67,29 @@ export class BackendSource implements TimedSource {
   async frame(): Promise<Frame> {
     if (this.#backend.mode === 'kafka') return this.#frameFromMetadata()
     const { nodes } = this.#backend
+    const { LiveMessages: Messages } = await lazy.liveMessages()
+    const messages = (this.#messages ??= new Messages(() => nodes, HARNESS_CLIENTS))
+    await messages.collect()
     const statuses = await Promise.all(nodes.map((node) => this.#statuses.read(node)))
-    return this.#observer.buildFrame(
+    const clients = messages.clients()
+    const frame = this.#observer.buildFrame(
       nodes.map((node, i) => this.#sampleOf(node, statuses[i] ?? null)),
+      { clients, cuts: this.#cuts(clients) },
+    )
+    return { ...frame, messages: messages.messagesOf(frame) }
+  }
+
+  inspect(message: number): MessageDetail | null {
+    return this.#messages?.inspect(message) ?? null
+  }
+
+  #cuts(clients: readonly ClientState[]): readonly CutState[] {
+    const ends = [...this.#backend.nodes, ...clients.map(({ id }) => ({ id, name: id }))]
+    return ends.flatMap((from) =>
+      ends
+        .filter((to) => from !== to && [from, to].some(({ id }) => typeof id === 'number'))
+        .filter((to) => this.#backend.isCut(from.name, to.name))
+        .map((to) => ({ id: `${from.name}>${to.name}`, from: from.id, to: to.id })),
     )
   }
 

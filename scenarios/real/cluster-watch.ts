@@ -15,7 +15,7 @@ const METADATA_VERSION = 9
 const QUORUM_VERSION = 1
 const EVERY_MS = 100
 const TIMEOUT_MS = 1000
-const CLIENT_ID = 'watch'
+export const CLIENT_ID = 'watch'
 
 export interface WatchedPartition {
   readonly topic: string

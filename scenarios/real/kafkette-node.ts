@@ -61,6 +61,10 @@ export class KafketteNode implements ProcessNode {
     return this.#isPaused
   }
 
+  sampledMessages(sinceMs: number): ReturnType<Broker['sampledMessages']> {
+    return this.#isPaused ? Promise.resolve(null) : this.#broker.sampledMessages(sinceMs)
+  }
+
   status(): Promise<NodeStatus | null> {
     return this.#isPaused ? Promise.resolve(null) : this.#broker.detailedStatus()
   }

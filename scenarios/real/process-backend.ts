@@ -133,6 +133,11 @@ export class ProcessBackend implements Backend {
       )
   }
 
+  /** Whether a network partition blocks this direction between two node names or client IDs. */
+  isCut(from: string, to: string): boolean {
+    return this.#table.isCut(from, to, 'client') || this.#table.isCut(from, to, 'controller')
+  }
+
   nowMs(): number {
     return performance.now() - this.#beganMs
   }

@@ -1,4 +1,5 @@
 import type { NodeStatus } from '../../broker/index.ts'
+import type { SamplingNode } from '../../fixture/internal.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { NodeDisks } from './node-disks.ts'
 
@@ -31,6 +32,7 @@ export interface ProcessNode extends NodeLayout {
   readonly isPaused: boolean
   /** Present only if the node can report its state. Resolves with null if it is down or paused. */
   status?(): Promise<NodeStatus | null>
+  sampledMessages?: SamplingNode['sampledMessages']
   /** Resolves when the node serves clients. */
   start(): Promise<void>
   /** SIGKILL. */
