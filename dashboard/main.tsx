@@ -2,6 +2,7 @@ import { render, type JSX } from 'preact'
 import { NO_RUN, PAGE_DATA_ID, type PageData } from '../observer/model/page-data.ts'
 import { followRuns, WaitingPage } from './replay/follow-runs.tsx'
 import { ReplayApp } from './replay/replay-app.tsx'
+import { unpackRecording } from './replay/unpack-recording.ts'
 import { Badge } from './components/badge.tsx'
 import { DemoApp } from './lessons/demo-app.tsx'
 import { PlaygroundApp } from './playground/playground-app.tsx'
@@ -12,10 +13,12 @@ import { useInspector } from './messages/use-inspector.tsx'
 import { request } from './state/requests.ts'
 
 const page = JSON.parse(document.getElementById(PAGE_DATA_ID)?.textContent ?? '') as PageData
+const { packedRecording } = page
+const recording = packedRecording === undefined ? null : await unpackRecording(packedRecording)
 
 function App(): JSX.Element {
   if (page.isPlayground === true) return <PlaygroundApp page={page} />
-  if (page.recording !== undefined) return <ReplayApp page={page} recording={page.recording} />
+  if (recording !== null) return <ReplayApp page={page} recording={recording} />
   return page.runId === NO_RUN ? <WaitingPage /> : <LiveApp page={page} />
 }
 

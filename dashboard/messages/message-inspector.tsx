@@ -1,7 +1,10 @@
 import type { JSX } from 'preact'
-import type { Endpoint, MessageDetail, MessageState } from '../../observer/model/traffic.ts'
+import { useMemo } from 'preact/hooks'
+import type { MessageDetail, MessageState } from '../../observer/model/traffic.ts'
 import { Badge } from '../components/badge.tsx'
 import { useDashboard } from '../state/context.ts'
+import { nameOf } from '../views/flow/message-text.ts'
+import { outline } from './outline.ts'
 
 export interface MessageInspectorProps {
   /** Null if the message is not kept. */
@@ -20,6 +23,7 @@ export function MessageInspector(props: MessageInspectorProps): JSX.Element {
   const onKeyDown = ({ key }: KeyboardEvent): void => {
     if (key === 'Escape') onClose?.()
   }
+  const fields = useMemo(() => detail && outline(detail.decoded), [detail])
   const untitled = message && `${message.api} ${message.isResponse ? 'response' : 'request'}`
   return (
     <section class="message-inspector" aria-label="Message" onKeyDown={onKeyDown}>
@@ -31,7 +35,7 @@ export function MessageInspector(props: MessageInspectorProps): JSX.Element {
       <p aria-live="polite">{detail?.purpose ?? missingText}</p>
       {detail !== null && (
         <pre role="group" aria-label="Decoded message" tabIndex={0}>
-          {compact(detail.decoded)}
+          {fields}
         </pre>
       )}
     </section>
@@ -41,27 +45,11 @@ export function MessageInspector(props: MessageInspectorProps): JSX.Element {
 function Route({ message }: { readonly message: MessageState }): JSX.Element {
   const { nodes } = useDashboard().frame
   const { from, to, status, error } = message
-  const nameOf = (endpoint: Endpoint): string => {
-    if (typeof endpoint === 'string') return endpoint
-    const isBroker = nodes.find(({ id }) => id === endpoint)?.isBroker ?? true
-    return `${isBroker ? 'broker' : 'controller'} ${endpoint}`
-  }
   return (
     <p class="muted">
-      From {nameOf(from)} to {nameOf(to)}{' '}
+      From {nameOf(from, nodes)} to {nameOf(to, nodes)}{' '}
       {(status === 'lost' || status === 'blocked') && <Badge tone="bad">{status}</Badge>}{' '}
       {error !== undefined && <Badge tone="bad">{error}</Badge>}
     </p>
   )
-}
-
-/** The box is narrow, so this drops the brackets and the quotes of names, and halves the indentation. */
-function compact(json: string): string {
-  return json
-    .split('\n')
-    .filter((line) => !/^ *[\]{}],?$/.test(line) || /^ {4,}{$/.test(line))
-    .map((line) => line.replace(/^( *)"([^"\\]*)":/, '$1$2:').replace(/(?: [[{]|,)$/, ''))
-    .map((line) => line.replace(/^ +/, (spaces) => ' '.repeat(spaces.length / 2 - 1)))
-    .join('\n')
-    .replaceAll(/^( *){\n */gm, (_, spaces: string) => `${spaces.slice(1)}- `)
 }

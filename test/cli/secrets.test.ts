@@ -10,6 +10,7 @@ import { Session } from '../../bench/cluster/session.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { ConfigResourceType } from '../../src/client/index.ts'
 import { kafkette, kafketteWith } from '../support/process/cli-process.ts'
+import { parsePage } from '../support/replay-file.ts'
 
 const PLUGINS = fileURLToPath(new URL('../support/connect/leaky-plugin.ts', import.meta.url))
 const JAAS =
@@ -299,7 +300,10 @@ it('keeps secrets out of the reports and the replay of "chaos"', async () => {
   const { stdout } = await cli.end()
   expect(stdout).toContain('denied: [hidden] [hidden]')
   expect(stdout).toContain("--set 'ssl.key.password=[hidden]' --set-file")
-  expect(leaksIn([cli.output, readFileSync(junit, 'utf8'), readFileSync(html, 'utf8')])).toEqual([])
+  const page = readFileSync(html, 'utf8')
+  const recording = JSON.stringify(parsePage(page).recording)
+  expect(recording).toContain('[hidden]')
+  expect(leaksIn([cli.output, readFileSync(junit, 'utf8'), page, recording])).toEqual([])
 })
 
 it('keeps secrets out of a benchmark report', async () => {

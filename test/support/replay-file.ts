@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
 import { applyPatch, EMPTY_FRAME } from '../../observer/model/frame-patch.ts'
 import { PAGE_DATA_ID, type PageData } from '../../observer/model/page-data.ts'
 import type { Recording } from '../../observer/model/recording.ts'
@@ -10,7 +11,10 @@ export function unpack(recording: Recording) {
 }
 
 export function parsePage(html: string) {
-  return JSON.parse(new RegExp(`id="${PAGE_DATA_ID}">(.*)</script>`).exec(html)![1]!) as PageData
+  const json = new RegExp(`id="${PAGE_DATA_ID}">(.*)</script>`).exec(html)![1]!
+  const { packedRecording: packed, ...page } = JSON.parse(json) as PageData
+  const text = packed && gunzipSync(Buffer.from(packed, 'base64')).toString()
+  return { ...page, recording: text ? (JSON.parse(text) as Recording) : undefined }
 }
 
 export function readReplay(path: string) {

@@ -236,3 +236,20 @@ it('shows Connect tasks, errors and dead letters, and controls workers and conne
   await page.goto(`${url}/#groups?id=connect`)
   await expect.poll(() => column(page, 'members', 1)).toHaveLength(2)
 })
+
+it('starts sample traffic, and inspects a message', async () => {
+  const { url } = await startDashboard('--brokers 1')
+  const page = await openPage(url)
+  await click(page, 'Start producer')
+  await page.getByRole('button', { name: 'Stop producer' }).waitFor()
+  await page.getByText('Messages', { exact: true }).click()
+  await page
+    .getByRole('button', { name: /Produce request/ })
+    .first()
+    .click()
+  const inspector = page.getByRole('region', { name: 'Message', exact: true })
+  await inspector.getByText(/- offsetDelta: 0.*value: "order-/s).waitFor()
+  await checkPage(page, 'live-message')
+  await click(page, 'Close')
+  await inspector.waitFor({ state: 'detached' })
+})
