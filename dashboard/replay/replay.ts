@@ -53,8 +53,11 @@ export class Replay {
       })
     }
     this.marks = marks
+    // The step before a truncation has the divergent records.
+    const precedesTruncation = (step: number): boolean =>
+      this.#feeds[step + 1]?.some(({ kind }) => kind === 'replica.truncated') === true
     this.notableSteps = this.#feeds.flatMap((feed, step) =>
-      feed.some(({ level }) => level !== 'info') ? step : [],
+      feed.some(({ level }) => level !== 'info') || precedesTruncation(step) ? step : [],
     )
   }
 

@@ -9,7 +9,7 @@ import { fetcherOf, firstError, userTopics, type Fetcher } from './summary.ts'
 const MAX_FACTS = 4096
 const NO_CHANGES: readonly string[] = []
 /** The messages that are decoded at once, because later ones depend on them. */
-const STATEFUL_REQUESTS = new Set(['Produce', 'Fetch', 'ShareFetch', 'OffsetCommit'])
+const STATEFUL_REQUESTS = new Set(['Produce', 'Fetch', 'ShareFetch', 'OffsetCommit', 'ListOffsets'])
 const STATEFUL_RESPONSES = new Set(['Metadata', 'BrokerHeartbeat', 'OffsetCommit'])
 
 export interface ConversationOptions {
@@ -74,6 +74,13 @@ export class Conversation {
         partitions.flatMap((p) =>
           this.#note(header, name, p.partitionIndex, `${groupId} ${p.committedOffset}`),
         ),
+      )
+    }
+    if (header.api.name === 'ListOffsets') {
+      // A monitor asks for the same offsets again and again.
+      const { topics } = body as RequestOf<'ListOffsets'>
+      return userTopics(topics, decoded).flatMap(([name, { partitions }]) =>
+        partitions.flatMap((p) => this.#note(header, name, p.partitionIndex, String(p.timestamp))),
       )
     }
     if (header.api.name === 'Produce') {

@@ -1,6 +1,8 @@
 import { apiByKey } from '../../src/wire/messages/index.ts'
-import { decodeRequestHeader, decodeResponse } from '../../src/wire/request.ts'
+import { decodeRequestHeader, decodeResponse, encodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Api } from '../../src/wire/schema.ts'
+
+const SIZE_BYTES = 4
 
 /** The header of a request, which is also needed to decode its response. */
 export interface Header {
@@ -37,6 +39,16 @@ export function readBody({ api, version }: Header, isResponse: boolean, frame: B
     return attempt(() => decodeMessage(api.request, version, decodeRequestHeader(frame).reader))
   }
   return attempt(() => decodeResponse(api, version, frame).body)
+}
+
+/** The frame that a broker sends for this response; null if it cannot be encoded. */
+export function responseFrame(
+  { api, version, correlationId }: Header,
+  body: unknown,
+): Buffer | null {
+  return attempt(() =>
+    Buffer.concat(encodeResponse(api, version, correlationId, body)).subarray(SIZE_BYTES),
+  )
 }
 
 /** Any bytes can be on the network, and observing them must never fail a run. */

@@ -124,7 +124,7 @@ class Renderer {
     if (Buffer.isBuffer(value)) return this.#bytes(name, value, place)
     if (typeof value === 'string') {
       return name === 'topicId' && place.topic !== value
-        ? `${value} (${cut(place.topic)})`
+        ? `(${cut(place.topic)}) ${value}`
         : cut(value)
     }
     if (typeof value === 'number' && ERROR_CODE.test(name)) return errorName(value)

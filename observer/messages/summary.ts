@@ -69,7 +69,8 @@ const REQUESTS: { readonly [Name in ApiName]?: Summarize<RequestOf<Name>> } = {
   },
   ShareFetch: acknowledgements,
   ShareAcknowledge: acknowledgements,
-  OffsetCommit: (_, { changes }) => concerning('coordinate', changes.map(withoutRecords)),
+  OffsetCommit: changedPartitions,
+  ListOffsets: changedPartitions,
   Metadata: () => ROUTINE,
   Heartbeat: () => ROUTINE,
   BrokerHeartbeat: ({ wantShutDown }) => coordinateIf(wantShutDown),
@@ -133,7 +134,7 @@ const RESPONSES: { readonly [Name in ApiName]?: Summarize<ResponseOf<Name>> } = 
     if (errorCode !== 0) return { kind: 'consume', partitions }
     return { ...concerning('consume', partitions), isEmpty: partitions.length === 0 }
   },
-  Metadata: (_, { changes }) => concerning('coordinate', changes.map(withoutRecords)),
+  Metadata: changedPartitions,
   Heartbeat: ({ errorCode }) => coordinateIf(errorCode !== 0),
   BrokerHeartbeat: ({ errorCode, shouldShutDown }, { changes }) =>
     coordinateIf(errorCode !== 0 || shouldShutDown || changes.length > 0),
@@ -161,7 +162,7 @@ export function fetcherOf({ topics, replicaId, replicaState }: RequestOf<'Fetch'
 interface NamedTopic {
   readonly name?: string | null
   readonly topic?: string
-  readonly topicId: string
+  readonly topicId?: string
 }
 
 /** Pairs the topics that are not internal with their names. */
@@ -170,7 +171,10 @@ export function userTopics<Topic extends NamedTopic>(
   { topicNames }: Decoded,
 ): readonly (readonly [name: string, topic: Topic])[] {
   return topics
-    .map((each) => [nameOf(each.name ?? each.topic ?? '', each.topicId, topicNames), each] as const)
+    .map(
+      (each) =>
+        [nameOf(each.name ?? each.topic ?? '', each.topicId ?? '', topicNames), each] as const,
+    )
     .filter(([name]) => !isInternal(name))
 }
 
@@ -192,6 +196,10 @@ function anyRequest({ header: { api }, body, topicNames }: Decoded): Summary {
     partitions.map((index) => topicPartitionKey(name, index)),
   )
   return { kind: 'coordinate', partitions: ids.slice(0, MAX_PARTITIONS).map(withoutRecords) }
+}
+
+function changedPartitions(_: unknown, { changes }: SummaryInput): Summary {
+  return concerning('coordinate', changes.map(withoutRecords))
 }
 
 function acknowledgements(

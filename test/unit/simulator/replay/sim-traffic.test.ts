@@ -51,7 +51,7 @@ async function start() {
     }),
   )
   const setUp = await take(2000)
-  return { world, observer, arrived, setUp, until, settle, client, take, inFlight, now }
+  return { backend, world, observer, arrived, setUp, until, settle, client, take, inFlight, now }
 }
 
 const line = ({ api, isResponse, kind, partitions }: MessageState) =>
@@ -95,7 +95,7 @@ describe('the messages of a simulated cluster', () => {
     ])
     const details = messages.map(({ id }) => observer.inspect(id)!)
     expect(new Set(details.map(({ purpose }) => purpose)).size).toBe(5)
-    expect(details[0]?.decoded).toMatch(/"topicId": ".* \(t\)".*"key": "b"/s)
+    expect(details[0]?.decoded).toMatch(/"topicId": "\(t\) .*"key": "b"/s)
     expect(observer.frame().clients).toEqual([
       { id: 'app', process: 'running', produces: ['t'], consumes: [], acks: -1 },
       { id: 'reader', process: 'running', produces: [], consumes: ['t'] },
@@ -178,6 +178,20 @@ describe('the messages of a simulated cluster', () => {
     ])
   })
 
+  it('include those of an added broker, and are routine if a monitor repeats them', async () => {
+    const { backend, observer, client, settle, take } = await start()
+    backend.cluster.addBroker()
+    expect((await take(3000)).find(({ from }) => from === 4)).toBeDefined()
+    expect(observer.frame().clients).toEqual([])
+
+    const monitor = client('monitor').consumer()
+    const lookups = async () => {
+      await settle(monitor.endOffsets([{ topic: 't', partition: 0 }]))
+      return (await take()).filter(({ api }) => api === 'ListOffsets').length
+    }
+    expect([await lookups(), await lookups()]).toEqual([2, 0])
+  })
+
   it('skip bytes that are not Kafka frames', async () => {
     const { world, arrived, until } = await start()
     const inputs = ['GET / HTTP/1.1\r\n\r\n', '\0\0\0\x02hi', '\0\0\0\x0a\x7f\x7f\0\0\0\0\0\0\0\0']
@@ -196,7 +210,7 @@ describe('the messages of a simulated cluster', () => {
   it('are the same with and without frames, change no trace, and are kept for a while', async () => {
     const base = zombieLeader.plan(1)
     const network = { ...base.cluster.network, cutPermille: 500 }
-    const plan = { ...base, cluster: { ...base.cluster, network } }
+    const plan = { ...base, chaosMs: 6000, cluster: { ...base.cluster, network } }
     const run = async (interval: number) => {
       const arrived: MessageState[] = []
       let observer: SimObserver
