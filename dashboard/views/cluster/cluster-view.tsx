@@ -31,7 +31,10 @@ export function ClusterView(): JSX.Element {
       ? showsInternal || isUserTopic(each.topic)
       : each.topic === topic || each.id === topic,
   )
-  const { items: nodes, pager } = usePage(frame.nodes, CARDS_PER_PAGE, 'nodes')
+  const listed = frame.nodes.filter(
+    (node) => showsQuorum || node.isBroker || node.process !== 'running',
+  )
+  const { items: nodes, pager } = usePage(listed, CARDS_PER_PAGE, 'nodes')
   // A node that has not reported counts as a voter, unless none has.
   const isKnown = frame.nodes.some(({ quorum }) => quorum !== null)
   const voters = frame.nodes.filter(({ quorum }) => quorum?.isVoter ?? isKnown)
