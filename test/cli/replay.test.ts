@@ -98,7 +98,12 @@ describe.concurrent('--html and --dashboard', () => {
     const { code, stdout } = await command.end()
     expect(parsePage(html)).toMatchObject({
       title: 'zombie-leader (mode sim, seed 5)',
-      recording: { notes: ['Seeds 4 to 5 passed, and seed 5 is the last.'] },
+      recording: {
+        notes: [
+          'Seeds 4 to 5 passed, and seed 5 is the last.',
+          expect.stringContaining('times count from'),
+        ],
+      },
     })
     expect([code, JSON.parse(stdout).verdict]).toEqual([0, 'pass'])
   })
