@@ -68,7 +68,7 @@ function locateError(error: unknown): string | undefined {
   const ownRoot = new URL('../..', import.meta.url).href
   const isOwn = (url: string): boolean =>
     url.startsWith(ownRoot) &&
-    /^(dist|chunks|src|lessons|playground|cli)\//.test(url.slice(ownRoot.length))
+    /^(chunks|src|lessons|playground|cli)\//.test(url.slice(ownRoot.length))
   const stack = error instanceof Error ? (error.stack ?? '') : ''
   for (const [, url = '', line] of stack.matchAll(STACK_LOCATION)) {
     if (isOwn(url) || url.includes('/node_modules/')) continue
