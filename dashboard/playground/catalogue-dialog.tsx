@@ -29,7 +29,7 @@ export function CatalogueDialog(props: CatalogueDialogProps): JSX.Element {
     completed[kind].includes(name) && <Badge tone="good">✓ Done</Badge>
   const lessons = catalogue.lessons.filter(matches).map((entry) => (
     <Entry key={entry.name} entry={entry} setup={{ kind: 'lesson', name: entry.name }}>
-      {'isRecorded' in entry && <Badge tone="warn">Recording</Badge>}
+      {entry.isRecorded && <Badge tone="warn">Recording</Badge>}
       {done('lesson', entry.name)}
     </Entry>
   ))

@@ -86,6 +86,7 @@ export class Player {
   /** Increases with each command that makes the earlier ones obsolete. */
   #epoch = 0
   #lastTickMs: number | null = null
+  #dueTickMs: number | null = null
   /** The run pauses only when it begins to wait, so the viewer can play a run that is waiting. */
   #wasWaiting = false
 
@@ -129,16 +130,22 @@ export class Player {
     })
   }
 
-  /** Call it once per animation frame. It does nothing while a call is outstanding. */
+  /**
+   * Call it once per animation frame. A frame that comes during a call is served right after that
+   * call, because waiting for the next frame would halve the frame rate of a slow computer.
+   */
   async tick(nowMs: number): Promise<void> {
-    const { run, mode, speed, frame } = this.state
-    if (run === null || this.#queued > 0) return
-    const gapMs = Math.min(MAX_GAP_MS, nowMs - (this.#lastTickMs ?? nowMs))
-    this.#lastTickMs = mode === 'paused' ? null : nowMs
-    // A seek is still under way if the command that interrupted it was rejected.
-    if (mode === 'paused' && run.phase !== 'seeking') return
-    const ms = mode === 'skipping' ? SKIP_MS : gapMs * speedFactor(speed, frame)
-    await this.#enqueue(async () => this.#apply(await this.#advance(ms)))
+    this.#dueTickMs = nowMs
+    while (this.#dueTickMs !== null && this.#queued === 0) {
+      const { run, mode, speed, frame } = this.state
+      const gapMs = Math.min(MAX_GAP_MS, this.#dueTickMs - (this.#lastTickMs ?? this.#dueTickMs))
+      this.#lastTickMs = mode === 'paused' ? null : this.#dueTickMs
+      this.#dueTickMs = null
+      // A seek is still under way if the command that interrupted it was rejected.
+      if (run === null || (mode === 'paused' && run.phase !== 'seeking')) return
+      const ms = mode === 'skipping' ? SKIP_MS : gapMs * speedFactor(speed, frame)
+      await this.#enqueue(async () => this.#apply(await this.#advance(ms)))
+    }
   }
 
   setMode(mode: PlayerState['mode']): void {

@@ -3,7 +3,7 @@ import { Player } from '../../../dashboard/playground/player.ts'
 import type { Setup } from '../../../observer/model/playground.ts'
 import { Playground } from '../../../playground/playground.ts'
 
-const SCENARIO: Setup = { kind: 'scenario', name: 'zombie-leader' }
+const SANDBOX: Setup = { kind: 'sandbox' }
 
 function until(player: Player, holds: () => boolean) {
   return new Promise<void>((resolve) => {
@@ -25,12 +25,13 @@ async function start(setup: Setup) {
 const elapsedMs = ({ state: { run } }: Player) => run!.atMs - run!.startMs
 
 it('plays at the chosen speed, with one call at a time, and does not jump after a gap', async () => {
-  const player = await start(SCENARIO)
+  const player = await start(SANDBOX)
   player.configure({ speed: 0.5 })
-  await Promise.all([player.tick(20), player.tick(40)])
-  expect(elapsedMs(player)).toBeCloseTo(10)
-  await player.tick(60)
-  expect(elapsedMs(player)).toBeCloseTo(30)
+  const shownMs: number[] = []
+  const unsubscribe = player.subscribe(() => shownMs.push(Math.round(elapsedMs(player))))
+  await Promise.all([player.tick(20), player.tick(40), player.tick(60)])
+  unsubscribe()
+  expect(shownMs).toEqual([10, 30])
 
   player.toggle()
   await player.tick(100)
@@ -44,7 +45,7 @@ it('plays at the chosen speed, with one call at a time, and does not jump after 
 })
 
 it('leaves a long seek where it is, and shows no frame on the way', async () => {
-  const player = await start(SCENARIO)
+  const player = await start(SANDBOX)
   const { frame, run } = player.state
   const seeking = player.seek(80_000_000)
   await until(player, () => player.state.run!.atMs > run!.atMs)
@@ -57,7 +58,7 @@ it('leaves a long seek where it is, and shows no frame on the way', async () => 
 })
 
 it('keeps its run when a link is rejected, and opens a link paused at its time', async () => {
-  const player = await start(SCENARIO)
+  const player = await start(SANDBOX)
   await player.tick(100)
   const { run, frame } = player.state
   const hash = await player.traceHash()
@@ -67,4 +68,30 @@ it('keeps its run when a link is rejected, and opens a link paused at its time',
   await player.load({ link: run!.link, atMs: run!.atMs })
   expect(await player.traceHash()).toBe(hash)
   expect(player.state).toMatchObject({ mode: 'paused', runNumber: 2, frame })
+})
+
+it('pauses when a lesson waits, resumes with an action, and skips to the result', async () => {
+  const player = await start({ kind: 'lesson', name: 'records' })
+  const phase = () => player.state.activity.lesson?.current?.phase
+  // The viewer may play a lesson that is waiting.
+  await player.tick(100)
+  expect(player.state).toMatchObject({ mode: 'playing', speed: 'auto', run: { phase: 'waiting' } })
+  player.toggle()
+  player.setMode('skipping')
+  await expect(player.act({ kind: 'next-round' })).rejects.toThrow('no result yet')
+  expect(player.state.mode).toBe('paused')
+
+  await player.act({ kind: 'predict', choice: 0 })
+  expect([player.state.mode, phase()]).toEqual(['playing', 'acting'])
+  player.setMode('skipping')
+  while (player.state.mode === 'skipping') await player.tick(100)
+  expect([player.state.mode, phase()]).toEqual(['paused', 'observed'])
+})
+
+it('leaves a paused sandbox paused after an action', async () => {
+  const player = await start(SANDBOX)
+  player.toggle()
+  await player.act({ kind: 'kill', target: 'b1' })
+  expect(player.state.mode).toBe('paused')
+  expect(player.state.frame.nodes[0]).toMatchObject({ id: 1, process: 'killed' })
 })
