@@ -21,6 +21,7 @@ const SCRIPTS = {
   mirror: 'Startup, throughput and memory of MirrorMaker, against Apache Kafka',
   streams: 'Throughput, startup and heap of Kafka Streams applications, against Java',
   dashboard: 'Load time and responsiveness of the dashboard, and its cost in throughput',
+  playground: 'Size, startup time, frame rate and memory of the playground page',
   security: 'Cost in throughput of 1,000 ACLs, or of this build against another',
   registry: 'Cost of the schema registry, its reload time, and the Avro converter against JSON',
   sim: 'Simulated schedules per minute',
