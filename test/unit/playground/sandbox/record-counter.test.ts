@@ -266,7 +266,7 @@ function attempt(driver: Driver, action: SandboxAction): void {
  * an unclean election, as it does if min.insync.replicas was changed while a partition had no leader.
  */
 async function settle(driver: Driver): Promise<boolean> {
-  const { backend } = driver.activity.stage
+  const { backend, observer } = driver.activity.stage
   driver.act({ kind: 'repair' })
   const setAll = (name: string, value: string): void => {
     for (const { name: target } of driver.state.topics) {
@@ -274,7 +274,7 @@ async function settle(driver: Driver): Promise<boolean> {
     }
   }
   await driver.run(12_000)
-  const isOffline = backend.pending()?.reason.endsWith('has no leader') === true
+  const isOffline = observer.frame().partitions.some(({ leader }) => leader < 0)
   if (isOffline) setAll('unclean.leader.election.enable', 'true')
   setAll('min.insync.replicas', '1')
   for (const { name } of driver.state.clients) driver.act({ kind: 'kill', target: name })
