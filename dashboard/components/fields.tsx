@@ -47,6 +47,12 @@ interface TextFieldProps extends FieldProps {
   readonly type?: keyof typeof INPUTS | 'textarea'
   readonly placeholder?: string
   readonly isRequired?: boolean
+  /** The browser enforces these. `title` explains the pattern. */
+  readonly limits?: {
+    readonly maxLength: number
+    readonly pattern?: string
+    readonly title?: string
+  }
 }
 
 export function TextField(props: TextFieldProps): JSX.Element {
@@ -57,6 +63,7 @@ export function TextField(props: TextFieldProps): JSX.Element {
     name,
     placeholder,
     required: isRequired,
+    ...props.limits,
     defaultValue: initial,
     onInput: (event: Event) => onChange?.((event.currentTarget as HTMLInputElement).value),
   }

@@ -4,7 +4,7 @@ import {
   type ProducerSettings,
 } from '../../observer/model/sandbox.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import { parseClientConfig, requiredAcks, type Properties } from '../../src/client/client-config.ts'
+import { requiredAcks, type Properties } from '../../src/client/client-config.ts'
 import { Producer } from '../../src/client/producer/producer.ts'
 import type { Timer } from '../../src/ports/clock.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
@@ -81,7 +81,9 @@ export class SandboxProducer implements ClientApplication {
     const settings = { ...this.#settings, [name]: value }
     // Kafka's producer also turns idempotence off for these values, unless it is set explicitly.
     if (name === 'acks' && value !== 'all') settings['enable.idempotence'] = 'false'
-    parseClientConfig('producer', this.#properties(settings))
+    if (settings.acks !== 'all' && settings['enable.idempotence'] === 'true') {
+      throw new ConfigError('enable.idempotence=true requires acks=all. Change acks first.')
+    }
     this.#settings = settings
     const process = this.#process
     if (process === null || !this.#context.backend.world.node(this.name).isUp) return
@@ -143,7 +145,7 @@ export class SandboxProducer implements ClientApplication {
   }
 
   #createProducer(ports: NodePorts): Producer {
-    return new Producer(this.#properties(this.#settings), ports, {
+    return new Producer(this.#properties(), ports, {
       allowAutoTopicCreation: false,
       observer: {
         onAttempt: () => undefined,
@@ -155,7 +157,8 @@ export class SandboxProducer implements ClientApplication {
     })
   }
 
-  #properties(settings: ProducerSettings): Properties {
+  #properties(): Properties {
+    const settings = this.#settings
     return {
       ...commonProperties(this.#context),
       acks: settings.acks,

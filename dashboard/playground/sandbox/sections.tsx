@@ -18,6 +18,12 @@ const PROTOCOLS: Readonly<Record<GroupProtocol, string>> = {
   consumer: 'group.protocol=consumer',
   share: 'share group',
 }
+const TEXT = { maxLength: SANDBOX_LIMITS.textLength }
+const NAME = {
+  maxLength: SANDBOX_LIMITS.nameLength,
+  pattern: String.raw`[a-zA-Z0-9][\w.\-]*`,
+  title: 'Start with a letter or a digit, and use only letters, digits, ".", "_" and "-".',
+}
 const COMMITS = {
   auto: 'enable.auto.commit=true: a poll commits every 5 s.',
   before: 'enable.auto.commit=false: it commits before processing.',
@@ -87,12 +93,12 @@ export function Topics(): JSX.Element {
         kind="add-topic"
         action={(values) => ({
           kind: 'add-topic',
-          topic: values('topic').trim(),
+          topic: values('topic'),
           partitions: Number(values('partitions')),
           replicas: Number(values('replicas')),
         })}
       >
-        <TextField label="Name" name="topic" initial="payments" isRequired />
+        <TextField label="Name" name="topic" initial="payments" isRequired limits={NAME} />
         <SelectField
           label="Partitions"
           name="partitions"
@@ -136,8 +142,8 @@ export function Producers(): JSX.Element {
                 value: values('value'),
               })}
             >
-              <TextField label="Key" name="key" placeholder="null" />
-              <TextField label="Value" name="value" initial="hello" />
+              <TextField label="Key" name="key" placeholder="null" limits={TEXT} />
+              <TextField label="Value" name="value" initial="hello" limits={TEXT} />
             </ActForm>
           </MachineCard>
         ))}
@@ -178,12 +184,12 @@ export function Consumers(): JSX.Element {
         action={(values) => ({
           kind: 'add-consumer',
           topic: values('topic'),
-          group: values('group').trim(),
+          group: values('group'),
           protocol: values('protocol') as GroupProtocol,
         })}
       >
         <TopicField />
-        <TextField label="group.id" name="group" initial="billing" isRequired />
+        <TextField label="group.id" name="group" initial="billing" isRequired limits={NAME} />
         <SelectField label="Protocol" name="protocol" choices={Object.entries(PROTOCOLS)} />
       </ActForm>
     </>

@@ -129,7 +129,7 @@ describe('the sandbox', { timeout: 60_000 }, () => {
     const driver = await start()
     driver.act(set('producer-1', 'acks', '1'))
     const cases: readonly (readonly [SandboxAction, string])[] = [
-      [set('producer-1', 'enable.idempotence', 'true'), 'so acks must be "all"'],
+      [set('producer-1', 'enable.idempotence', 'true'), 'requires acks=all'],
       [set('producer-1', 'rate', '1000'), 'rate must be one of "0", "1", "2", "5", "20", not'],
       [set('consumer-1', 'acks', '1'), 'consumer-1 has no setting "acks"'],
       [{ kind: 'kill', target: 'harness' }, 'There is no broker, controller or client "harness"'],
