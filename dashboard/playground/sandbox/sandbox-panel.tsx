@@ -49,9 +49,6 @@ function Panel({ state, leads }: PanelProps): JSX.Element {
         <h2 id="sandbox-title">{challenge?.title ?? 'Sandbox'}</h2>
         {challenge !== undefined && <ChallengeGoal challenge={challenge} />}
         <Counter state={state} />
-        <p role="status" class={notice?.isError === true ? 'problem' : 'muted'}>
-          {notice?.text}
-        </p>
       </div>
       <div class="sandbox-controls">
         {challenge !== undefined && <ChallengeHelp key={challenge.title} challenge={challenge} />}
@@ -63,6 +60,9 @@ function Panel({ state, leads }: PanelProps): JSX.Element {
           ))}
         </div>
         {sections.get(current)}
+        <p role="status" class={notice?.isError === true ? 'problem' : 'muted'}>
+          {notice?.text}
+        </p>
       </div>
     </section>
   )
