@@ -38,6 +38,8 @@ export class SimNodes {
   }
 
   #onEvent({ kind, node, fields }: NodeEvent): void {
+    const final = kind === 'node.wiped' ? (this.#final.get(node) ?? null) : null
+    if (final !== null) this.#final.set(node, { ...final, replicas: [] })
     if (kind !== 'node.crashed' && kind !== 'partition.leader-changed') return
     const view = this.#cluster.view(node)
     if (view === null) return

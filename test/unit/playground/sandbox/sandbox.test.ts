@@ -125,6 +125,19 @@ describe('the sandbox', { timeout: 60_000 }, () => {
     await driver.until(() => driver.activity.stage.backend.pending() === null)
   })
 
+  it('shows no records on a wiped disk', async () => {
+    const driver = await start()
+    const logs = () =>
+      driver.activity.stage.observer
+        .frame()
+        .partitions.flatMap(({ replicas }) => replicas.filter(({ broker }) => broker === 1))
+        .flatMap(({ log }) => log ?? [])
+    driver.act({ kind: 'kill', target: 'b1' })
+    expect(logs()).not.toEqual([])
+    driver.act({ kind: 'wipe', target: 'b1' })
+    expect(logs()).toEqual([])
+  })
+
   it('rejects an impossible action with its reason', async () => {
     const driver = await start()
     driver.act(set('producer-1', 'acks', '1'))
