@@ -1,45 +1,49 @@
-// Takes the README's screenshot of the dashboard. It needs a build and Chromium.
+// Takes the README's screenshot of the playground. It needs a build and Chromium.
 //
-//   node tools/dashboard-picture.ts
+//   node tools/dashboard-picture.ts && pngquant --force --ext .png docs/pictures/flow.png
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Kafka, logLevel } from 'kafkajs'
+import { pathToFileURL } from 'node:url'
 import { launchChromium } from '../bench/support/chromium.ts'
-import { startCluster } from '../fixture/index.ts'
+import { renderPlayground } from '../fixture/dashboard/page.ts'
+import { encodeLink } from '../playground/link.ts'
 import { ROOT } from './build/manifest.ts'
 
-const records = (partition: number, count: number): { partition: number; value: string }[] =>
-  Array.from({ length: count }, () => ({ partition, value: 'order' }))
+const consumer = {
+  kind: 'add-consumer',
+  topic: 'orders',
+  group: 'billing',
+  protocol: 'classic',
+} as const
+const link = encodeLink({
+  setup: { kind: 'sandbox' },
+  seed: 1,
+  actions: [
+    [8_000_000, consumer],
+    [8_000_000, consumer],
+    [14_000_000, { kind: 'set', target: 'producer-1', name: 'rate', value: '5' }],
+    [21_000_000, { kind: 'kill', target: 'b3' }],
+  ],
+})
+const SETTLE_MS = 1000
+const MAX_STEPS = 200
 
-await using k = await startCluster({ brokers: 3, dashboard: true, leaks: 'ignore' })
+using directory = mkdtempDisposableSync(join(tmpdir(), 'kafkette-'))
+const file = join(directory.path, 'playground.html')
+writeFileSync(file, renderPlayground({ title: 'Playground' }, ''))
 await using browser = await launchChromium()
-const assignments = [
-  [2, 3, 1],
-  [3, 1, 2],
-  [1, 2, 3],
-  [3, 2, 1],
-]
-await k.admin.createTopics([{ name: 'orders', assignments }])
-await k.moveController(1)
-await k.produce(
-  'orders',
-  [6, 7, 5, 9].flatMap((count, partition) => records(partition, count)),
-)
-const page = await browser.newPage({ viewport: { width: 1440, height: 720 } })
-await page.goto(k.dashboardUrl!)
-
-const kafka = new Kafka({ ...k.clientConfig('kafkajs'), logLevel: logLevel.NOTHING })
-const [producer, till] = [kafka.producer(), kafka.producer({ transactionalId: 'till' })]
-await Promise.all([producer.connect(), till.connect()])
-await k.moveCoordinator({ transactionalId: 'till' }, 1)
-await (await till.transaction()).send({ topic: 'orders', messages: records(1, 3) })
-await producer.send({ topic: 'orders', messages: records(0, 1) })
-
-// The isolated leader accepts records that its successor never sees.
-k.cut({ between: [2, 'brokers'] })
-await producer.send({ topic: 'orders', acks: 1, messages: records(0, 4) })
-await k.until.leader('orders', 0, 3)
-await k.produce('orders', [...records(0, 2), ...records(2, 3)])
-await page.getByRole('row', { name: 'Broker 3 leader 9 9 9' }).first().waitFor()
-await page.getByRole('row', { name: 'Broker 1 leader 8 8 8' }).waitFor()
-await page.screenshot({ path: join(ROOT, 'docs/pictures/dashboard.png') })
-await Promise.all([producer.disconnect(), till.disconnect()])
+const page = await browser.newPage({ viewport: { width: 1366, height: 768 } })
+await page.goto(`${pathToFileURL(file).href}#flow?run=${link}&at=27000`)
+await page.getByText('0:27.000').waitFor({ timeout: 120_000 })
+await page.getByText('Paused', { exact: true }).waitFor()
+// Steps to a moment at which several records are on their way.
+for (let step = 0; (await page.locator('.token .chip').count()) < 3; step += 1) {
+  if (step === MAX_STEPS) throw new Error('The sandbox has too little traffic for the picture')
+  await page.getByRole('button', { name: 'Next message' }).click()
+  await page.waitForTimeout(SETTLE_MS)
+}
+await page.keyboard.press('Escape')
+await page.getByRole('button', { name: 'Next message' }).blur()
+await page.mouse.move(0, 0)
+await page.screenshot({ path: join(ROOT, 'docs/pictures/flow.png') })

@@ -68,7 +68,7 @@ export function Flights(props: FlightsProps): JSX.Element {
       </svg>
       {tokens.map(({ key, message, route, progress, isMarked }) => {
         const { x, y } = pointAt(route.path, shareOf(message, route, isStill ? null : progress))
-        const place = `translate(${rem(clamp(x, 2, width - 2))},${rem(y)}) translate(-50%,-50%)`
+        const place = `translate(${centredAt(clamp(x, 2, width - 2))},${centredAt(y)})`
         const isStopped = isStill || progress >= 1
         return (
           <div
@@ -85,6 +85,11 @@ export function Flights(props: FlightsProps): JSX.Element {
       })}
     </div>
   )
+}
+
+/** Whole pixels keep the text sharp, and are cheaper to composite. */
+function centredAt(position: number): string {
+  return `round(${rem(position)} - 50%, 1px)`
 }
 
 function cachedRoutes(layout: Layout): (message: MessageState) => readonly Route[] {

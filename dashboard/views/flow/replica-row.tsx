@@ -8,7 +8,7 @@ import { positionOf, slotOf, type Column } from './log-columns.ts'
 import type { PartitionBox } from './partition-layout.ts'
 
 const SLOTS = {
-  unknown: ['', 'older than the records that the picture has'],
+  unknown: ['…', 'too old to be shown'],
   elided: ['…', 'not shown'],
   gap: ['gap', 'removed by compaction'],
   deleted: ['deleted', 'before the log start offset'],

@@ -101,8 +101,8 @@ function routeToReplica(
     if (source === undefined) return routeToNode(message, partition, layout)
     // Records go from cell to cell, and everything else from label to label.
     const hasRecords = partition.records.length > 0
-    const x = hasRecords ? cellX(box, source, partition) : box.rect.x
-    const bend = x + (hasRecords ? 1 : -1) * (1.5 + Math.abs(target.y - source.y) / 2)
+    const x = hasRecords ? cellX(box, source, partition) : box.rect.x - 1
+    const bend = x + (hasRecords ? 1 : -0.5) * (1.5 + Math.abs(target.y - source.y) / 2)
     const [start, end] = [
       { x, y: source.y },
       { x, y: target.y },

@@ -44,14 +44,16 @@ export function partitionsIn(subject: Subject, frame: Frame): readonly Partition
 }
 
 /** The topics that a group is assigned or has offsets for, or else that its members have read. */
-export function topicsOf(group: GroupState, { clients }: Frame): ReadonlySet<string> {
+export function topicsOf(group: GroupState, { clients, workers }: Frame): ReadonlySet<string> {
   const members = group.assignments ?? []
   const ids = [
     ...members.flatMap(({ partitions }) => partitions),
     ...(group.offsets ?? []).map(([partition]) => partition),
   ]
   if (ids.length > 0) return new Set(ids.map(topicOf))
-  const isMember = (id: string): boolean => members.some(({ client }) => client === id)
+  // A worker reads for its sink tasks, and not for the group that the workers form.
+  const isMember = (id: string): boolean =>
+    members.some(({ client }) => client === id) && !workers.some(({ client }) => client === id)
   return new Set(clients.flatMap(({ id, consumes }) => (isMember(id) ? consumes : [])))
 }
 

@@ -103,6 +103,11 @@ export const TERMS = {
     sample: ['chip', 'key @3'],
     meaning: 'A record in a request or a response. Select it to see the whole message.',
   },
+  ack: {
+    name: 'acknowledgement',
+    sample: ['pill ack', '✓ ack'],
+    meaning: 'The leader reports a successful write, and its offset. An error is red and has a ✕.',
+  },
   isr: {
     name: 'in-sync replicas',
     sample: ['', 'ISR'],
@@ -134,6 +139,7 @@ const BASIC: readonly TermName[] = [
   'highWatermark',
   'pending',
   'message',
+  'ack',
   'leader',
   'offset',
 ]

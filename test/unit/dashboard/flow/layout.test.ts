@@ -193,7 +193,7 @@ describe('the layout', () => {
   it('draws Connect workers with their tasks, but not the group that they form', () => {
     const layout = draw(
       classroom({
-        clients: [client('w1', { produces: ['orders'] })],
+        clients: [client('w1', { produces: ['orders'], consumes: ['orders'] })],
         workers: [{ id: 1, process: 'running', address: null, client: 'w1', tasks: ['file-0'] }],
         groups: [group('connect', [['w1', []]])],
       }),
