@@ -17,7 +17,7 @@ export function formatBytes(bytes: number): string {
 
 /** Formats the time since the observation began as `m:ss.s`. */
 export function formatElapsed(ms: number): string {
-  if (ms < 0) return `−${formatElapsed(-ms)}`
+  if (ms < 0) return `−${formatElapsed(Math.ceil(-ms / 100) * 100)}`
   const tenths = Math.floor(ms / 100)
   return `${Math.floor(tenths / 600)}:${((tenths % 600) / 10).toFixed(1).padStart(4, '0')}`
 }

@@ -63,11 +63,13 @@ function excerptsOf(offsets: readonly number[], count: number): readonly Column[
 }
 
 /** The offsets at which replicas stopped following the leader, or were truncated to. */
-function stopsOf({ leader, isr, replicas }: PartitionState): readonly number[] {
+function stopsOf({ leader, leaderEpoch, isr, replicas }: PartitionState): readonly number[] {
   return replicas.flatMap(({ broker, down, log, truncation }) => {
     if (truncation !== undefined) return truncation.to
     if (log === null || broker === leader) return []
-    if (log.isLeader) return log.highWatermark
+    // Records of an earlier epoch that are above the high watermark may diverge from the leader's.
+    const mayDiverge = !isr.includes(broker) && (log.epochs.at(-1)?.[0] ?? 0) < leaderEpoch
+    if (log.isLeader || mayDiverge) return log.highWatermark
     return down !== undefined || !isr.includes(broker) ? log.end : []
   })
 }
