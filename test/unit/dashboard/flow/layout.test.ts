@@ -218,7 +218,9 @@ describe('a route', () => {
   }
 
   it('takes a record to the end of the log on the broker that it was sent to', () => {
-    const partitions = [{ id: 'orders-1', records: [cell(7, { offset: -1 })], count: 1 }]
+    const partitions = [
+      { id: 'orders-1', records: [{ offset: -1, key: 'a', value: 'b' }], count: 1 },
+    ]
     const [start, end] = ends(message(1, 'shop', 3, { partitions }))[0]!
     expect(contains(layout.producers[0]!.rect, start)).toBe(true)
     expect(end).toEqual(cellCentre(1, 3, 5))
