@@ -1,0 +1,136 @@
+// Opens the page of the installed `kafkette demo --html` in Chromium, and operates its toolbar.
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
+import { expect, onTestFinished } from 'vitest'
+import { Player } from '../../../dashboard/playground/player.ts'
+import { parseRunRequest } from '../../../dashboard/playground/run-request.ts'
+import { Playground } from '../../../playground/playground.ts'
+import { openPage } from './browser.ts'
+import { UserProject } from './user-project.ts'
+
+export const LAPTOP = { width: 1366, height: 768 }
+const TABLET = { width: 820, height: 1180 }
+
+let written: Promise<string> | undefined
+
+/** The path of the page, which is written once per test file. */
+export function playgroundFile() {
+  return (written ??= UserProject.shared().then(async (project) => {
+    await project.run('kafkette demo --html playground.html')
+    return join(project.path, 'playground.html')
+  }))
+}
+
+/** Opens the page from its file, offline. Any request or console message fails the test. */
+export async function openPlayground(fragment = '', options: BrowserContextOptions = {}) {
+  const { href } = pathToFileURL(await playgroundFile())
+  const page = await openPage('about:blank', { offline: true, viewport: LAPTOP, ...options })
+  const problems: string[] = []
+  page.on('console', (message) => problems.push(message.text()))
+  page.context().on('request', (request) => {
+    const isPage = request.isNavigationRequest() && request.url().startsWith(href)
+    if (!isPage && !/^(blob|data):/.test(request.url())) problems.push(request.url())
+  })
+  onTestFinished(() => expect(problems).toEqual([]))
+  await page.goto(href + fragment)
+  return page
+}
+
+export const button = (page: Page, name: string | RegExp) =>
+  page.getByRole('button', { name, exact: true })
+
+export const slider = (page: Page) => page.getByRole('slider', { name: 'Playhead' })
+
+export async function playheadMs(page: Page) {
+  return Number(await slider(page).inputValue())
+}
+
+export function whenStatus(page: Page, status: 'Running' | 'Paused' | 'Waiting' | 'Failed') {
+  return page.locator('header [role=status]').getByText(status).waitFor()
+}
+
+export function setSpeed(page: Page, speed: number) {
+  return page.getByRole('combobox', { name: 'Speed' }).selectOption(String(speed))
+}
+
+/** Chooses the entry of the catalogue that has this title. */
+export async function choose(page: Page, kind: string, title: string) {
+  await button(page, 'Lessons and more').click()
+  await page
+    .locator(`dialog a[href^="#flow?${kind}"]`)
+    .filter({ has: page.getByText(title, { exact: true }) })
+    .click()
+  await expect.poll(() => page.title()).toBe(`${title} · Kafkette`)
+}
+
+/** Pauses, and returns the trace hash that the page shows and the URL of that moment. */
+export async function readTrace(page: Page) {
+  await button(page, /^Seed \d+$/).click()
+  await button(page, 'Show the trace hash').click()
+  const hash = await page.locator('.trace-hash').innerText()
+  await page.keyboard.press('Escape')
+  const atMs = await playheadMs(page)
+  await expect.poll(() => Number(queryOf(page.url()).get('at'))).toBeCloseTo(atMs, 4)
+  return { hash, url: page.url() }
+}
+
+/** Repeats the page's link in Node, expects the page's trace hash, and returns Node's state. */
+export async function expectSameRunInNode(page: Page) {
+  const { hash, url } = await readTrace(page)
+  const player = new Player(new Playground())
+  await player.load(parseRunRequest(queryOf(url))!)
+  expect(await player.traceHash(), `the trace hash of ${url}`).toBe(hash)
+  expect(player.state.run).toMatchObject({ error: null, warning: null })
+  return player.state
+}
+
+/**
+ * Expects each element to be entirely visible without scrolling. If SCREENSHOTS names a directory,
+ * it also checks at the size of a tablet, and saves a screenshot of each size there.
+ */
+export async function checkVisible(page: Page, name: string, selectors: readonly string[]) {
+  const directory = process.env['SCREENSHOTS']
+  for (const size of directory === undefined ? [LAPTOP] : [TABLET, LAPTOP]) {
+    if (directory !== undefined) {
+      mkdirSync(directory, { recursive: true })
+      await page.setViewportSize(size)
+      await nextFrames(page)
+      await page.screenshot({ path: join(directory, `${name}-${size.width}.png`) })
+    }
+    const hidden = await page.evaluate(`(${FIND_HIDDEN})(${JSON.stringify(selectors)})`)
+    expect.soft(hidden, `not visible in ${name} at a width of ${size.width}`).toEqual([])
+  }
+}
+
+/** Lets the page lay out its picture and paint it. */
+export async function nextFrames(page: Page) {
+  await page.evaluate(`(async () => {
+    for (let count = 0; count < 3; count += 1) await new Promise(requestAnimationFrame)
+  })()`)
+}
+
+export function textOf(locator: Locator) {
+  return locator.innerText().then((text) => text.replaceAll(/\s+/g, ' ').trim())
+}
+
+/** An intersection observer also accounts for the ancestors that clip an element. */
+const FIND_HIDDEN = `async (selectors) => {
+  const shareOf = (element) => new Promise((resolve) => {
+    const observer = new IntersectionObserver(([entry]) => {
+      observer.disconnect()
+      resolve(entry.boundingClientRect.height > 0 ? entry.intersectionRatio : 0)
+    })
+    observer.observe(element)
+  })
+  const results = await Promise.all(selectors.map(async (selector) => {
+    const shares = await Promise.all([...document.querySelectorAll(selector)].map(shareOf))
+    return shares.length === 0 || shares.some((share) => share < 0.99) ? [selector] : []
+  }))
+  return results.flat()
+}`
+
+function queryOf(url: string) {
+  return new URLSearchParams(new URL(url).hash.split('?')[1])
+}
