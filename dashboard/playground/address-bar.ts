@@ -1,5 +1,5 @@
-import { parseFragment } from '../state/location.ts'
 import { messageOf } from '../format.ts'
+import { parseFragment } from '../state/location.ts'
 import type { Player, Run } from './player.ts'
 import { formatRunRequest, namesRun, parseRunRequest, type RunRequest } from './run-request.ts'
 
@@ -115,7 +115,7 @@ export class AddressBar {
       ...formatRunRequest(request),
     })
     const state: EntryState = { visit: this.#visit }
-    history.replaceState(state, '', fragment)
+    history.replaceState(state, '', new URL(fragment, location.href))
   }
 }
 

@@ -56,7 +56,10 @@ interface Selection {
 }
 
 /** Whether a lesson's action, a scenario or a challenge's test is under way. */
-export function awaitsResult({ lesson, scenario, sandbox }: ActivityState): boolean {
+export function awaitsResult({ run, activity }: Pick<PlayerState, 'run' | 'activity'>): boolean {
+  const { lesson, scenario, sandbox } = activity
+  // A scenario that the viewer has changed ends without an outcome.
+  if (run?.phase === 'waiting') return false
   if (scenario !== undefined) return scenario.outcome === null
   return lesson?.current?.phase === 'acting' || sandbox?.challenge?.verdict === 'testing'
 }
@@ -150,7 +153,7 @@ export class Player {
 
   setMode(mode: PlayerState['mode']): void {
     if (this.state.run === null || this.state.run.phase === 'failed') return
-    if (mode === 'skipping' && !awaitsResult(this.state.activity)) return
+    if (mode === 'skipping' && !awaitsResult(this.state)) return
     if (mode !== this.state.mode) this.#lastTickMs = null
     this.#set(mode === 'paused' ? { mode } : { mode, selected: null })
   }
@@ -190,14 +193,15 @@ export class Player {
     })
   }
 
-  /** An action resumes a run that was waiting for it. */
+  /** An action resumes a lesson, and any other run that was waiting. */
   act(action: Action): Promise<void> {
     return this.#enqueue(async () => {
-      const wasWaiting = this.state.run?.phase === 'waiting'
+      const isLesson = this.state.run?.setup.kind === 'lesson'
+      const resumes = isLesson || this.state.run?.phase === 'waiting'
       const update = await this.#api.act(action)
-      this.#apply(update, wasWaiting ? { mode: 'playing', selected: null } : {})
-      // If the run still waits after its next events, it pauses again.
-      if (wasWaiting) this.#wasWaiting = false
+      this.#apply(update, resumes ? { mode: 'playing', selected: null } : {})
+      // A lesson pauses again if its next question follows at once.
+      if (isLesson) this.#wasWaiting = false
     })
   }
 
@@ -269,7 +273,7 @@ export class Player {
       activity: activity ?? this.#latest.activity,
     }
     const beginsToWait = run.phase === 'waiting' && !this.#wasWaiting
-    const hasSkipped = mode === 'skipping' && !awaitsResult(latest.activity)
+    const hasSkipped = mode === 'skipping' && !awaitsResult({ run, ...latest })
     this.#latest = latest
     this.#wasWaiting = run.phase === 'waiting'
     lagHistory.add(latest.frame)

@@ -18,12 +18,13 @@ const SHORTCUTS = [
 
 interface RunDialogProps {
   readonly run: Run
+  readonly isRecorded: boolean
   readonly controls: Controls
   readonly onClose: () => void
 }
 
 /** The seed, the trace hash and the keyboard shortcuts. */
-export function RunDialog({ run, controls, onClose }: RunDialogProps): JSX.Element {
+export function RunDialog({ run, isRecorded, controls, onClose }: RunDialogProps): JSX.Element {
   const { player, addressBar, attempt } = controls
   const [hash, setHash] = useState<{ readonly text: string; readonly atMs: number } | null>(null)
   const [error, setError] = useState<string | null>(null)
@@ -40,7 +41,10 @@ export function RunDialog({ run, controls, onClose }: RunDialogProps): JSX.Eleme
     )
   return (
     <Dialog title="This run" class="run-details" onClose={onClose}>
-      <p>The seed decides the network's delays and every other random choice.</p>
+      <p>
+        The seed decides the network's delays and every other random choice.
+        {isRecorded && ' This lesson is a recording, so it is the same with every seed.'}
+      </p>
       <form class="fields" aria-label="Restart" onSubmit={restart}>
         <label class="field">
           Seed

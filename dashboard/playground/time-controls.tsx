@@ -15,7 +15,7 @@ interface TimeControlsProps {
 
 export function TimeControls({ state, controls }: TimeControlsProps): JSX.Element {
   const { player, attempt } = controls
-  const { run, mode, speed, showsRoutine, activity } = state
+  const { run, mode, speed, showsRoutine } = state
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => handleKey(event, controls)
     addEventListener('keydown', onKeyDown)
@@ -42,7 +42,7 @@ export function TimeControls({ state, controls }: TimeControlsProps): JSX.Elemen
       <button
         aria-label="Skip to the result"
         title="Skip to the result (End)"
-        aria-disabled={!awaitsResult(activity)}
+        aria-disabled={!awaitsResult(state)}
         onClick={() => player.setMode('skipping')}
       >
         Skip
@@ -132,11 +132,7 @@ function handleKey(event: KeyboardEvent, { player, attempt }: Controls): void {
     attempt(player.step(key === 'ArrowLeft' ? -1 : 1))
   } else if (key === '-' || key === '+' || key === '=') {
     player.configure({ speed: nextSpeed(player.state.speed, key === '-' ? -1 : 1) })
-  } else if (
-    key === 'End' &&
-    !isIn('[type=range], pre, ol') &&
-    awaitsResult(player.state.activity)
-  ) {
+  } else if (key === 'End' && !isIn('[type=range], pre, ol') && awaitsResult(player.state)) {
     player.setMode('skipping')
   } else if (key === 'Escape') attempt(player.select(null))
   else return

@@ -16,6 +16,8 @@ export function Toolbar({ playground, completed }: ToolbarProps): JSX.Element {
   const { state, controls, catalogue } = playground
   const { run } = state
   const [dialog, setDialog] = useState<'catalogue' | 'run' | null>(null)
+  const lesson = state.activity.lesson?.current?.lesson
+  const isRecorded = catalogue.lessons.some((each) => each.name === lesson && each.isRecorded)
   const close = (): void => setDialog(null)
   // The run continues behind the dialog, whose long list must not be rebuilt for every frame.
   const catalogueDialog = useMemo(
@@ -45,7 +47,7 @@ export function Toolbar({ playground, completed }: ToolbarProps): JSX.Element {
       <Notice playground={playground} />
       {dialog === 'catalogue' && catalogueDialog}
       {dialog === 'run' && run !== null && (
-        <RunDialog run={run} controls={controls} onClose={close} />
+        <RunDialog run={run} isRecorded={isRecorded} controls={controls} onClose={close} />
       )}
     </section>
   )

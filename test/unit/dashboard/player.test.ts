@@ -95,3 +95,27 @@ it('leaves a paused sandbox paused after an action', async () => {
   expect(player.state.mode).toBe('paused')
   expect(player.state.frame.nodes[0]).toMatchObject({ id: 1, process: 'killed' })
 })
+
+it('resumes for a prediction that replaces a later one', async () => {
+  const player = await start({ kind: 'lesson', name: 'records' })
+  await player.tick(100)
+  await player.act({ kind: 'predict', choice: 0 })
+  await player.seek(0)
+  await player.act({ kind: 'predict', choice: 1 })
+  expect(player.state.mode).toBe('playing')
+})
+
+it('keeps playing after an action in a scenario that has ended', async () => {
+  const player = await start({ kind: 'scenario', name: 'failover-clean' })
+  await player.act({ kind: 'add-broker' })
+  player.setMode('skipping')
+  while (player.state.mode === 'skipping') await player.tick(0)
+  expect(player.state).toMatchObject({ mode: 'paused', activity: { scenario: { outcome: null } } })
+  player.setMode('skipping')
+  expect(player.state.mode).toBe('paused')
+
+  await player.act({ kind: 'kill', target: 'b1' })
+  await player.tick(0)
+  await player.tick(100)
+  expect(player.state.mode).toBe('playing')
+})
