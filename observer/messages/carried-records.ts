@@ -6,14 +6,18 @@ import type { AbortedTransaction } from '../../src/wire/messages/01-fetch.ts'
 import type { AcquiredRecords } from '../../src/wire/messages/78-share-fetch.ts'
 import { decodeMetadataRecord } from '../../src/wire/metadata-record.ts'
 import { forEachBatch } from '../../src/wire/record-batch.ts'
+import { isConnectSecret } from '../cluster-observer.ts'
 import type { CarriedRecord, MessagePartition } from '../model/traffic.ts'
 import { attempt } from './decode.ts'
 
+export const HIDDEN = '(hidden)'
 const MAX_CELLS = 4
+/** A broker decodes on its own thread, where a small request could otherwise stall it. */
+const MAX_DECOMPRESSED_BYTES = 1024 * 1024 + 1024
 
 type Carried = Pick<MessagePartition, 'records' | 'count'>
 
-/** Visits records until `visit` returns false. A malformed batch ends the visit. */
+/** Visits records until `visit` returns false. A malformed or oversized batch ends the visit. */
 export function visitRecords(
   bytes: Buffer,
   visit: (record: DecodedRecord, batch: BatchHeader) => boolean,
@@ -22,7 +26,7 @@ export function visitRecords(
   attempt(() =>
     forEachBatch(bytes, (batch, position) => {
       if (!wantsMore) return
-      const decoder = new BatchDecoder(bytes, position, batch)
+      const decoder = new BatchDecoder(bytes, position, batch, MAX_DECOMPRESSED_BYTES)
       while (wantsMore && decoder.hasNext) wantsMore = visit(decoder.next(), batch)
     }),
   )
@@ -70,7 +74,8 @@ export function acquiredRecords(bytes: Buffer | null, ranges: readonly AcquiredR
     }
     return true
   })
-  return { records, count }
+  if (count > 0) return { records, count }
+  return { records, count: ranges.reduce((sum, r) => sum + r.lastOffset - r.firstOffset + 1, 0) }
 }
 
 /** Whether these batches of the metadata log have more than the controller's periodic no-op. */
@@ -86,7 +91,10 @@ export function changesMetadata(bytes: Buffer | null): boolean {
 
 function cellOf(record: DecodedRecord, { isControl }: BatchHeader): CarriedRecord {
   const { offset, key, value } = record
-  if (!isControl) return { offset, key: cellText(key), value: cellText(value) }
+  if (!isControl) {
+    const cell = { offset, key: cellText(key), value: cellText(value) }
+    return isConnectSecret(cell) ? { ...cell, value: HIDDEN } : cell
+  }
   const marker = controlTypeOf(record) === ControlType.COMMIT ? 'commit' : 'abort'
   return { offset, key: null, value: null, marker }
 }

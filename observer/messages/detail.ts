@@ -13,9 +13,9 @@ import { decodeMetadataRecord } from '../../src/wire/metadata-record.ts'
 import { metadataRecordSchemas } from '../../src/wire/records/metadata.ts'
 import { decodeFromBuffer, type MessageSchema } from '../../src/wire/schema.ts'
 import type { Struct } from '../../src/wire/topic-layout.ts'
-import { isInternal } from '../cluster-observer.ts'
+import { isConnectSecret, isInternal } from '../cluster-observer.ts'
 import type { MessageDetail } from '../model/traffic.ts'
-import { countRecords, visitRecords } from './carried-records.ts'
+import { countRecords, HIDDEN, visitRecords } from './carried-records.ts'
 import { attempt, readBody, type Decoded, type Header } from './decode.ts'
 import { purposeOf } from './purposes.ts'
 import { METADATA_TOPIC, METADATA_TOPIC_ID, type Summary } from './summary.ts'
@@ -24,7 +24,6 @@ const MAX_LENGTH = 8000
 /** The number of elements that each list shows. The first limit whose result fits is used. */
 const LIST_LIMITS = [10, 4, 2, 1, 0]
 const MAX_TEXT_LENGTH = 200
-const HIDDEN = '(hidden)'
 const SECRET_CONFIG = /password|secret|credential|token|jaas|keystore|\.key$/i
 /** As in Kafka, any config of a broker may be a secret, because plugins define their own. */
 const BROKER_RESOURCE = 4
@@ -175,10 +174,9 @@ class Renderer {
       const { fields } = metadataRecordSchemas[type]
       return { ...position, [type]: this.#struct(fields, data, { version, topic: '' }) }
     }
-    // Connect's topics, for example, hold the passwords of connectors.
-    if (isInternal(topic)) return { ...position, key: textOf(key), value: value && HIDDEN }
-    const shown = headers.slice(0, this.#limit).map((h) => ({ [cut(h.key)]: textOf(h.value) }))
     const fields = { ...position, key: textOf(key), value: textOf(value) }
+    if (isInternal(topic) || isConnectSecret(fields)) return { ...fields, value: value && HIDDEN }
+    const shown = headers.slice(0, this.#limit).map((h) => ({ [cut(h.key)]: textOf(h.value) }))
     return headers.length === 0 ? fields : { ...fields, headers: withRest(shown, headers.length) }
   }
 }

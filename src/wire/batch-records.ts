@@ -183,8 +183,14 @@ export class BatchDecoder {
   readonly #baseTimestamp: ExactInt64
   #remaining: number
 
-  constructor(buffer: Buffer, position: number, header = readBatchHeader(buffer, position)) {
-    const reader = recordsReader(buffer, position, header)
+  /** `maxBytes` limits the size of compressed records after decompression. */
+  constructor(
+    buffer: Buffer,
+    position: number,
+    header = readBatchHeader(buffer, position),
+    maxBytes?: number,
+  ) {
+    const reader = recordsReader(buffer, position, header, maxBytes)
     if (header.recordCount * RECORD_BYTES_MIN > reader.remaining) {
       throw new WireError(`${header.recordCount} records cannot fit in ${reader.remaining} bytes`)
     }
@@ -212,12 +218,17 @@ export class BatchDecoder {
   }
 }
 
-function recordsReader(buffer: Buffer, position: number, header: BatchHeader): Reader {
+function recordsReader(
+  buffer: Buffer,
+  position: number,
+  header: BatchHeader,
+  maxBytes?: number,
+): Reader {
   const start = position + BATCH_HEADER_BYTES
   const end = position + header.sizeBytes
   if (header.codec === 0) return new Reader(buffer, start, end)
   if (end > buffer.length) throw new WireError('the record batch is truncated')
-  return new Reader(decompress(header.codec, buffer.subarray(start, end)))
+  return new Reader(decompress(header.codec, buffer.subarray(start, end), maxBytes))
 }
 
 function attributesOf(input: BatchFields, codec: CodecId): number {

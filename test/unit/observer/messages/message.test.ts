@@ -94,6 +94,39 @@ describe('a decoded message', () => {
     expect(metadata.text).toContain('UserScramCredentialRecord')
   })
 
+  it("hides Connect's secrets in a topic of any name, but not records that resemble them", () => {
+    const properties = '{"properties":{"password":"hunter2"}}'
+    const shown = (key: string, value: string) => {
+      const records = writeBatch({
+        timestampMs: 0,
+        records: [{ key: Buffer.from(key), value: Buffer.from(value) }],
+      })
+      const topicData = [{ name: 'settings', partitionData: [{ records }] }]
+      const { request, text } = exchange('Produce', { topicData }, {}, { version: 9 })
+      return text + JSON.stringify(request.content())
+    }
+    expect(shown('connector-db', properties)).not.toContain('hunter2')
+    expect(shown('task-db-0', properties)).not.toContain('hunter2')
+    expect(shown('session-key', '{"key":"hunter2"}')).not.toContain('hunter2')
+    expect(shown('page-view', properties)).toContain('hunter2')
+  })
+
+  it('counts the records of a batch that is too large to decompress', () => {
+    const value = Buffer.alloc(1024 * 1024)
+    const records = writeBatch({
+      timestampMs: 0,
+      codec: 1,
+      records: [value, value].map((each) => ({ key: null, value: each })),
+    })
+    const topicData = [{ name: 't', partitionData: [{ records }] }]
+    const { request } = exchange('Produce', { topicData }, {}, { version: 9 })
+    expect(request.content().partitions).toEqual([{ id: 't-0', records: [], count: 2 }])
+    expect(request.detail().decoded).toContain('(2 more records)')
+    const partitions = [{ records, acquiredRecords: [{ firstOffset: 1, lastOffset: 1 }] }]
+    const { response } = exchange('ShareFetch', {}, { responses: [{ partitions }] })
+    expect(response.content().partitions).toMatchObject([{ records: [], count: 1 }])
+  })
+
   it('is limited in size, counts all records, and names errors', () => {
     const records = batchOf(...Array.from({ length: 50 }, () => Buffer.alloc(500, 1)))
     const partitionData = Array.from({ length: 20 }, (_, index) => ({ index, records }))
