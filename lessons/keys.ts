@@ -65,9 +65,7 @@ function addPartition(env: LessonEnvironment, shop: Producer): Round {
       const movement = differs(old) ? ALL_RECORDS_MOVE : NEW_RECORDS_MOVE
       return {
         answer: differs(later) ? movement : NONE_MOVE,
-        facts: CUSTOMERS.map(
-          (key) => `${key}: old in ${list(old(key))}; new in ${list(later(key))}`,
-        ),
+        facts: CUSTOMERS.map((key) => `${key}: partition ${list(old(key))} → ${list(later(key))}`),
       }
     },
   }

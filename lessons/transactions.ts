@@ -1,5 +1,3 @@
-import { hasErrorCode } from '../src/base/errors.ts'
-import type { Producer } from '../src/client/index.ts'
 import { keyed } from './api/records.ts'
 import { count, defineLesson, list, type Observation } from './index.ts'
 
@@ -34,13 +32,12 @@ export const transactionsLesson = defineLesson({
       choices: ['1 record', '2 records', '4 records'],
       view: ['flow', TOPIC],
     } as const
-    const observe = async (notes: readonly string[] = []): Promise<Observation> => {
+    const observe = async (): Promise<Observation> => {
       await env.caughtUp(audit)
       const { log } = await env.partition(TOPIC)
       return {
         answer: count(audit.records.length, 'record'),
         facts: [
-          ...notes,
           `The last stable offset is ${log.lastStable}, and the high watermark is ${log.highWatermark}.`,
           `\`audit\` has received ${list(audit.records.map(({ key }) => key))}`,
         ],
@@ -68,22 +65,12 @@ export const transactionsLesson = defineLesson({
         explanation:
           'An abort deletes nothing. The coordinator appends a marker, which takes one offset, and the last stable offset moves on. A `read_committed` consumer fetches the aborted records and discards them, but a `read_uncommitted` consumer processes them like any others.',
         act: async () => {
-          const notes = await env.during('the abort', () => abort(checkout))
+          // This also succeeds if the coordinator has aborted the transaction after its timeout.
+          await env.during('the abort', () => checkout.abortTransaction())
           await env.partition(TOPIC, 'the abort marker', ({ log }) => log.lastStable === log.end)
-          return observe(notes)
+          return observe()
         },
       },
     ]
   },
 })
-
-/** The coordinator fences the producer if the student stays longer than the transaction timeout. */
-async function abort(checkout: Producer): Promise<readonly string[]> {
-  try {
-    await checkout.abortTransaction()
-    return []
-  } catch (error) {
-    if (!hasErrorCode(error, 'PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH')) throw error
-    return ['The transaction had timed out, so the coordinator had already aborted it.']
-  }
-}
