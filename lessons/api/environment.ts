@@ -158,8 +158,8 @@ export class LessonEnvironment {
   /** Sends the records at once, and waits until the producer reports success for all of them. */
   async send(producer: Producer, topic: string, records: readonly NewRecord[]): Promise<void> {
     if (!Array.isArray(records)) throw invalid(`The records for ${topic}`, 'an array', records)
-    const encoded = records.map((record: NewRecord) => encodeRecord(topic, record))
-    await this.#existingPartitions(topic)
+    const { length } = await this.#existingPartitions(topic)
+    const encoded = records.map((record: NewRecord) => encodeRecord(topic, length, record))
     await this.during(`the records for ${topic} to be acknowledged`, () =>
       Promise.all(encoded.map((record) => producer.send(record))),
     )
@@ -167,8 +167,7 @@ export class LessonEnvironment {
 
   /** Returns null on success, and otherwise the error's code, such as `NOT_ENOUGH_REPLICAS`. */
   async trySend(producer: Producer, topic: string, record: NewRecord): Promise<string | null> {
-    const encoded = encodeRecord(topic, record)
-    await this.#existingPartitions(topic)
+    const encoded = encodeRecord(topic, (await this.#existingPartitions(topic)).length, record)
     return this.during('the response', async () => {
       try {
         await producer.send(encoded)

@@ -37,15 +37,15 @@ export function keyed(
 }
 
 /** Throws `ConfigError` for an invalid record. */
-export function encodeRecord(topic: string, record: NewRecord): ProducerRecord {
+export function encodeRecord(topic: string, partitions: number, record: NewRecord): ProducerRecord {
   const what = `A record for ${topic}`
   const { key = null, value, partition = 0 } = checkObject(what, record, RECORD_FIELDS)
   for (const [name, text] of Object.entries({ key, value })) {
     if (text === null || typeof text === 'string') continue
     throw invalid(`${what}: ${name}`, 'a string or null', text)
   }
-  if (!(Number.isInteger(partition) && Number(partition) >= 0)) {
-    throw invalid(`${what}: partition`, 'a non-negative integer', partition)
+  if (!(Number.isInteger(partition) && Number(partition) >= 0 && Number(partition) < partitions)) {
+    throw invalid(`${what}: partition`, `an integer from 0 to ${partitions - 1}`, partition)
   }
   return { ...record, topic }
 }

@@ -117,6 +117,7 @@ it('rejects invalid calls with one message', async () => {
     [(env) => env.send(shop, 'order', [ORDER]), 'Topic order does not exist'],
     [(env) => env.send(shop, 'orders', ['a' as never]), 'A record for orders must be an object'],
     [(env) => env.trySend(shop, 'orders', { value: 1 as never }), 'a string or null, not 1'],
+    [(env) => env.send(shop, 'orders', [{ ...ORDER, partition: 5 }]), 'from 0 to 0, not 5'],
     [(env) => env.kill(4), 'The node to kill must be one of 1, 2, 3, 101, not 4'],
     [(env) => env.cut(1, [7]), 'There is no node 7'],
     [(env) => env.cut(1, ['shoq']), 'one that the lesson has started (shop, a), not "shoq"'],
