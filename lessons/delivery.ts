@@ -14,7 +14,7 @@ import {
 const INPUT = 'payments'
 const OUTPUT = 'receipts'
 const GROUP = 'billing'
-const PAYMENTS = keyed('pay', 1, 3, 'payment')
+const PAYMENTS = keyed('pay', 1, 3, '$10')
 const FATAL_PAYMENT = 'pay-2'
 const FIRST = 'app-1'
 const SECOND = 'app-2'
@@ -154,7 +154,7 @@ async function beginPayment(
 ): Promise<() => Promise<unknown>> {
   const offsets = [{ topic: INPUT, partition, offset: offset + 1 }]
   const commit = (): Promise<void> => consumer.commitSync(offsets)
-  const write = (): Promise<unknown> => producer.send({ topic: OUTPUT, key, value: 'receipt' })
+  const write = (): Promise<unknown> => producer.send({ topic: OUTPUT, key, value: 'paid' })
   switch (guarantee) {
     case 'at-most-once':
       await commit()

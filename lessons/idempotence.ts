@@ -53,7 +53,7 @@ async function sendWithLostResponse(
   key: string,
 ): Promise<Observation> {
   const fault = env.loseResponse(client)
-  const error = await env.trySend(producer, TOPIC, { key, value: 'payment' })
+  const error = await env.trySend(producer, TOPIC, { key, value: '$10' })
   fault.remove()
   await env.replicated(TOPIC)
   const copies = (await env.read(TOPIC)).filter((record) => record.key === key)

@@ -3,7 +3,7 @@ import { count, defineLesson, list, type LessonEnvironment, type Round } from '.
 
 const TOPIC = 'orders'
 const CUSTOMERS = ['alice', 'bob', 'carol', 'frank']
-const LATER_ORDER = 'order-4'
+const LATER_ORDER = 'ord-4'
 const NONE_MOVE = 'Every key keeps its partition'
 const NEW_RECORDS_MOVE = 'Some keys switch partition; their old records stay'
 const ALL_RECORDS_MOVE = 'Some keys switch partition; their old records move too'
@@ -32,7 +32,7 @@ function sameKey(env: LessonEnvironment, shop: Producer): Round {
     explanation:
       'By default, the producer hashes the key and takes the remainder by the partition count. Records with the same key therefore share a partition, which keeps them in order. With `partitioner.ignore.keys=true`, each batch goes to a random partition, and Kafka does not order records across partitions.',
     act: async () => {
-      for (const value of ['order-1', 'order-2', 'order-3']) await sendOrders(env, shop, value)
+      for (const value of ['ord-1', 'ord-2', 'ord-3']) await sendOrders(env, shop, value)
       const { old } = await placeOrders(env)
       return {
         answer: count(old('alice').length, 'partition'),

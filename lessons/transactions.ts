@@ -21,7 +21,7 @@ export const transactionsLesson = defineLesson({
     const checkout = env.client('checkout').producer(settings.checkout)
     const audit = env.client('audit').consume(TOPIC, settings.audit)
     await Promise.all([
-      env.send(till, TOPIC, keyed('cash', 1, 1, 'payment')),
+      env.send(till, TOPIC, keyed('cash', 1, 1, '$10')),
       env.during('the producer to start', () => checkout.initTransactions()),
       checkout.partitionsFor(TOPIC),
     ])
@@ -52,9 +52,9 @@ export const transactionsLesson = defineLesson({
           'The last stable offset is the first offset of the oldest open transaction. A `read_committed` consumer stops there to keep records in order, so an open transaction also delays the records of other producers. A `read_uncommitted` consumer, which is the default, reads up to the high watermark.',
         act: async () => {
           checkout.beginTransaction()
-          await env.send(checkout, TOPIC, keyed('txn', 1, 2, 'payment'))
+          await env.send(checkout, TOPIC, keyed('txn', 1, 2, '$10'))
           await env.step('The transaction stays open, and till sends cash-2')
-          await env.send(till, TOPIC, keyed('cash', 2, 2, 'payment'))
+          await env.send(till, TOPIC, keyed('cash', 2, 2, '$10'))
           return observe()
         },
       },
