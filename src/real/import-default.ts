@@ -2,13 +2,14 @@ import { isUtf8 } from 'node:buffer'
 import { accessSync, readFileSync } from 'node:fs'
 import { registerHooks, type ModuleHooks, type ResolveHookSync } from 'node:module'
 import { pathToFileURL } from 'node:url'
+import { compileFunction } from 'node:vm'
 import { decodeConfigText } from '../base/properties-text.ts'
 import { resolveProvided } from './user-module.ts'
 
 const SCRIPT = /^file:.*\.m?[jt]s$/
 const IMPORT_OR_EXPORT = /^\s*(import|export)(\s+\w|\s*[{*'"])/m
 const DEFAULT_EXPORT = /^\s*export default\b/m
-const COMMONJS_EXPORT = /^\s*(module\.exports|exports\.\w+|export)\s*=/m
+const COMMONJS_EXPORT = /^\s*(module\.exports|(module\.)?exports\.\w+|export)\s*=/m
 
 /** Returns the default export of a file that the user names on the command line. */
 export async function importDefault(path: string): Promise<unknown> {
@@ -41,8 +42,18 @@ export async function importDefault(path: string): Promise<unknown> {
 }
 
 function isModule(source: string): boolean {
-  if (DEFAULT_EXPORT.test(source)) return true
-  return IMPORT_OR_EXPORT.test(source) && !COMMONJS_EXPORT.test(source)
+  if (!IMPORT_OR_EXPORT.test(source) || isValidScript(source)) return false
+  return DEFAULT_EXPORT.test(source) || !COMMONJS_EXPORT.test(source)
+}
+
+/** In a valid script, a line that starts with `import` or `export` is in a string or a comment. */
+function isValidScript(source: string): boolean {
+  try {
+    compileFunction(source)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /**

@@ -38,6 +38,16 @@ describe('kafkette demo', () => {
     expect(code).toBe(2)
   })
 
+  it('loads a CommonJS file that has a program in a string', async () => {
+    const [lesson] = writeFiles({
+      'lesson.js': `import './python.js'\nimport './generator.js'\n${LESSON}`,
+      'python.js': 'module.exports.script = `\nimport os\n`',
+      'generator.js': 'module.exports = `\nexport default 1\n`',
+    })
+    const { stdout, stderr } = await kafkette('demo', lesson!, '--list').end()
+    expect(stderr + stdout).toMatch(/^mine /)
+  })
+
   it("lists a teacher's files first, even those that only Node can run", async () => {
     const [first, second] = writeFiles({
       'first.ts': `import { name } from './name.ts'\n${LESSON.replace("name: 'mine'", 'name')}`,
