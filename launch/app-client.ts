@@ -6,12 +6,10 @@ import kafkajs, {
   type KafkaMessage,
   type Producer,
   type ProducerConfig,
-  type ProducerRecord,
 } from 'kafkajs'
 import type { Cluster } from '../fixture/index.ts'
-import { messageOf } from '../src/base/errors.ts'
 
-export const SESSION_TIMEOUT_MS = 6000
+const SESSION_TIMEOUT_MS = 6000
 const KILLED = 'The client was killed'
 
 export interface ConsumerOptions {
@@ -88,18 +86,5 @@ export class AppClient {
     const socket = connect({ host, port, noDelay: true }, onConnect)
     this.#sockets.add(socket)
     return socket.once('close', () => this.#sockets.delete(socket))
-  }
-}
-
-/** Returns null if the send succeeds, and otherwise Kafka's error name or the client's message. */
-export async function trySend(producer: Producer, record: ProducerRecord): Promise<string | null> {
-  try {
-    await producer.send(record)
-    return null
-  } catch (error) {
-    // When its retries are exhausted, kafkajs wraps the last error.
-    let cause = error as { readonly cause?: object; readonly type?: string }
-    while (cause.cause !== undefined) cause = cause.cause
-    return cause.type ?? messageOf(cause)
   }
 }

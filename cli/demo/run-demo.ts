@@ -31,7 +31,7 @@ export async function runDemo(args: readonly string[], flags: DemoFlags): Promis
   const start = names[0] ?? (files.length === 1 ? files[0]?.lesson.name : undefined)
   if (list === true) console.log(json ? JSON.stringify(lessons) : listText(lessons))
   else if (html !== undefined) await writeHtml(html, { files, start, lessons }, flags)
-  // Imported lazily, because it loads the broker, Connect and kafkajs.
+  // Imported lazily, because it loads the broker and Connect.
   else await (await import('./serve-demo.ts')).serveDemo(files, start, flags)
   // A lesson file may have left a timer or a connection open.
   setTimeout(() => process.exit(), EXIT_DELAY_MS).unref()

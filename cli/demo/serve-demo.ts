@@ -5,7 +5,7 @@ import type { LessonFile } from '../../playground/page/lesson-files.ts'
 import { createPage } from '../../playground/page/playground-page.ts'
 import { formatHttpUrl, reachableHost } from '../../src/base/http-url.ts'
 import { isLoopbackHost } from '../../src/base/ip-address.ts'
-import { ignoreWarnings, KAFKAJS_WARNING } from '../ignore-warnings.ts'
+import { ignoreWarnings } from '../ignore-warnings.ts'
 import { printWarning } from '../print-problem.ts'
 import { readToken, type TokenFlags } from '../secret-input.ts'
 import { listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
@@ -32,7 +32,8 @@ export async function serveDemo(
   const { html, warnings } = await createPage(files, lesson)
   for (const warning of warnings) printWarning(warning)
   if (token === undefined && !isLoopbackHost(host)) printWarning(NO_TOKEN)
-  silenceClients()
+  // The fixture's warnings give advice on writing tests, for example about a deleted topic.
+  ignoreWarnings('KafketteWarning')
   const stop = listenForShutdown({ stopsOnStdinEnd: json, repeatGraceMs: REPEAT_GRACE_MS })
   try {
     const demo = await startDemo({
@@ -41,13 +42,15 @@ export async function serveDemo(
       lessons: files.map((file) => file.lesson),
       playgroundHtml: html,
     })
+    // A teacher's lesson may not await a call that fails.
+    process.on('unhandledRejection', (reason) => demo.failLesson(reason))
     if (!stop.signal.aborted) console.log(json ? readyLine(demo) : readyText(demo, host))
     await stop.requested
     await demo.stop()
   } finally {
     stop.release()
   }
-  // Killed kafkajs clients have retry timers that cannot be cancelled.
+  // An abandoned lesson may have left a timer.
   process.exit()
 }
 
@@ -79,16 +82,4 @@ function externalAddresses(host: string): readonly string[] {
     .flatMap((addresses) => addresses ?? [])
     .filter(({ internal, family }) => !internal && family === 'IPv4')
     .map(({ address }) => address)
-}
-
-/**
- * kafkajs 2.2.4 can leave a rejection unhandled when a connection breaks. Lessons break
- * connections on purpose, and report the failures that matter.
- */
-function silenceClients(): void {
-  // The fixture's warnings give advice on writing tests, for example about a deleted topic.
-  ignoreWarnings(KAFKAJS_WARNING, 'KafketteWarning')
-  process.on('unhandledRejection', (reason) => {
-    if (!(reason instanceof Error && reason.name.startsWith('KafkaJS'))) throw reason
-  })
 }

@@ -23,7 +23,7 @@ export interface Demo {
   readonly dashboardUrl: string
   readonly bootstrapServers: string
   readonly schemaRegistryUrl: string
-  /** Fails the current lesson with an error that its code has left unhandled. */
+  /** Fails the current lesson with an unhandled error. Rethrows it if no lesson has started. */
   failLesson(error: unknown): void
   stop(): Promise<void>
 }
@@ -64,7 +64,10 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     })
     if (lesson !== undefined) live?.runner.start(lesson)
     const { bootstrapServers, registry } = k
-    const failLesson = (error: unknown): void => live?.runner.fail(error)
+    const failLesson = (error: unknown): void => {
+      if (live?.runner.progress === null) throw error
+      live?.runner.fail(error)
+    }
     return {
       dashboardUrl: url,
       bootstrapServers,
