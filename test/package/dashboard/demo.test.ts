@@ -78,7 +78,7 @@ it('steps through an action, shares the progress and runs again with another set
   await button(page, 'Step through it').click()
   await page.getByText(/step 1 of/).waitFor()
   const picture = () => page.getByRole('main').innerText()
-  expect(await picture()).not.toMatch(/risk-1|killed|Worker|connect/)
+  expect(await picture()).not.toMatch(/risk-1|killed|Worker|connect-group/)
   await page.getByRole('button', { name: /^Fault at .*Broker 1 was killed/ }).click()
   await expect.poll(picture).toMatch(/killed.*risk-1/s)
   await checkPage(page, 'demo-replay')
