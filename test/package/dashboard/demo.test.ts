@@ -1,4 +1,4 @@
-// The lesson panel of the installed `kafkette demo`. test/scenarios/lessons.test.ts runs every lesson.
+// The lesson panel of the installed `kafkette demo`. Tests without a browser run every lesson.
 import type { Page } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
 import { eventually } from '../../support/eventually.ts'

@@ -1,20 +1,27 @@
-// The demo's lesson runner on a real cluster, which a student changes, breaks and abandons.
+// The lessons on the demo's cluster, which a student also changes, breaks and abandons.
 import { describe, it, vi } from 'vitest'
 import type { ClusterSource } from '../../../fixture/dashboard/cluster-source.ts'
+import { LESSONS } from '../../../lessons/catalogue.ts'
 import { defineLesson } from '../../../lessons/index.ts'
 import { NODE_LESSONS } from '../../../lessons/node/node-lessons.ts'
 import type { LessonRunner } from '../../../lessons/runner/lesson-runner.ts'
 import { applyPatch, EMPTY_FRAME } from '../../../observer/model/frame-patch.ts'
 import { variantsOf } from '../../../tools/lesson-recordings.ts'
-import { DEFAULTS, EXPECTED_ANSWERS } from '../../support/lessons/expected-answers.ts'
-import { checkRecording, startLive } from '../../support/lessons/live-lessons.ts'
+import {
+  checkRecording,
+  defaultAnswers,
+  QUICK_LESSONS,
+  runLive,
+  startLive,
+} from '../../support/lessons/live-lessons.ts'
 
-vi.setConfig({ maxConcurrency: 5 })
+vi.setConfig({ maxConcurrency: 8 })
 
 const WAIT = { timeout: 90_000, interval: 5 }
 const TEXTS = { context: 'c', question: 'q', choices: ['a', 'b'], action: 'Go', explanation: 'e' }
 const ONLY_ADDRESSES = { topics: ['addresses'], groups: [], faults: [], exhibits: [] }
-/** test/scenarios/lessons.test.ts checks the recordings with the default settings. */
+/** test/scenarios/lessons.test.ts runs the quick ones. */
+const OTHERS = LESSONS.map(({ name }) => name).filter((name) => !QUICK_LESSONS.includes(name))
 const VARIANTS = NODE_LESSONS.flatMap((lesson) =>
   variantsOf(lesson)
     .slice(1)
@@ -60,6 +67,11 @@ describe.concurrent('the live lessons', () => {
     const { expect } = context
     const { rounds } = await checkRecording(context, lesson, changes)
     for (const { answer: observed, choices } of rounds) expect(choices).toContain(observed)
+  })
+
+  it.for(OTHERS)('give the answers of %s', async (name, context) => {
+    const { expect } = context
+    expect(await runLive(context, name)).toEqual(defaultAnswers(name))
   })
 
   it('remove the consumers, faults and topics of abandoned lessons', async (context) => {
@@ -126,7 +138,7 @@ describe.concurrent('the live lessons', () => {
     runner.advance(step)
     runner.predict(step, first)
     runner.predict(step, second)
-    const lag = parseInt(String(EXPECTED_ANSWERS['lag']![DEFAULTS]![0])) + 1
+    const lag = parseInt(String(defaultAnswers('lag')![0])) + 1
     expect(await settled(runner)).toMatchObject({
       prediction: first,
       result: { answer: `${lag} records` },
@@ -203,6 +215,34 @@ describe.concurrent('the live lessons', () => {
       { value: 'same', original: { offset: 100 }, copy: { offset: 0 } },
       { value: 'same', original: { offset: 101 }, copy: { offset: 1 } },
     ])
+  })
+
+  it("cut the network, and pause and stop brokers, for a teacher's lesson", async (context) => {
+    const { expect } = context
+    const faulty = defineLesson({
+      name: 'faulty',
+      title: 'Faulty',
+      summary: 'Uses the faults that no built-in lesson needs',
+      async prepare(env) {
+        await env.createTopic('t')
+        const act = async () => {
+          const cut = env.cut(1, [2, 3])
+          const { leader } = await env.partition('t', 'a new leader', (now) => now.leader !== 1)
+          cut.remove()
+          await env.replicated('t')
+          const facts = []
+          for (const action of ['pause', 'resume', 'stop', 'stop', 'start', 'start'] as const) {
+            await env[action](1)
+            facts.push((await env.nodes())[0]!.process)
+          }
+          return { answer: `Broker ${leader}: ${facts.join()}`, facts }
+        }
+        return [{ ...TEXTS, act }]
+      },
+    })
+    const { runner } = await startLive(context, { lessons: [faulty] })
+    runner.start('faulty')
+    expect(await answer(runner)).toBe('Broker 2: paused,running,stopped,stopped,running,running')
   })
 
   it('time out on a broken cluster, and repair it on a restart', async (context) => {

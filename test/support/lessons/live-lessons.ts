@@ -8,6 +8,36 @@ import { startLessonCluster } from '../../../lessons/runner/start-demo.ts'
 import type { RecordedRun } from '../../../playground/lessons/recorded-lesson.ts'
 import { RECORDINGS } from '../../../playground/lessons/recordings.ts'
 import { recordRun } from '../../../tools/lesson-recordings.ts'
+import { DEFAULTS, EXPECTED_ANSWERS } from './expected-answers.ts'
+
+/** `npm test` runs these. They stall, kill, lose a response, compact and have a recording. */
+export const QUICK_LESSONS = ['failover', 'idempotence', 'compaction', 'connect', 'schemas']
+
+/** What Kafka does in the lessons that the simulator cannot run. */
+const NODE_ANSWERS: Record<string, string[]> = {
+  schemas: [
+    'Only a schema ID',
+    'The registry rejects it',
+    'The registry accepts it',
+    '2 schemas',
+    'Consumers first',
+    'Producers first',
+  ],
+  windows: [
+    'One per click',
+    'One per commit',
+    'No, some are still intermediate',
+    'After the next click',
+  ],
+  mirroring: [
+    'primary.orders',
+    'Offset 0',
+    'Offset 4',
+    'They are acknowledged',
+    'Offset 4',
+    '4 orders lost, 2 processed twice',
+  ],
+}
 
 interface LiveOptions {
   readonly lessons?: readonly Lesson[]
@@ -27,6 +57,19 @@ export async function startLive({ onTestFinished }: TestContext, options: LiveOp
     await k.stop()
   })
   return { k, source, live, runner: live.runner }
+}
+
+export function defaultAnswers(name: string) {
+  return NODE_ANSWERS[name] ?? EXPECTED_ANSWERS[name]?.[DEFAULTS]
+}
+
+/** Completes a lesson with the default settings, checks any recording, and returns the answers. */
+export async function runLive(context: TestContext, name: string) {
+  const recorded = NODE_LESSONS.find((lesson) => lesson.name === name)
+  const { rounds } = await (recorded === undefined
+    ? recordRun((await startLive(context)).live, name)
+    : checkRecording(context, recorded, {}))
+  return rounds.map(({ answer }) => answer)
 }
 
 /** Runs a lesson that needs Node, and compares its texts and answers with the page's recording. */
