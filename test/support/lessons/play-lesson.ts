@@ -18,7 +18,7 @@ export function simulateEnvironment(seed = 1, cluster?: LessonCluster) {
     env,
     world,
     idle: (ms: number) => advance(() => false, ms),
-    async run<T>(work: () => Promise<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
+    run: async <T>(work: () => Promise<T>, timeoutMs = TIMEOUT_MS): Promise<T> => {
       let isDone = false
       const result = env.run(work, timeoutMs)
       void Promise.allSettled([result]).then(() => (isDone = true))
