@@ -64,6 +64,12 @@ export function awaitsResult({ run, activity }: Pick<PlayerState, 'run' | 'activ
   return lesson?.current?.phase === 'acting' || sandbox?.challenge?.verdict === 'testing'
 }
 
+/** A recording has steps, but no messages. */
+export function isRecording({ lesson }: ActivityState): boolean {
+  const name = lesson?.current?.lesson
+  return lesson?.lessons.find((each) => each.name === name)?.isRecorded === true
+}
+
 /**
  * Moves the playhead of a `PlaygroundApi`, one call at a time, and keeps the state at the playhead.
  * A command resolves when its seek has ended, and rejects if the worker rejects it.
@@ -174,7 +180,8 @@ export class Player {
       const { showsRoutine } = this.state
       const call = direction === 1 ? this.#api.step(showsRoutine) : this.#api.back(showsRoutine)
       this.#apply(await call)
-      if (await this.#finishSeek(epoch)) await this.#inspect(this.state.stoppedAt)
+      if (!(await this.#finishSeek(epoch)) || isRecording(this.state.activity)) return
+      await this.#inspect(this.state.stoppedAt)
     })
   }
 

@@ -3,6 +3,7 @@ import { useMemo, useState } from 'preact/hooks'
 import { CatalogueDialog } from './catalogue-dialog.tsx'
 import type { Completed } from './completed.ts'
 import { CopyLink } from './copy-link.tsx'
+import { isRecording } from './player.ts'
 import { RunDialog } from './run-dialog.tsx'
 import { TimeControls } from './time-controls.tsx'
 import type { Playground } from './use-playground.ts'
@@ -16,8 +17,7 @@ export function Toolbar({ playground, completed }: ToolbarProps): JSX.Element {
   const { state, controls, catalogue } = playground
   const { run } = state
   const [dialog, setDialog] = useState<'catalogue' | 'run' | null>(null)
-  const lesson = state.activity.lesson?.current?.lesson
-  const isRecorded = catalogue.lessons.some((each) => each.name === lesson && each.isRecorded)
+  const isRecorded = isRecording(state.activity)
   const close = (): void => setDialog(null)
   // The run continues behind the dialog, whose long list must not be rebuilt for every frame.
   const catalogueDialog = useMemo(

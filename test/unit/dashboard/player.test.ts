@@ -119,3 +119,10 @@ it('keeps playing after an action in a scenario that has ended', async () => {
   await player.tick(100)
   expect(player.state.mode).toBe('playing')
 })
+
+it('selects no message at a step of a recording, which has none', async () => {
+  const player = await start({ kind: 'lesson', name: 'windows' })
+  await player.act({ kind: 'predict', choice: 0 })
+  await player.step(1)
+  expect(player.state).toMatchObject({ mode: 'paused', selected: null })
+})
