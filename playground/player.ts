@@ -96,7 +96,7 @@ export class Player {
     this.message = arrival?.message ?? null
   }
 
-  /** Goes to the start of the run if no earlier arrival is known. */
+  /** Goes back by `STEP_LIMIT_US`, or to the start of the run, if no earlier arrival is known. */
   async back(includesRoutine: boolean): Promise<void> {
     await this.#finishSeek()
     const fromUs = this.#playheadUs
@@ -121,8 +121,8 @@ export class Player {
 
   async act(action: Action): Promise<void> {
     if (this.#seek !== null) throw new ConfigError('The run is not ready for an action yet')
-    assertLinkable(this.#run.specWith(action))
     await this.#rewind()
+    assertLinkable(this.#run.specWith(action))
     await this.#run.act(action)
     this.#endUs = this.#run.nowUs
     this.message = null
@@ -161,6 +161,7 @@ export class Player {
       const limitUs = run.startUs === null ? Infinity : targetUs
       await this.#runToArrival(limitUs, captureFromUs, () => run.eventsRun >= budget)
     }
+    this.#playheadUs = run.nowUs
     if (isDone()) this.#seek = null
   }
 
@@ -196,7 +197,6 @@ export class Player {
     noteArrivals()
     if (run.nowUs >= captureFromUs) timeline.capture(run)
     else timeline.forgetSnapshots()
-    this.#playheadUs = run.nowUs
     this.#endUs = Math.max(this.#endUs, run.nowUs)
   }
 }

@@ -117,6 +117,7 @@ export class Run {
     if (this.error !== null) throw new ConfigError('The run has failed. Restart it to continue.')
     if (this.startUs === null) throw new ConfigError('The cluster is still starting')
     this.activity.apply(action)
+    this.activity.stage.observer.checkFaults()
   }
 
   #isNewlyPrepared(): boolean {

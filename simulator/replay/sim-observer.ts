@@ -52,6 +52,11 @@ export class SimObserver {
     return this.amend(frame)
   }
 
+  /** Call after changing a fault between events, so that the feed does not depend on `frame`. */
+  checkFaults(): void {
+    this.#observer.checkFaults()
+  }
+
   /** Null if the message is no longer kept. */
   inspect(message: number): MessageDetail | null {
     return this.#traffic.inspect(message)

@@ -13,12 +13,14 @@ const KILL: Action = { kind: 'kill', target: 'b1' }
 class Viewer {
   readonly api = new Playground()
   frame = EMPTY_FRAME
+  feed: Update['feed'] = null
   activity: ActivityState = {}
   last!: Update
 
   async show(call: Promise<Update>): Promise<this> {
     this.last = await call
     this.frame = applyPatch(this.frame, this.last.patch)
+    this.feed = this.last.feed ?? this.feed
     this.activity = this.last.activity ?? this.activity
     return this.last.phase === 'seeking' ? this.show(this.api.advance(0)) : this
   }
@@ -60,6 +62,15 @@ describe('a link', () => {
     expect(second.activity).toEqual(first.activity)
     expect(second.frame.messages).toEqual(first.frame.messages)
     expect(await (await start(SANDBOX, 6)).api.traceHash()).not.toBe(await first.api.traceHash())
+  })
+
+  it('repeats the feed, although it reads no frame after each action', async () => {
+    const first = await start(SANDBOX)
+    await first.show(first.api.act({ kind: 'cut', target: 'b1', from: 'b2' }))
+    await first.play(100)
+    await first.show(first.api.act({ kind: 'heal', target: 'b1' }))
+    await first.play(100)
+    expect((await open(first.last.link, first.last.atMs)).feed).toEqual(first.feed)
   })
 
   it('gets a warning if its run had another trace', async () => {
@@ -159,6 +170,36 @@ describe('the playhead', () => {
     await viewer.play(600, 20)
     expect(processes()).toEqual(['running', 'killed'])
     expect(decodeLink(viewer.last.link).actions).toHaveLength(1)
+  })
+
+  it('returns from the past to the end of the run', async () => {
+    const viewer = await start(SANDBOX)
+    await viewer.play(300, 20)
+    const { frame, last } = viewer
+    await viewer.show(viewer.api.back(true))
+    await viewer.show(viewer.api.seek(last.endMs))
+    expect([viewer.last.atMs, viewer.frame]).toEqual([last.endMs, frame])
+  })
+
+  it('shows a failure again after a look at the past', async () => {
+    const actions = [[9_000_000, { kind: 'kill', target: 'b9' }]]
+    const viewer = await open(linkOf({ format: 1, setup: SANDBOX, seed: 1, actions }))
+    await viewer.show(viewer.api.back(true))
+    await viewer.play(Infinity, 20)
+    await viewer.show(viewer.api.back(true))
+    expect(viewer.last.phase).toBe('running')
+    await viewer.show(viewer.api.seek(10_000))
+    expect(viewer.last).toMatchObject({ phase: 'failed', atMs: 9000 })
+  })
+
+  it('does not count the actions that a new one discards against the limit', async () => {
+    const actions = Array.from({ length: MAX_ACTIONS }, () => [9_000_000, { kind: 'repair' }])
+    const viewer = await open(linkOf({ format: 1, setup: SANDBOX, seed: 1, actions }), 8990)
+    await viewer.play(20, 10)
+    await expect(viewer.api.act(KILL)).rejects.toThrow('cannot hold any more actions')
+    await viewer.show(viewer.api.seek(8990))
+    await viewer.show(viewer.api.act(KILL))
+    expect(decodeLink(viewer.last.link).actions).toEqual([[8_990_000, KILL]])
   })
 
   it('rejects an impossible action or time, and changes nothing', async () => {
