@@ -1,6 +1,7 @@
 import type { Action, ActivityState } from '../../observer/model/playground.ts'
 import type { ConsumerSettings, ProducerSettings } from '../../observer/model/sandbox.ts'
 import type { NewTopic } from '../../simulator/cluster/cluster-admin.ts'
+import { activeController } from '../../simulator/cluster/cluster-metadata.ts'
 import type { Activity, Stage } from '../activity.ts'
 import { startStage } from '../stage.ts'
 import type { CounterOptions } from './record-counter.ts'
@@ -11,6 +12,7 @@ import { Sandbox } from './sandbox.ts'
 export const TOPIC = 'orders'
 export const GROUP = 'billing'
 
+const POLL_MS = 100
 const PROPERTIES = {
   // Only closed segments are compacted or deleted, so short ones keep a long run's memory level.
   'log.roll.ms': '20000',
@@ -44,10 +46,7 @@ export class SandboxActivity implements Activity {
   constructor(seed: number, start: SandboxStart = {}) {
     this.stage = startStage(seed, { properties: PROPERTIES })
     this.sandbox = new Sandbox(this.stage, start)
-    this.stage.backend.admin.ensureTopic(start.topic ?? topicPlan(TOPIC, 3, 3), () => {
-      this.producer = this.sandbox.addProducer(TOPIC, start.producer)
-      this.sandbox.addConsumer({ topic: TOPIC, group: GROUP, protocol: 'classic' }, start.consumer)
-    })
+    this.#createTopic(start)
   }
 
   get phase(): Activity['phase'] {
@@ -60,5 +59,20 @@ export class SandboxActivity implements Activity {
 
   state(): ActivityState {
     return { sandbox: this.sandbox.state() }
+  }
+
+  /** Waits for every broker first, because one that is still fenced would lead no partition. */
+  #createTopic(start: SandboxStart): void {
+    const { admin, cluster } = this.stage.backend
+    const brokers = activeController(cluster)?.image.brokers
+    if (
+      cluster.nodes.some((node) => node.isBroker && brokers?.get(node.nodeId)?.isFenced !== false)
+    ) {
+      return admin.after(POLL_MS, () => this.#createTopic(start))
+    }
+    admin.ensureTopic(start.topic ?? topicPlan(TOPIC, 3, 3), () => {
+      this.producer = this.sandbox.addProducer(TOPIC, start.producer)
+      this.sandbox.addConsumer({ topic: TOPIC, group: GROUP, protocol: 'classic' }, start.consumer)
+    })
   }
 }

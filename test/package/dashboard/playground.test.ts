@@ -115,7 +115,7 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   expect(await page.evaluate('navigator.clipboard.readText()')).toBe(killed.url)
 
   await page.reload()
-  await button(page, 'Start: b2').waitFor()
+  await button(page, 'Start: Broker 2').waitFor()
   expect(await readTrace(page)).toEqual(killed)
   // The earlier entry was written before the action, which going back must not undo.
   await page.goBack()
@@ -130,7 +130,7 @@ it('keeps the run in its URL across views, a reload and the back button', async 
   await button(page, 'Seed 7').waitFor()
   await whenStatus(page, 'Running')
   await page.goBack()
-  await button(page, 'Start: b2').waitFor()
+  await button(page, 'Start: Broker 2').waitFor()
   expect(await readTrace(page)).toEqual(inFlow)
 })
 

@@ -106,6 +106,12 @@ describe('a challenge', { timeout: 120_000 }, () => {
     expect(listChallenges().map(({ name }) => name)).toEqual(Object.keys(SOLUTIONS))
   })
 
+  it('starts with broker 1 as the leader, as its hints say, even if it registers last', async () => {
+    const { activity } = await start('lose-a-record', 8)
+    const partition = activity.stage.observer.frame().partitions.find(({ id }) => id === 'orders-0')
+    expect(partition).toMatchObject({ leader: 1, isr: [1, 2, 3] })
+  })
+
   describe.each(Object.keys(SOLUTIONS) as Name[])('%s', (name) => {
     it.each(SEEDS)('is solved by its solution and not before, seed %i', async (seed) => {
       const driver = await start(name, seed)

@@ -106,7 +106,7 @@ describe('the sandbox', { timeout: 60_000 }, () => {
     await driver.until(
       (state) => named(state, 'producer-1')!.error?.includes('NOT_ENOUGH') === true,
     )
-    expect(named(driver.state, 'b3')!.process).toBe('stopped')
+    await driver.until((state) => named(state, 'b3')!.process === 'stopped')
     driver.act({ kind: 'start', target: 'b3' })
     await driver.until((state) => named(state, 'producer-1')!.error === null)
   })
