@@ -26,7 +26,7 @@ interface ReplicaRowProps extends RowProps {
 }
 
 /** The controller decides the role, so a failed leader keeps it until it is fenced. */
-export function roleOf(
+function roleOf(
   { broker, down, log }: ReplicaState,
   { leader, isr }: PartitionState,
 ): readonly [text: string, tone: string] {

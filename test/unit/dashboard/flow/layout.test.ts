@@ -8,7 +8,6 @@ import { EMPTY_FRAME } from '../../../../observer/model/frame-patch.ts'
 import type { Frame, PartitionState } from '../../../../observer/model/frame.ts'
 import type { MessageState } from '../../../../observer/model/traffic.ts'
 import {
-  cell,
   classroom,
   client,
   frameOf,
