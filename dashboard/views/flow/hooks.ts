@@ -21,7 +21,8 @@ export function useSize(ref: RefObject<HTMLElement | null>): Size | null {
 
 export function usePrefersReducedMotion(): boolean {
   const [query] = useState(() => matchMedia('(prefers-reduced-motion: reduce)'))
-  const [matches, setMatches] = useState(query.matches)
+  // Chromium may omit the change event if every render reads `matches`.
+  const [matches, setMatches] = useState(() => query.matches)
   useEffect(() => {
     const update = (): void => setMatches(query.matches)
     query.addEventListener('change', update)
