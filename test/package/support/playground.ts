@@ -10,7 +10,7 @@ import { Playground } from '../../../playground/playground.ts'
 import { openPage } from './browser.ts'
 import { UserProject } from './user-project.ts'
 
-export const LAPTOP = { width: 1366, height: 768 }
+const LAPTOP = { width: 1366, height: 768 }
 const TABLET = { width: 820, height: 1180 }
 
 let written: Promise<string> | undefined
