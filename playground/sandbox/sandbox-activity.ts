@@ -10,7 +10,7 @@ import { topicPlan } from './sandbox-topics.ts'
 import { Sandbox } from './sandbox.ts'
 
 export const TOPIC = 'orders'
-export const GROUP = 'billing'
+const GROUP = 'billing'
 
 const POLL_MS = 100
 const PROPERTIES = {
