@@ -53,7 +53,12 @@ describe('the simulated backend', () => {
     admin.reassign([{ topic: 't', partition: 0, replicas: [4, 1] }], () => undefined)
     fixture.world.runFor(500)
     fixture.settle()
-    expect(fixture.image().partition('t', 0)!.isr.toSorted()).toEqual([1, 4])
+    expect(
+      fixture
+        .image()
+        .partition('t', 0)!
+        .isr.toSorted((a, b) => a - b),
+    ).toEqual([1, 4])
     expect(cluster.nodes.map(({ name }) => name).join()).toBe('b1,b2,b3,b4,c1,c2,c3')
   })
 
