@@ -7,11 +7,11 @@ const VIEW = ['flow', GROUP] as const
 
 export const consumerProtocolLesson = defineLesson({
   name: 'consumer-protocol',
-  title: 'Incremental rebalances (KIP-848)',
+  title: 'Rebalances with KIP-848',
   summary: 'How the consumer protocol moves partitions without stopping the group',
   settings: { consumer: { 'group.id': GROUP, 'group.protocol': ['consumer', 'classic'] } },
   async prepare(env, settings) {
-    await env.createTopic(TOPIC, { partitions: PARTITIONS })
+    await env.createTopic(TOPIC, { partitions: PARTITIONS, replicas: 1 })
     const members = new Map<string, RunningConsumer>()
     /** The partitions that each member gave up in the last rebalance. */
     const revoked = new Map<string, readonly number[]>()
@@ -31,8 +31,8 @@ export const consumerProtocolLesson = defineLesson({
     }
     const describe = (): readonly string[] =>
       [...members].map(([name, { consumer }]) => {
-        const owned = list(consumer.assignment().map(({ partition }) => partition))
-        return `${name} gave up: ${list(revoked.get(name) ?? [])}; it now has: ${owned}`
+        const owned = consumer.assignment().map(({ partition }) => partition)
+        return `${name} gave up ${namesOf(revoked.get(name) ?? [])}, and has ${namesOf(owned)}.`
       })
     await join('consumer-1')
     const protocol = `\`group.protocol=${settings.consumer['group.protocol']}\``
@@ -67,3 +67,7 @@ export const consumerProtocolLesson = defineLesson({
     ]
   },
 })
+
+function namesOf(partitions: readonly number[]): string {
+  return partitions.length === 0 ? 'nothing' : list(partitions.map((each) => `${TOPIC}-${each}`))
+}

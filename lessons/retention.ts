@@ -15,7 +15,7 @@ export const retentionLesson = defineLesson({
     consumer: { 'group.id': GROUP, 'auto.offset.reset': 'earliest' },
   },
   async prepare(env, settings) {
-    await env.createTopic(TOPIC, { configs: settings.topic })
+    await env.createTopic(TOPIC, { replicas: 1, configs: settings.topic })
     const producer = env.client('website').producer()
     const retentionMs = Number(settings.topic['retention.ms'])
     const period = retentionMs < WAIT_MS ? '4 seconds' : '7 days, which is the default'

@@ -31,14 +31,14 @@ export const shareGroupsLesson = defineLesson({
     },
   },
   async prepare(env, { printers: configs }) {
-    await env.createTopic(TOPIC)
+    await env.createTopic(TOPIC, { replicas: 1 })
     const deliveries = await startGroup(env, configs)
     const producer = env.client('office').producer()
     /** Sends the jobs, and returns their deliveries once the group has finished with them. */
     const run = async (jobs: readonly string[]): Promise<readonly Delivery[]> => {
       for (const job of jobs) {
         await env.step(`The office sends the job ${job}`)
-        await env.send(producer, TOPIC, [{ key: job, value: job }])
+        await env.send(producer, TOPIC, [{ key: job, value: 'print' }])
       }
       // A record counts as lag until it is accepted or archived.
       await env.until(
@@ -109,7 +109,7 @@ async function startGroup(env: LessonEnvironment, configs: Configs): Promise<rea
     consumer.subscribe([TOPIC])
     client.loop(async () => {
       for (const record of await consumer.poll(1000)) {
-        const job = String(record.value)
+        const job = String(record.key)
         deliveries.push({ member, job, number: record.deliveryCount })
         if (job === FATAL_JOB && record.deliveryCount === 1) return client.kill()
         await env.sleep(job === BAD_JOB ? 0 : PRINT_MS)
