@@ -5,6 +5,8 @@ import { defaultAnswers, QUICK_LESSONS, runLive } from '../support/lessons/live-
 
 it.concurrent.for(QUICK_LESSONS)(
   'gives the answers of %s on the fixture',
+  // The five clusters share one thread.
+  { timeout: 180_000 },
   async (name, context) => {
     const { expect } = context
     expect(await runLive(context, name)).toEqual(defaultAnswers(name))

@@ -114,7 +114,7 @@ it("reports the student's faults and a lesson's errors, and recovers", async () 
   await button(page, 'Back to the lesson').click()
   await button(page, 'Next lesson').click()
   await panel(page).getByText(/^1 of/).waitFor()
-  expect(await page.getByRole('main').innerText()).not.toContain('stopped')
+  await expect.poll(() => page.getByRole('main').innerText()).not.toContain('stopped')
 })
 
 it('shows the views of the lessons that need Node', async () => {

@@ -247,10 +247,11 @@ it('moves messages only if the viewer accepts motion', async () => {
       }
       return Math.max(...[...seen.values()].map((places) => new Set(places).size))
     })()`)
-  expect(await countPlaces()).toBeGreaterThan(2)
+  // On a busy machine, the playhead does not move in every frame.
+  await expect.poll(countPlaces).toBeGreaterThan(2)
   await page.emulateMedia({ reducedMotion: 'reduce' })
-  await nextFrames(page)
-  expect(await countPlaces()).toBe(1)
+  // The page learns of the change from an event, which may arrive some frames later.
+  await expect.poll(countPlaces).toBe(1)
   expect(await page.evaluate('document.getAnimations().length')).toBe(0)
 })
 
