@@ -98,6 +98,7 @@ it('every example has a test', () => {
     'chaos',
     'chaos-connectors',
     'postgres-cdc',
+    'lesson',
   ]
   expect(readdirSync(join(ROOT, 'examples')).sort()).toEqual(
     ['README.md', ...here, ...elsewhere].sort(),
