@@ -1,5 +1,6 @@
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { build, type OutputChunk } from 'rolldown'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { DIST, ROOT } from './manifest.ts'
@@ -19,7 +20,6 @@ export async function writeDashboard(): Promise<readonly string[]> {
     'app.js': app.code,
     'app.css': [CHART_STYLE, ...sheets].map(read).join('\n'),
     'app-notices.txt': bundledLicenses(app.moduleIds),
-    'worker.js': worker.code,
     'playground-notices.txt': [read('NOTICE'), read('LICENSE'), bundledLicenses(modules)].join(
       '\n',
     ),
@@ -30,6 +30,8 @@ export async function writeDashboard(): Promise<readonly string[]> {
     // HTML parsers convert CRLF, which would change the hashes in the content security policy.
     writeFileSync(join(directory, name), text.replaceAll('\r\n', '\n'))
   }
+  // Compression saves 3 MB in every installation.
+  writeFileSync(join(directory, 'worker.js.gz'), gzipSync(worker.code))
   return modules
 }
 
