@@ -26,7 +26,12 @@ export function plainSources(): PlainSources {
       if (name.endsWith('.ts')) copyPlain(join(top, name), folder)
     }
   }
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
+  // The copies select their platform code through the same `imports`.
+  const { imports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+    readonly imports: object
+  }
+  const manifest = JSON.stringify({ type: 'module', imports })
+  writeFileSync(join(folder, 'package.json'), manifest.replaceAll('.ts"', '.js"'))
   return {
     pathOf: (file) => join(folder, plainName(relative(ROOT, file))),
     [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
