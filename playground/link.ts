@@ -83,11 +83,7 @@ const linkSchema = object({
 })
 
 export function encodeLink(spec: RunSpec): string {
-  return Buffer.from(JSON.stringify({ format: FORMAT, ...spec }))
-    .toString('base64')
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replaceAll('=', '')
+  return Buffer.from(JSON.stringify({ format: FORMAT, ...spec })).toString('base64url')
 }
 
 /** Throws `ConfigError` if the link is malformed or too long. */
@@ -120,7 +116,7 @@ function parseLink(link: string): unknown {
   // Decoding would skip other characters.
   if (!/^[\w-]+$/.test(link)) throw new ConfigError(damaged)
   try {
-    return JSON.parse(Buffer.from(link, 'base64').toString())
+    return JSON.parse(Buffer.from(link, 'base64url').toString())
   } catch {
     throw new ConfigError(damaged)
   }

@@ -67,6 +67,7 @@ class ScenarioActivity implements Activity {
       ...(scenario.simulate === null ? [] : [NOTES.sweep]),
       ...(plan.workload.some(needsNativeCodec) ? [NOTES.gzip] : []),
     ]
+    const createKafkajs = createKafkajsFactory()
     const run = new SimRun(withGzip(plan), {
       probes: PROBES,
       keepGoing: false,
@@ -76,7 +77,7 @@ class ScenarioActivity implements Activity {
       onPhase: (phase) => {
         if (phase === 'chaos') this.phase = 'running'
       },
-      createKafkajs: (client, context) => [createKafkajsFactory()(client, context)],
+      createKafkajs: (client, context) => [createKafkajs(client, context)],
     })
     this.stage = { backend: run.backend, observer: new SimObserver(run.backend, new RunFeed()) }
     this.#sandbox = new Sandbox(this.stage)
