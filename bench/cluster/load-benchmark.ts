@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { Generator } from '../load/generator.ts'
 import { describeFigures, formatNumber } from '../report/metrics.ts'
-import { caseResult, type CaseResult, type Report, type WarmUp } from '../report/report.ts'
+import {
+  caseResult,
+  type CaseResult,
+  type Report,
+  type Run,
+  type WarmUp,
+} from '../report/report.ts'
+import { BareLoop, hasBareLoop } from './bare-loop.ts'
 import { alternate, type Session } from './session.ts'
 import type { LoadBenchmark, LoadCase, NamedCase } from './load-case.ts'
 import { runLoad, type LoadRunOptions } from './load-run.ts'
@@ -17,6 +24,7 @@ const WARM_UP = {
   compared: { minMs: 20_000, maxMs: 40_000 },
   jvm: { minMs: 60_000, maxMs: 120_000 },
 }
+const LOOP_WARM_UP = { minMs: 1000, maxMs: 3000 }
 const ROUND_MS = 2000
 /** Many partitions or connections use the same code as a few, but take long to set up. */
 const WARM_UP_SCALE = 64
@@ -24,10 +32,14 @@ const WARM_UP_SCALE = 64
 const DISK = { factor: 1.25, replicaBytes: 32 * 1024 }
 const GIB = 2 ** 30
 
+type RunOptions = LoadRunOptions<Target | BareLoop>
+
 export interface LoadOptions {
   readonly cases: readonly NamedCase[]
   readonly warmUpMs?: number
   readonly maxWarmUpMs?: number
+  /** Also measures the bare socket-to-file loop, in the cases that allow it. */
+  readonly bareLoop?: boolean
 }
 
 /** Cases with the same number of brokers share their clusters. */
@@ -41,7 +53,11 @@ export async function runLoadBenchmark(
   const limits = warmUpLimits(isCompared ? WARM_UP.compared : WARM_UP.alone, options)
   const jvmLimits = warmUpLimits(WARM_UP.jvm, options)
   if (!session.isExternal) checkFreeSpace(cases)
+  if (options.bareLoop === true && !cases.some(({ settings }) => hasBareLoop(settings))) {
+    throw new ConfigError('--bare-loop requires a produce case with the raw client and no --rate')
+  }
   await using generator = new Generator(session.signal)
+  await using loop = options.bareLoop === true ? new BareLoop(session.signal) : null
   const results = new Map<NamedCase, CaseResult>()
   for (const [brokers, group] of Map.groupBy(cases, ({ settings }) => settings.brokers)) {
     await session.withTargets(brokers, async (targets) => {
@@ -50,30 +66,29 @@ export async function runLoadBenchmark(
         const { settings } = each
         const run = { generator, settings, measuresEndToEnd: benchmark === 'latency' }
         session.progress(`Case ${results.size + 1} of ${cases.length}: ${each.name}`)
-        const warmUps = new Map<Target, WarmUp>()
+        const servers = loop !== null && hasBareLoop(settings) ? [loop, ...targets] : targets
+        const warmUps = new Map<Target | BareLoop, WarmUp>()
         if (limits.maxMs > 0 && !warmed.has(codePathOf(settings))) {
-          for (const target of targets) {
+          for (const target of servers) {
             const full = target === targets[0] ? limits : jvmLimits
             const own = warmed.size === 0 ? full : shortened(full)
-            warmUps.set(target, await warmUpTarget(session, { ...run, target }, own))
+            const chosen = target === loop ? LOOP_WARM_UP : own
+            warmUps.set(target, await warmUpTarget(session, { ...run, target }, chosen))
           }
           warmed.add(codePathOf(settings))
         }
-        const runs = await alternate(session, targets, async (target, isLastRun) => {
+        const runs = await alternate(session, servers, async (target, isLastRun) => {
           for (const other of targets) if (other !== target) await other.untilQuiet()
-          return await runLoad({
-            ...run,
-            target,
-            isWarmUp: false,
-            isLast: isLastRun && each === group.at(-1),
-          })
+          const isLast = isLastRun && each === group.at(-1)
+          return await runOn({ ...run, target, isWarmUp: false, isLast })
         })
-        const sides = targets.map((target, index) => ({
+        const sides = servers.map((target, index) => ({
           name: target.name,
           warmUp: warmUps.get(target) ?? null,
           runs: runs[index]!,
         }))
-        results.set(each, caseResult({ ...each, settings: { ...settings } }, sides))
+        const bareLoop = servers[0] === loop ? sides.shift() : undefined
+        results.set(each, caseResult({ ...each, settings: { ...settings } }, sides, bareLoop))
       }
     })
   }
@@ -84,9 +99,13 @@ export async function runLoadBenchmark(
   })
 }
 
+function runOn({ target, ...options }: RunOptions): Promise<Run> {
+  return target instanceof BareLoop ? target.runLoad(options) : runLoad({ ...options, target })
+}
+
 async function warmUpTarget(
   session: Session,
-  run: Omit<LoadRunOptions, 'isWarmUp'>,
+  run: Omit<RunOptions, 'isWarmUp'>,
   limits: WarmUpLimits,
 ): Promise<WarmUp> {
   const settings: LoadCase = {
@@ -97,7 +116,7 @@ async function warmUpTarget(
     connections: Math.min(run.settings.connections, WARM_UP_SCALE),
   }
   return await warmUp(limits, async (loadedMs) => {
-    const { figures, details } = await runLoad({ ...run, settings, isWarmUp: true })
+    const { figures, details } = await runOn({ ...run, settings, isWarmUp: true })
     const elapsedMs = details!['elapsedMs']!
     const seconds = formatNumber((loadedMs + elapsedMs) / 1000)
     const { mbPerSecond = 0 } = figures

@@ -1,7 +1,13 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import type { Generator } from '../load/generator.ts'
-import { FIRST_OFFSET, type GeneratorResult, type Job, type ProduceJob } from '../load/job.ts'
-import { batchValues, encodeBatch } from '../load/payload.ts'
+import {
+  FIRST_OFFSET,
+  type GeneratorResult,
+  type Job,
+  type ProduceJob,
+  type Route,
+} from '../load/job.ts'
+import { batchValues, encodeBatch, type PayloadSpec } from '../load/payload.ts'
 import { latencyFigures } from '../report/metrics.ts'
 import type { Run } from '../report/report.ts'
 import { openTopic, PARTITIONS_PER_REQUEST, primeTopic, type BenchTopic } from './bench-topic.ts'
@@ -17,8 +23,10 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588
 const FILL = { durationMs: 10_000, connections: 8 }
 const RSS_INTERVAL_MS = 500
 
-export interface LoadRunOptions {
-  readonly target: Target
+type Measured = Pick<Target, 'cpuMs' | 'residentMib' | 'untilQuiet'>
+
+export interface LoadRunOptions<Server = Target> {
+  readonly target: Server
   readonly generator: Generator
   readonly settings: LoadCase
   /** Adds a consumer to a produce workload. */
@@ -34,9 +42,8 @@ type Measurement = GeneratorResult & { readonly brokerCpuMs: number; readonly rs
 /** Runs one case on a fresh topic, verifies the log and deletes the topic. */
 export function runLoad(options: LoadRunOptions): Promise<Run> {
   const { target, settings } = options
-  const { recordSize: recordBytes, batchSize: batchBytes, compression } = settings
-  const payload = { recordBytes, batchBytes, compression }
-  const values = batchValues(payload)
+  const { compression } = settings
+  const values = batchValues(payloadOf(settings))
   // Compression can make a batch slightly larger.
   const batchSizes = [compression, 'none' as const].map((each) => encodeBatch(values, each).length)
   const maxMessageBytes = Math.max(DEFAULT_MAX_MESSAGE_BYTES, 2 * Math.max(...batchSizes))
@@ -48,25 +55,37 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
   const run = async (name: string): Promise<Run> => {
     const topic = await openTopic(target, name, settings.partitions)
     await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
-    const job: ProduceJob = {
-      kind: 'produce',
-      client: settings.client,
-      bootstrapServers: target.bootstrapServers,
-      security: target.security,
-      topic: name,
-      payload,
-      routes: planRoutes(topic.leaders, settings.connections),
-      partitions: settings.partitions,
-      acks: settings.acks,
-      inFlight: settings.inFlight,
-      durationMs: settings.durationMs,
-      maxBatches: Math.floor(settings.maxBytes / settings.replicationFactor / batchSizes[0]!),
-      rate: settings.rate,
-      consumers: options.measuresEndToEnd ? planRoutes(topic.leaders, 1) : [],
-    }
+    const { bootstrapServers, security } = target
+    const job = { ...produceJob(options, topic, batchSizes[0]!), bootstrapServers, security }
     return await (settings.workload === 'fetch' ? fetch : produce)(options, topic, job, values)
   }
   return target.withTopic(newTopic, run, { isLast: options.isLast })
+}
+
+export function payloadOf({ recordSize, batchSize, compression }: LoadCase): PayloadSpec {
+  return { recordBytes: recordSize, batchBytes: batchSize, compression }
+}
+
+export function produceJob(
+  { settings, measuresEndToEnd }: Omit<LoadRunOptions, 'target'>,
+  { name, leaders }: { readonly name: string; readonly leaders: readonly Route[] },
+  batchBytes: number,
+): ProduceJob {
+  return {
+    kind: 'produce',
+    client: settings.client,
+    bootstrapServers: '',
+    topic: name,
+    payload: payloadOf(settings),
+    routes: planRoutes(leaders, settings.connections),
+    partitions: settings.partitions,
+    acks: settings.acks,
+    inFlight: settings.inFlight,
+    durationMs: settings.durationMs,
+    maxBatches: Math.floor(settings.maxBytes / settings.replicationFactor / batchBytes),
+    rate: settings.rate,
+    consumers: measuresEndToEnd ? planRoutes(leaders, 1) : [],
+  }
 }
 
 async function produce(
@@ -119,8 +138,8 @@ async function fetch(
 }
 
 /** Connecting and disconnecting are not part of the measurement. */
-async function measure(
-  { target, generator, settings, isWarmUp }: LoadRunOptions,
+export async function measure(
+  { target, generator, settings, isWarmUp }: LoadRunOptions<Measured>,
   job: Job,
 ): Promise<Measurement> {
   await generator.prepare(job)
@@ -146,7 +165,7 @@ function writtenBy(job: ProduceJob, result: GeneratorResult, values: readonly Bu
   return { values, sentBatches: result.sentBatches!, ackedOffsets }
 }
 
-function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' | 'routes'>): Run {
+export function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' | 'routes'>): Run {
   const { records, elapsedMs, brokerCpuMs } = measurement
   const bytes = records * job.payload.recordBytes
   const figures = {

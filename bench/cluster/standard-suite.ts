@@ -22,6 +22,7 @@ const CASES: Readonly<Record<string, CaseOptions>> = {
   'produce 1 KiB records in 1 MiB batches': { batchSize: [MIB] },
   'produce 100 B records in 1 MiB batches': { recordSize: [100], batchSize: [MIB] },
   'produce with 64 partitions and connections': { partitions: [64], connections: [64] },
+  'fetch with 1 connection': { workload: 'fetch', connections: [1] },
   'fetch with 8 connections': { workload: 'fetch' },
   'fetch with fan-out to 8': { workload: 'fetch', connections: [1], fanOut: 8 },
   'produce single 100 B records to 3 replicas': { ...SINGLE, replicationFactor: 3 },

@@ -104,7 +104,7 @@ export class Target {
     action: (name: string) => Promise<T>,
     { isLast = false } = {},
   ): Promise<T> {
-    const name = `${CLIENT_ID}-${randomBytes(8).toString('hex')}`
+    const name = newTopicName()
     this.#hooks.signal.throwIfAborted()
     if (this.#crash !== null) throw this.#crash
     let result: T
@@ -206,6 +206,10 @@ export class Target {
   async #deleteAfterError(topic: string): Promise<void> {
     await this.#delete(topic).catch((error: unknown) => this.#hooks.progress(messageOf(error)))
   }
+}
+
+export function newTopicName(): string {
+  return `${CLIENT_ID}-${randomBytes(8).toString('hex')}`
 }
 
 /** Stops at the first match, because this is polled while thousands of partitions are deleted. */

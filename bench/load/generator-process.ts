@@ -1,21 +1,17 @@
 // The load generator's process. It serves one job after another, so its own code stays warm.
-import { messageOf } from '../../src/base/errors.ts'
+import { serveCalls } from './child-program.ts'
 import { openFailoverLoad } from './failover-load.ts'
 import { openFetchLoad } from './fetch-load.ts'
-import type { GeneratorRequest, GeneratorResponse, GeneratorResult, Job, Load } from './job.ts'
+import type { GeneratorRequest, GeneratorResult, Job, Load } from './job.ts'
 import { ProduceLoad } from './produce-load.ts'
 
 let load: Load | null = null
 let stop = new AbortController()
 
-process.on('disconnect', () => process.exit())
-process.on('message', (request: GeneratorRequest) => {
-  if (request.type === 'stop') return stop.abort()
-  const respond = (response: GeneratorResponse): void => void process.send?.(response)
-  handle(request).then(
-    (result) => respond({ type: 'done', result }),
-    (error: unknown) => respond({ type: 'failed', message: messageOf(error) }),
-  )
+serveCalls((request: GeneratorRequest) => {
+  if (request.type !== 'stop') return handle(request)
+  stop.abort()
+  return null
 })
 
 async function handle(request: GeneratorRequest): Promise<GeneratorResult | undefined> {

@@ -81,7 +81,3 @@ export interface Load {
 export type GeneratorRequest =
   | { readonly type: 'prepare'; readonly job: Job }
   | { readonly type: 'run' | 'stop' | 'close' }
-
-export type GeneratorResponse =
-  | { readonly type: 'done'; readonly result?: GeneratorResult }
-  | { readonly type: 'failed'; readonly message: string }

@@ -9,7 +9,7 @@ import {
   type ProduceListener,
   type ProducerConnection,
 } from './client.ts'
-import type { ProduceJob, Route } from './job.ts'
+import type { Acks, ProduceJob, Route } from './job.ts'
 import { CORRELATION_ID_AT, RawSocket, readOffset } from './raw-socket.ts'
 
 /** The first version with zstd. The batch ends the request, and a response has a fixed size. */
@@ -17,9 +17,20 @@ const VERSION = 7
 /** Smaller batches are stored in each slot, so that several requests are one plain write. */
 const INLINE_BATCH_BYTES = 4096
 /** The partition index and the length of the records precede the batch. */
-const PARTITION_BEFORE_BATCH = 8
+export const PARTITION_BEFORE_BATCH = 8
 /** A response's size and field positions, all without the length of the topic name. */
-const RESPONSE = { bytes: 52, partitionAt: 18, errorAt: 22, baseOffsetAt: 24 }
+export const RESPONSE = { bytes: 52, partitionAt: 18, errorAt: 22, baseOffsetAt: 24 }
+
+export function produceRequest(topic: string, acks: Acks, batch: Buffer): Buffer {
+  return Buffer.concat(
+    encodeRequest(produceApi, VERSION, 0, CLIENT_ID, {
+      transactionalId: null,
+      acks: WIRE_ACKS[acks],
+      timeoutMs: REQUEST_TIMEOUT_MS,
+      topicData: [{ name: topic, partitionData: [{ index: 0, records: batch }] }],
+    }),
+  )
+}
 
 /** Pipelines pre-encoded Produce requests. Only the correlation ID and the partition change. */
 export class RawProducer implements ProducerConnection {
@@ -42,14 +53,7 @@ export class RawProducer implements ProducerConnection {
   #completed = 0
 
   constructor(job: ProduceJob, route: Route, batch: Buffer, listener: ProduceListener) {
-    const request = Buffer.concat(
-      encodeRequest(produceApi, VERSION, 0, CLIENT_ID, {
-        transactionalId: null,
-        acks: WIRE_ACKS[job.acks],
-        timeoutMs: REQUEST_TIMEOUT_MS,
-        topicData: [{ name: job.topic, partitionData: [{ index: 0, records: batch }] }],
-      }),
-    )
+    const request = produceRequest(job.topic, job.acks, batch)
     const headerBytes = request.length - batch.length
     this.#job = job
     this.#partitions = route.partitions

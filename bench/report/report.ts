@@ -33,6 +33,11 @@ export interface CaseResult {
   readonly sides: readonly (Side & { readonly summary: Summary })[]
   /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
   readonly ratios: Summary | null
+  /** `shares` has each side's throughput as a fraction of the loop's, per round of runs. */
+  readonly bareLoop?: Side & {
+    readonly summary: Summary
+    readonly shares: readonly (Spread | null)[]
+  }
 }
 
 export interface Side {
@@ -75,17 +80,30 @@ export type Summary = Readonly<Partial<Record<MetricName, Spread | null>>>
 export function caseResult(
   heading: Omit<CaseResult, 'sides' | 'ratios'>,
   sides: readonly Side[],
+  bareLoop?: Side,
 ): CaseResult {
   const [first, second] = sides
   const pairs = second?.runs.map((run, index) => ratiosOf(first!.runs[index]!.figures, run.figures))
   return {
     ...heading,
-    sides: sides.map((side) => ({
-      ...side,
-      summary: summarize(side.runs.map(({ figures }) => figures)),
-    })),
+    sides: sides.map(withSummary),
     ratios: pairs === undefined ? null : summarize(pairs),
+    ...(bareLoop !== undefined && {
+      bareLoop: { ...withSummary(bareLoop), shares: sides.map((side) => shareOf(side, bareLoop)) },
+    }),
   }
+}
+
+function withSummary(side: Side): CaseResult['sides'][number] {
+  return { ...side, summary: summarize(side.runs.map(({ figures }) => figures)) }
+}
+
+function shareOf({ runs }: Side, limit: Side): Spread | null {
+  return spreadOf(
+    runs.map(
+      ({ figures }, index) => figures.mbPerSecond! / limit.runs[index]!.figures.mbPerSecond!,
+    ),
+  )
 }
 
 function ratiosOf(ours: Figures, theirs: Figures): Figures {

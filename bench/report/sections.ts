@@ -6,6 +6,7 @@ import type { CaseResult, Report, Side, Spread } from './report.ts'
 /** A generator that uses this much of its one core limits the throughput. */
 const GENERATOR_BOUND_PERCENT = 85
 const RATE_SHORTFALL = 0.95
+const SHARE = 'share of the bare loop'
 const BYTE_SETTINGS = new Set(['recordSize', 'batchSize', 'maxBytes'])
 
 export interface Section {
@@ -37,17 +38,23 @@ export function sections({ cases }: Report): readonly Section[] {
 }
 
 function caseSection(result: CaseResult): Section {
-  const { name, settings, sides, ratios } = result
+  const { name, settings, ratios, bareLoop } = result
+  const sides = bareLoop === undefined ? result.sides : [...result.sides, bareLoop]
   const metrics = METRIC_NAMES.filter((metric) => metric in sides[0]!.summary)
+  const rows = metrics.map((metric) => [
+    metricTitle(metric),
+    ...sides.map(({ summary }) => formatSpread(summary[metric])),
+    ...(ratios === null ? [] : [formatSpread(ratios[metric])]),
+  ])
+  if (bareLoop !== undefined) {
+    const shares = sides.map((_, index) => formatSpread(bareLoop.shares[index]))
+    rows.splice(1, 0, [SHARE, ...shares, ...(ratios === null ? [] : [''])])
+  }
   return {
     title: name,
     description: Object.entries(settings).flatMap(describeSetting).join(', '),
     head: ['', ...sides.map((side) => side.name), ...(ratios === null ? [] : ['ratio'])],
-    rows: metrics.map((metric) => [
-      metricTitle(metric),
-      ...sides.map(({ summary }) => formatSpread(summary[metric])),
-      ...(ratios === null ? [] : [formatSpread(ratios[metric])]),
-    ]),
+    rows,
     notes: sides.flatMap((side) =>
       [...describeChecks(side), ...warnings(result, side)].map((note) => `${side.name}: ${note}`),
     ),
@@ -60,6 +67,7 @@ function summarySection(cases: readonly CaseResult[]): Section {
   const metrics = KEY_METRICS.filter((name) => cases.some((each) => each.sides[0]!.summary[name]))
   const first = metrics[0]!
   const absolute = sides.map(({ name }) => `${name}\n${metricTitle(first)}`)
+  const sharing = cases.some(({ bareLoop }) => bareLoop !== undefined) ? sides : []
   return {
     title: 'Summary',
     description: '',
@@ -68,6 +76,7 @@ function summarySection(cases: readonly CaseResult[]): Section {
       ...(ratios === null
         ? metrics.map(metricTitle)
         : [...absolute, ...metrics.map((name) => `${METRICS[name].label}\nratio`)]),
+      ...sharing.map(({ name }) => `${name}\n${SHARE}`),
     ],
     rows: cases.map((each) => [
       each.name,
@@ -77,6 +86,7 @@ function summarySection(cases: readonly CaseResult[]): Section {
             ...sides.map((_, index) => formatSpread(each.sides[index]?.summary[first])),
             ...metrics.map((name) => formatSpread(each.ratios?.[name])),
           ]),
+      ...sharing.map((_, index) => formatSpread(each.bareLoop?.shares[index])),
     ]),
     notes: [],
   }

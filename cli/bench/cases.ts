@@ -41,12 +41,17 @@ function entriesOf(benchmark: LoadBenchmark, { suite, only }: CaseFlags): readon
     return [{ name: '', options: {} }]
   }
   const entries = suite === true ? STANDARD_SUITE : readSuite(benchmark, suite)
-  const unmatched = only?.find((text) => !entries.some(({ name }) => name.includes(text)))
+  const unmatched = only?.find((text) => !entries.some(({ name }) => matches(name, text)))
   if (unmatched !== undefined) {
     const names = entries.map(({ name }) => `"${name}"`).join(', ')
     throw new ConfigError(`--only "${unmatched}" matches none of the cases: ${names}`)
   }
-  return entries.filter(({ name }) => only?.some((text) => name.includes(text)) ?? true)
+  return entries.filter(({ name }) => only?.some((text) => matches(name, text)) ?? true)
+}
+
+/** A final `$` selects a case whose name is the start of another's. */
+function matches(name: string, text: string): boolean {
+  return name.includes(text) || (text.endsWith('$') && name.endsWith(text.slice(0, -1)))
 }
 
 /** Each line is `NAME: OPTIONS`. Empty lines and lines that start with `#` are skipped. */

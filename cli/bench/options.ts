@@ -87,11 +87,19 @@ export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
 }
 
 export function suiteOptions(benchmark: LoadBenchmark): readonly Option[] {
+  const bareLoop = new Option(
+    '--bare-loop',
+    'also measure a server that only writes Produce requests to files, as a limit',
+  ).conflicts(EXTERNAL)
   return [
     benchmark === 'throughput'
       ? new Option('--suite [file]', 'run the standard cases, or those of a file')
       : new Option('--suite <file>', 'run the cases of a file'),
-    new Option('--only <text...>', 'run the cases of the suite whose names contain one of these'),
+    new Option(
+      '--only <text...>',
+      'run the cases of the suite whose names contain one of these; end one with $ to match the end',
+    ),
+    ...(benchmark === 'throughput' ? [bareLoop] : []),
     option(
       '--warm-up <time>',
       'minimum warm-up; 0 disables it (default: 3s; with --against, 20s and 60s for the JVM)',

@@ -30,13 +30,19 @@ export type LoadFlags = CommonFlags &
   CaseFlags & {
     readonly warmUp?: number
     readonly maxWarmUp?: number
+    readonly bareLoop?: boolean
   }
 export type FailoverFlags = CommonFlags & Partial<FailoverSettings> & { readonly timeout?: number }
 export type StartupFlags = CommonFlags & { readonly brokers?: number; readonly embedded: boolean }
 
 export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Promise<void> {
   const cases = casesOf(benchmark, flags)
-  const options = { cases, warmUpMs: flags.warmUp, maxWarmUpMs: flags.maxWarmUp }
+  const options = {
+    cases,
+    warmUpMs: flags.warmUp,
+    maxWarmUpMs: flags.maxWarmUp,
+    bareLoop: flags.bareLoop,
+  }
   checkClients(
     flags,
     cases.map(({ settings }) => settings),

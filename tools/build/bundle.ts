@@ -21,6 +21,7 @@ const PROGRAMS = [
   'chaos/external/sqlite-query-process',
   'connectors/index',
   'scenarios/transactions/transfer/copy-main',
+  'bench/load/bare-process',
   'bench/load/generator-process',
   'bench/load/pacer-thread',
   'bench/cluster/embedded-startup-process',

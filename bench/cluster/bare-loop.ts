@@ -1,0 +1,69 @@
+import { statSync } from 'node:fs'
+import { extname, join } from 'node:path'
+import { HOST } from '../../launch/process/properties.ts'
+import { KafketteError } from '../../src/base/errors.ts'
+import { removeDirectory, temporaryDirectory } from '../../src/real/data-directory.ts'
+import type { BareRequest } from '../load/bare-process.ts'
+import { ChildProgram } from '../load/child-program.ts'
+import { batchValues, encodeBatch } from '../load/payload.ts'
+import { produceRequest } from '../load/raw-producer.ts'
+import type { Run } from '../report/report.ts'
+import { cpuMs, residentMib } from '../support/process-figures.ts'
+import type { LoadCase } from './load-case.ts'
+import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
+import { newTopicName } from './target.ts'
+
+const PROGRAM = new URL(`../load/bare-process${extname(import.meta.url)}`, import.meta.url)
+
+/** The bare loop serves only the raw producer, and is a limit only at saturation. */
+export function hasBareLoop({ workload, client, rate }: LoadCase): boolean {
+  return workload === 'produce' && client === 'raw' && rate === null
+}
+
+/** Controls the process that only writes Produce requests to files. */
+export class BareLoop extends ChildProgram<BareRequest, number> {
+  readonly name = 'bare loop'
+
+  constructor(signal: AbortSignal) {
+    super('the bare loop', PROGRAM, signal)
+  }
+
+  cpuMs(): number {
+    return cpuMs(this.pid)
+  }
+
+  residentMib(): number {
+    return residentMib(this.pid)
+  }
+
+  /** The loop has no background work. */
+  untilQuiet(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  /** Runs one case on new files, checks their sizes and deletes them. */
+  async runLoad(options: Omit<LoadRunOptions, 'target'>): Promise<Run> {
+    const { partitions, acks, compression } = options.settings
+    const values = batchValues(payloadOf(options.settings))
+    const batch = encodeBatch(values, compression)
+    const [directory, topic] = [temporaryDirectory(), newTopicName()]
+    try {
+      const served = { partitions, recordsPerBatch: values.length, responds: acks !== '0' }
+      const port = await this.call({ topic: { ...served, directory, topic } })
+      const leader = { host: HOST, port, partitions: [...Array(partitions).keys()] }
+      const job = produceJob(options, { name: topic, leaders: [leader] }, batch.length)
+      const measurement = await measure({ ...options, target: this }, job)
+      await this.call({ topic: null })
+      const frameBytes = produceRequest(topic, acks, batch).length
+      measurement.sentBatches!.forEach((batches, partition) => {
+        const { size } = statSync(join(directory, String(partition)))
+        if (size === batches * frameBytes) return
+        const problem = `expected ${batches * frameBytes} bytes in partition ${partition}`
+        throw new KafketteError('VERIFICATION', `the bare loop failed: ${problem}, found ${size}`)
+      })
+      return toRun(measurement, job)
+    } finally {
+      removeDirectory(directory)
+    }
+  }
+}
