@@ -1,10 +1,12 @@
-import { realpathSync } from 'node:fs'
+import { realpathSync, writeFileSync } from 'node:fs'
 import { join, posix, relative, sep } from 'node:path'
 import { rolldown, type OutputChunk, type Plugin } from 'rolldown'
 import { filterBundlerLog } from './bundler-log.ts'
 import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
 import { BUNDLED_PACKAGES } from './libraries.ts'
 import { DIST, ENTRY_POINTS, isExternal, ROOT } from './manifest.ts'
+import { OPTIONAL_CODE } from './optional-code.ts'
+import { markSourceFiles, splitOptionalCode } from './optional-scripts.ts'
 import { readyCodecs } from './ready-codecs.ts'
 
 /** Files that are started by name, as a process or a thread. */
@@ -74,6 +76,13 @@ const CACHED_CHUNKS = new Set([
   UTILITIES_CHUNK.chunk,
   ...CONNECT_CHUNKS.map(({ chunk }) => chunk),
 ])
+/** Every cluster loads these, so their optional code is moved into separate scripts. */
+const SPLIT_CHUNKS = new Set([
+  ...STARTUP_CHUNKS.map(({ chunk }) => chunk),
+  'cluster-client',
+  CLIENT_CHUNK.chunk,
+  UTILITIES_CHUNK.chunk,
+])
 const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
 
@@ -93,6 +102,7 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
       await inlineCodecs(),
       listBundledPackages(),
       preserveModuleUrls(),
+      markSplitChunks(),
       escapeNonAscii(),
     ],
   })
@@ -119,6 +129,10 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
   })
   await bundle.close()
   const chunks = output.filter((file) => file.type === 'chunk')
+  const files = new Map(chunks.map(({ fileName, code }) => [fileName, code]))
+  for (const [file, code] of splitOptionalCode(files, featureOf)) {
+    writeFileSync(join(DIST, file), code)
+  }
   for (const { name, fileName } of chunks) {
     if (CACHED_CHUNKS.has(name)) makeCacheable(DIST, fileName)
   }
@@ -164,6 +178,20 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
       }
     },
   }
+}
+
+function markSplitChunks(): Plugin {
+  return {
+    name: 'mark-split-chunks',
+    renderChunk: (code, { name, moduleIds }) =>
+      SPLIT_CHUNKS.has(name) ? markSourceFiles(code, new Set(moduleIds.map(sourcePath))) : null,
+  }
+}
+
+function featureOf(path: string): string | undefined {
+  return Object.keys(OPTIONAL_CODE).find((feature) =>
+    OPTIONAL_CODE[feature]!.some((glob) => posix.matchesGlob(path, glob)),
+  )
 }
 
 /** Adds the codecs that every cluster uses, so that they need not be generated at run time. */

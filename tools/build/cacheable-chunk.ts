@@ -13,6 +13,7 @@ const MODULE_SYNTAX = [
   { type: 'MetaProperty', keyword: 'import.meta', parameter: '$importMeta', value: 'import.meta' },
   { type: 'ImportExpression', keyword: 'import', parameter: '$impor', value: '(id) => import(id)' },
 ] as const
+export const SCRIPT_ARGUMENTS: readonly string[] = MODULE_SYNTAX.map(({ value }) => value)
 
 interface AstNode {
   readonly type: string
@@ -43,7 +44,7 @@ export function makeCacheable(dist: string, file: string): void {
   const slice = ({ start, end }: AstNode): string => text.slice(start, end)
   const up = posix.relative(posix.dirname(file), '.')
   const script = `${posix.basename(file, '.js')}.cjs`
-  const values = [...MODULE_SYNTAX.map(({ value }) => value), ...imported]
+  const values = [...SCRIPT_ARGUMENTS, ...imported]
   const module = [
     `import { loadChunk } from '${up}/${CACHE_LOADER}.js'`,
     ...imports.map((node) =>
@@ -56,16 +57,20 @@ export function makeCacheable(dist: string, file: string): void {
   ]
   writeFileSync(path, `${module.join('\n')}\n`)
 
-  let code = replaceModuleSyntax(text, body)
+  let code = text
   for (const node of [...imports, ...exports].sort((a, b) => b.start - a.start)) {
     code = code.slice(0, node.start) + code.slice(node.end)
   }
-  const parameters = [...MODULE_SYNTAX.map(({ parameter }) => parameter), ...imported].join(',')
+  writeFileSync(join(dirname(path), script), scriptSource(code, imported, `[${results.join()}]`))
+}
+
+/** A script with one function, which takes `SCRIPT_ARGUMENTS` and then the given names. */
+export function scriptSource(code: string, names: readonly string[], result: string): string {
+  const parameters = [...MODULE_SYNTAX.map(({ parameter }) => parameter), ...names].join(',')
   // The file works as a script, which evaluates to the function, and as a CommonJS module. The
   // parentheses make V8 compile the function eagerly instead of parsing it twice.
   const head = `'use strict';(typeof module==='object'?module:{}).exports=(function(${parameters}){`
-  const tail = `return [${results.join(',')}]})\n`
-  writeFileSync(join(dirname(path), script), `${head}${code.trimEnd()}\n${tail}`)
+  return `${head}${replaceModuleSyntax(code, parseAst(code).body).trimEnd()}\nreturn ${result}})\n`
 }
 
 /**

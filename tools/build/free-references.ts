@@ -1,0 +1,117 @@
+// Scope analysis for the bundler's output, which is strict-mode JavaScript without `with` or `eval`.
+
+/** An ESTree node. */
+export interface SyntaxNode {
+  readonly type: string
+  readonly start: number
+  readonly end: number
+  readonly [property: string]: unknown
+}
+
+/** An identifier that no enclosing function or block declares. */
+export interface Reference {
+  readonly name: string
+  readonly start: number
+  readonly end: number
+  /** It is both the key and the value of a property, as in `{ name }`. */
+  readonly isShorthand: boolean
+  readonly isAssigned: boolean
+  /** It is outside every function, so evaluating the statement reads it. */
+  readonly isImmediate: boolean
+}
+
+const FUNCTIONS = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression'])
+/** These hold a name instead of a reference, unless the node is computed. */
+const NAME_PROPERTIES = new Set(['key', 'property', 'label', 'meta'])
+
+/** The references of a top-level statement to globals and to the module's top-level names. */
+export function freeReferences(statement: SyntaxNode): readonly Reference[] {
+  const references: Reference[] = []
+  const scopes: (readonly string[])[] = []
+  const shorthands = new Set<number>()
+  const assigned = new Set<number>()
+  const visit = (node: SyntaxNode, isImmediate: boolean): void => {
+    const { type, start, end } = node
+    if (type === 'Identifier') {
+      const name = node['name'] as string
+      if (scopes.some((scope) => scope.includes(name))) return
+      const [isShorthand, isAssigned] = [shorthands.has(start), assigned.has(start)]
+      references.push({ name, start, end, isShorthand, isAssigned, isImmediate })
+      return
+    }
+    if (node['shorthand'] === true) shorthands.add(start)
+    if (type === 'AssignmentExpression' || type === 'UpdateExpression') {
+      for (const target of targets(node['left'] ?? node['argument'])) assigned.add(target.start)
+    }
+    const isDeferred = FUNCTIONS.has(type) || (type === 'PropertyDefinition' && !node['static'])
+    scopes.push(scopeOf(node))
+    for (const child of children(node)) visit(child, isImmediate && !isDeferred)
+    scopes.pop()
+  }
+  visit(statement, true)
+  return references
+}
+
+/** The names that a statement declares in its enclosing block. */
+export function declaredNames(statement: SyntaxNode): readonly string[] {
+  if (statement.type === 'VariableDeclaration') {
+    return nodes(statement['declarations']).flatMap(({ id }) => boundNames(id))
+  }
+  return statement.type.endsWith('Declaration') ? boundNames(statement['id']) : []
+}
+
+function scopeOf(node: SyntaxNode): readonly string[] {
+  switch (node.type) {
+    case 'FunctionDeclaration':
+      return [...boundNames(node['params']), ...varNames(node)]
+    case 'FunctionExpression':
+    case 'ArrowFunctionExpression':
+      return [...boundNames([node['id'], node['params']].flat()), ...varNames(node)]
+    case 'ClassExpression':
+      return boundNames(node['id'])
+    case 'CatchClause':
+      return boundNames(node['param'])
+    case 'SwitchStatement':
+      return nodes(node['cases']).flatMap(children).flatMap(declaredNames)
+    case 'BlockStatement':
+    case 'StaticBlock':
+    case 'ForStatement':
+    case 'ForInStatement':
+    case 'ForOfStatement':
+      return children(node).flatMap(declaredNames)
+    default:
+      return []
+  }
+}
+
+/** The names that `var` declares anywhere in a function, except in its nested functions. */
+function varNames(node: SyntaxNode): readonly string[] {
+  return children(node).flatMap((child) => {
+    if (FUNCTIONS.has(child.type) || child.type.endsWith('Expression')) return []
+    return child['kind'] === 'var' ? declaredNames(child) : varNames(child)
+  })
+}
+
+function boundNames(patterns: unknown): readonly string[] {
+  return targets(patterns).map((identifier) => identifier['name'] as string)
+}
+
+/** The identifiers that patterns bind or assign. */
+function targets(patterns: unknown): readonly SyntaxNode[] {
+  return nodes(patterns).flatMap((node) => {
+    if (node.type === 'Identifier') return [node]
+    const { properties, elements, value, left, argument } = node
+    return targets(properties ?? elements ?? value ?? left ?? argument)
+  })
+}
+
+function children(node: SyntaxNode): readonly SyntaxNode[] {
+  return Object.keys(node).flatMap((key) =>
+    NAME_PROPERTIES.has(key) && node['computed'] !== true ? [] : nodes(node[key]),
+  )
+}
+
+function nodes(value: unknown): readonly SyntaxNode[] {
+  if (Array.isArray(value)) return value.flatMap(nodes)
+  return typeof value === 'object' && value !== null && 'type' in value ? [value as SyntaxNode] : []
+}
