@@ -1,13 +1,16 @@
 // Measures the cost of a test cluster: startup, reset, fork and memory. Each figure comes from
 // new processes that load the built package.
 //
-//   npm run bench fixture [REPEATS] [BASELINE]
+//   npm run bench -- fixture [REPEATS] [BASELINE] [--startup]
 //
-// BASELINE is the directory of another built checkout. Its runs alternate with ours.
+// BASELINE is the directory of another built checkout. Its runs alternate with ours, and the ratio
+// is the median of the ratios of consecutive runs, which cancels changes in the machine's load.
+// --startup measures only the first two rows.
 import { execFileSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { rounded } from './support/figures.ts'
+import { parseArgs } from 'node:util'
+import { median, rounded } from './support/figures.ts'
 import type { Cost, Figures } from './support/fixture-once.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
@@ -17,7 +20,12 @@ const MEMORY_TASKS = new Set(['bare', 'idle', 'inTurn'])
 /** The number of processes for each figure that is sampled repeatedly within a process. */
 const ROUNDS = 4
 
-const [repeatsText = '20', baseline] = process.argv.slice(3)
+const { values, positionals } = parseArgs({
+  args: process.argv.slice(3),
+  options: { startup: { type: 'boolean', default: false } },
+  allowPositionals: true,
+})
+const [repeatsText = '20', baseline] = positionals
 const repeats = Number(repeatsText)
 if (!Number.isInteger(repeats) || repeats < 1) {
   throw new Error(`REPEATS must be a positive integer, but is "${repeatsText}"`)
@@ -33,28 +41,38 @@ for (const root of packages) {
 }
 const firstStart = measure('cold', repeats)
 for (const root of packages) run('whole', root)
-console.table({
+const startup = {
   'startup, first after installation': firstStart,
   'startup, warm code cache': measure('cold', repeats),
-  'another cluster in the same process': measure('second', ROUNDS),
-  'k.reset() after using a new topic': measure('reset', ROUNDS),
-  'k.reset() after using an initial topic': measure('renew', ROUNDS),
-  'k.fork() with 100,000 records': measure('fork', ROUNDS),
-})
+}
+if (values.startup) {
+  console.table(startup)
+} else {
+  console.table({
+    ...startup,
+    'another cluster in the same process': measure('second', ROUNDS),
+    'k.reset() after using a new topic': measure('reset', ROUNDS),
+    'k.reset() after using an initial topic': measure('renew', ROUNDS),
+    'k.fork() with 100,000 records': measure('fork', ROUNDS),
+  })
+  console.table(measureResources())
+}
 
-const inTurn = run<Figures>('inTurn')
-const atOnce = run<Figures>('atOnce')
-console.table({
-  '3 idle brokers, MiB above bare Node': rounded(
-    run<Figures>('idle')['memoryMiB']! - run<Figures>('bare')['memoryMiB']!,
-  ),
-  '100 consecutive clusters, handles left': inTurn['handles'],
-  '100 consecutive clusters, heap growth in MiB': rounded(inTurn['heapMiB']!),
-  '20 concurrent clusters, correct reads': atOnce['right'],
-  '20 concurrent clusters, total ms': rounded(atOnce['ms']!),
-})
+function measureResources(): Readonly<Record<string, number | undefined>> {
+  const inTurn = run<Figures>('inTurn')
+  const atOnce = run<Figures>('atOnce')
+  return {
+    '3 idle brokers, MiB above bare Node': rounded(
+      run<Figures>('idle')['memoryMiB']! - run<Figures>('bare')['memoryMiB']!,
+    ),
+    '100 consecutive clusters, handles left': inTurn['handles'],
+    '100 consecutive clusters, heap growth in MiB': rounded(inTurn['heapMiB']!),
+    '20 concurrent clusters, correct reads': atOnce['right'],
+    '20 concurrent clusters, total ms': rounded(atOnce['ms']!),
+  }
+}
 
-function measure(task: string, processes: number): Figures {
+function measure(task: string, processes: number): Readonly<Record<string, number | string>> {
   const samples = packages.map((root) => ({ root, costs: [] as Cost[] }))
   for (let round = 0; round < processes; round += 1) {
     for (const { root, costs } of round % 2 === 0 ? samples : samples.toReversed()) {
@@ -62,11 +80,17 @@ function measure(task: string, processes: number): Figures {
     }
   }
   const [ours = [], theirs] = samples.map(({ costs }) => costs)
-  const medianMs = median(ours, 'ms')
-  const figures = { 'median ms': medianMs, 'median CPU ms': median(ours, 'cpuMs') }
+  const figures = { 'median ms': medianOf(ours, 'ms'), 'median CPU ms': medianOf(ours, 'cpuMs') }
   if (theirs === undefined) return figures
-  const baselineMs = median(theirs, 'ms')
-  return { ...figures, 'baseline ms': baselineMs, ratio: rounded(medianMs / baselineMs) }
+  const ratios = ours.map(({ ms }, index) => ms / theirs[index]!.ms).sort((a, b) => a - b)
+  const quartile = (number: number): number =>
+    rounded(ratios[Math.floor((ratios.length * number) / 4)]!)
+  return {
+    ...figures,
+    'baseline ms': medianOf(theirs, 'ms'),
+    ratio: quartile(2),
+    quartiles: `${quartile(1)} to ${quartile(3)}`,
+  }
 }
 
 function run<T>(task: string, root: string = ROOT): T {
@@ -75,7 +99,6 @@ function run<T>(task: string, root: string = ROOT): T {
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as T
 }
 
-function median(costs: readonly Cost[], field: keyof Cost): number {
-  const sorted = costs.map((cost) => cost[field]).sort((a, b) => a - b)
-  return rounded(sorted[Math.floor(sorted.length / 2)]!)
+function medianOf(costs: readonly Cost[], field: keyof Cost): number {
+  return rounded(median(costs.map((cost) => cost[field])))
 }
