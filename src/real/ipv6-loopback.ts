@@ -1,5 +1,11 @@
-import { createServer, type AddressInfo, type Server } from 'node:net'
+import { createServer, isIPv6, type AddressInfo, type Server } from 'node:net'
 import type { Address } from '../ports/network.ts'
+
+/**
+ * `listen` tests the host with Node's large IPv6 pattern, which V8 would compile twice: to bytecode
+ * and then to machine code. A subject of 1,000 characters skips the first step, which takes 3 ms.
+ */
+const LONG_TEXT = ' '.repeat(1000)
 
 /**
  * Makes a server that is listening on 127.0.0.1 or 0.0.0.0 also accept connections on ::1, to which
@@ -19,6 +25,7 @@ export function acceptOnIpv6Loopback(server: Server, wanted: Address): () => voi
       { type: 'KafketteWarning', code: 'KAFKETTE_PORT_SHARED' },
     )
   })
+  isIPv6(LONG_TEXT)
   second.unref().listen({ host: '::1', port, exclusive: true })
   return () => void second.close()
 }
