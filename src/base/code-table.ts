@@ -196,6 +196,7 @@ export const WARNING_CODES = {
   KAFKETTE_NO_FILE_LOCK: ['File locks are not available in the data directory.', 'Make sure that no other container or machine uses the directory.'],
   KAFKETTE_PORT_SHARED: ['Another program is listening on the same port of `::1`, so clients of `localhost` may reach it.', 'Stop that program, choose another port, or connect to 127.0.0.1.'],
   KAFKETTE_SECURITY: ['The cluster is less protected than its options or its data directory suggest.', 'Follow the message; see [what is protected](security.md).'],
+  KAFKETTE_SLOW_CRC: ['The native addon for CRC-32C cannot be loaded, so batches are checked in JavaScript.', 'Install without `--omit=optional`, and on the [platform](platforms.md#native-packages) that runs the tests.'],
   KAFKETTE_TRIVIAL_CHECK: ['`k.check.exactlyOnce` compares a topic with itself, which proves nothing.', 'Pass different topics as `from` and `into`.'],
   KAFKETTE_UNKNOWN_BROKER: ['A filter names a broker that the cluster has never had.', 'Correct the ID, unless the test adds that broker later.'],
 } satisfies CodeSection

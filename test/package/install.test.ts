@@ -179,7 +179,7 @@ describe('the tarball', () => {
     )
     const loaded = (await project.run('node start.mjs')).split('\n')
     const dependencies = Object.keys(manifest.dependencies).filter((name) => loaded.includes(name))
-    expect(dependencies).toEqual(['@node-rs/crc32'])
+    expect(dependencies).toEqual([])
     expect(loaded.filter((name) => /\/(streams-|http-framework-|libraries\/)/.test(name))).toEqual(
       [],
     )

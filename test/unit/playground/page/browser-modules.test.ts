@@ -1,5 +1,6 @@
 // A page has the trace hashes of Node only if these modules give the same bytes as Node's. The build
 // rejects any import of a Node module, and the Chromium tests compare whole runs.
+import * as addon from '@node-rs/crc32'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import * as nodeCrc from '#crc'
 import * as nodeHashes from '#hashes'
@@ -25,7 +26,7 @@ const TEXTS = [0, 1, 40, 5000].map((count) =>
 describe('the modules for a browser', () => {
   it.each([
     ['CRC-32', crc.crc32, (bytes: Buffer) => nodeCrc.crc32(bytes)],
-    ['CRC-32C', crc.crc32c, nodeCrc.crc32c],
+    ['CRC-32C', crc.crc32c, (bytes: Buffer) => addon.crc32c(bytes)],
     ['XXH3', xxh3, nodeXxhash.xxh3],
   ])('compute %s as Node does', (_, inBrowser, inNode) => {
     expect(SAMPLES.map((each) => inBrowser(each))).toEqual(SAMPLES.map((each) => inNode(each)))
