@@ -69,7 +69,7 @@ export {
   type LogPosition,
   type SentBatch,
 } from './server/sent-batches.ts'
-export { PROTOCOL_VERSIONS } from './server/protocol-cap.ts'
+export { protocolVersions } from './server/protocol-cap.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
 export { controllerNetwork } from './node/peer-networks.ts'
 export { findVoters, type VoterSearch } from './node/voter-discovery.ts'

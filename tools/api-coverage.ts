@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { apis } from '../src/wire/messages/index.ts'
-import { API_HANDLERS } from '../broker/api/index.ts'
+import { API_HANDLERS } from './api-routes.ts'
 
 const FOLDER = new URL('../broker/api/', import.meta.url)
 

@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
+import { apiRoutes } from './api-routes.ts'
 import { cliReference } from './cli-reference.ts'
 import { connectSettings } from './connect-settings.ts'
 import { connectorSettingsPage } from './connector-settings.ts'
@@ -22,6 +23,7 @@ const ROOT = join(import.meta.dirname, '..')
 const OWNED_FOLDERS = ['src/wire/messages', 'src/wire/records']
 
 const files = generateProtocol()
+files.set('broker/api/index.ts', apiRoutes())
 files.set('broker/config/config-keys.ts', generateConfigKeys())
 files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())

@@ -33,6 +33,7 @@ export function generateProtocol(): Map<string, string> {
   files.set('src/wire/messages/data.ts', tablesText(messages, 'data', 'messages.json'))
   files.set('src/wire/messages/header.ts', tablesText(messages, 'header', 'messages.json'))
   files.set('src/wire/messages/index.ts', indexText(apiKeys))
+  files.set('src/wire/messages/lookup.ts', lookupText(apiKeys))
   files.set('src/wire/messages/flexible-from.ts', flexibleText(apiKeys, messages))
   for (const module of new Set(records.map((record) => record.module ?? ''))) {
     files.set(`src/wire/records/${module}.ts`, recordsText(records, module))
@@ -123,10 +124,9 @@ ${schemas.join('\n')}
 }
 
 function indexText(rows: readonly ApiKeyRow[]): string {
-  const imports = rows.map((row) => `import { ${camelCase(row.name)}Api } from './${apiFile(row)}'`)
   const list = rows.map((row) => `  ${camelCase(row.name)}Api,`)
   const types = rows.map((row) => `  readonly ${row.name}: typeof ${camelCase(row.name)}Api`)
-  return `${head('api-keys.json')}${importLine('type { Api }')}${imports.join('\n')}
+  return `${head('api-keys.json')}${apiImports(rows)}
 
 /** The API keys that have a valid version, in ascending order. */
 export const apis: readonly Api<unknown, unknown>[] = [
@@ -137,13 +137,30 @@ ${list.join('\n')}
 export interface ApiTypes {
 ${types.join('\n')}
 }
+`
+}
 
-const byKey = new Map(apis.map((api) => [api.key, api]))
+function lookupText(rows: readonly ApiKeyRow[]): string {
+  const cases = rows.map((row) => `    case ${row.key}: return ${camelCase(row.name)}Api`)
+  return `${head('api-keys.json')}${apiImports(rows)}
+
+/** The names of \`apis\`. Unlike that list, this file loads no API's tables until they are used. */
+export const apiNames: readonly string[] = [
+${rows.map((row) => `  '${row.name}',`).join('\n')}
+]
 
 export function apiByKey(key: number): Api<unknown, unknown> | undefined {
-  return byKey.get(key)
+  switch (key) {
+${cases.join('\n')}
+    default: return undefined
+  }
 }
 `
+}
+
+function apiImports(rows: readonly ApiKeyRow[]): string {
+  const imports = rows.map((row) => `import { ${camelCase(row.name)}Api } from './${apiFile(row)}'`)
+  return importLine('type { Api }') + imports.join('\n')
 }
 
 function flexibleText(rows: readonly ApiKeyRow[], messages: readonly MessageDefinition[]): string {

@@ -167,6 +167,14 @@ export interface RequestHandler<Req, Res> {
   handle(context: RequestContext, request: Req, respond: Respond<Res>): void
 }
 
+/** What a node needs to advertise an API without loading its handler. */
+export interface ApiRoute extends ServedApi {
+  readonly listeners: readonly ListenerKind[]
+  readonly isHidden?: boolean
+  /** A router calls it once, on the first request. */
+  readonly load: () => RequestHandler<unknown, unknown>
+}
+
 /** The handler of an API. `withAuthorization` turns it into a `RequestHandler` for the router. */
 export interface ApiHandler<Req, Res> extends RequestHandler<Req, Res> {
   readonly authorization: Authorization<Req, Res>

@@ -245,10 +245,10 @@ export class ActiveController {
     const taskOf = (
       tag: string,
       intervalMs: number,
-      recordsOf: (context: ControlContext) => readonly MetadataRecord[],
+      recordsOf: () => readonly MetadataRecord[],
     ): PeriodicTask => {
       const run = (): boolean => {
-        const records = recordsOf(context)
+        const records = recordsOf()
         if (records.length > 0) this.#writeInternal(records, null)
         return records.length >= MAX_ELECTIONS_PER_RUN
       }
@@ -256,9 +256,11 @@ export class ActiveController {
     }
     const uncleanMs = config.long('unclean.leader.election.interval.ms')
     const balanceMs = config.long('leader.imbalance.check.interval.seconds') * 1000
-    const tasks = [taskOf('controller-unclean-election', uncleanMs, uncleanElectionRecords)]
+    const tasks = [
+      taskOf('controller-unclean-election', uncleanMs, () => uncleanElectionRecords(context)),
+    ]
     if (config.boolean('auto.leader.rebalance.enable')) {
-      tasks.push(taskOf('controller-leader-balance', balanceMs, balanceRecords))
+      tasks.push(taskOf('controller-leader-balance', balanceMs, () => balanceRecords(context)))
     }
     this.#tasks = tasks
   }

@@ -105,8 +105,8 @@ export type Respond<Response> = (response: Input<Response>) => void
 export class GroupCoordinator extends Coordinator<GroupShard> {
   readonly #options: GroupCoordinatorOptions
   readonly #hashes: TopicHashes
-  readonly shares: ShareGroupRequests
-  readonly shareOffsets: ShareOffsetRequests
+  #shares: ShareGroupRequests | null = null
+  #shareOffsets: ShareOffsetRequests | null = null
 
   constructor(options: GroupCoordinatorOptions) {
     const { config, settingOf, topics } = options
@@ -120,15 +120,14 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     })
     this.#options = options
     this.#hashes = hashes
-    const shareOptions = {
-      settingOf,
-      topics,
-      states: options.shareStates,
-      request: <Res>(groupId: string, request: ShardRequest<GroupShard, Res>) =>
-        this.#request(groupId, request),
-    }
-    this.shares = new ShareGroupRequests(shareOptions)
-    this.shareOffsets = new ShareOffsetRequests(shareOptions, this.shares)
+  }
+
+  get shares(): ShareGroupRequests {
+    return (this.#shares ??= new ShareGroupRequests(this.#shareOptions()))
+  }
+
+  get shareOffsets(): ShareOffsetRequests {
+    return (this.#shareOffsets ??= new ShareOffsetRequests(this.#shareOptions(), this.shares))
   }
 
   onTopicsChanged(changes: TopicChanges): void {
@@ -450,6 +449,16 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       onError: (error) => ({ error, topics: [] }),
       respond: (result) => respond(toResponse(result)),
     })
+  }
+
+  #shareOptions(): ConstructorParameters<typeof ShareGroupRequests>[0] {
+    const { settingOf, topics, shareStates: states } = this.#options
+    return {
+      settingOf,
+      topics,
+      states,
+      request: (groupId, request) => this.#request(groupId, request),
+    }
   }
 
   #describeEach<Described>(

@@ -17,7 +17,7 @@ import {
 } from '../coordinator/shard.ts'
 import { findAwaitedMembers, type AwaitedMember } from './awaited-members.ts'
 import { ClassicGroup } from './classic-group.ts'
-import { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { ConsumerGroup } from './consumer/consumer-group.ts'
 import { ConsumerGroups } from './consumer/consumer-groups.ts'
 import type { CoordinatorContext, Group, GroupKind, ShardContext } from './group.ts'
 import type { GroupConfig, GroupSetting } from './group-config.ts'
@@ -50,25 +50,25 @@ export interface TopicChanges {
 
 /**
  * The groups and offsets of one `__consumer_offsets` partition. The shard handles classic groups
- * and offsets itself, and delegates each other group type to a `GroupKind`.
+ * and offsets itself, and delegates each other group type to a `GroupKind`, which it creates for
+ * the first request or record of that type.
  */
 export class GroupShard implements CoordinatorShard {
   readonly groups = new Map<string, Group>()
   readonly offsetStore = new OffsetStore()
   readonly offsets: OffsetHandler
-  readonly consumer: ConsumerGroups
-  readonly shares: ShareGroups
-  readonly streams: StreamsGroups
   readonly #membership: MembershipHandler
   readonly #ports: ShardPorts
   readonly #config: GroupConfig
   readonly #settingOf: GroupSetting
   readonly #rebalance: Rebalance
   readonly #joins: JoinHandler
-  readonly #kinds: readonly GroupKind[]
-  readonly #replays = new Map<number, (record: CoordinatorRecord) => void>()
+  readonly #context: ShardContext
   /** The last persisted value of each classic group. */
   readonly #values = new Map<string, Buffer>()
+  #consumer: ConsumerGroups | null = null
+  #shares: ShareGroups | null = null
+  #streams: StreamsGroups | null = null
   #isLoaded = false
 
   constructor(ports: ShardPorts, shared: CoordinatorContext) {
@@ -89,14 +89,19 @@ export class GroupShard implements CoordinatorShard {
       store: this.offsetStore,
       findGroup: (groupId) => this.groups.get(groupId) ?? null,
     })
-    const context: ShardContext = { ...shared, ...ports, groups: this.groups }
-    this.consumer = new ConsumerGroups(context, rebalance)
-    this.shares = new ShareGroups(context)
-    this.streams = new StreamsGroups(context)
-    this.#kinds = [this.consumer, this.shares, this.streams]
-    for (const kind of this.#kinds) {
-      for (const [type, replay] of kind.replays) this.#replays.set(type, replay)
-    }
+    this.#context = { ...shared, ...ports, groups: this.groups }
+  }
+
+  get consumer(): ConsumerGroups {
+    return (this.#consumer ??= this.#started(new ConsumerGroups(this.#context, this.#rebalance)))
+  }
+
+  get shares(): ShareGroups {
+    return (this.#shares ??= this.#started(new ShareGroups(this.#context)))
+  }
+
+  get streams(): StreamsGroups {
+    return (this.#streams ??= this.#started(new StreamsGroups(this.#context)))
   }
 
   /** Null if the group does not exist or has another type. */
@@ -145,7 +150,7 @@ export class GroupShard implements CoordinatorShard {
   onLoaded(): Outcome<never> {
     this.#isLoaded = true
     this.#scheduleExpiry()
-    for (const kind of this.#kinds) kind.onLoaded()
+    for (const kind of [this.#consumer, this.#shares, this.#streams]) kind?.onLoaded()
     return this.#rebalance.onLoaded(this.#classicGroups())
   }
 
@@ -155,7 +160,7 @@ export class GroupShard implements CoordinatorShard {
     if (group.isEmpty && group.type !== 'share') {
       return this.#joins.handle(join, reply, group.tombstones())
     }
-    if (group instanceof ConsumerGroup) {
+    if (isConsumerGroup(group)) {
       return this.consumer.withStateEvent(group.groupId, this.consumer.classic.join(group, join))
     }
     reply.fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
@@ -164,7 +169,7 @@ export class GroupShard implements CoordinatorShard {
 
   sync(request: SyncGroupRequest, reply: Reply<SyncGroupResponse>): Outcome<SyncGroupResponse> {
     const group = this.groups.get(request.groupId)
-    if (!(group instanceof ConsumerGroup) || group.isEmpty) {
+    if (!isConsumerGroup(group) || group.isEmpty) {
       return this.#membership.sync(request, reply)
     }
     const response = this.consumer.classic.sync(group, request)
@@ -173,14 +178,14 @@ export class GroupShard implements CoordinatorShard {
 
   heartbeat(request: HeartbeatRequest): ErrorCode {
     const group = this.groups.get(request.groupId)
-    return group instanceof ConsumerGroup
+    return isConsumerGroup(group)
       ? this.consumer.classic.heartbeat(group, request)
       : this.#membership.heartbeat(request)
   }
 
   leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const group = this.groups.get(groupId)
-    return group instanceof ConsumerGroup
+    return isConsumerGroup(group)
       ? this.consumer.withStateEvent(groupId, this.consumer.classic.leave(group, leaving))
       : this.#membership.leave(groupId, leaving)
   }
@@ -196,12 +201,12 @@ export class GroupShard implements CoordinatorShard {
 
   /** Deletes the offsets of deleted topics. Groups refresh their metadata on the next heartbeat. */
   onTopicsChanged({ names, hasNew, deleted }: TopicChanges): Outcome<never> {
-    if (hasNew) this.consumer.onNewTopics()
+    if (hasNew) this.#consumer?.onNewTopics()
     for (const group of this.groups.values()) {
       if (!(group instanceof ModernGroup)) continue
       if ([...names].some((name) => group.isSubscribedTo(name))) group.requestRefresh()
     }
-    const states = this.shares.states.dropTopics(new Set(deleted.map(({ id }) => id)))
+    const states = this.#shares?.states.dropTopics(new Set(deleted.map(({ id }) => id))) ?? []
     return { records: [...this.offsets.dropTopics(deleted), ...states], isAtomic: false }
   }
 
@@ -216,12 +221,20 @@ export class GroupShard implements CoordinatorShard {
     return { groups: new Map(groups), offsets: new Map(offsets) }
   }
 
+  #started<Kind extends GroupKind>(kind: Kind): Kind {
+    if (this.#isLoaded) kind.onLoaded()
+    return kind
+  }
+
   *#classicGroups(): Iterable<ClassicGroup> {
     for (const group of this.groups.values()) if (group instanceof ClassicGroup) yield group
   }
 
   #replayOther(recordType: number, { offset, key, value }: ReplayedRecord): void {
-    const replay = this.#replays.get(recordType)
+    const replay =
+      this.consumer.replays.get(recordType) ??
+      this.shares.replays.get(recordType) ??
+      this.streams.replays.get(recordType)
     if (replay !== undefined) return replay({ key, value })
     // Kafka also skips unknown record types.
     const { partition, events } = this.#ports
@@ -276,4 +289,9 @@ export class GroupShard implements CoordinatorShard {
       members: group.members.size,
     })
   }
+}
+
+/** `instanceof` would load the code of consumer groups for a classic group. */
+function isConsumerGroup(group: Group | undefined): group is ConsumerGroup {
+  return group?.type === 'consumer'
 }

@@ -86,27 +86,28 @@ export class LiveNodeView implements NodeView {
   }
 
   groupShards(): Iterable<GroupShardView> {
-    return (this.#broker?.groups.slots() ?? []).map((slot) => ({
+    return (this.#broker?.groups.current?.slots() ?? []).map((slot) => ({
       ...shardView(slot, dumpOfGroups),
       groups: () => groupViews(slot.shard, this.image),
     }))
   }
 
   transactionShards(): Iterable<TransactionShardView> {
-    return (this.#broker?.transactions.slots() ?? []).map((slot) => ({
+    return (this.#broker?.transactions.current?.slots() ?? []).map((slot) => ({
       ...shardView(slot, dumpOfTransactions),
       transactions: () => transactionViews(slot.shard),
     }))
   }
 
   shareShards(): Iterable<ShareShardView> {
-    const slots = this.#broker?.shares.coordinator.slots() ?? []
+    const slots = this.#broker?.shares.current?.coordinator.slots() ?? []
     return slots.map((slot) => shardView(slot, dumpOfShares))
   }
 
   sharePartitions(): readonly SharePartitionView[] {
-    if (this.#broker === null) return []
-    const { coordinator, leader } = this.#broker.shares
+    const shares = this.#broker?.shares.current ?? null
+    if (shares === null) return []
+    const { coordinator, leader } = shares
     const stored = coordinator
       .slots()
       .flatMap(({ status, shard }) => (status === 'active' ? [...shard.entries.values()] : []))

@@ -1,11 +1,12 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { present } from '../../src/base/assert.ts'
 import type { DiskError } from '../../src/base/errors.ts'
+import type { LeaderEpoch } from '../../src/base/ids.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
 import type { Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
-import { groupConfigFrom, groupSettings } from '../group/group-config.ts'
+import { groupConfigFrom, groupSettings, type GroupConfig } from '../group/group-config.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import type { TopicChanges } from '../group/group-shard.ts'
 import { topicsOf } from '../group/topic-directory.ts'
@@ -20,6 +21,7 @@ import {
 } from '../metadata/topic-name.ts'
 import { logPathsOf, type NodeDirectories } from '../storage/node-directories.ts'
 import { takeResumedEpoch } from '../inspect/node-copies.ts'
+import { OnDemand } from './on-demand.ts'
 import type { RaftManager } from './raft-manager.ts'
 import { partitionLogAccess } from '../replica/partition-log-access.ts'
 import { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
@@ -57,7 +59,8 @@ const CHANNEL_RETRY_MS = 20
 
 /**
  * The components of the broker role: the lifecycle manager, the replica manager, the coordinators
- * and the channel to the active controller.
+ * and the channel to the active controller. A coordinator is created by its first request, or when
+ * the broker first leads a partition of its topic.
  */
 export class BrokerServer {
   readonly channel: ControllerChannel
@@ -65,13 +68,15 @@ export class BrokerServer {
   readonly directories: LogDirectories
   readonly replicas: ReplicaManager
   readonly fetchSessions: FetchSessions
-  readonly groups: GroupCoordinator
+  readonly groups: OnDemand<GroupCoordinator>
   readonly producerIds: ProducerIds
-  readonly transactions: TransactionCoordinator
-  readonly shares: ShareServices
+  readonly transactions: OnDemand<TransactionCoordinator>
+  readonly shares: OnDemand<ShareServices>
   readonly topicCreation: AutoTopicCreation
   readonly #options: BrokerServerOptions
   readonly #assignments: DirectoryAssignments
+  /** The coordinators use the value at startup, whenever they are created. */
+  readonly #maxMessageBytes: number
   #isCaughtUp = false
   #onShutdownAllowed: () => void = () => undefined
 
@@ -95,14 +100,16 @@ export class BrokerServer {
       random: ports.random.fork('fetch-sessions'),
       maxSessions: () => config.int('max.incremental.fetch.session.cache.slots'),
     })
-    this.groups = this.#createGroups()
+    this.#maxMessageBytes = config.int('message.max.bytes')
+    const groupConfig = groupConfigFrom(config)
+    this.groups = new OnDemand(() => this.#createGroups(groupConfig))
     this.producerIds = new ProducerIds({
       brokerId: options.nodeId,
       brokerEpoch: () => this.lifecycle.brokerEpoch,
       channel: this.channel,
       timeoutMs: config.int('request.timeout.ms'),
     })
-    this.transactions = this.#createTransactions()
+    this.transactions = new OnDemand(() => this.#createTransactions())
     this.topicCreation = new AutoTopicCreation({
       config,
       channel: this.channel,
@@ -111,8 +118,15 @@ export class BrokerServer {
         [...quorum.publisher.image.brokers.values()].filter(({ isFenced }) => !isFenced).length,
     })
     const { replicas, topicCreation } = this
-    this.shares = new ShareServices({ ...options, replicas, topicCreation })
-    this.#attachCoordinator(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
+    const maxMessageBytes = this.#maxMessageBytes
+    this.shares = new OnDemand(
+      () => new ShareServices({ ...options, replicas, topicCreation, maxMessageBytes }),
+    )
+    replicas.onLeadership(({ topic, partition }, kind, leaderEpoch) => {
+      if (kind === 'leader') this.#onElected(topic, partition, leaderEpoch)
+      else this.#onResigned(topic, partition)
+    })
+    replicas.onChange((key) => this.shares.current?.leader.onPartitionChanged(key))
   }
 
   start(): void {
@@ -236,16 +250,16 @@ export class BrokerServer {
     else this.lifecycle.directoryFailed(id)
   }
 
-  #createGroups(): GroupCoordinator {
+  #createGroups(groupConfig: GroupConfig): GroupCoordinator {
     const { config, ports, quorum } = this.#options
     const { clock, random, events } = ports
     const { image } = quorum.publisher
-    const groups = new GroupCoordinator({
-      log: partitionLogAccess(this.replicas, OFFSETS_TOPIC, config.int('message.max.bytes')),
+    return new GroupCoordinator({
+      log: partitionLogAccess(this.replicas, OFFSETS_TOPIC, this.#maxMessageBytes),
       clock,
       random: random.fork('groups'),
       events,
-      config: groupConfigFrom(config),
+      config: groupConfig,
       settingOf: groupSettings(config, (groupId) => image.configs.of(ResourceType.GROUP, groupId)),
       partitionCount: () => image.topicsByName.get(OFFSETS_TOPIC)?.partitions.size ?? 0,
       verifyTransaction: (partition, producer, done) => {
@@ -253,12 +267,10 @@ export class BrokerServer {
       },
       topics: topicsOf(image),
       shareStates: {
-        request: (...args) => this.shares.stateClient.request(...args),
-        endOffset: (...args) => this.shares.endOffsets.fetch(...args),
+        request: (...args) => this.shares.get().stateClient.request(...args),
+        endOffset: (...args) => this.shares.get().endOffsets.fetch(...args),
       },
     })
-    this.#attachCoordinator(OFFSETS_TOPIC, groups)
-    return groups
   }
 
   #createTransactions(): TransactionCoordinator {
@@ -266,8 +278,8 @@ export class BrokerServer {
     const { clock, network, random, events } = ports
     const { image } = quorum.publisher
     const topic = TRANSACTION_STATE_TOPIC
-    const transactions = new TransactionCoordinator({
-      log: partitionLogAccess(this.replicas, topic, config.int('message.max.bytes')),
+    return new TransactionCoordinator({
+      log: partitionLogAccess(this.replicas, topic, this.#maxMessageBytes),
       clock,
       random: random.fork('transactions'),
       events,
@@ -285,20 +297,21 @@ export class BrokerServer {
       level: () => image.features.get(TRANSACTION_VERSION) ?? 0,
       partitionCount: () => image.topicsByName.get(topic)?.partitions.size ?? 0,
     })
-    this.#attachCoordinator(topic, transactions)
-    return transactions
   }
 
-  /** Loads and unloads a coordinator's shards as the leadership of its topic changes. */
-  #attachCoordinator(
-    topic: string,
-    coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>,
-  ): void {
-    this.replicas.onLeadership((partition, kind, leaderEpoch) => {
-      if (partition.topic !== topic) return
-      if (kind === 'leader') coordinator.onElected(partition.partition, leaderEpoch)
-      else coordinator.onResigned(partition.partition)
-    })
+  /** The leader of a coordinator's partition replays it, whether or not a client has asked yet. */
+  #onElected(topic: string, partition: number, leaderEpoch: LeaderEpoch): void {
+    if (topic === OFFSETS_TOPIC) this.groups.get().onElected(partition, leaderEpoch)
+    if (topic === TRANSACTION_STATE_TOPIC) this.transactions.get().onElected(partition, leaderEpoch)
+    if (topic === SHARE_GROUP_STATE_TOPIC)
+      this.shares.get().coordinator.onElected(partition, leaderEpoch)
+  }
+
+  #onResigned(topic: string, partition: number): void {
+    if (topic === OFFSETS_TOPIC) this.groups.current?.onResigned(partition)
+    if (topic === TRANSACTION_STATE_TOPIC) this.transactions.current?.onResigned(partition)
+    this.shares.current?.leader.onResigned(topic, partition)
+    if (topic === SHARE_GROUP_STATE_TOPIC) this.shares.current?.coordinator.onResigned(partition)
   }
 
   /**
@@ -314,9 +327,9 @@ export class BrokerServer {
     this.#isCaughtUp = true
     publisher.subscribe((delta, image) => {
       this.replicas.applyDelta(delta, image)
-      this.groups.onTopicsChanged(topicChanges(delta))
-      this.transactions.onMetadataChanged()
-      this.shares.onMetadataChanged(delta)
+      this.groups.current?.onTopicsChanged(topicChanges(delta))
+      this.transactions.current?.onMetadataChanged()
+      this.shares.current?.onMetadataChanged(delta)
     })
     this.replicas.start(publisher.image, () => {
       this.#options.onServing()

@@ -1,5 +1,5 @@
 import type { NodePorts } from '../../src/ports/ports.ts'
-import { API_HANDLERS } from '../api/index.ts'
+import { API_ROUTES } from '../api/index.ts'
 import type { ListenerKind, NodeServices } from '../api/request-context.ts'
 import type { ListenerPlan, NamedListener } from '../config/listener-config.ts'
 import { listenerSecurity } from '../config/listener-security.ts'
@@ -31,7 +31,7 @@ export function createAcceptors(options: NodeListenersOptions): readonly Accepto
       scram: () => services.image().scram,
     })
     const router = new Router(
-      API_HANDLERS,
+      API_ROUTES,
       kind,
       services,
       kind === 'broker' ? cap : null,

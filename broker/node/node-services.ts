@@ -1,6 +1,6 @@
 import { present } from '../../src/base/assert.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
-import { API_HANDLERS } from '../api/index.ts'
+import { API_ROUTES } from '../api/index.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { BrokerConfigs } from '../config/broker-configs.ts'
 import type { BrokerServer } from './broker-server.ts'
@@ -41,9 +41,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
   const { nodeId, clusterId, brokerConfigs, plan, ports, quorum, cap } = options
   const broker = (): BrokerServer => present(options.broker, 'the broker role')
   const served: Record<ListenerKind, readonly ServedApi[]> = {
-    broker: servedApis(API_HANDLERS, 'broker', cap),
-    controller: servedApis(API_HANDLERS, 'controller'),
+    broker: servedApis(API_ROUTES, 'broker', cap),
+    controller: servedApis(API_ROUTES, 'controller'),
   }
+  let telemetry: ClientTelemetry | null = null
   let forwarded: Router | null = null
   const services: NodeServices = {
     nodeId,
@@ -64,16 +65,16 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       return broker().fetchSessions
     },
     get groups() {
-      return broker().groups
+      return broker().groups.get()
     },
     get transactions() {
-      return broker().transactions
+      return broker().transactions.get()
     },
     get shareCoordinator() {
-      return broker().shares.coordinator
+      return broker().shares.get().coordinator
     },
     get shareLeader() {
-      return broker().shares.leader
+      return broker().shares.get().leader
     },
     get controllerChannel() {
       return broker().channel
@@ -87,19 +88,21 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     get controller() {
       return present(options.controller, 'the controller role').controller
     },
-    telemetry: new ClientTelemetry({
-      config: brokerConfigs.live,
-      configs: () => quorum.publisher.image.configs,
-      clock: ports.clock,
-      random: ports.random.fork('telemetry'),
-      events: ports.events,
-    }),
+    get telemetry() {
+      return (telemetry ??= new ClientTelemetry({
+        config: brokerConfigs.live,
+        configs: () => quorum.publisher.image.configs,
+        clock: ports.clock,
+        random: ports.random.fork('telemetry'),
+        events: ports.events,
+      }))
+    },
     requestStats: options.requestStats,
     quotas: quotasOf(options),
     apiVersions: (listener) => served[listener],
     advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {
-      forwarded ??= new Router(API_HANDLERS, 'controller', services)
+      forwarded ??= new Router(API_ROUTES, 'controller', services)
       forwarded.route(frame, { ...origin, isForwarded: true }, (outcome) => done(bodyOf(outcome)))
     },
   }

@@ -36,6 +36,8 @@ export interface ShareServicesOptions {
   readonly quorum: RaftManager
   readonly replicas: ReplicaManager
   readonly topicCreation: TopicCreation
+  /** The size limit of the coordinator's batches. */
+  readonly maxMessageBytes: number
 }
 
 /**
@@ -77,12 +79,12 @@ export class ShareServices {
   }
 
   #createCoordinator(): ShareCoordinator {
-    const { config, ports, quorum, replicas } = this.#options
+    const { config, ports, quorum, replicas, maxMessageBytes } = this.#options
     const { clock, random, events } = ports
     const { image } = quorum.publisher
     const topic = SHARE_GROUP_STATE_TOPIC
     return new ShareCoordinator({
-      log: partitionLogAccess(replicas, topic, config.int('message.max.bytes')),
+      log: partitionLogAccess(replicas, topic, maxMessageBytes),
       clock,
       random: random.fork('share-coordinator'),
       events,
@@ -131,7 +133,7 @@ export class ShareServices {
 
   #createLeader(): ShareLeader {
     const { config, ports, replicas } = this.#options
-    const leader = new ShareLeader({
+    return new ShareLeader({
       clock: ports.clock,
       persister: this.stateClient,
       settingsOf: (groupId) => this.#settingsOf(groupId),
@@ -147,11 +149,6 @@ export class ShareServices {
       read: (input) => readNow(replicas, input),
       maxSessions: () => config.int('group.share.max.share.sessions'),
     })
-    replicas.onLeadership((partition, kind) => {
-      if (kind !== 'leader') leader.onResigned(partition.topic, partition.partition)
-    })
-    replicas.onChange((key) => leader.onPartitionChanged(key))
-    return leader
   }
 
   #settingsOf(groupId: string): ShareGroupSettings {

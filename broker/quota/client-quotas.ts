@@ -35,17 +35,10 @@ const API_QUOTAS: ReadonlyMap<string, ClientQuotaName> = new Map([
 /** The client quotas of a node and their usage (KIP-13, KIP-55, KIP-124, KIP-599). */
 export class ClientQuotas {
   readonly #options: ClientQuotasOptions
-  readonly #sensors: QuotaSensors
+  #sensors: QuotaSensors | null = null
 
   constructor(options: ClientQuotasOptions) {
-    const window = quotaWindowOf(options.config, 'quota')
     this.#options = options
-    this.#sensors = {
-      produce: new SensorCache(SampledRate, window),
-      fetch: new SensorCache(SampledRate, window),
-      request: new SensorCache(SampledRate, window),
-      mutation: new SensorCache(TokenBucket, quotaWindowOf(options.config, 'controller.quota')),
-    }
   }
 
   /** False if the cluster has no quotas, in which case a request needs no other check. */
@@ -64,7 +57,17 @@ export class ClientQuotas {
     // The broker that forwards a request charges its request time.
     const timeLimit = isForwarded ? null : limits.ofClient('request_percentage', user, clientId)
     if (apiLimit === null && timeLimit === null) return undefined
-    const sensors = this.#sensors
+    const sensors = (this.#sensors ??= createSensors(this.#options.config))
     return new RequestQuota({ request, user, apiLimit, timeLimit, sensors, clock, events })
+  }
+}
+
+function createSensors(config: Config): QuotaSensors {
+  const window = quotaWindowOf(config, 'quota')
+  return {
+    produce: new SensorCache(SampledRate, window),
+    fetch: new SensorCache(SampledRate, window),
+    request: new SensorCache(SampledRate, window),
+    mutation: new SensorCache(TokenBucket, quotaWindowOf(config, 'controller.quota')),
   }
 }

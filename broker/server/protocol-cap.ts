@@ -18,10 +18,9 @@ const FEATURES_SINCE = '3.3'
 const BROKER_CLIENT_ID = /^broker-\d+-(fetcher-\d+|txn-verifier|txn-marker-sender)$/
 
 /** The valid values of `kafkette.protocol.version`. */
-export const PROTOCOL_VERSIONS: readonly string[] = [
-  ...PROTOCOL_RELEASES.map(([release]) => release),
-  OWN_RELEASE,
-]
+export function protocolVersions(): readonly string[] {
+  return [...PROTOCOL_RELEASES.map(([release]) => release), OWN_RELEASE]
+}
 
 /** Imitates an older Kafka release by neither advertising nor accepting newer API versions. */
 export class ProtocolCap {
@@ -39,7 +38,7 @@ export class ProtocolCap {
     const found = PROTOCOL_RELEASES.find(([name]) => name === release)
     if (found === undefined) {
       throw new ConfigError(
-        `Invalid value ${release} for configuration kafkette.protocol.version: expected one of ${PROTOCOL_VERSIONS.join(', ')}`,
+        `Invalid value ${release} for configuration kafkette.protocol.version: expected one of ${protocolVersions().join(', ')}`,
       )
     }
     const ranges = found[1].map(
@@ -49,7 +48,8 @@ export class ProtocolCap {
   }
 
   get hasFeatures(): boolean {
-    return PROTOCOL_VERSIONS.indexOf(this.release) >= PROTOCOL_VERSIONS.indexOf(FEATURES_SINCE)
+    const versions = protocolVersions()
+    return versions.indexOf(this.release) >= versions.indexOf(FEATURES_SINCE)
   }
 
   /** The versions of an API that both the release and Kafkette support, or null. */

@@ -4,7 +4,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import { errorResponse, errorCodesIn } from '../../src/wire/error-response.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
-import { apis } from '../../src/wire/messages/index.ts'
+import { apiNames } from '../../src/wire/messages/lookup.ts'
 import { ErrorMerger, hasTopicResults, type ErrorFor } from '../../src/wire/partial-errors.ts'
 import { decodeRequestHeader, type ApiName, type RequestOf } from '../../src/wire/request.ts'
 import { decodeFromBuffer, decodeMessage, encodeToBuffer } from '../../src/wire/schema.ts'
@@ -17,7 +17,7 @@ import type { RequestHandler, RequestContext, Respond } from '../api/request-con
 /** The name of a Kafka protocol error. */
 export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
 
-export const API_NAMES = apis.map(({ name }) => name) as readonly ApiName[]
+export const API_NAMES = apiNames as readonly ApiName[]
 export const ERROR_CODES: Readonly<Record<ErrorName, number>> = ErrorCode
 
 const NO_BATCHES: readonly SentBatch[] = []

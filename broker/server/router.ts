@@ -14,6 +14,7 @@ import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
 import { isNodeClient, RequestExchange, type RequestInterceptor } from './request-exchange.ts'
 import type {
+  ApiRoute,
   RequestHandler,
   ListenerKind,
   NodeServices,
@@ -30,7 +31,9 @@ export type AnyHandler = RequestHandler<unknown, unknown>
  */
 export class Router implements FrameRoute {
   readonly produces: ProducePipeline | null
-  readonly #handlers: ReadonlyMap<number, AnyHandler>
+  readonly #routes: ReadonlyMap<number, ApiRoute>
+  /** The handlers of the APIs that have been requested. */
+  readonly #handlers = new Map<number, AnyHandler>()
   readonly #listener: ListenerKind
   readonly #services: NodeServices
   readonly #cap: ProtocolCap | null
@@ -38,23 +41,23 @@ export class Router implements FrameRoute {
 
   /** `cap` limits the versions that clients see. `interceptor` runs before each handler. */
   constructor(
-    handlers: readonly AnyHandler[],
+    routes: readonly ApiRoute[],
     listener: ListenerKind,
     services: NodeServices,
     cap: ProtocolCap | null = null,
     interceptor: RequestInterceptor | null = null,
   ) {
-    this.#handlers = new Map(
-      handlers
-        .filter((handler) => handler.listeners.includes(listener))
-        .map((handler) => [handler.api.key, handler]),
+    this.#routes = new Map(
+      routes
+        .filter((route) => route.listeners.includes(listener))
+        .map((route) => [route.apiKey, route]),
     )
     this.#listener = listener
     this.#services = services
     this.#cap = cap
     this.#interceptor = interceptor
     // An interceptor may hold a request, so it gets one at a time and in memory of its own.
-    const isPipelined = interceptor === null && this.#handlers.has(produceApi.key)
+    const isPipelined = interceptor === null && this.#routes.has(produceApi.key)
     this.produces = isPipelined
       ? { accepts: isProduce, combine: (dispatch) => services.replicas.combineAppends(dispatch) }
       : null
@@ -64,7 +67,7 @@ export class Router implements FrameRoute {
   route(frame: Buffer, origin: RequestOrigin, done: (outcome: RoutedResponse) => void): void {
     const header = decodeRequestHeader(frame)
     const { apiKey, apiVersion, correlationId, clientId, reader } = header
-    const handler = this.#handlers.get(apiKey)
+    const handler = this.#handlers.get(apiKey) ?? this.#load(apiKey)
     const range = handler === undefined ? null : this.#rangeOf(handler, clientId)
     if (handler === undefined || range === null) {
       throw new WireError(`API key ${apiKey} is not supported on listener ${origin.listenerName}`)
@@ -113,6 +116,12 @@ export class Router implements FrameRoute {
     if (target.allowsPipelining?.(request) === true) origin.allowPipelining?.()
     if (this.#interceptor === null) target.handle(context, request, respond)
     else this.#interceptor.intercept(exchange, respond)
+  }
+
+  #load(apiKey: number): AnyHandler | undefined {
+    const handler = this.#routes.get(apiKey)?.load()
+    if (handler !== undefined) this.#handlers.set(apiKey, handler)
+    return handler
   }
 
   #openQuota(
@@ -172,17 +181,17 @@ export class Router implements FrameRoute {
 
 /** The version ranges that a listener supports, sorted by API key. */
 export function servedApis(
-  handlers: readonly AnyHandler[],
+  routes: readonly ApiRoute[],
   listener: ListenerKind,
   cap: ProtocolCap | null = null,
 ): readonly ServedApi[] {
-  return handlers
+  return routes
     .filter(({ listeners, isHidden }) => listeners.includes(listener) && isHidden !== true)
-    .flatMap((handler) => {
-      const range = cap === null ? handler : cap.limit(handler.api.key, handler)
+    .flatMap((route) => {
+      const range = cap === null ? route : cap.limit(route.apiKey, route)
       if (range === null) return []
       const { minVersion, maxVersion } = range
-      return [{ apiKey: handler.api.key, minVersion, maxVersion }]
+      return [{ apiKey: route.apiKey, minVersion, maxVersion }]
     })
     .sort((a, b) => a.apiKey - b.apiKey)
 }

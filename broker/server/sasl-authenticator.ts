@@ -6,7 +6,7 @@ import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
 import { saslHandshakeApi } from '../../src/wire/messages/17-sasl-handshake.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { saslAuthenticateApi } from '../../src/wire/messages/36-sasl-authenticate.ts'
-import { apis } from '../../src/wire/messages/index.ts'
+import { apiByKey } from '../../src/wire/messages/lookup.ts'
 import {
   decodeRequestHeader,
   decodeResponse,
@@ -156,11 +156,11 @@ function isSupported({ request }: Api<unknown, unknown>, version: number): boole
 
 /** Throws `WireError` for an unknown API or version. */
 function apiOf(header: DecodedRequestHeader): Api<unknown, unknown> {
-  const api = apis.find(({ key }) => key === header.apiKey)
+  const api = apiByKey(header.apiKey)
   if (api !== undefined && isSupported(api, header.apiVersion)) return api
   throw new WireError(`${nameOf(header)} v${header.apiVersion} is not supported`)
 }
 
 function nameOf({ apiKey }: DecodedRequestHeader): string {
-  return apis.find(({ key }) => key === apiKey)?.name ?? `API key ${apiKey}`
+  return apiByKey(apiKey)?.name ?? `API key ${apiKey}`
 }

@@ -1,4 +1,4 @@
-import { apiByKey } from '../../src/wire/messages/index.ts'
+import { apiByKey } from '../../src/wire/messages/lookup.ts'
 import { decodeRequestHeader, decodeResponse, encodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Api } from '../../src/wire/schema.ts'
 

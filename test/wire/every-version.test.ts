@@ -1,7 +1,7 @@
 // Every supported version of every API returns a response that can be encoded, both for an empty
 // request and for topics, groups and partitions that do not exist.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { API_HANDLERS } from '../../broker/api/index.ts'
+import { API_HANDLERS } from '../../tools/api-routes.ts'
 import { startCluster, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import type { Api, Field, Input } from '../../src/wire/schema.ts'
 import { ask } from '../support/client/raw-client.ts'

@@ -2,10 +2,100 @@
 // loaded, synchronously, when other code first reads one of its exports. The sources import it as
 // usual. See docs/decisions/0038-optional-code.md.
 
+/** The handlers and the message tables of these API keys. */
+function apis(...keys: readonly number[]): string {
+  const prefixes = keys.map((key) => `${String(key).padStart(2, '0')}-*`)
+  return `{broker/api,src/wire/messages}/{${prefixes.join()}}`
+}
+
 /** Globs of source files by feature. A file belongs to the first feature that matches it. */
 export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
-  authorizer: ['broker/authorizer/{access-audit,acl-rules,authorizer}.ts'],
-  'consumer-groups': ['broker/group/{assignors,consumer}/*'],
-  'streams-groups': ['broker/group/streams/*'],
+  coordinators: [
+    'broker/coordinator/*',
+    'broker/replica/partition-log-access.ts',
+    'src/wire/coordinator-record.ts',
+  ],
+  groups: [
+    apis(8, 9, 10, 11, 12, 13, 14, 15, 16, 42, 47),
+    'broker/api/authorization/{group,offset}-rules.ts',
+    'broker/api/shared/{committed-partitions,rebalance-protocols}.ts',
+    'broker/group/!(group-config).ts',
+    'broker/group/modern/*',
+    'broker/inspect/group-members.ts',
+    'src/wire/records/group-coordinator.ts',
+  ],
+  'consumer-groups': [apis(68, 69), 'broker/group/{assignors,consumer}/*'],
+  'streams-groups': [apis(88, 89, 93), 'broker/group/streams/*'],
+  'share-groups': [apis(76, 77, 90, 91, 92), 'broker/group/share/*'],
+  'share-partitions': [
+    apis(78, 79, 83, 84, 85, 86, 87),
+    'broker/api/shared/share-*',
+    'broker/node/share-services.ts',
+    'broker/{share,share-coordinator}/*',
+    'src/wire/{share-state,records/share-coordinator}.ts',
+  ],
+  transactions: [
+    apis(24, 25, 26, 27, 28, 61, 65, 66),
+    'broker/api/shared/transaction-errors.ts',
+    'broker/log/end-marker.ts',
+    'broker/transaction/*',
+    'src/wire/records/transaction-coordinator.ts',
+  ],
+  security: [
+    apis(17, 36, 38, 39, 40, 41, 50, 51),
+    'broker/controller/scram-changes.ts',
+    'broker/security/**',
+    'broker/server/{certificate,sasl}-authenticator.ts',
+  ],
+  authorizer: [
+    apis(29, 30, 31),
+    'broker/api/authorization/denial-response.ts',
+    'broker/api/shared/acl-request.ts',
+    'broker/authorizer/!(authorizer-config).ts',
+    'broker/controller/acl-changes.ts',
+  ],
+  quotas: [
+    apis(48, 49),
+    'broker/controller/{host-syntax,quota-changes}.ts',
+    'broker/quota/{request-quota,token-bucket}.ts',
+  ],
+  telemetry: [apis(71, 72), 'broker/telemetry/{client-telemetry,telemetry-instance}.ts'],
+  configs: [
+    apis(32, 33, 44, 74),
+    'broker/api/authorization/config-rules.ts',
+    'broker/api/shared/config-preparation.ts',
+    'broker/config/{config-documentation,documentation-file}.ts',
+    'broker/controller/config-changes.ts',
+  ],
+  administration: [
+    apis(20, 21, 34, 35, 37, 43, 45, 46, 55, 57, 60, 64, 70, 73, 75, 80, 81, 82, 94),
+    'broker/api/shared/quorum-target.ts',
+    'broker/controller/{controller-registration,directory-assignment,feature-changes}.ts',
+    'broker/controller/{partition-creation,reassignment,topic-deletion}.ts',
+    'broker/controller/quorum/{quorum-description,voter-changes}.ts',
+    'broker/log/timestamp-search.ts',
+    'broker/node/voter-discovery.ts',
+    'broker/replica/delayed-delete-records.ts',
+  ],
+  failover: [
+    apis(23, 54, 56),
+    'broker/controller/{alter-partition,leader-election,partition-election}.ts',
+    'broker/replica/epoch-lookup.ts',
+    'broker/replica/follower/follower-{reset,truncation}.ts',
+  ],
+  'metadata-snapshots': [
+    '{broker/api,src/wire/messages}/59-*',
+    'broker/controller/quorum/{snapshot-server,take-snapshot}.ts',
+    'broker/metadata/{image-records,snapshot-batches}.ts',
+  ],
+  'log-cleaner': [
+    'broker/log/{batch-cleaner,cleanable,cleaned-transactions,log-compaction,offset-map}.ts',
+  ],
+  inspection: [
+    'broker/inspect/{leader-logs,log-tail,node-metrics,node-status}.ts',
+    'broker/log/log-state.ts',
+  ],
+  'protocol-cap': ['broker/server/protocol-releases.ts'],
+  compression: ['src/wire/compression/{gzip,lz4,snappy,zstd}.ts'],
   'java-patterns': ['src/base/patterns/*'],
 }

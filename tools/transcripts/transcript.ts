@@ -8,7 +8,7 @@ import { SimWorld } from '../../src/sim/sim-world.ts'
 import { forEachBatch } from '../../src/wire/batch-header.ts'
 import { errorName } from '../../src/wire/error-codes.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
-import { apiByKey } from '../../src/wire/messages/index.ts'
+import { apiByKey } from '../../src/wire/messages/lookup.ts'
 import { correlationIdOf, decodeRequestHeader, decodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Api } from '../../src/wire/schema.ts'
 

@@ -1,9 +1,6 @@
 // The rules of the config APIs. Brokers, loggers and client metrics belong to the cluster.
 import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
 import { errorMessage } from '../../../src/wire/error-codes.ts'
-import { describeConfigsApi } from '../../../src/wire/messages/32-describe-configs.ts'
-import { alterConfigsApi } from '../../../src/wire/messages/33-alter-configs.ts'
-import { incrementalAlterConfigsApi } from '../../../src/wire/messages/44-incremental-alter-configs.ts'
 import { ResourceType, type ConfigResource } from '../../metadata/configs-image.ts'
 import type { RequestContext } from '../request-context.ts'
 import { authorize, DENIED } from './access.ts'
@@ -21,7 +18,7 @@ function denyResource(context: RequestContext, operation: OperationName, resourc
 
 const KNOWN_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
 
-const eachDescribed = perEntry(describeConfigsApi, {
+const eachDescribed = perEntry('DescribeConfigs', {
   needs: 'DESCRIBE_CONFIGS on each topic or group, or on the cluster for other resources',
   from: 'resources',
   to: 'results',
@@ -51,13 +48,13 @@ function denyForwarded(context: RequestContext, resource: ConfigResource) {
 }
 
 /** AlterConfigs rejects loggers for every client. */
-export const alterConfigsRule = perEntry(alterConfigsApi, {
+export const alterConfigsRule = perEntry('AlterConfigs', {
   ...alteration,
   deny: (context, resource) => (isLogger(resource) ? null : denyForwarded(context, resource)),
 })
 
 /** Each node changes its own loggers. A controller requires CLUSTER_ACTION for that. */
-export const incrementalAlterConfigsRule = perEntry(incrementalAlterConfigsApi, {
+export const incrementalAlterConfigsRule = perEntry('IncrementalAlterConfigs', {
   ...alteration,
   deny: (context, resource) => {
     if (!isLogger(resource)) return denyForwarded(context, resource)

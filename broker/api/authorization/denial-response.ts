@@ -2,13 +2,8 @@
 import { errorMessage, errorName } from '../../../src/wire/error-codes.ts'
 import { errorResponse } from '../../../src/wire/error-response.ts'
 import { isInVersions } from '../../../src/wire/field.ts'
-import { joinGroupApi } from '../../../src/wire/messages/11-join-group.ts'
-import { alterReplicaLogDirsApi } from '../../../src/wire/messages/34-alter-replica-log-dirs.ts'
-import { listPartitionReassignmentsApi } from '../../../src/wire/messages/46-list-partition-reassignments.ts'
-import { describeClientQuotasApi } from '../../../src/wire/messages/48-describe-client-quotas.ts'
-import { alterClientQuotasApi } from '../../../src/wire/messages/49-alter-client-quotas.ts'
-import { alterUserScramCredentialsApi } from '../../../src/wire/messages/51-alter-user-scram-credentials.ts'
-import type { Api, Field, Input } from '../../../src/wire/schema.ts'
+import type { ApiName, RequestOf, ResponseOf } from '../../../src/wire/request.ts'
+import type { Field, Input } from '../../../src/wire/schema.ts'
 import type { Struct } from '../../../src/wire/topic-layout.ts'
 import type { GuardedCall } from '../request-context.ts'
 
@@ -61,17 +56,17 @@ const NULL_PROTOCOL_VERSION = 7
 
 type Build<Req, Res> = (request: Req, errorCode: number, version: number) => Input<Res>
 
-function builder<Req, Res>(api: Api<Req, Res>, build: Build<Req, Res>) {
-  return [api.key, build as Build<unknown, unknown>] as const
+function builder<Name extends ApiName>(api: Name, build: Build<RequestOf<Name>, ResponseOf<Name>>) {
+  return [api, build as Build<unknown, unknown>] as const
 }
 
 /** The responses that do not follow from the structure of their request. */
-const BUILDERS: ReadonlyMap<number, Build<unknown, unknown>> = new Map([
-  builder(joinGroupApi, (_, errorCode, version) => ({
+const BUILDERS: ReadonlyMap<string, Build<unknown, unknown>> = new Map([
+  builder('JoinGroup', (_, errorCode, version) => ({
     errorCode,
     protocolName: version >= NULL_PROTOCOL_VERSION ? null : '',
   })),
-  builder(alterReplicaLogDirsApi, ({ dirs }, errorCode) => ({
+  builder('AlterReplicaLogDirs', ({ dirs }, errorCode) => ({
     results: dirs
       .flatMap(({ topics }) => topics)
       .map(({ name, partitions }) => ({
@@ -79,18 +74,18 @@ const BUILDERS: ReadonlyMap<number, Build<unknown, unknown>> = new Map([
         partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
       })),
   })),
-  builder(listPartitionReassignmentsApi, ({ topics }, errorCode) => ({
+  builder('ListPartitionReassignments', ({ topics }, errorCode) => ({
     errorCode,
     topics: topics?.map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
     })),
   })),
-  builder(describeClientQuotasApi, (_, errorCode) => ({ errorCode, entries: null })),
-  builder(alterClientQuotasApi, ({ entries }, errorCode) => ({
+  builder('DescribeClientQuotas', (_, errorCode) => ({ errorCode, entries: null })),
+  builder('AlterClientQuotas', ({ entries }, errorCode) => ({
     entries: entries.map(({ entity }) => ({ entity, errorCode })),
   })),
-  builder(alterUserScramCredentialsApi, ({ deletions, upsertions }, errorCode) => {
+  builder('AlterUserScramCredentials', ({ deletions, upsertions }, errorCode) => {
     const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
     return { results: [...users].sort().map((user) => ({ user, errorCode })) }
   }),
@@ -104,7 +99,7 @@ export function denialResponse<Req, Res>(
   const version = context.apiVersion
   const response = TOP_LEVEL_ONLY.has(api.name)
     ? { errorCode: code }
-    : (BUILDERS.get(api.key)?.(request, code, version) ??
+    : (BUILDERS.get(api.name)?.(request, code, version) ??
       errorResponse(api, version, request, { code, name: errorName(code) }))
   const message = DETAILED_MESSAGE.has(api.name)
     ? `Request ${api.name} from ${context.principal} needs ${operation} permission.`

@@ -5,15 +5,10 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from '../../../src/wire/messages/14-sync-group.ts'
-import { describeGroupsApi } from '../../../src/wire/messages/15-describe-groups.ts'
 import type {
   ListGroupsRequest,
   ListGroupsResponse,
 } from '../../../src/wire/messages/16-list-groups.ts'
-import { deleteGroupsApi } from '../../../src/wire/messages/42-delete-groups.ts'
-import { consumerGroupDescribeApi } from '../../../src/wire/messages/69-consumer-group-describe.ts'
-import { shareGroupDescribeApi } from '../../../src/wire/messages/77-share-group-describe.ts'
-import { streamsGroupDescribeApi } from '../../../src/wire/messages/89-streams-group-describe.ts'
 import { namedTopicsOf } from '../../group/streams/topology.ts'
 import type { Authorization, RequestContext } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
@@ -71,9 +66,9 @@ const description = {
   deny: denyGroup('DESCRIBE'),
 } as const
 
-export const describeGroupsRule = perEntry(describeGroupsApi, { ...description, from: 'groups' })
+export const describeGroupsRule = perEntry('DescribeGroups', { ...description, from: 'groups' })
 
-export const deleteGroupsRule = perEntry(deleteGroupsApi, {
+export const deleteGroupsRule = perEntry('DeleteGroups', {
   needs: 'DELETE on each group',
   from: 'groupsNames',
   to: 'results',
@@ -116,17 +111,17 @@ function hideAssignments<Group extends DescribedGroup>(
 }
 
 export const consumerGroupDescribeRule = allOf(
-  perEntry(consumerGroupDescribeApi, { ...description, from: 'groupIds' }),
+  perEntry('ConsumerGroupDescribe', { ...description, from: 'groupIds' }),
   filtering(ASSIGNED_TOPICS, (context, response) => hideAssignments(context, response)),
 )
 
 export const shareGroupDescribeRule = allOf(
-  perEntry(shareGroupDescribeApi, { ...description, from: 'groupIds' }),
+  perEntry('ShareGroupDescribe', { ...description, from: 'groupIds' }),
   filtering(ASSIGNED_TOPICS, (context, response) => hideAssignments(context, response)),
 )
 
 export const streamsGroupDescribeRule = allOf(
-  perEntry(streamsGroupDescribeApi, { ...description, from: 'groupIds' }),
+  perEntry('StreamsGroupDescribe', { ...description, from: 'groupIds' }),
   filtering('DESCRIBE on each topic of the topology', (context, { groups = [] }) => ({
     groups: groups.map((group) => {
       const names = namedTopicsOf(group.topology?.subtopologies ?? [])

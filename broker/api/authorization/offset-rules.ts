@@ -1,21 +1,14 @@
 // The rules of the APIs that commit, read and delete the offsets of groups.
 import type { OperationName } from '../../../src/base/acl.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import { offsetCommitApi } from '../../../src/wire/messages/08-offset-commit.ts'
 import {
-  offsetFetchApi,
   type OffsetFetchRequest,
   type OffsetFetchResponse,
 } from '../../../src/wire/messages/09-offset-fetch.ts'
 import {
-  txnOffsetCommitApi,
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '../../../src/wire/messages/28-txn-offset-commit.ts'
-import { offsetDeleteApi } from '../../../src/wire/messages/47-offset-delete.ts'
-import { describeShareGroupOffsetsApi } from '../../../src/wire/messages/90-describe-share-group-offsets.ts'
-import { alterShareGroupOffsetsApi } from '../../../src/wire/messages/91-alter-share-group-offsets.ts'
-import { deleteShareGroupOffsetsApi } from '../../../src/wire/messages/92-delete-share-group-offsets.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Authorization, RequestContext } from '../request-context.ts'
 import { allows, authorize, DENIED } from './access.ts'
@@ -47,7 +40,7 @@ const readTopics = {
 
 export const offsetCommitRule = afterGroup(
   'READ',
-  perEntry(offsetCommitApi, {
+  perEntry('OffsetCommit', {
     ...readTopics,
     // The zero ID is left for the handler to reject, like any other unknown ID.
     deny: (context, topic) =>
@@ -60,17 +53,17 @@ export const offsetCommitRule = afterGroup(
 export const txnOffsetCommitRule = allOf<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
   onTransaction(),
   onGroup('READ'),
-  perEntry(txnOffsetCommitApi, readTopics),
+  perEntry('TxnOffsetCommit', readTopics),
 )
 
 export const offsetDeleteRule = afterGroup(
   'DELETE',
-  perEntry(offsetDeleteApi, { ...readTopics, hasTopLevelError: true }),
+  perEntry('OffsetDelete', { ...readTopics, hasTopLevelError: true }),
 )
 
 export const alterShareGroupOffsetsRule = afterGroup(
   'READ',
-  perEntry(alterShareGroupOffsetsApi, {
+  perEntry('AlterShareGroupOffsets', {
     ...readTopics,
     to: 'responses',
     hasTopLevelError: true,
@@ -91,7 +84,7 @@ export const alterShareGroupOffsetsRule = afterGroup(
 
 export const deleteShareGroupOffsetsRule = afterGroup(
   'DELETE',
-  perEntry(deleteShareGroupOffsetsApi, {
+  perEntry('DeleteShareGroupOffsets', {
     ...readTopics,
     to: 'responses',
     hasTopLevelError: true,
@@ -197,7 +190,7 @@ const eachGroup = {
 } as const
 
 const batchedOffsetFetchRule = allOf(
-  perEntry(offsetFetchApi, eachGroup),
+  perEntry('OffsetFetch', eachGroup),
   hideOffsetsOfGroups((topic: FetchedTopic) => withoutOffsets(topic)),
 )
 
@@ -206,7 +199,7 @@ export const offsetFetchRule = depending(batchedOffsetFetchRule.needs, ({ apiVer
 )
 
 export const describeShareGroupOffsetsRule = allOf(
-  perEntry(describeShareGroupOffsetsApi, eachGroup),
+  perEntry('DescribeShareGroupOffsets', eachGroup),
   hideOffsetsOfGroups(
     ({
       topicName,

@@ -1,7 +1,8 @@
 // The building blocks from which each handler declares its `authorization`.
 import { CLUSTER_RESOURCE, type OperationName } from '../../../src/base/acl.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import type { Api, Input } from '../../../src/wire/schema.ts'
+import type { ApiName, RequestOf, ResponseOf } from '../../../src/wire/request.ts'
+import type { Input } from '../../../src/wire/schema.ts'
 import type { ApiHandler, Authorization, GuardedCall, RequestContext } from '../request-context.ts'
 import { authorize, DENIED, type GuardedType } from './access.ts'
 import { denialResponse } from './denial-response.ts'
@@ -144,8 +145,12 @@ export interface PerEntry<Req, Res, From extends keyof Req, To extends keyof Res
 }
 
 /** Removes denied entries from the request, and adds their results to the response. */
-export function perEntry<Req, Res, From extends ListKey<Req>, To extends ListKey<Res>>(
-  _api: Api<Req, Res>,
+export function perEntry<
+  Name extends ApiName,
+  From extends ListKey<RequestOf<Name>>,
+  To extends ListKey<ResponseOf<Name>>,
+>(
+  _api: Name,
   {
     needs,
     from,
@@ -154,8 +159,10 @@ export function perEntry<Req, Res, From extends ListKey<Req>, To extends ListKey
     order = 'last',
     combine,
     hasTopLevelError = false,
-  }: PerEntry<Req, Res, From, To>,
-): Authorization<Req, Res> {
+  }: PerEntry<RequestOf<Name>, ResponseOf<Name>, From, To>,
+): Authorization<RequestOf<Name>, ResponseOf<Name>> {
+  type Req = RequestOf<Name>
+  type Res = ResponseOf<Name>
   const guard = ({ context, request, respond, next }: GuardedCall<Req, Res>): void => {
     const entries = request[from] as readonly Entry<Req[From]>[]
     const denials = entries.map((entry) => deny(context, entry))
@@ -164,7 +171,7 @@ export function perEntry<Req, Res, From extends ListKey<Req>, To extends ListKey
     const denied = combine?.(found) ?? found
     const allowed = entries.filter((_, index) => denials[index] === null)
     if (allowed.length === 0 && !hasTopLevelError) return respond({ [to]: denied } as Input<Res>)
-    next({ ...request, [from]: allowed }, (response) => {
+    next({ ...(request as Req & object), [from]: allowed }, (response) => {
       if (response === null || response === 'close') return respond(response)
       const { errorCode = ErrorCode.NONE } = response as { errorCode?: number }
       if (hasTopLevelError && errorCode !== ErrorCode.NONE) return respond(response)

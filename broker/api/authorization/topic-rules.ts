@@ -2,13 +2,6 @@
 import type { OperationName } from '../../../src/base/acl.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
-import { listOffsetsApi } from '../../../src/wire/messages/02-list-offsets.ts'
-import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
-import { deleteTopicsApi } from '../../../src/wire/messages/20-delete-topics.ts'
-import { deleteRecordsApi } from '../../../src/wire/messages/21-delete-records.ts'
-import { offsetForLeaderEpochApi } from '../../../src/wire/messages/23-offset-for-leader-epoch.ts'
-import { createPartitionsApi } from '../../../src/wire/messages/37-create-partitions.ts'
-import { describeProducersApi } from '../../../src/wire/messages/61-describe-producers.ts'
 import { METADATA_TOPIC, validateTopicName } from '../../metadata/topic-name.ts'
 import type { RequestContext } from '../request-context.ts'
 import { mergedTopics } from '../shared/repeated-topics.ts'
@@ -46,14 +39,14 @@ export function denyPartitions<Fields>(operation: OperationName, fields?: Fields
   }
 }
 
-export const listOffsetsRule = perEntry(listOffsetsApi, {
+export const listOffsetsRule = perEntry('ListOffsets', {
   needs: 'DESCRIBE on each topic',
   from: 'topics',
   to: 'topics',
   deny: denyPartitions('DESCRIBE'),
 })
 
-export const deleteRecordsRule = perEntry(deleteRecordsApi, {
+export const deleteRecordsRule = perEntry('DeleteRecords', {
   needs: 'DELETE on each topic',
   from: 'topics',
   to: 'topics',
@@ -69,7 +62,7 @@ export const deleteRecordsRule = perEntry(deleteRecordsApi, {
     }),
 })
 
-export const offsetForLeaderEpochRule = perEntry(offsetForLeaderEpochApi, {
+export const offsetForLeaderEpochRule = perEntry('OffsetForLeaderEpoch', {
   needs: 'DESCRIBE on each topic, or CLUSTER_ACTION on the cluster',
   from: 'topics',
   to: 'topics',
@@ -79,7 +72,7 @@ export const offsetForLeaderEpochRule = perEntry(offsetForLeaderEpochApi, {
       : { topic, partitions: partitions.map(({ partition }) => ({ partition, errorCode })) },
 })
 
-export const describeProducersRule = perEntry(describeProducersApi, {
+export const describeProducersRule = perEntry('DescribeProducers', {
   needs: 'READ on each topic',
   from: 'topics',
   to: 'topics',
@@ -115,7 +108,7 @@ function rejectDuplicates<Result extends { name?: string | null; topicId?: strin
 }
 
 export const createPartitionsRule = atController(
-  perEntry(createPartitionsApi, {
+  perEntry('CreatePartitions', {
     needs: 'ALTER on each topic',
     from: 'topics',
     to: 'results',
@@ -134,7 +127,7 @@ const HIDDEN_CONFIGS = {
 
 export const createTopicsRule = atController(
   allOf(
-    perEntry(createTopicsApi, {
+    perEntry('CreateTopics', {
       needs: 'CREATE on each topic or on the cluster',
       from: 'topics',
       to: 'topics',
@@ -184,8 +177,8 @@ const deletion = {
 
 export const deleteTopicsRule = atController({
   ...allOf(
-    perEntry(deleteTopicsApi, { ...deletion, from: 'topics', deny: denyDeletion }),
-    perEntry(deleteTopicsApi, {
+    perEntry('DeleteTopics', { ...deletion, from: 'topics', deny: denyDeletion }),
+    perEntry('DeleteTopics', {
       ...deletion,
       from: 'topicNames',
       deny: (context, name) => denyDeletion(context, { name, topicId: ZERO_UUID }),

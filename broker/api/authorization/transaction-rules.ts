@@ -8,7 +8,6 @@ import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../../src/wire/messages/27-write-txn-markers.ts'
-import { describeTransactionsApi } from '../../../src/wire/messages/65-describe-transactions.ts'
 import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
@@ -45,7 +44,7 @@ export const writeTxnMarkersRule: Authorization<WriteTxnMarkersRequest, WriteTxn
 }
 
 export const describeTransactionsRule = allOf(
-  perEntry(describeTransactionsApi, {
+  perEntry('DescribeTransactions', {
     needs: 'DESCRIBE on each transactional ID',
     from: 'transactionalIds',
     to: 'transactionStates',

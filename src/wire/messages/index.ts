@@ -281,9 +281,3 @@ export interface ApiTypes {
   readonly StreamsGroupTopologyDescriptionUpdate: typeof streamsGroupTopologyDescriptionUpdateApi
   readonly UnregisterController: typeof unregisterControllerApi
 }
-
-const byKey = new Map(apis.map((api) => [api.key, api]))
-
-export function apiByKey(key: number): Api<unknown, unknown> | undefined {
-  return byKey.get(key)
-}

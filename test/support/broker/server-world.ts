@@ -21,6 +21,7 @@ import { heartbeatApi } from '../../../src/wire/messages/12-heartbeat.ts'
 import { correlationIdOf, encodeRequest } from '../../../src/wire/request.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { unlimitedQuotas } from './unlimited-quotas.ts'
+import { routesOf } from './api-routes.ts'
 
 const SERVER_ADDRESS = { host: 'server', port: 9092 }
 
@@ -78,7 +79,7 @@ export class ServerWorld {
       kind: 'broker',
       name: 'PLAINTEXT',
       address: SERVER_ADDRESS,
-      openRoute: () => new Router(handlers, options.listener ?? 'broker', services),
+      openRoute: () => new Router(routesOf(handlers), options.listener ?? 'broker', services),
       maxFrameBytes: options.maxFrameBytes ?? 1_000_000,
       budget: this.budget,
       maxIdleMs: options.maxIdleMs ?? 600_000,

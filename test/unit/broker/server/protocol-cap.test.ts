@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { API_HANDLERS } from '../../../../broker/api/index.ts'
-import { PROTOCOL_VERSIONS, ProtocolCap } from '../../../../broker/server/protocol-cap.ts'
+import { API_ROUTES } from '../../../../broker/api/index.ts'
+import { protocolVersions, ProtocolCap } from '../../../../broker/server/protocol-cap.ts'
 import { servedApis } from '../../../../broker/server/router.ts'
 import { generateReleases } from '../../../../tools/generate-releases.ts'
 
 function rangesOf(release: string): ReadonlyMap<number, readonly [number, number]> {
-  const served = servedApis(API_HANDLERS, 'broker', ProtocolCap.of(release))
+  const served = servedApis(API_ROUTES, 'broker', ProtocolCap.of(release))
   return new Map(served.map((each) => [each.apiKey, [each.minVersion, each.maxVersion]]))
 }
 
@@ -40,8 +40,8 @@ describe('ProtocolCap', () => {
   it('removes nothing for the newest release, and grows with each release', () => {
     expect(ProtocolCap.of('4.4')).toBeNull()
     expect(ProtocolCap.of(null)).toBeNull()
-    for (const [index, release] of PROTOCOL_VERSIONS.entries()) {
-      const next = PROTOCOL_VERSIONS[index + 1]
+    for (const [index, release] of protocolVersions().entries()) {
+      const next = protocolVersions()[index + 1]
       if (next === undefined) break
       for (const [key, [, max]] of rangesOf(release)) {
         expect(rangesOf(next).get(key)?.[1], `${release} ${key}`).toBeGreaterThanOrEqual(max)

@@ -14,6 +14,7 @@ import {
 } from '../../../../src/wire/messages/12-heartbeat.ts'
 import { apiVersionsApi } from '../../../../src/wire/messages/18-api-versions.ts'
 import { decodeResponse, encodeRequest } from '../../../../src/wire/request.ts'
+import { routesOf } from '../../../support/broker/api-routes.ts'
 
 const ORIGIN = {
   principal: 'User:ANONYMOUS' as const,
@@ -50,7 +51,7 @@ class RouterWorld {
   constructor(response?: unknown, listener: 'broker' | 'controller' = 'broker') {
     const events = { emit: (kind: string) => void this.events.push(kind) }
     const handlers = [heartbeats(this.seen, response), apiVersionsHandler as AnyHandler]
-    this.router = new Router(handlers, listener, {
+    this.router = new Router(routesOf(handlers), listener, {
       events,
       brokerLoggers: new BrokerLoggers(),
       requestStats: new RequestStats(),
@@ -132,11 +133,11 @@ describe('Router', () => {
   })
 
   it('lists the versions that a listener serves by key', () => {
-    const handlers = [apiVersionsHandler as AnyHandler, heartbeats([])]
+    const routes = routesOf([apiVersionsHandler as AnyHandler, heartbeats([])])
     const { minVersion, maxVersion } = apiVersionsHandler
     const ownRange = { apiKey: 18, minVersion, maxVersion }
     const heartbeatRange = { apiKey: 12, minVersion: 1, maxVersion: 3 }
-    expect(servedApis(handlers, 'broker')).toEqual([heartbeatRange, ownRange])
-    expect(servedApis(handlers, 'controller')).toEqual([ownRange])
+    expect(servedApis(routes, 'broker')).toEqual([heartbeatRange, ownRange])
+    expect(servedApis(routes, 'controller')).toEqual([ownRange])
   })
 })

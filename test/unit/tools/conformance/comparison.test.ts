@@ -13,7 +13,7 @@ import { isGood, verdict, type ConformanceResult } from '../../../../tools/confo
 import { bothOutcomes, Target, type Outcome } from '../../../../tools/conformance/target.ts'
 import { ToleratedList, type Tolerated } from '../../../../tools/conformance/tolerated.ts'
 import { bodyOfVersion, variationsOf } from '../../../../tools/conformance/variations.ts'
-import { API_HANDLERS } from '../../../../broker/api/index.ts'
+import { API_HANDLERS } from '../../../../tools/api-routes.ts'
 import type { Pair, PairState } from '../../../../tools/conformance/comparison.ts'
 
 const target = (brokerPort: number): Target =>
