@@ -1,4 +1,5 @@
 import type * as NativeCrc from '@node-rs/crc32'
+import { withFolding } from './crc-folding.ts'
 import { CASTAGNOLI, computeCrc, createCrcTable } from './crc-table.ts'
 import { messageOf } from './errors.ts'
 import { lazyPackage } from './lazy-package.ts'
@@ -26,7 +27,7 @@ export function crc32c(bytes: Buffer): number {
 /** The caller is validating a batch, which must not be rejected for a missing addon. */
 function loadAddon(): (bytes: Buffer) => number {
   try {
-    return library().crc32c
+    return withFolding(library().crc32c)
   } catch (error) {
     process.emitWarning(
       `Checksums are slow, because @node-rs/crc32 cannot be loaded: ${messageOf(error)}`,

@@ -97,5 +97,6 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   ],
   'protocol-cap': ['broker/server/protocol-releases.ts'],
   compression: ['src/wire/compression/{gzip,lz4,snappy,zstd}.ts'],
+  'crc-folding': ['src/base/crc-folding.ts'],
   'java-patterns': ['src/base/patterns/*'],
 }
