@@ -3,12 +3,17 @@ import { DiskError } from '../base/errors.ts'
 import type { FileRegion } from '../ports/disk.ts'
 import { disablePacing, loadSendFile } from './send-file.ts'
 import { descriptorOf } from './socket-reader.ts'
-import { nextTick } from './system-timers.ts'
+import { nextTick, setImmediate } from './system-timers.ts'
 
 /** Up to this size, copying the chunks into one buffer is cheaper than a vectored write. */
 const JOINED_BYTES_MAX = 4000
 /** Node reports that a socket is writable only by completing a write, so this much is copied. */
 const PROBE_BYTES = 4000
+/**
+ * After sending this much of files, a connection lets the others have a turn. One whose socket has
+ * filled up would otherwise wait for the others' whole responses, each time that it fills up.
+ */
+const TURN_BYTES = 1024 * 1024
 
 interface QueuedRegion extends FileRegion {
   /** The file's truncation count when the region was found. */
@@ -33,6 +38,7 @@ export class SocketWriter {
   #queuedBytes = 0
   #isEnding = false
   #hasSentFile = false
+  #turnBytes = 0
 
   constructor(socket: Socket, hooks: SocketWriterHooks) {
     this.#socket = socket
@@ -68,7 +74,7 @@ export class SocketWriter {
     while (this.#queue.length > 0 && !socket.destroyed) {
       const first = this.#queue[0] as Item
       if (!isRegion(first)) this.#writeChunks()
-      else if (socket.writableLength > 0) return
+      else if (socket.writableLength > 0 || this.#turnBytes >= TURN_BYTES) return
       else if (!this.#sendRegion(first)) return this.#hooks.onLost()
     }
     if (this.#isEnding && !socket.writableEnded && !socket.destroyed) socket.end()
@@ -109,6 +115,7 @@ export class SocketWriter {
     try {
       if (file.truncations !== region.truncations) return false
       const sent = this.#sendDirectly(region)
+      this.#countForTurn(sent)
       const probeBytes = Math.min(length - sent, PROBE_BYTES)
       const probe = file.read(position + sent, probeBytes)
       if (probe.length < probeBytes) return false
@@ -127,6 +134,15 @@ export class SocketWriter {
       if (error instanceof DiskError) return false
       throw error
     }
+  }
+
+  #countForTurn(bytes: number): void {
+    this.#turnBytes += bytes
+    if (this.#turnBytes < TURN_BYTES) return
+    setImmediate(() => {
+      this.#turnBytes = 0
+      this.flush()
+    })
   }
 
   /** Returns the number of bytes sent. After an error, the ordinary read or write reports it. */
