@@ -1,5 +1,5 @@
 import { present } from '../../src/base/assert.ts'
-import { bufferPool, type BufferPool } from '../../src/base/buffer-pool.ts'
+import { requestPool, type BufferPool } from '../../src/base/buffer-pool.ts'
 import { WireError, messageOf } from '../../src/base/errors.ts'
 import { ANONYMOUS } from '../../src/base/principal.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
@@ -117,12 +117,12 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   /** Serves requests straight from the network's buffer, and copies only those that must wait. */
   onBorrowedData(bytes: Buffer): void {
-    this.#lent = bufferPool.isLeased(bytes) ? null : bytes.buffer
-    this.#receive(bytes, bufferPool)
+    this.#lent = this.#decoder.isReadTarget(bytes) ? null : bytes.buffer
+    this.#receive(bytes, requestPool)
     const queue = this.#queue
     for (let index = 0; index < queue.length; index += 1) {
       const frame = queue[index] as Buffer
-      if (frame.buffer === this.#lent) queue[index] = bufferPool.copy(frame)
+      if (frame.buffer === this.#lent) queue[index] = requestPool.copy(frame)
     }
     this.#lent = null
   }
@@ -208,7 +208,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       const isRun = this.#queue.length > 1 && route.produces?.accepts(this.#queue[0] as Buffer)
       if (isRun === true) this.#combineProduces()
       else this.#dispatch()
-      while (this.#spent.length > 0) bufferPool.release(this.#spent.pop() as Buffer)
+      while (this.#spent.length > 0) requestPool.release(this.#spent.pop() as Buffer)
     }
     this.#isDispatching = false
     if (this.#isDraining && this.#queue.length + this.#inFlight.length === 0) this.#end()
@@ -268,7 +268,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#queuedBytes -= frame.length
     if (this.#isCounted) budget.release(this)
     const memory = frame.buffer
-    const isPooled = memory !== this.#lent && bufferPool.isLeased(frame)
+    const isPooled = memory !== this.#lent && requestPool.isLeased(frame)
     const needsCopy = (isPooled || memory === this.#lent) && route.produces?.accepts(frame) !== true
     if (isPooled) this.#spent.push(frame)
     const request: InFlightRequest = { outcome: null, allowsPipelining: false }

@@ -1,25 +1,28 @@
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
 import type { MessagePort } from 'node:worker_threads'
+import { copyInto, POOLED_BYTES_MIN, requestPool } from '../base/buffer-pool.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
 
+const MIB = 1024 * 1024
 /** Bounds the bytes that are waiting to be written. */
-const RING_BYTES = 8 * 1024 * 1024
-/** For a smaller write, the copy and the handover cost as much as the thread saves. */
-const WRITE_BYTES_MIN = 512 * 1024
+const PENDING_BYTES_MAX = 8 * MIB
+/** For a smaller write, the handover costs as much as the thread saves. */
+const WRITE_BYTES_MIN = 128 * 1024
+/** V8 ignores shared memory when it decides to collect garbage, so its total needs a limit. */
+const SHARED_BYTES_MAX = 64 * MIB
 
-export type WriteCommand = readonly [fd: number, position: number, from: number, length: number]
+export type WriteCommand = readonly [fd: number, position: number, chunks: readonly Uint8Array[]]
 export type WriteResult = { readonly code: string; readonly message: string } | null
 
 export interface WriteThreadData {
   readonly port: MessagePort
-  readonly ring: Uint8Array
-  /** Counts finished writes, so that the main thread can block until the next one. */
+  /** Counts finished writes, so that the main thread can poll for them or block until the next. */
   readonly completed: Int32Array
 }
 
 interface PendingWrite {
-  readonly from: number
+  readonly chunks: readonly Uint8Array[]
   readonly length: number
   readonly done: (error: Error | null) => void
 }
@@ -30,33 +33,47 @@ interface PendingWrite {
  */
 class BackgroundWriter {
   readonly #pending: PendingWrite[] = []
+  #pendingBytes = 0
+  /** Follows `completed`, and overflows as it does. */
+  #reported = 0
   #thread: WriteThreadData | null = null
   #isStarted = false
 
+  /** Whether a write of this size would go to the thread, and should be read into `requestPool`. */
+  takes(bytes: number): boolean {
+    return bytes >= WRITE_BYTES_MIN && this.#thread !== null
+  }
+
   /**
-   * Copies the chunks and queues their write. Returns false if the caller must write them itself.
-   * `done` runs in order of the writes, from the event loop or from `waitForNext`.
+   * Queues a write, or returns false if the caller must write the chunks itself. `isBehind` means
+   * that the caller would first have to wait for a queued write. Chunks in a buffer of `requestPool`
+   * are retained, and others are copied. `done` runs in order of the writes, from the event loop or
+   * from a method of this class.
    */
   write(
-    fd: number,
-    position: number,
-    chunks: readonly Uint8Array[],
+    [fd, position, chunks]: WriteCommand,
+    isBehind: boolean,
     done: PendingWrite['done'],
   ): boolean {
     const length = totalBytes(chunks)
-    if (length < WRITE_BYTES_MIN) return false
+    if (length < WRITE_BYTES_MIN && !isBehind) return false
     if (!this.#isStarted) this.#start()
-    const from = this.#findRoom(length)
-    if (this.#thread === null || from < 0) return false
-    const { port, ring } = this.#thread
-    let at = from
-    for (const chunk of chunks) {
-      // `set` copies into shared memory one word at a time, and `fill` uses memcpy.
-      ;(ring as Buffer).fill(chunk, at, at + chunk.length)
-      at += chunk.length
+    if (this.#thread === null) return false
+    const { port, completed } = this.#thread
+    // A busy event loop would report these only after it has read every other socket.
+    while (((Atomics.load(completed, 0) - this.#reported) | 0) > 0) this.waitForNext()
+    while (this.#pending.length > 0 && this.#pendingBytes + length > PENDING_BYTES_MAX) {
+      if (!isBehind) return false
+      this.waitForNext()
     }
-    if (this.#pending.push({ from, length, done }) === 1) port.ref()
-    port.postMessage([fd, position, from, length] satisfies WriteCommand)
+    const held = chunks.map(hold)
+    if (!held.every(isShared)) {
+      for (const chunk of held) requestPool.release(chunk)
+      return false
+    }
+    this.#pendingBytes += length
+    if (this.#pending.push({ chunks: held, length, done }) === 1) port.ref()
+    port.postMessage([fd, position, held] satisfies WriteCommand)
     return true
   }
 
@@ -83,9 +100,8 @@ class BackgroundWriter {
       return
     const { MessageChannel, Worker } = process.getBuiltinModule('node:worker_threads')
     const { port1: port, port2 } = new MessageChannel()
-    const ring = Buffer.from(new SharedArrayBuffer(RING_BYTES))
     const completed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
-    const workerData: WriteThreadData = { port: port2, ring, completed }
+    const workerData: WriteThreadData = { port: port2, completed }
     const file = new URL(`write-thread${extname(import.meta.url)}`, import.meta.url)
     const worker = new Worker(file, {
       workerData,
@@ -100,30 +116,49 @@ class BackgroundWriter {
     worker.unref()
     port.on('message', (result: WriteResult) => {
       // The first message says that the thread is ready.
-      if (this.#thread === null) this.#thread = { port, ring, completed }
-      else this.#complete(port, result)
+      if (this.#thread !== null) return this.#complete(port, result)
+      this.#thread = { port, completed }
+      requestPool.allocateWith(sharedAllocator())
     })
     port.unref()
   }
 
-  /** The start of a free range of the ring, or -1. */
-  #findRoom(length: number): number {
-    const oldest = this.#pending[0]
-    const newest = this.#pending.at(-1)
-    if (oldest === undefined || newest === undefined) return length <= RING_BYTES ? 0 : -1
-    const end = newest.from + newest.length
-    if (newest.from < oldest.from) return end + length <= oldest.from ? end : -1
-    // Prefer the start, which is more likely to be in the CPU's cache.
-    if (length <= oldest.from) return 0
-    return end + length <= RING_BYTES ? end : -1
-  }
-
   #complete(port: MessagePort, result: WriteResult): void {
-    const write = this.#pending.shift()
+    const { chunks, length, done } = this.#pending.shift() as PendingWrite
+    this.#reported = (this.#reported + 1) | 0
+    this.#pendingBytes -= length
+    for (const chunk of chunks) requestPool.release(chunk)
     if (this.#pending.length === 0) port.unref()
-    write?.done(result === null ? null : Object.assign(new Error(result.message), result))
+    done(result === null ? null : Object.assign(new Error(result.message), result))
   }
 }
 
 /** All disks of a process share one thread. */
 export const backgroundWriter = new BackgroundWriter()
+
+/** Returns the chunk or a copy, which stays unchanged until it is released. */
+function hold(chunk: Uint8Array): Uint8Array {
+  if (isShared(chunk) && requestPool.retain(chunk)) return chunk
+  const block = requestPool.take(Math.max(chunk.length, POOLED_BYTES_MIN))
+  copyInto(block, 0, chunk)
+  return block.subarray(0, chunk.length)
+}
+
+function isShared({ buffer }: Uint8Array): boolean {
+  return buffer instanceof SharedArrayBuffer
+}
+
+/** Beyond its limit, it allocates ordinary memory, which the main thread then writes. */
+function sharedAllocator(): (bytes: number) => Buffer {
+  let room = SHARED_BYTES_MAX
+  const collected = new FinalizationRegistry<number>((bytes) => {
+    room += bytes
+  })
+  return (bytes) => {
+    if (bytes > room) return Buffer.allocUnsafeSlow(bytes)
+    const memory = new SharedArrayBuffer(bytes)
+    room -= bytes
+    collected.register(memory, bytes)
+    return Buffer.from(memory)
+  }
+}

@@ -9,9 +9,16 @@ import type {
   ConnectionHandler,
   FileSender,
 } from '../ports/network.ts'
+import { requestPool } from '../base/buffer-pool.ts'
+import { backgroundWriter } from './background-writer.ts'
 import { resetSocket } from './reset-socket.ts'
 import { loadSendFile } from './send-file.ts'
-import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
+import {
+  READ_BYTES_MAX,
+  readOptions,
+  reopenWithReader,
+  type SocketReader,
+} from './socket-reader.ts'
 import { SocketWriter } from './socket-writer.ts'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
 import { connectTls, tlsFailure } from './tls-client.ts'
@@ -47,6 +54,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   readonly #writer: SocketWriter
   readonly #highWaterBytes: number
   readonly #batchesSmallResponses: boolean
+  readonly #isOutgoing: boolean
   #local: Address
   #remote: Address
   #error: Error | null = null
@@ -58,6 +66,8 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   #turnBytes = 0
   #lastReadBytes = 0
   #isFlushDue = false
+  /** Takes the next read instead of the common buffer, so that the write thread can keep it. */
+  #block: Buffer | null = null
 
   /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
   constructor(
@@ -65,6 +75,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     { highWaterBytes, batchesSmallResponses }: ConnectionOptions,
   ) {
     const isOutgoing = !(peer instanceof Socket)
+    this.#isOutgoing = isOutgoing
     const socket = isOutgoing ? this.#create(peer) : this.#adopt(peer)
     this.#socket = socket
     this.#writer = new SocketWriter(socket, {
@@ -135,8 +146,14 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     else handler.onBorrowedData(bytes)
   }
 
+  /** Node asks after each read, and keeps the answer until the next one. */
   readTarget(): Buffer | null {
-    return this.#isEnding ? null : (this.handler?.readTarget?.() ?? null)
+    this.#releaseBlock()
+    if (this.#isEnding) return null
+    const target = this.handler?.readTarget?.() ?? null
+    if (target !== null || this.#isOutgoing || !backgroundWriter.takes(this.#lastReadBytes))
+      return target
+    return (this.#block = requestPool.take(READ_BYTES_MAX))
   }
 
   close(): void {
@@ -151,6 +168,11 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   destroy(): void {
     this.#isEnding = true
     if (!this.#socket.destroyed) resetSocket(this.#socket)
+  }
+
+  #releaseBlock(): void {
+    if (this.#block !== null) requestPool.release(this.#block)
+    this.#block = null
   }
 
   #hasRoom(): boolean {
@@ -203,6 +225,7 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
       if (isTlsClient) socket.destroy()
     })
     socket.once('close', () => {
+      this.#releaseBlock()
       const failure = isTlsClient && this.#error !== null ? tlsFailure(this.#error, socket) : null
       if (failure !== null && !this.#isEnding) return this.handler?.onClose(failure)
       const isClean = this.#isEnding || this.#isEndedByPeer || this.#error === null

@@ -134,14 +134,18 @@ export class NodeFile {
   ): boolean {
     if (this.#backgroundFailure !== null) return false
     const length = totalBytes(chunks)
-    const isQueued = backgroundWriter.write(this.#fd, this.#size, chunks, (error) => {
-      this.#unwrittenBytes -= length
-      if (error !== null)
-        this.#backgroundFailure ??= diskErrorOf(error, `cannot append to ${this.#path}`)
-      const failure = this.#backgroundFailure
-      // This may run inside another operation that is waiting for the write.
-      nextTick(() => done(failure))
-    })
+    const isQueued = backgroundWriter.write(
+      [this.#fd, this.#size, chunks],
+      this.#unwrittenBytes > 0,
+      (error) => {
+        this.#unwrittenBytes -= length
+        if (error !== null)
+          this.#backgroundFailure ??= diskErrorOf(error, `cannot append to ${this.#path}`)
+        const failure = this.#backgroundFailure
+        // This may run inside another operation that is waiting for the write.
+        nextTick(() => done(failure))
+      },
+    )
     if (!isQueued) return false
     this.#size += length
     this.#unwrittenBytes += length

@@ -1,9 +1,9 @@
 // The thread behind `BackgroundWriter`. It performs writes in order and reports each result.
-import { writeSync } from 'node:fs'
+import { writeSync, writevSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 import type { WriteCommand, WriteResult, WriteThreadData } from './background-writer.ts'
 
-const { port, ring, completed } = workerData as WriteThreadData
+const { port, completed } = workerData as WriteThreadData
 
 port.on('message', (command: WriteCommand) => {
   port.postMessage(write(command))
@@ -12,12 +12,19 @@ port.on('message', (command: WriteCommand) => {
 })
 port.postMessage(null)
 
-function write([fd, position, from, length]: WriteCommand): WriteResult {
+function write([fd, position, chunks]: WriteCommand): WriteResult {
   try {
-    for (let done = 0; done < length;) {
-      const count = writeSync(fd, ring, from + done, length - done, position + done)
-      if (count <= 0) return { code: 'EIO', message: 'a write made no progress' }
-      done += count
+    let done = writevSync(fd, chunks, position)
+    let at = position
+    // After a short write, another attempt either continues or reports the reason.
+    for (const chunk of chunks) {
+      while (done < chunk.length) {
+        const count = writeSync(fd, chunk, done, chunk.length - done, at + done)
+        if (count <= 0) return { code: 'EIO', message: 'a write made no progress' }
+        done += count
+      }
+      done -= chunk.length
+      at += chunk.length
     }
     return null
   } catch (error) {

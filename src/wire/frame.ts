@@ -1,4 +1,4 @@
-import type { BufferPool } from '../base/buffer-pool.ts'
+import { copyInto, type BufferPool } from '../base/buffer-pool.ts'
 import { WireError } from '../base/errors.ts'
 
 const SIZE_BYTES = 4
@@ -73,7 +73,7 @@ export class FrameDecoder {
    */
   push(chunk: Buffer, pool: BufferPool | null = null): void {
     this.pool = pool
-    if (this.partialBytes > 0 && this.isReadTarget(chunk)) return this.pushInPlace(chunk)
+    if (this.isReadTarget(chunk)) return this.pushInPlace(chunk)
     let position = 0
     while (position < chunk.length) {
       if (this.partialBytes > 0) position += this.extendPartial(chunk, position)
@@ -81,8 +81,10 @@ export class FrameDecoder {
     }
   }
 
-  private isReadTarget({ buffer, byteOffset }: Buffer): boolean {
+  /** Whether the chunk was read into `readTarget`. */
+  isReadTarget({ buffer, byteOffset }: Buffer): boolean {
     const { partial, partialBytes } = this
+    if (partialBytes === 0) return false
     // A chunk from Node's own pool can lie directly behind a full buffer by coincidence.
     if (buffer !== partial.buffer || partialBytes === partial.length) return false
     return byteOffset === partial.byteOffset + partialBytes
@@ -134,7 +136,7 @@ export class FrameDecoder {
   private append(chunk: Buffer, position: number, count: number): void {
     const filled = this.partialBytes + count
     this.reserve(filled)
-    chunk.copy(this.partial, this.partialBytes, position, position + count)
+    copyInto(this.partial, this.partialBytes, chunk.subarray(position, position + count))
     this.partialBytes = filled
   }
 
@@ -144,7 +146,7 @@ export class FrameDecoder {
     const doubled = Math.max(partial.length * 2, this.preallocateMaxBytes)
     const capacity = Math.max(bytes, Math.min(this.neededBytes + SIZE_BYTES, doubled))
     this.partial = pool === null ? Buffer.allocUnsafe(capacity) : pool.take(capacity)
-    partial.copy(this.partial, 0, 0, this.partialBytes)
+    copyInto(this.partial, 0, partial.subarray(0, this.partialBytes))
     pool?.release(partial)
   }
 

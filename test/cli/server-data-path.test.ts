@@ -35,12 +35,14 @@ function connectTo(port: number) {
 
 async function produceAll(port: number, index: number, values: readonly Buffer[]) {
   const request = connectTo(port)
-  const responses = values.map((value) => {
+  const send = (value: Buffer) => {
     const records = writeBatch({ records: [{ key: null, value }], timestampMs: Date.now() })
     const topicData = [{ name: 't', partitionData: [{ index, records }] }]
     return request(produceApi, 9, { acks: -1, timeoutMs: 30_000, topicData })
-  })
-  const results = await Promise.all(responses)
+  }
+  // The first round starts the write thread.
+  const first = await Promise.all(values.slice(0, SIZES.length).map(send))
+  const results = [...first, ...(await Promise.all(values.slice(SIZES.length).map(send)))]
   return results.map((response) => response.responses[0]!.partitionResponses[0]!.baseOffset)
 }
 
@@ -94,7 +96,9 @@ it.each([1, 2])(
       }
       return ports
     })
-    const values = PARTITIONS.map(() => [...SIZES, ...SIZES].map((size) => randomBytes(size)))
+    const values = PARTITIONS.map(() =>
+      [...SIZES, ...SIZES, ...SIZES].map((size) => randomBytes(size)),
+    )
     const offsets = PARTITIONS.map((index) => produceAll(leaders[index]!, index, values[index]!))
     expect(await Promise.all(offsets)).toEqual(values.map((each) => [...each.keys()]))
 

@@ -23,6 +23,24 @@ describe('a buffer pool', () => {
     expect(pool.take(50_000)).not.toBe(first)
   })
 
+  it('reuses a retained buffer only after every holder has released it', () => {
+    const pool = new BufferPool()
+    const first = pool.take(50_000)
+    expect([pool.retain(first.subarray(5)), pool.retain(Buffer.alloc(5))]).toEqual([true, false])
+    pool.release(first)
+    expect(pool.take(50_000)).not.toBe(first)
+    pool.release(first)
+    expect(pool.take(50_000)).toBe(first)
+  })
+
+  it('drops idle buffers of another size to keep the one that was released last', () => {
+    const pool = new BufferPool()
+    for (const buffer of Array.from({ length: 40 }, () => pool.take(MIB))) pool.release(buffer)
+    const larger = pool.take(2 * MIB)
+    pool.release(larger)
+    expect(pool.take(2 * MIB)).toBe(larger)
+  })
+
   it('does not adopt memory that it did not allocate', () => {
     const pool = new BufferPool()
     const foreign = Buffer.alloc(pool.take(50_000).length)

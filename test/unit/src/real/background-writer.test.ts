@@ -3,6 +3,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { requestPool } from '../../../../src/base/buffer-pool.ts'
 import type { DiskError } from '../../../../src/base/errors.ts'
 import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -44,6 +45,28 @@ describe.skipIf(availableParallelism() < 2)('background appends', () => {
     expect(results).toEqual([])
     await eventually(() => expect(results).toEqual(Array.from({ length: queued }, () => null)))
     expect(stored().equals(Buffer.concat(chunks))).toBe(true)
+    file.close()
+  })
+
+  it("hold a request's buffer until it is written, instead of copying it", async () => {
+    const { file, results, queue, stored } = open('shared')
+    const bytes = randomBytes(MIB)
+    const block = requestPool.copy(bytes)
+    expect(queue(block)).toBe(true)
+    requestPool.release(block)
+    expect(requestPool.isLeased(block)).toBe(true)
+    await eventually(() => expect(results).toEqual([null]))
+    expect(requestPool.isLeased(block)).toBe(false)
+    expect(stored().equals(bytes)).toBe(true)
+    file.close()
+  })
+
+  it('take a small write only if it would have to wait for a large one', async () => {
+    const { file, results, queue, stored } = open('small')
+    const [small, large] = [randomBytes(9), randomBytes(MIB)]
+    expect([queue(small), queue(large), queue(small)]).toEqual([false, true, true])
+    await eventually(() => expect(results).toEqual([null, null]))
+    expect(stored().equals(Buffer.concat([large, small]))).toBe(true)
     file.close()
   })
 
