@@ -8,10 +8,10 @@ import { assertSupportedNode } from './node-version.ts'
 assertSupportedNode()
 
 // Importing a built-in module evaluates all of its lazy getters, which costs milliseconds.
-const fs = process.getBuiltinModule('node:fs')
-const { createRequire } = process.getBuiltinModule('node:module')
+// The functions are taken now, because a test may have mocked them when a chunk is needed.
+const { mkdirSync, readdirSync, readFileSync, writeFileSync } = process.getBuiltinModule('node:fs')
 const paths = process.getBuiltinModule('node:path')
-const { fileURLToPath } = process.getBuiltinModule('node:url')
+const { fileURLToPath, pathToFileURL } = process.getBuiltinModule('node:url')
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8')
 const vm = process.getBuiltinModule('node:vm')
 const { crc32 } = process.getBuiltinModule('node:zlib')
@@ -35,18 +35,22 @@ export const SHIPPED_CACHE = 'code-cache'
 const SAVE_DELAY_MS = 3000
 /** A cache file is a CRC-32 of the source followed by V8's data, and then that data. */
 const CRC_BYTES = 4
+/** The build names the script of an optional feature `CHUNK.FEATURE.cjs`. */
+export const OPTIONAL_SCRIPT = /^[^.]+\.[a-z-]+\.cjs$/
 
 /** Scripts that had no usable cache, by cache file. */
 const uncached = new Map<string, UncachedScript>()
+/** The sources of the optional features that a main program has read ahead, by path. */
+const sources = new Map<string, Buffer>()
 let profile: Profile = 'tests'
 
 export function loadChunk(file: URL, packageRoot: URL): Chunk {
   const path = fileURLToPath(file)
-  if (!isCacheEnabled()) return createRequire(path)(path) as Chunk
+  const source = sources.get(path) ?? readFileSync(path)
+  if (!isCacheEnabled()) return runWithoutCache(source.toString(), path) as Chunk
   const fileIn = (directory: string): string =>
     paths.join(fileURLToPath(packageRoot), directory, profile, paths.basename(path, '.cjs'))
   const cacheFile = fileIn(`${WRITTEN_CACHES}/${RUNTIME}`)
-  const source = fs.readFileSync(path)
   const sourceCrc = crc32(source)
   const cachedData = readCache(cacheFile, sourceCrc) ?? readCache(fileIn(SHIPPED_CACHE), sourceCrc)
   const script = new vm.Script(source.toString(), { filename: path, cachedData })
@@ -61,12 +65,12 @@ export function saveCodeCache(): void {
   for (const [file, { script, sourceCrc }] of uncached) {
     uncached.delete(file)
     try {
-      fs.mkdirSync(paths.dirname(file), { recursive: true })
+      mkdirSync(paths.dirname(file), { recursive: true })
       const data = script.createCachedData()
       const crc = Buffer.alloc(CRC_BYTES)
       crc.writeUInt32BE(crc32(data, sourceCrc))
       // No lock, rename or fsync is needed: readers ignore a torn or interleaved write.
-      fs.writeFileSync(file, Buffer.concat([crc, data]))
+      writeFileSync(file, Buffer.concat([crc, data]))
     } catch {
       // A read-only installation works without a cache.
     }
@@ -79,8 +83,25 @@ export function saveCodeCache(): void {
  */
 export function useCodeCacheProfile(name: Profile): void {
   profile = name
+  setTimeout(readOptionalCode, SAVE_DELAY_MS).unref()
   setTimeout(saveCodeCache, SAVE_DELAY_MS).unref()
   process.once('exit', saveCodeCache)
+}
+
+/**
+ * A server may first need a feature when it has run out of file descriptors, or after its package
+ * has been replaced.
+ */
+function readOptionalCode(): void {
+  const directory = fileURLToPath(new URL('../../chunks', import.meta.url))
+  try {
+    for (const name of readdirSync(directory).filter((each) => OPTIONAL_SCRIPT.test(each))) {
+      const path = paths.join(directory, name)
+      sources.set(path, readFileSync(path))
+    }
+  } catch {
+    // The sources have no chunks, and `loadChunk` reports a script that it cannot read.
+  }
 }
 
 /**
@@ -98,10 +119,23 @@ function isCacheEnabled(): boolean {
  */
 function readCache(file: string, sourceCrc: number): Buffer | undefined {
   try {
-    const bytes = fs.readFileSync(file)
+    const bytes = readFileSync(file)
     const data = bytes.subarray(CRC_BYTES)
     return bytes.readUInt32BE() === crc32(data, sourceCrc) ? data : undefined
   } catch {
     return undefined
   }
+}
+
+/**
+ * Runs a script in the realm in which `require` would run it. That is the sandbox only if it has a
+ * module loader of its own, as Jest does, whose `require` throws once the test file has ended.
+ */
+function runWithoutCache(source: string, filename: string): unknown {
+  const mainProcess = vm.runInThisContext('process') as NodeJS.Process
+  if (process.getBuiltinModule('node:module') === mainProcess.getBuiltinModule('node:module')) {
+    return vm.runInThisContext(source, { filename })
+  }
+  // oxlint-disable-next-line no-eval -- only the package's own scripts
+  return globalThis.eval(`${source}//# sourceURL=${pathToFileURL(filename).href}`)
 }

@@ -63,6 +63,15 @@ describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
     expect(await vitest('runners/vitest')).toMatch(/Tests +8 passed/)
   })
 
+  it.each(['forks', 'vmForks'])(
+    'loads optional code despite mocks, in the pool %s',
+    async (pool) => {
+      expect(await vitest(`runners/late-code --pool ${pool} vitest.test`)).toMatch(
+        /Tests +1 passed/,
+      )
+    },
+  )
+
   it("shares the global setup's cluster between files", async () => {
     expect(await vitest('runners/shared-cluster')).toMatch(/Tests +2 passed/)
   })
@@ -125,6 +134,14 @@ describe.each([
     const output = await jest('.', '--env kafkette/jest --testRegex timed-out/jest', 1)
     expect(output).toContain(PENDING_WAIT)
     expect(output).toMatch(/^Tests: +1 failed, 1 passed/m)
+  })
+
+  it('loads optional code despite mocks, and after the sandbox is torn down', async () => {
+    const output = await project.run(
+      `cd runners/late-code && NODE_OPTIONS=--experimental-vm-modules jest ${TIMEOUT}`,
+    )
+    expect(output).toMatch(/^Tests: +2 passed, 2 total$/m)
+    expect(output).toContain('Voters after teardown: 1')
   })
 
   it('supports ts-jest with CommonJS output', async () => {

@@ -44,9 +44,13 @@ export function freeReferences(statement: SyntaxNode): readonly Reference[] {
       for (const target of targets(node['left'] ?? node['argument'])) assigned.add(target.start)
     }
     const isDeferred = FUNCTIONS.has(type) || (type === 'PropertyDefinition' && !node['static'])
-    scopes.push(scopeOf(node))
-    for (const child of children(node)) visit(child, isImmediate && !isDeferred)
-    scopes.pop()
+    const [head, body] = [scopeOf(node), bodyScopeOf(node)]
+    for (const child of children(node)) {
+      const isInBody = child.type === 'BlockStatement' || child.type === 'SwitchCase'
+      scopes.push(isInBody ? [...head, ...body] : head)
+      visit(child, isImmediate && !isDeferred)
+      scopes.pop()
+    }
   }
   visit(statement, true)
   return references
@@ -63,16 +67,14 @@ export function declaredNames(statement: SyntaxNode): readonly string[] {
 function scopeOf(node: SyntaxNode): readonly string[] {
   switch (node.type) {
     case 'FunctionDeclaration':
-      return [...boundNames(node['params']), ...varNames(node)]
+      return boundNames(node['params'])
     case 'FunctionExpression':
     case 'ArrowFunctionExpression':
-      return [...boundNames([node['id'], node['params']].flat()), ...varNames(node)]
+      return boundNames([node['id'], node['params']])
     case 'ClassExpression':
       return boundNames(node['id'])
     case 'CatchClause':
       return boundNames(node['param'])
-    case 'SwitchStatement':
-      return nodes(node['cases']).flatMap(children).flatMap(declaredNames)
     case 'BlockStatement':
     case 'StaticBlock':
     case 'ForStatement':
@@ -82,6 +84,12 @@ function scopeOf(node: SyntaxNode): readonly string[] {
     default:
       return []
   }
+}
+
+/** The names that parameters and the discriminant of a `switch` cannot see. */
+function bodyScopeOf(node: SyntaxNode): readonly string[] {
+  if (FUNCTIONS.has(node.type)) return varNames(node)
+  return nodes(node['cases']).flatMap(children).flatMap(declaredNames)
 }
 
 /** The names that `var` declares anywhere in a function, except in its nested functions. */
