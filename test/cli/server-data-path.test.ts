@@ -1,9 +1,13 @@
 // A standalone server reuses its buffers between connections. Each byte must still arrive intact.
 import { createHash, randomBytes } from 'node:crypto'
+import { availableParallelism } from 'node:os'
 import { expect, it } from 'vitest'
+import { ServerNode } from '../../fixture/server/server-node.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
+import { backgroundWriter } from '../../src/real/background-writer.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
+import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../../src/wire/messages/01-fetch.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
@@ -11,7 +15,7 @@ import { forEachBatch, readRecords, writeBatch } from '../../src/wire/record-bat
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { eventually } from '../support/eventually.ts'
 import { kafketteWith } from '../support/process/cli-process.ts'
-import { CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
+import { CLUSTER_ID, format, ServerFolder } from '../support/process/server-files.ts'
 
 const SIZES = [10, 900_000, 5000, 70_000, 100, 300_000, 65_000, 65_000, 1_040_000, 20_000]
 const PARTITIONS = [0, 1, 2, 3]
@@ -33,16 +37,14 @@ function connectTo(port: number) {
     })
 }
 
-async function produceAll(port: number, index: number, values: readonly Buffer[]) {
+async function produceAll(port: number, index: number, values: readonly Buffer[], name = 't') {
   const request = connectTo(port)
-  const send = (value: Buffer) => {
+  const responses = values.map((value) => {
     const records = writeBatch({ records: [{ key: null, value }], timestampMs: Date.now() })
-    const topicData = [{ name: 't', partitionData: [{ index, records }] }]
+    const topicData = [{ name, partitionData: [{ index, records }] }]
     return request(produceApi, 9, { acks: -1, timeoutMs: 30_000, topicData })
-  }
-  // The first round starts the write thread.
-  const first = await Promise.all(values.slice(0, SIZES.length).map(send))
-  const results = [...first, ...(await Promise.all(values.slice(SIZES.length).map(send)))]
+  })
+  const results = await Promise.all(responses)
   return results.map((response) => response.responses[0]!.partitionResponses[0]!.baseOffset)
 }
 
@@ -96,9 +98,7 @@ it.each([1, 2])(
       }
       return ports
     })
-    const values = PARTITIONS.map(() =>
-      [...SIZES, ...SIZES, ...SIZES].map((size) => randomBytes(size)),
-    )
+    const values = PARTITIONS.map(() => [...SIZES, ...SIZES].map((size) => randomBytes(size)))
     const offsets = PARTITIONS.map((index) => produceAll(leaders[index]!, index, values[index]!))
     expect(await Promise.all(offsets)).toEqual(values.map((each) => [...each.keys()]))
 
@@ -111,5 +111,31 @@ it.each([1, 2])(
         expect(await Promise.all(read)).toEqual(expected)
       })
     }
+  },
+)
+
+// In a process of its own, a server has usually written everything before its thread has started.
+it.skipIf(availableParallelism() < 2)(
+  'reads no request into memory that the write thread still needs',
+  async () => {
+    using folder = new ServerFolder()
+    const [file] = await folder.combined(1)
+    const { path, port } = file!
+    await format(file!)
+    const properties = readPropertiesFile(path)
+    const server = new ServerNode({ properties, onEvent: () => {} })
+    await using cleanup = new AsyncDisposableStack()
+    cleanup.defer(() => server.stop())
+    await server.ready
+    await server.createTopics({ t: { partitions: PARTITIONS.length }, first: {} })
+    await eventually(async () => {
+      expect(await produceAll(port, 0, [Buffer.alloc(900_000)], 'first')).not.toEqual([-1])
+      expect(backgroundWriter.takes(900_000)).toBe(true)
+    })
+    const sizes = [...Array.from({ length: 30 }, () => 65_000), ...SIZES]
+    const values = PARTITIONS.map(() => sizes.map((size) => randomBytes(size)))
+    await Promise.all(PARTITIONS.map((index) => produceAll(port, index, values[index]!)))
+    const read = await Promise.all(PARTITIONS.map((index) => fetchAll(port, index, sizes.length)))
+    expect(read).toEqual(values.map((each) => each.map(digest)))
   },
 )
