@@ -149,6 +149,7 @@ export const apiNames: readonly string[] = [
 ${rows.map((row) => `  '${row.name}',`).join('\n')}
 ]
 
+// oxlint-disable-next-line max-lines-per-function -- a table
 export function apiByKey(key: number): Api<unknown, unknown> | undefined {
   switch (key) {
 ${cases.join('\n')}

@@ -89,13 +89,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       return present(options.controller, 'the controller role').controller
     },
     get telemetry() {
-      return (telemetry ??= new ClientTelemetry({
-        config: brokerConfigs.live,
-        configs: () => quorum.publisher.image.configs,
-        clock: ports.clock,
-        random: ports.random.fork('telemetry'),
-        events: ports.events,
-      }))
+      return (telemetry ??= telemetryOf(options))
     },
     requestStats: options.requestStats,
     quotas: quotasOf(options),
@@ -112,6 +106,16 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
 /** The response without its size prefix, or null if there is none. */
 function bodyOf(outcome: RoutedResponse): Buffer | null {
   return typeof outcome === 'string' ? null : Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES)
+}
+
+function telemetryOf({ brokerConfigs, ports, quorum }: NodeServicesOptions): ClientTelemetry {
+  return new ClientTelemetry({
+    config: brokerConfigs.live,
+    configs: () => quorum.publisher.image.configs,
+    clock: ports.clock,
+    random: ports.random.fork('telemetry'),
+    events: ports.events,
+  })
 }
 
 function quotasOf({ brokerConfigs, plan, ports, quorum }: NodeServicesOptions): NodeQuotas {

@@ -187,6 +187,7 @@ export const apiNames: readonly string[] = [
   'UnregisterController',
 ]
 
+// oxlint-disable-next-line max-lines-per-function -- a table
 export function apiByKey(key: number): Api<unknown, unknown> | undefined {
   switch (key) {
     case 0: return produceApi

@@ -133,7 +133,7 @@ describe('Router', () => {
   })
 
   it('lists the versions that a listener serves by key', () => {
-    const routes = routesOf([apiVersionsHandler as AnyHandler, heartbeats([])])
+    const routes = routesOf([apiVersionsHandler, heartbeats([])])
     const { minVersion, maxVersion } = apiVersionsHandler
     const ownRange = { apiKey: 18, minVersion, maxVersion }
     const heartbeatRange = { apiKey: 12, minVersion: 1, maxVersion: 3 }
