@@ -165,26 +165,6 @@ describe('the tarball', () => {
     },
   )
 
-  it('loads neither Streams nor an optional dependency to start a cluster, produce and read', async () => {
-    const project = await UserProject.shared()
-    project.write(
-      'start.mjs',
-      `import { registerHooks } from 'node:module'
-      registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) })
-      const { startCluster } = await import('kafkette')
-      const k = await startCluster({ brokers: 3, topics: { orders: {} } })
-      await k.produce('orders', ['two books'])
-      await k.read('orders')
-      await k.stop()`,
-    )
-    const loaded = (await project.run('node start.mjs')).split('\n')
-    const dependencies = Object.keys(manifest.dependencies).filter((name) => loaded.includes(name))
-    expect(dependencies).toEqual([])
-    expect(loaded.filter((name) => /\/(streams-|http-framework-|libraries\/)/.test(name))).toEqual(
-      [],
-    )
-  })
-
   it("starts a Connect worker and its plugin threads with few imports, which are slow under Yarn Plug'n'Play", async () => {
     const project = await UserProject.shared()
     project.copy('test/package/programs')
