@@ -48,7 +48,7 @@ export function duration(minMs: number, maxDays = 1): Parser<number> {
   }
 }
 
-export function list(parse: Parser<number>): Parser<readonly number[]> {
+export function list<T>(parse: Parser<T>): Parser<readonly T[]> {
   return (text) => [...new Set(text.split(',').map((item) => parse(item.trim())))]
 }
 

@@ -9,15 +9,21 @@ import { batchValues, encodeBatch } from '../load/payload.ts'
 import { produceRequest } from '../load/raw-producer.ts'
 import type { Run } from '../report/report.ts'
 import { cpuMs, residentMib } from '../support/process-figures.ts'
-import type { LoadCase } from './load-case.ts'
+import { limitedLinks, type LoadCase } from './load-case.ts'
 import { measure, payloadOf, produceJob, toRun, type LoadRunOptions } from './load-run.ts'
 import { newTopicName } from './target.ts'
 
 const PROGRAM = new URL(`../load/bare-process${extname(import.meta.url)}`, import.meta.url)
 
-/** The bare loop serves only the raw producer, and is a limit only at saturation. */
-export function hasBareLoop({ workload, client, rate }: LoadCase): boolean {
-  return workload === 'produce' && client === 'raw' && rate === null
+/** The bare loop serves only the raw producer, and is a limit only for a saturated broker. */
+export function hasBareLoop(settings: LoadCase): boolean {
+  const { workload, client, rate } = settings
+  return (
+    workload === 'produce' &&
+    client === 'raw' &&
+    rate === null &&
+    limitedLinks(settings).length === 0
+  )
 }
 
 /** Controls the process that only writes Produce requests to files. */

@@ -3,6 +3,7 @@ import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { ConfigError, KafketteError } from '../../src/base/errors.ts'
 import { Generator } from '../load/generator.ts'
+import { Network } from '../network/network.ts'
 import { describeFigures, formatNumber } from '../report/metrics.ts'
 import {
   caseResult,
@@ -13,7 +14,13 @@ import {
 } from '../report/report.ts'
 import { BareLoop, hasBareLoop } from './bare-loop.ts'
 import { alternate, type Session } from './session.ts'
-import type { LoadBenchmark, LoadCase, NamedCase } from './load-case.ts'
+import {
+  limitedLinks,
+  networkLimits,
+  type LoadBenchmark,
+  type LoadCase,
+  type NamedCase,
+} from './load-case.ts'
 import { runLoad, type LoadRunOptions } from './load-run.ts'
 import type { Target } from './target.ts'
 import { warmUp, type WarmUpLimits } from './warm-up.ts'
@@ -25,6 +32,8 @@ const WARM_UP = {
   jvm: { minMs: 60_000, maxMs: 120_000 },
 }
 const LOOP_WARM_UP = { minMs: 1000, maxMs: 3000 }
+/** A warm-up has neither a rate nor network limits. */
+const SAME_CODE = /^(partitions|connections|fanOut|rate|.*RttMs|.*Bandwidth)$/
 const ROUND_MS = 2000
 /** Many partitions or connections use the same code as a few, but take long to set up. */
 const WARM_UP_SCALE = 64
@@ -42,7 +51,7 @@ export interface LoadOptions {
   readonly bareLoop?: boolean
 }
 
-/** Cases with the same number of brokers share their clusters. */
+/** Cases share their clusters if they have as many brokers, and all or none need the proxy. */
 export async function runLoadBenchmark(
   benchmark: LoadBenchmark,
   session: Session,
@@ -52,19 +61,19 @@ export async function runLoadBenchmark(
   const isCompared = session.options.against !== undefined
   const limits = warmUpLimits(isCompared ? WARM_UP.compared : WARM_UP.alone, options)
   const jvmLimits = warmUpLimits(WARM_UP.jvm, options)
-  if (!session.isExternal) checkFreeSpace(cases)
-  if (options.bareLoop === true && !cases.some(({ settings }) => hasBareLoop(settings))) {
-    throw new ConfigError('--bare-loop requires a produce case with the raw client and no --rate')
-  }
+  const warmUpSettings = { warmUpMs: limits.minMs, maxWarmUpMs: limits.maxMs }
+  checkOptions(session, options)
   await using generator = new Generator(session.signal)
   await using loop = options.bareLoop === true ? new BareLoop(session.signal) : null
   const results = new Map<NamedCase, CaseResult>()
-  for (const [brokers, group] of Map.groupBy(cases, ({ settings }) => settings.brokers)) {
-    await session.withTargets(brokers, async (targets) => {
+  const groups = Map.groupBy(cases, (each) => `${each.settings.brokers} ${needsProxy(each)}`)
+  for (const group of groups.values()) {
+    await using network = needsProxy(group[0]!) ? new Network(session.signal) : null
+    const measureGroup = async (targets: readonly Target[]): Promise<void> => {
       const warmed = new Set<string>()
       for (const each of group) {
         const { settings } = each
-        const run = { generator, settings, measuresEndToEnd: benchmark === 'latency' }
+        const run = { generator, network, settings, measuresEndToEnd: benchmark === 'latency' }
         session.progress(`Case ${results.size + 1} of ${cases.length}: ${each.name}`)
         const servers = loop !== null && hasBareLoop(settings) ? [loop, ...targets] : targets
         const warmUps = new Map<Target | BareLoop, WarmUp>()
@@ -77,6 +86,8 @@ export async function runLoadBenchmark(
           }
           warmed.add(codePathOf(settings))
         }
+        if (network !== null) for (const target of targets) await target.untilQuiet()
+        const links = await network?.probe(networkLimits(settings), limitedLinks(settings))
         const runs = await alternate(session, servers, async (target, isLastRun) => {
           for (const other of targets) if (other !== target) await other.untilQuiet()
           const isLast = isLastRun && each === group.at(-1)
@@ -88,15 +99,35 @@ export async function runLoadBenchmark(
           runs: runs[index]!,
         }))
         const bareLoop = servers[0] === loop ? sides.shift() : undefined
-        results.set(each, caseResult({ ...each, settings: { ...settings } }, sides, bareLoop))
+        results.set(
+          each,
+          caseResult({ ...each, settings: { ...settings }, links }, sides, bareLoop),
+        )
       }
-    })
+    }
+    await session.withTargets(group[0]!.settings.brokers, measureGroup, network)
   }
   const ordered = cases.map((each) => results.get(each)!)
-  return session.report(benchmark, ordered, {
-    warmUpMs: limits.minMs,
-    maxWarmUpMs: limits.maxMs,
-  })
+  return session.report(benchmark, ordered, warmUpSettings)
+}
+
+function needsProxy({ settings }: NamedCase): boolean {
+  return limitedLinks(settings).length > 0
+}
+
+function checkOptions(session: Session, { cases, bareLoop }: LoadOptions): void {
+  if (bareLoop === true && !cases.some(({ settings }) => hasBareLoop(settings))) {
+    throw new ConfigError(
+      '--bare-loop requires a produce case with the raw client, and without --rate or network limits',
+    )
+  }
+  if (cases.some(needsProxy) && session.isExternal) {
+    throw new ConfigError('network limits cannot be combined with --bootstrap-server')
+  }
+  if (cases.some(needsProxy) && 'advertised.listeners' in session.properties) {
+    throw new ConfigError('network limits cannot be combined with --set advertised.listeners')
+  }
+  if (!session.isExternal) checkFreeSpace(cases)
 }
 
 function runOn({ target, ...options }: RunOptions): Promise<Run> {
@@ -128,8 +159,8 @@ async function warmUpTarget(
 }
 
 /** Cases that agree on this need only one warm-up. */
-function codePathOf({ partitions: _p, connections: _c, fanOut: _f, ...rest }: LoadCase): string {
-  return JSON.stringify(rest)
+function codePathOf(settings: LoadCase): string {
+  return JSON.stringify(settings, (name, value: unknown) => (SAME_CODE.test(name) ? null : value))
 }
 
 /** For a cluster that an earlier case has warmed up. */

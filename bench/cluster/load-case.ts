@@ -1,6 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Acks, ClientName } from '../load/job.ts'
-import type { Compression } from '../load/payload.ts'
+import type { LinkName, NetworkLimits } from '../network/shaping-proxy.ts'
+import type { Compression, Payload } from '../load/payload.ts'
 
 const KIB = 1024
 const MIB = 1024 * KIB
@@ -14,6 +15,7 @@ export interface LoadCase {
   readonly client: ClientName
   readonly recordSize: number
   readonly batchSize: number
+  readonly payload: Payload
   readonly compression: Compression
   readonly acks: Acks
   readonly replicationFactor: number
@@ -27,19 +29,36 @@ export interface LoadCase {
   readonly rate: number | null
   readonly durationMs: number
   readonly maxBytes: number
+  /** Null without a limit, as are the other three. Bandwidths are bits per second. */
+  readonly clientRttMs: number | null
+  readonly clientBandwidth: number | null
+  readonly brokerRttMs: number | null
+  readonly brokerBandwidth: number | null
 }
 
-/** The settings that accept a list, and how a case's name states their value. */
+/** The settings that accept a list. The last one that a case varies is the axis of its charts. */
 export const SWEEPS = {
-  recordSize: { label: 'record size', format: formatBytes },
-  batchSize: { label: 'batch size', format: formatBytes },
-  partitions: { label: 'partitions', format: String },
-  connections: { label: 'connections', format: String },
+  payload: 'payload',
+  acks: 'acks',
+  compression: 'compression',
+  brokerBandwidth: 'broker bandwidth',
+  brokerRttMs: 'broker RTT',
+  clientBandwidth: 'client bandwidth',
+  clientRttMs: 'client RTT',
+  recordSize: 'record size',
+  batchSize: 'batch size',
+  partitions: 'partitions',
+  connections: 'connections',
+  inFlight: 'in flight',
+  rate: 'rate',
 } as const
+type SweepValue = string | number | boolean | null | undefined
 export type Sweep = keyof typeof SWEEPS
 const SWEEP_NAMES = Object.keys(SWEEPS) as readonly Sweep[]
 
-export type CaseOptions = Partial<Omit<LoadCase, Sweep> & Record<Sweep, readonly number[]>>
+export type CaseOptions = Partial<
+  Omit<LoadCase, Sweep> & { [Name in Sweep]: readonly LoadCase[Name][] }
+>
 
 export interface SuiteEntry {
   readonly name: string
@@ -60,6 +79,7 @@ const THROUGHPUT_DEFAULTS: LoadCase = {
   client: 'raw',
   recordSize: KIB,
   batchSize: 64 * KIB,
+  payload: 'letters',
   compression: 'none',
   acks: 'all',
   replicationFactor: 1,
@@ -71,6 +91,10 @@ const THROUGHPUT_DEFAULTS: LoadCase = {
   rate: null,
   durationMs: 3000,
   maxBytes: 2 * GIB,
+  clientRttMs: null,
+  clientBandwidth: null,
+  brokerRttMs: null,
+  brokerBandwidth: null,
 }
 export const DEFAULTS: Readonly<Record<LoadBenchmark, LoadCase>> = {
   throughput: THROUGHPUT_DEFAULTS,
@@ -85,6 +109,7 @@ export const DEFAULTS: Readonly<Record<LoadBenchmark, LoadCase>> = {
 }
 /** A fetch run rereads its data, so it needs less. */
 const FETCH_MAX_BYTES = GIB
+const NO_BROKER_LINK: CaseOptions = { brokerRttMs: [null], brokerBandwidth: [null] }
 
 /** Returns a case for each combination of the listed values. Throws `ConfigError`. */
 export function expandCases(
@@ -92,7 +117,7 @@ export function expandCases(
   { name: group, options }: SuiteEntry,
   isExternal: boolean,
 ): readonly NamedCase[] {
-  const { recordSize: _r, batchSize: _b, partitions: _p, connections: _c, ...single } = options
+  const single = Object.fromEntries(Object.entries(options).filter(([name]) => !(name in SWEEPS)))
   const defaults = DEFAULTS[benchmark]
   const base: LoadCase = {
     ...defaults,
@@ -102,12 +127,17 @@ export function expandCases(
     ...single,
   }
   validate(base, options)
+  // Unless records are replicated during the run, nothing crosses the links between brokers.
+  const lists =
+    base.replicationFactor > 1 && base.workload === 'produce'
+      ? options
+      : { ...options, ...NO_BROKER_LINK }
   let cases = [base]
   for (const sweep of SWEEP_NAMES) {
-    const values = options[sweep] ?? [base[sweep]]
+    const values: readonly SweepValue[] = lists[sweep] ?? [base[sweep]]
     cases = cases.flatMap((each) => values.map((value) => ({ ...each, [sweep]: value })))
   }
-  const sweeps = SWEEP_NAMES.filter((sweep) => (options[sweep]?.length ?? 0) > 1)
+  const sweeps = SWEEP_NAMES.filter((sweep) => (lists[sweep]?.length ?? 0) > 1)
   return cases.map((settings) => {
     const name = [group, ...sweeps.map((sweep) => describeValue(sweep, settings[sweep]))]
       .filter((part) => part !== '')
@@ -116,8 +146,33 @@ export function expandCases(
   })
 }
 
-export function describeValue(sweep: Sweep, value: number): string {
-  return `${SWEEPS[sweep].label} ${SWEEPS[sweep].format(value)}`
+/** Takes any setting of a report. */
+export function describeValue(setting: string, value: SweepValue): string {
+  const words = setting.replace(/Ms$/, '').replaceAll(/[A-Z]/g, ' $&').toLowerCase()
+  return `${setting in SWEEPS ? SWEEPS[setting as Sweep] : words} ${formatValue(setting, value)}`
+}
+
+export function formatValue(setting: string, value: SweepValue): string {
+  if (value === null || value === undefined) return setting.endsWith('Ms') ? 'none' : 'unlimited'
+  if (typeof value !== 'number') return String(value)
+  if (/(Size|Bytes)$/.test(setting)) return formatBytes(value)
+  if (setting.endsWith('Bandwidth')) return `${value / 1e6} Mbit/s`
+  if (setting.endsWith('RttMs')) return `${value} ms`
+  return setting.endsWith('Ms') ? `${value / 1000} s` : String(value)
+}
+
+/** The links that a case limits. With any, its brokers are behind the proxy. */
+export function limitedLinks(settings: LoadCase): readonly LinkName[] {
+  return (['client', 'broker'] as const).filter(
+    (link) => settings[`${link}RttMs`] !== null || settings[`${link}Bandwidth`] !== null,
+  )
+}
+
+export function networkLimits(settings: LoadCase): NetworkLimits {
+  return {
+    client: { rttMs: settings.clientRttMs ?? 0, bitsPerSecond: settings.clientBandwidth },
+    broker: { rttMs: settings.brokerRttMs ?? 0, bitsPerSecond: settings.brokerBandwidth },
+  }
 }
 
 /** Uses the largest unit that divides the size. */

@@ -8,10 +8,12 @@ import {
   type Route,
 } from '../load/job.ts'
 import { batchValues, encodeBatch, type PayloadSpec } from '../load/payload.ts'
+import type { Network } from '../network/network.ts'
+import type { Traffic } from '../network/shaping-proxy.ts'
 import { latencyFigures } from '../report/metrics.ts'
 import type { Run } from '../report/report.ts'
 import { openTopic, PARTITIONS_PER_REQUEST, primeTopic, type BenchTopic } from './bench-topic.ts'
-import type { LoadCase } from './load-case.ts'
+import { networkLimits, type LoadCase } from './load-case.ts'
 import { touchPageCache } from './page-cache.ts'
 import { planRoutes } from './routes.ts'
 import type { Target } from './target.ts'
@@ -28,16 +30,22 @@ type Measured = Pick<Target, 'cpuMs' | 'residentMib' | 'untilQuiet'>
 export interface LoadRunOptions<Server = Target> {
   readonly target: Server
   readonly generator: Generator
+  /** The proxy in front of the brokers, if the case limits a link. */
+  readonly network: Network | null
   readonly settings: LoadCase
   /** Adds a consumer to a produce workload. */
   readonly measuresEndToEnd: boolean
-  /** A warm-up run does not wait for the brokers to be quiet. */
+  /** A warm-up run does not wait for the brokers to be quiet, and has no network limits. */
   readonly isWarmUp: boolean
   /** Whether the clusters are stopped after this run. */
   readonly isLast?: boolean
 }
 
-type Measurement = GeneratorResult & { readonly brokerCpuMs: number; readonly rssMib: number }
+type Measurement = GeneratorResult & {
+  readonly brokerCpuMs: number
+  readonly rssMib: number
+  readonly proxy?: { readonly traffic: Traffic; readonly cpuMs: number }
+}
 
 /** Runs one case on a fresh topic, verifies the log and deletes the topic. */
 export function runLoad(options: LoadRunOptions): Promise<Run> {
@@ -57,13 +65,21 @@ export function runLoad(options: LoadRunOptions): Promise<Run> {
     await primeTopic(target.admin, topic, encodeBatch(values.slice(0, 1), 'none'))
     const { bootstrapServers, security } = target
     const job = { ...produceJob(options, topic, batchSizes[0]!), bootstrapServers, security }
-    return await (settings.workload === 'fetch' ? fetch : produce)(options, topic, job, values)
+    const result = await (settings.workload === 'fetch' ? fetch : produce)(
+      options,
+      topic,
+      job,
+      values,
+    )
+    if (compression === 'none') return result
+    const compressionRatio = batchSizes[1]! / batchSizes[0]!
+    return { ...result, figures: { ...result.figures, compressionRatio } }
   }
   return target.withTopic(newTopic, run, { isLast: options.isLast })
 }
 
-export function payloadOf({ recordSize, batchSize, compression }: LoadCase): PayloadSpec {
-  return { recordBytes: recordSize, batchBytes: batchSize, compression }
+export function payloadOf({ recordSize, batchSize, compression, payload }: LoadCase): PayloadSpec {
+  return { recordBytes: recordSize, batchBytes: batchSize, compression, content: payload }
 }
 
 export function produceJob(
@@ -139,7 +155,7 @@ async function fetch(
 
 /** Connecting and disconnecting are not part of the measurement. */
 export async function measure(
-  { target, generator, settings, isWarmUp }: LoadRunOptions<Measured>,
+  { target, generator, network, settings, isWarmUp }: LoadRunOptions<Measured>,
   job: Job,
 ): Promise<Measurement> {
   await generator.prepare(job)
@@ -153,7 +169,14 @@ export async function measure(
   }
   const sampler = setInterval(sampleRss, RSS_INTERVAL_MS)
   const cpuBeforeMs = target.cpuMs()
-  const result = await generator.run().finally(() => clearInterval(sampler))
+  const run = async (): Promise<GeneratorResult & Pick<Measurement, 'proxy'>> => {
+    if (network === null || isWarmUp) return await generator.run()
+    const { result, ...proxy } = await network.withLimits(networkLimits(settings), () =>
+      generator.run(),
+    )
+    return { ...result, proxy }
+  }
+  const result = await run().finally(() => clearInterval(sampler))
   const brokerCpuMs = target.cpuMs() - cpuBeforeMs
   sampleRss()
   await generator.close()
@@ -166,7 +189,7 @@ function writtenBy(job: ProduceJob, result: GeneratorResult, values: readonly Bu
 }
 
 export function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' | 'routes'>): Run {
-  const { records, elapsedMs, brokerCpuMs } = measurement
+  const { records, elapsedMs, brokerCpuMs, proxy } = measurement
   const bytes = records * job.payload.recordBytes
   const figures = {
     mbPerSecond: bytes / elapsedMs / 1000,
@@ -177,6 +200,11 @@ export function toRun(measurement: Measurement, job: Pick<ProduceJob, 'payload' 
     brokerCpuSecondsPerGib: brokerCpuMs / 1000 / (bytes / GIB),
     brokerRssMib: measurement.rssMib,
     generatorCpuPercent: (measurement.cpuMs / elapsedMs) * 100,
+    ...(proxy !== undefined && {
+      clientMbitPerSecond: (proxy.traffic.client * 8) / elapsedMs / 1000,
+      brokerMbitPerSecond: (proxy.traffic.broker * 8) / elapsedMs / 1000,
+      proxyCpuPercent: (proxy.cpuMs / elapsedMs) * 100,
+    }),
   }
   return { figures, details: { elapsedMs, records, connections: job.routes.length } }
 }

@@ -5,6 +5,7 @@ import { MissingRequirementError } from '../../launch/apache-kafka/requirements.
 import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
 import type { Properties } from '../../launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
+import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, Run } from '../report/report.ts'
 import { Target } from './target.ts'
 import { redactSettings } from '../../src/base/redaction.ts'
@@ -80,6 +81,7 @@ export class Session {
   async withTargets<T>(
     brokers: number | null,
     action: (targets: readonly Target[]) => Promise<T>,
+    network: Network | null = null,
   ): Promise<T> {
     const { bootstrapServer, security } = this.options
     const targets: Target[] = []
@@ -90,7 +92,11 @@ export class Session {
       for (const distribution of this.distributions) {
         this.signal.throwIfAborted()
         this.progress(`Starting ${distribution.name} (brokers: ${brokers})`)
-        const options = { brokers: brokers ?? 1, properties: this.properties }
+        const options = {
+          brokers: brokers ?? 1,
+          properties: this.properties,
+          proxy: network?.listen.bind(network),
+        }
         targets.push(await Target.start(distribution, options, this))
       }
       return await action(targets)

@@ -2,12 +2,19 @@ import { createCipheriv } from 'node:crypto'
 import { BATCH_HEADER_BYTES, writeBatch, type CodecId } from '../../src/wire/record-batch.ts'
 
 /** In the order of their IDs. */
-const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
+export const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 /** The attributes, timestamp delta, null key and header count take one byte each. */
 const FIXED_RECORD_BYTES = 4
 const LETTERS = 26
 const LETTER_A = 65
+const JSON_WORDS = {
+  type: ['created', 'paid', 'packed', 'shipped', 'delivered', 'returned'],
+  country: ['US', 'DE', 'BR', 'IN', 'JP', 'GB', 'FR', 'NG'],
+}
+const EVENT_SEED_BYTES = 16
 
+export const PAYLOADS = ['letters', 'json', 'random'] as const
+export type Payload = (typeof PAYLOADS)[number]
 export type Compression = (typeof CODECS)[number]
 
 export interface PayloadSpec {
@@ -15,6 +22,8 @@ export interface PayloadSpec {
   /** As with `batch.size`, this limits the uncompressed batch, which holds at least one record. */
   readonly batchBytes: number
   readonly compression: Compression
+  /** Default: letters. */
+  readonly content?: Payload
 }
 
 export function codecOf(compression: Compression): CodecId {
@@ -22,19 +31,40 @@ export function codecOf(compression: Compression): CodecId {
 }
 
 /**
- * Returns the record values of one batch, which are the same in every process. They are random
- * capital letters, as in Kafka's ProducerPerformance, so they compress to about 60% at best.
+ * Returns the record values of one batch, which are the same in every process. Random capital
+ * letters, as in Kafka's ProducerPerformance, have no repetitions for snappy or lz4 to remove.
  */
 export function batchValues(spec: PayloadSpec): readonly Buffer[] {
-  const count = recordsPerBatch(spec)
+  const { recordBytes, content = 'letters' } = spec
   const zeros = Buffer.alloc(16)
-  const letters = createCipheriv('aes-128-ctr', zeros, zeros).update(
-    Buffer.alloc(count * spec.recordBytes),
+  const cipher = createCipheriv('aes-128-ctr', zeros, zeros)
+  const random = (count: number): Buffer => cipher.update(Buffer.alloc(count))
+  const count = recordsPerBatch(spec)
+  const bytes = content === 'json' ? Buffer.alloc(count * recordBytes) : random(count * recordBytes)
+  if (content === 'letters') {
+    for (let at = 0; at < bytes.length; at += 1) bytes[at] = LETTER_A + (bytes[at]! % LETTERS)
+  }
+  const values = Array.from({ length: count }, (_, index) =>
+    bytes.subarray(index * recordBytes, (index + 1) * recordBytes),
   )
-  for (let at = 0; at < letters.length; at += 1) letters[at] = LETTER_A + (letters[at]! % LETTERS)
-  return Array.from({ length: count }, (_, index) =>
-    letters.subarray(index * spec.recordBytes, (index + 1) * spec.recordBytes),
-  )
+  for (const value of content === 'json' ? values : []) {
+    for (let at = 0; at < value.length;) at += value.write(jsonEvent(random(EVENT_SEED_BYTES)), at)
+  }
+  return values
+}
+
+function jsonEvent(seed: Buffer): string {
+  const { type, country } = JSON_WORDS
+  const event = {
+    orderId: seed.toString('hex', 0, 6),
+    type: type[seed[6]! % type.length],
+    timestamp: 1_700_000_000_000 + seed.readUInt16BE(7),
+    customer: { id: seed.readUInt16BE(9), country: country[seed[11]! % country.length] },
+    items: [{ sku: `SKU-${seed[12]}`, quantity: 1 + (seed[13]! % 4) }],
+    total: seed.readUInt16BE(14) / 100,
+    currency: 'USD',
+  }
+  return `${JSON.stringify(event)}\n`
 }
 
 export function encodeBatch(values: readonly Buffer[], compression: Compression): Buffer {

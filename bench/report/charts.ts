@@ -1,10 +1,12 @@
-import { describeValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
+import { describeValue, formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
 import { KEY_METRICS, METRICS, metricTitle, type MetricName } from './metrics.ts'
-import type { CaseResult, Report } from './report.ts'
-import { barChart, curveChart, type ChartData } from './svg-charts.ts'
+import { sweepGroups, type CaseResult, type Report } from './report.ts'
+import { scatterChart } from './scatter-chart.ts'
+import { barChart, curveChart, SERIES_COLOURS, type ChartData } from './svg-charts.ts'
 
 const PERCENTILES = { p50: 'P50', p90: 'P90', p99: 'P99', 'p99.9': 'P999', max: 'Max' } as const
 const DISTRIBUTIONS = { latency: 'latency', endToEnd: 'end-to-end latency' } as const
+const TRADE_OFFS = ['latencyP99Ms', 'latencyP50Ms', 'endToEndP99Ms'] as const
 
 export interface Chart {
   readonly title: string
@@ -16,10 +18,51 @@ export function reportCharts({ cases, benchmark }: Report): readonly Chart[] {
   const single = cases.filter(({ sweeps = [] }) => sweeps.length === 0)
   const hasDistributions = benchmark === 'latency' || cases.length === 1
   return [
+    ...[...sweepGroups(cases)].flatMap(([name, group]) => tradeOffs(name, group)),
     ...(hasDistributions ? single.flatMap(distributions) : []),
     ...bars(single),
     ...curves(cases.filter((each) => !single.includes(each))),
   ]
+}
+
+/** Latency against throughput, with a point per value of the last listed setting. */
+function tradeOffs(group: string, cases: readonly CaseResult[]): readonly Chart[] {
+  const { sweeps = [], sides, settings } = cases[0]!
+  const axis = sweeps.at(-1) as Sweep
+  const lines = Map.groupBy(cases, (each) =>
+    sweeps
+      .slice(0, -1)
+      .map((sweep) => describeValue(sweep, each.settings[sweep]))
+      .join(', '),
+  )
+  return TRADE_OFFS.flatMap((metric) => {
+    const all = [...lines]
+      .flatMap(([line, own]) =>
+        sides.map((side, index) => ({
+          name: [sides.length > 1 || line === '' ? side.name : '', line].filter(Boolean).join(', '),
+          points: own.flatMap((each) => {
+            const { mbPerSecond: x, [metric]: y } = each.sides[index]!.summary
+            return x && y ? [{ label: formatValue(axis, each.settings[axis]), x, y }] : []
+          }),
+        })),
+      )
+      .filter(({ points }) => points.length > 0)
+    const pages = Math.ceil(all.length / SERIES_COLOURS)
+    return Array.from({ length: pages }, (_, page) => {
+      const title =
+        `${METRICS[metric].label} against throughput, by ${SWEEPS[axis]}` +
+        (group === '' ? '' : `: ${group}`) +
+        (pages > 1 ? ` (${page + 1} of ${pages})` : '')
+      const svg = scatterChart({
+        title,
+        xTitle: metricTitle('mbPerSecond'),
+        yTitle: metricTitle(metric),
+        isOrdered: typeof settings[axis] !== 'string',
+        series: all.slice(page * SERIES_COLOURS, (page + 1) * SERIES_COLOURS),
+      })
+      return { title, svg }
+    })
+  })
 }
 
 function bars(cases: readonly CaseResult[]): readonly Chart[] {
@@ -46,13 +89,13 @@ function curves(cases: readonly CaseResult[]): readonly Chart[] {
   const groups = Map.groupBy(cases, (each) => {
     const fixed = sweepsOf(each)
       .slice(0, -1)
-      .map((sweep) => describeValue(sweep, Number(each.settings[sweep])))
+      .map((sweep) => describeValue(sweep, each.settings[sweep]))
     return [each.group ?? '', ...fixed].filter((part) => part !== '').join(', ')
   })
   return [...groups].flatMap(([name, group]) => {
     const sweep = sweepsOf(group[0]!).at(-1)!
-    const { label, format } = SWEEPS[sweep]
-    const labels = group.map(({ settings }) => format(Number(settings[sweep])))
+    const label = SWEEPS[sweep]
+    const labels = group.map(({ settings }) => formatValue(sweep, settings[sweep]))
     return keyMetrics(group).map((metric) => {
       const title = `${metricTitle(metric)} by ${label}${name === '' ? '' : `: ${name}`}`
       return { title, svg: curveChart({ title, labels, series: seriesOf(group, metric) }, label) }

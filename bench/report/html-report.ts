@@ -24,9 +24,7 @@ th:first-child, td:first-child { padding-left: 0; text-align: left }`
 /** One page without scripts or external resources. */
 export function htmlReport(report: Report): string {
   const title = `Kafkette ${report.benchmark} benchmark`
-  const all = sections(report).map(sectionMarkup)
-  // The summary, or the only case, comes before the charts.
-  const overview = all.pop()!
+  const { details, overview } = sections(report)
   const charts = reportCharts(report).map(({ svg }) => svg)
   return [
     '<!doctype html>',
@@ -37,10 +35,10 @@ export function htmlReport(report: Report): string {
     element('style', {}, STYLE),
     textElement('h1', title),
     ...[report.startedAt, ...headingLines(report)].map((line) => textElement('p', line)),
-    overview,
+    ...overview.map(sectionMarkup),
     textElement('h2', 'Charts'),
     element('div', { class: 'charts' }, charts.join('\n')),
-    ...all,
+    ...details.map(sectionMarkup),
     '</html>\n',
   ].join('\n')
 }

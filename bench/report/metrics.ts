@@ -33,6 +33,10 @@ export const METRICS = {
   brokerCpuPercent: { label: 'broker CPU', unit: '% of a core', better: null },
   brokerCpuSecondsPerGib: lower('broker CPU per GiB', 's'),
   brokerRssMib: lower('broker RSS', 'MiB'),
+  compressionRatio: { label: 'compression', unit: 'times smaller', better: null },
+  clientMbitPerSecond: { label: 'client traffic', unit: 'Mbit/s', better: null },
+  brokerMbitPerSecond: { label: 'replication traffic', unit: 'Mbit/s', better: null },
+  proxyCpuPercent: { label: 'proxy CPU', unit: '% of a core', better: null },
   generatorCpuPercent: { label: 'generator CPU', unit: '% of a core', better: null },
 } as const satisfies Record<string, Metric>
 

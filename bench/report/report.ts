@@ -30,6 +30,8 @@ export interface CaseResult {
   readonly group?: string
   readonly sweeps?: readonly string[]
   readonly settings: Readonly<Record<string, string | number | boolean | null>>
+  /** The links that the case limits. */
+  readonly links?: readonly LinkCheck[]
   readonly sides: readonly (Side & { readonly summary: Summary })[]
   /** Per pair of runs, oriented so that above 1 favours the first side. Null with one side. */
   readonly ratios: Summary | null
@@ -38,6 +40,15 @@ export interface CaseResult {
     readonly summary: Summary
     readonly shares: readonly (Spread | null)[]
   }
+}
+
+/** A link's configured limits, and those that a probe measured before the runs. */
+export interface LinkCheck {
+  readonly link: 'client' | 'broker'
+  readonly rttMs: number
+  readonly bitsPerSecond: number | null
+  readonly measuredRttMs: number
+  readonly measuredBitsPerSecond: number | null
 }
 
 export interface Side {
@@ -94,6 +105,14 @@ export function caseResult(
   }
 }
 
+/** The cases that come from a list of values, by suite entry. */
+export function sweepGroups(
+  cases: readonly CaseResult[],
+): ReadonlyMap<string, readonly CaseResult[]> {
+  const swept = cases.filter(({ sweeps = [] }) => sweeps.length > 0)
+  return Map.groupBy(swept, ({ group = '' }) => group)
+}
+
 function withSummary(side: Side): CaseResult['sides'][number] {
   return { ...side, summary: summarize(side.runs.map(({ figures }) => figures)) }
 }
@@ -120,7 +139,7 @@ function summarize(runs: readonly Figures[]): Summary {
   return Object.fromEntries(names.map((name) => [name, spreadOf(runs.map((run) => run[name]!))]))
 }
 
-function spreadOf(values: readonly number[]): Spread | null {
+export function spreadOf(values: readonly number[]): Spread | null {
   const sorted = values.filter((value) => Number.isFinite(value)).sort((a, b) => a - b)
   if (sorted.length === 0) return null
   const middle = (sorted.length - 1) / 2

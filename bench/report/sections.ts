@@ -1,13 +1,31 @@
 // The text of a report, which the terminal and the HTML page share.
-import { formatBytes } from '../cluster/load-case.ts'
+import { describeValue, formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
 import { formatNumber, KEY_METRICS, METRIC_NAMES, METRICS, metricTitle } from './metrics.ts'
-import type { CaseResult, Report, Side, Spread } from './report.ts'
+import {
+  sweepGroups,
+  type CaseResult,
+  type LinkCheck,
+  type Report,
+  type Side,
+  type Spread,
+} from './report.ts'
 
 /** A generator that uses this much of its one core limits the throughput. */
 const GENERATOR_BOUND_PERCENT = 85
 const RATE_SHORTFALL = 0.95
 const SHARE = 'share of the bare loop'
-const BYTE_SETTINGS = new Set(['recordSize', 'batchSize', 'maxBytes'])
+/** A probe may differ from its link's limits by this fraction, and an RTT by `rttMs` more. */
+const LINK_TOLERANCE = { fraction: 0.1, rttMs: 0.3 }
+const MIN_COMPRESSION_RATIO = 1.05
+/** Followers that received less than this share of the records have fallen behind. */
+const REPLICATED_SHARE = 0.8
+const SWEEP_METRICS = [
+  'recordsPerSecond',
+  'mbPerSecond',
+  'latencyP50Ms',
+  'latencyP99Ms',
+  'endToEndP99Ms',
+] as const
 
 export interface Section {
   readonly title: string
@@ -32,9 +50,12 @@ export function headingLines({ environment, settings, cases }: Report): readonly
   ]
 }
 
-/** One section per case, and a summary if there are several. */
-export function sections({ cases }: Report): readonly Section[] {
-  return [...cases.map(caseSection), ...(cases.length > 1 ? [summarySection(cases)] : [])]
+/** `details` has a section per case. `overview` has the tables that compare several cases. */
+export function sections({ cases }: Report): Record<'details' | 'overview', readonly Section[]> {
+  const details = cases.map(caseSection)
+  if (cases.length === 1) return { details: [], overview: details }
+  const sweeps = [...sweepGroups(cases)].map(([group, own]) => sweepSection(group, own))
+  return { details, overview: [summarySection(cases), ...sweeps] }
 }
 
 function caseSection(result: CaseResult): Section {
@@ -52,12 +73,18 @@ function caseSection(result: CaseResult): Section {
   }
   return {
     title: name,
-    description: Object.entries(settings).flatMap(describeSetting).join(', '),
+    description: Object.entries(settings)
+      .flatMap(([setting, value]) => (value === null ? [] : describeValue(setting, value)))
+      .join(', '),
     head: ['', ...sides.map((side) => side.name), ...(ratios === null ? [] : ['ratio'])],
     rows,
-    notes: sides.flatMap((side) =>
-      [...describeChecks(side), ...warnings(result, side)].map((note) => `${side.name}: ${note}`),
-    ),
+    notes: [
+      ...(result.links ?? []).map(describeLink),
+      ...describeCompression(result),
+      ...sides.flatMap((side) =>
+        [...describeChecks(side), ...warnings(result, side)].map((note) => `${side.name}: ${note}`),
+      ),
+    ],
   }
 }
 
@@ -92,11 +119,55 @@ function summarySection(cases: readonly CaseResult[]): Section {
   }
 }
 
-function describeSetting([name, value]: [string, CaseResult['settings'][string]]): string[] {
-  if (value === null) return []
-  const words = name.replace(/Ms$/, '').replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
-  if (BYTE_SETTINGS.has(name)) return [`${words} ${formatBytes(Number(value))}`]
-  return [`${words} ${name.endsWith('Ms') ? `${Number(value) / 1000} s` : value}`]
+/** A row for each case and side of a sweep. */
+function sweepSection(group: string, cases: readonly CaseResult[]): Section {
+  const { sweeps = [], sides } = cases[0]!
+  const metrics = SWEEP_METRICS.filter((name) => cases.some((each) => each.sides[0]!.summary[name]))
+  const rows = sides.flatMap(({ name }, index) =>
+    cases.map(({ settings, sides: { [index]: side } }) => [
+      ...(sides.length > 1 ? [name] : []),
+      ...sweeps.map((sweep) => {
+        const isMissed = sweep === sweeps.at(-1) && missesRate(settings, side!)
+        return `${isMissed ? '* ' : ''}${formatValue(sweep, settings[sweep])}`
+      }),
+      ...metrics.map((metric) => formatSpread(side!.summary[metric])),
+    ]),
+  )
+  const hasMiss = cases.some((each) => each.sides.some((side) => missesRate(each.settings, side)))
+  return {
+    title: `Latency against throughput${group === '' ? '' : `: ${group}`}`,
+    description: '',
+    head: [
+      ...(sides.length > 1 ? [''] : []),
+      ...sweeps.map((sweep) => SWEEPS[sweep as Sweep]),
+      ...metrics.map((name) => `${METRICS[name].label}\n(${METRICS[name].unit})`),
+    ],
+    rows,
+    notes: hasMiss
+      ? ['* The requested rate was not reached, so latency grows with --duration.']
+      : [],
+  }
+}
+
+function describeLink(check: LinkCheck): string {
+  const { link, rttMs, bitsPerSecond, measuredRttMs, measuredBitsPerSecond } = check
+  const { fraction } = LINK_TOLERANCE
+  const isAccurate =
+    Math.abs(measuredRttMs - rttMs) <= fraction * rttMs + LINK_TOLERANCE.rttMs &&
+    (bitsPerSecond === null || Math.abs(measuredBitsPerSecond! / bitsPerSecond - 1) <= fraction)
+  const describe = (ms: number, bits: number | null): string =>
+    `RTT ${formatNumber(ms)} ms${bits === null ? '' : `, ${formatNumber(bits / 1e6)} Mbit/s`}`
+  return (
+    `${link} link: configured ${describe(rttMs, bitsPerSecond)}; ` +
+    `measured ${describe(measuredRttMs, measuredBitsPerSecond)}` +
+    (isAccurate ? '' : '; warning: this machine did not reproduce the configured link')
+  )
+}
+
+function describeCompression({ settings, sides }: CaseResult): readonly string[] {
+  if ((sides[0]!.summary.compressionRatio?.median ?? Infinity) >= MIN_COMPRESSION_RATIO) return []
+  const advice = settings['payload'] === 'json' ? 'a larger --batch-size' : '--payload json'
+  return [`${settings['compression']} does not shrink these batches; try ${advice}`]
 }
 
 function describeChecks({ warmUp, runs }: Side): readonly string[] {
@@ -117,16 +188,32 @@ function describeChecks({ warmUp, runs }: Side): readonly string[] {
 }
 
 function warnings({ settings }: CaseResult, side: CaseResult['sides'][number]): readonly string[] {
-  const { generatorCpuPercent, recordsPerSecond } = side.summary
+  const { generatorCpuPercent, proxyCpuPercent, clientMbitPerSecond, brokerMbitPerSecond } =
+    side.summary
+  const followers =
+    settings['workload'] === 'produce' ? Number(settings['replicationFactor']) - 1 : 0
+  // In the latency benchmark, each record crosses the client link twice.
+  const produced = (clientMbitPerSecond?.median ?? 0) / (side.summary.endToEndP50Ms ? 2 : 1)
   const opened = side.runs[0]?.details?.['connections'] ?? 0
   const requested = Number(settings['connections']) * Number(settings['fanOut'])
   return [
     (generatorCpuPercent?.median ?? 0) >= GENERATOR_BOUND_PERCENT &&
       'the load generator used most of a core, so it may be the bottleneck',
-    (recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * Number(settings['rate']) &&
-      'the requested rate was not reached',
+    (proxyCpuPercent?.median ?? 0) >= GENERATOR_BOUND_PERCENT &&
+      'the network proxy used most of a core, so it may be the bottleneck',
+    settings['acks'] !== 'all' &&
+      (brokerMbitPerSecond?.median ?? Infinity) < REPLICATED_SHARE * followers * produced &&
+      'the followers fell behind, so they would leave the ISR at this throughput',
+    missesRate(settings, side) && 'the requested rate was not reached',
     opened > requested && `${opened} connections were used, because each leader needs one`,
   ].filter((warning) => warning !== false)
+}
+
+function missesRate(
+  settings: CaseResult['settings'],
+  { summary }: CaseResult['sides'][number],
+): boolean {
+  return (summary.recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * Number(settings['rate'])
 }
 
 function formatSpread(spread: Spread | null | undefined): string {

@@ -4,18 +4,23 @@ import { element, escapeMarkup } from '../../src/base/markup.ts'
 import { formatNumber } from './metrics.ts'
 import type { Spread } from './report.ts'
 
-const WIDTH = 720
-const MARGIN = 16
-const PLOT_TOP = 64
-const AXIS_HEIGHT = 44
+export const WIDTH = 720
+export const MARGIN = 16
+export const PLOT_TOP = 64
+export const AXIS_HEIGHT = 44
 const CURVE_HEIGHT = 220
 const BAR = { height: 14, gap: 2, rowGap: 12, labelWidth: 64 }
 /** An estimate for 12 px text, which cannot be measured without a browser. */
-const CHARACTER_WIDTH = 6.4
+export const CHARACTER_WIDTH = 6.4
 const MAX_LABEL_CHARS = 60
 const TICKS = 5
 /** A curve whose values span more than this factor gets a logarithmic axis. */
 const LOG_SPAN = 50
+
+const LEGEND_ROW_HEIGHT = 18
+const LIGHT = ['#1f6feb', '#d9730d', '#1a7f37', '#bf3989', '#8250df', '#57606a']
+const DARK = ['#58a6ff', '#f0a04b', '#56d364', '#ff80c8', '#bc8cff', '#b1bac4']
+export const SERIES_COLOURS = LIGHT.length
 
 const palette = (paper: string, ink: string, grid: string, series: readonly string[]): string =>
   `.chart .paper{fill:${paper}}.chart text{fill:${ink}}.chart .grid{stroke:${grid}}` +
@@ -24,8 +29,14 @@ const palette = (paper: string, ink: string, grid: string, series: readonly stri
 const STYLE =
   '.chart text{font-family:system-ui,sans-serif;font-size:12px}' +
   '.chart .title{font-size:15px;font-weight:600}.chart polyline.curve{fill:none;stroke-width:2}' +
-  palette('#fff', '#1f2328', '#d8dee4', ['#1f6feb', '#d9730d']) +
-  `@media(prefers-color-scheme:dark){${palette('#0d1117', '#e6edf3', '#30363d', ['#58a6ff', '#f0a04b'])}}`
+  palette('#fff', '#1f2328', '#d8dee4', LIGHT) +
+  `@media(prefers-color-scheme:dark){${palette('#0d1117', '#e6edf3', '#30363d', DARK)}}`
+
+interface Axis {
+  readonly scale: (value: number) => number
+  readonly ticks: readonly number[]
+  readonly isLog: boolean
+}
 
 export interface ChartData {
   readonly title: string
@@ -78,16 +89,8 @@ export function barChart(data: ChartData, reference?: number): string {
 /** The points are evenly spaced, whatever their labels. */
 export function curveChart(data: ChartData, axisLabel: string): string {
   const [left, bottom] = [MARGIN + BAR.labelWidth, PLOT_TOP + CURVE_HEIGHT]
-  const lowest = Math.min(...spreadsOf(data).map(({ min }) => min))
-  const highest = Math.max(...spreadsOf(data).map(({ max }) => max))
-  const isLog = lowest > 0 && highest / lowest > LOG_SPAN
-  const y = isLog
-    ? scaleLog([lowest, highest], [bottom, PLOT_TOP]).nice()
-    : scaleLinear([0, highest || 1], [bottom, PLOT_TOP]).nice(TICKS)
+  const { scale: y, ticks, isLog } = axisOf(spreadsOf(data), [bottom, PLOT_TOP])
   const x = scalePoint([...data.labels.keys()], [left, WIDTH - MARGIN]).padding(0.4)
-  const ticks = isLog
-    ? y.ticks().filter((tick) => tick.toExponential(0).startsWith('1e'))
-    : y.ticks(TICKS)
   const axes = [
     ...ticks.flatMap((tick) => [
       line('grid', left, y(tick), WIDTH - MARGIN, y(tick)),
@@ -115,14 +118,46 @@ export function curveChart(data: ChartData, axisLabel: string): string {
   return frame({ ...data, title }, bottom + AXIS_HEIGHT + 4, [...axes, ...curves])
 }
 
-function frame({ title, series }: ChartData, height: number, body: readonly string[]): string {
-  let x = MARGIN
+/** A scale that covers the values, with its ticks. */
+export function axisOf(values: readonly Spread[], range: readonly [number, number]): Axis {
+  const lowest = Math.min(...values.map(({ min }) => min))
+  const highest = Math.max(...values.map(({ max }) => max))
+  if (lowest > 0 && highest / lowest > LOG_SPAN) {
+    const scale = scaleLog([lowest, highest], range).nice()
+    const ticks = scale.ticks().filter((tick) => tick.toExponential(0).startsWith('1e'))
+    return { scale, ticks, isLog: true }
+  }
+  const scale = scaleLinear([0, highest || 1], range).nice(TICKS)
+  return { scale, ticks: scale.ticks(TICKS), isLog: false }
+}
+
+/** A legend that needs several rows moves the body down. */
+export function frame(
+  {
+    title,
+    series,
+  }: { readonly title: string; readonly series: readonly { readonly name: string }[] },
+  bodyHeight: number,
+  body: readonly string[],
+): string {
+  let [x, shift] = [MARGIN, 0]
   const legend = series.flatMap(({ name }, index) => {
+    if (x > MARGIN && x + 16 + name.length * CHARACTER_WIDTH > WIDTH) {
+      x = MARGIN
+      shift += LEGEND_ROW_HEIGHT
+    }
     const from = x
     x += 40 + name.length * CHARACTER_WIDTH
-    const swatch = element('rect', { class: `s${index}`, x: from, y: 38, width: 10, height: 10 })
-    return [swatch, text(name, from + 16, 47)]
+    const swatch = element('rect', {
+      class: `s${index}`,
+      x: from,
+      y: 38 + shift,
+      width: 10,
+      height: 10,
+    })
+    return [swatch, text(name, from + 16, 47 + shift)]
   })
+  const height = bodyHeight + shift
   const size = { viewBox: `0 0 ${WIDTH} ${height}`, width: WIDTH, height }
   return element(
     'svg',
@@ -137,7 +172,7 @@ function frame({ title, series }: ChartData, height: number, body: readonly stri
     element('rect', { class: 'paper', width: WIDTH, height }),
     element('text', { class: 'title', x: MARGIN, y: 24 }, escapeMarkup(title)),
     ...legend,
-    ...body,
+    ...(shift === 0 ? body : [element('g', { transform: `translate(0 ${shift})` }, ...body)]),
   )
 }
 
@@ -145,10 +180,10 @@ function spreadsOf({ series }: ChartData): readonly Spread[] {
   return series.flatMap(({ values }) => values.flatMap((value) => value ?? []))
 }
 
-function line(className: string, x1: number, y1: number, x2: number, y2: number): string {
+export function line(className: string, x1: number, y1: number, x2: number, y2: number): string {
   return element('line', { class: className, x1, y1, x2, y2 })
 }
 
-function text(content: string, x: number, y: number, anchor = 'start'): string {
+export function text(content: string, x: number, y: number, anchor = 'start'): string {
   return element('text', { x, y, 'text-anchor': anchor }, escapeMarkup(content))
 }

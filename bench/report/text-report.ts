@@ -3,7 +3,8 @@ import type { Report } from './report.ts'
 import { headingLines, sections } from './sections.ts'
 
 export function textReport(report: Report): string {
-  const parts = sections(report).map(({ title, description, head, rows, notes }) => {
+  const { details, overview } = sections(report)
+  const parts = [...details, ...overview].map(({ title, description, head, rows, notes }) => {
     const table = new Table({
       head: [...head],
       colAligns: head.map((_, column) => (column === 0 ? 'left' : 'right')),

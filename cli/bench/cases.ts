@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { Command } from 'commander'
 import {
   expandCases,
+  limitedLinks,
   type CaseOptions,
   type LoadBenchmark,
   type NamedCase,
@@ -22,7 +23,7 @@ export interface CaseFlags {
 export function casesOf(benchmark: LoadBenchmark, flags: CaseFlags): readonly NamedCase[] {
   const shared = toCaseOptions(benchmark, flags)
   const isExternal = flags.bootstrapServer !== undefined
-  return entriesOf(benchmark, flags).flatMap(({ name, options }) => {
+  const cases = entriesOf(benchmark, flags).flatMap(({ name, options }) => {
     const repeated = Object.keys(options).find((key) => key in shared)
     if (repeated !== undefined) {
       const flag = repeated.replace(/Ms$/, '').replaceAll(/[A-Z]/g, '-$&').toLowerCase()
@@ -31,8 +32,20 @@ export function casesOf(benchmark: LoadBenchmark, flags: CaseFlags): readonly Na
     if (isExternal && options.brokers !== undefined) {
       throw new ConfigError(`the case "${name}" cannot set --brokers with --bootstrap-server`)
     }
-    return expandCases(benchmark, { name, options: { ...shared, ...options } }, isExternal)
+    const own = expandCases(benchmark, { name, options: { ...shared, ...options } }, isExternal)
+    checkBrokerLink(options, own, `the case "${name}": `)
+    return own
   })
+  checkBrokerLink(shared, cases, '')
+  return cases
+}
+
+function checkBrokerLink(options: CaseOptions, cases: readonly NamedCase[], prefix: string): void {
+  if (options.brokerRttMs === undefined && options.brokerBandwidth === undefined) return
+  if (cases.some(({ settings }) => limitedLinks(settings).includes('broker'))) return
+  throw new ConfigError(
+    `${prefix}--broker-rtt and --broker-bandwidth require a produce case with a --replication-factor above 1`,
+  )
 }
 
 function entriesOf(benchmark: LoadBenchmark, { suite, only }: CaseFlags): readonly SuiteEntry[] {
@@ -96,6 +109,6 @@ function toCaseOptions(benchmark: LoadBenchmark, flags: object): CaseOptions {
   return Object.fromEntries(
     Object.entries(flags)
       .filter(([name]) => names.has(name))
-      .map(([name, value]) => [name === 'duration' ? 'durationMs' : name, value]),
+      .map(([name, value]) => [/^duration$|Rtt$/.test(name) ? `${name}Ms` : name, value]),
   )
 }

@@ -1,5 +1,6 @@
-import { Option } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/load-case.ts'
+import { CODECS, PAYLOADS } from '../../bench/load/payload.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
 import { addSetting, duration, integer, list, size } from '../option-values.ts'
@@ -7,6 +8,9 @@ import { addSetting, duration, integer, list, size } from '../option-values.ts'
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB
 const MAX_BROKERS = 20
+const MAX_RTT_MS = 2000
+const BANDWIDTH = { min: 1e6, max: 1e11 }
+const RATE = integer(1, 100_000_000)
 const EXTERNAL = 'bootstrapServer'
 
 function option<T>(flags: string, description: string, parse: (text: string) => T): Option {
@@ -69,8 +73,14 @@ export function caseOptions(benchmark: LoadBenchmark): readonly Option[] {
       `client connections (default: ${defaults.connections})`,
       list(integer(1, 10_000)),
     ),
-    option('--in-flight <count>', 'Produce requests per connection (default: 5)', integer(1, 1000)),
+    option(
+      '--in-flight <counts>',
+      'Produce requests per connection (default: 5)',
+      list(integer(1, 1000)),
+    ),
     ...producerOptions(isThroughput ? ['0', '1', 'all'] : ['1', 'all'], defaults.rate),
+    ...networkOptions('client', 'between the clients and the brokers'),
+    ...networkOptions('broker', 'between a leader and its followers'),
     option('--replication-factor <count>', 'replicas (default: 1)', integer(1, MAX_BROKERS)),
     brokersOption(1, 'the replication factor'),
     option(
@@ -123,7 +133,13 @@ export function failoverOptions(): readonly Option[] {
       EXTERNAL,
     ),
     option('--record-size <size>', "bytes in a record's value (default: 100)", size(4, MIB / 2)),
-    ...producerOptions(['1', 'all'], 1000),
+    choiceOption('--acks <acks>', 'required acknowledgements; default: all', [
+      '1',
+      'all',
+    ]).argParser((text) => parseAcks(text, ['1', 'all'])),
+    choiceOption('--compression <codec>', 'default: none', CODECS),
+    clientOption(),
+    option('--rate <count>', 'records per second, on a fixed schedule (default: 1000)', RATE),
     option('--replication-factor <count>', 'replicas (default: 3)', integer(2, MAX_BROKERS)),
     brokersOption(3, '3, or the replication factor'),
     option('--timeout <time>', 'limit for the election of a new leader (default: 2m)', duration(1)),
@@ -136,23 +152,66 @@ export function startupOptions(): readonly Option[] {
 
 function producerOptions(acks: readonly string[], rate: number | null): readonly Option[] {
   return [
-    choiceOption('--acks <acks>', 'required acknowledgements; default: all', acks).argParser(
-      (text) => parseChoice(text.replace(/^-1$/, 'all'), acks),
-    ),
-    choiceOption('--compression <codec>', 'default: none', [
-      'none',
-      'gzip',
-      'snappy',
-      'lz4',
-      'zstd',
-    ]),
-    choiceOption('--client <name>', 'load generator; default: raw', ['raw', 'kafkajs']),
     option(
-      '--rate <count>',
-      `records per second, on a fixed schedule (default: ${rate ?? 'unlimited'})`,
-      integer(1, 100_000_000),
+      '--acks <values>',
+      `required acknowledgements: ${acks.join(', ')} (default: all)`,
+      list((text) => parseAcks(text, acks)),
+    ),
+    option(
+      '--compression <codecs>',
+      `${CODECS.join(', ')} (default: none)`,
+      list((text) => parseChoice(text, CODECS)),
+    ),
+    option(
+      '--payload <kinds>',
+      `contents of the values: ${PAYLOADS.join(', ')} (default: letters)`,
+      list((text) => parseChoice(text, PAYLOADS)),
+    ),
+    clientOption(),
+    option(
+      '--rate <counts>',
+      `records per second on a fixed schedule, or "unlimited" (default: ${rate ?? 'unlimited'})`,
+      list((text) => (text === 'unlimited' ? null : RATE(text))),
     ),
   ]
+}
+
+function parseAcks(text: string, choices: readonly string[]): string {
+  return parseChoice(text.replace(/^-1$/, 'all'), choices)
+}
+
+function clientOption(): Option {
+  return choiceOption('--client <name>', 'load generator; default: raw', ['raw', 'kafkajs'])
+}
+
+function networkOptions(link: string, where: string): readonly Option[] {
+  return [
+    option(`--${link}-rtt <times>`, `round-trip time ${where}, such as 20ms`, list(parseRtt)),
+    option(
+      `--${link}-bandwidth <rates>`,
+      `limit in each direction ${where}, such as 100Mbit`,
+      list(parseBandwidth),
+    ),
+  ]
+}
+
+function parseRtt(text: string): number {
+  const [, count, unit] = /^(\d+(?:\.\d+)?)(ms|s)$/.exec(text === '0' ? '0ms' : text) ?? []
+  const valueMs = Number(count) * (unit === 's' ? 1000 : 1)
+  if (valueMs <= MAX_RTT_MS) return valueMs
+  throw new InvalidArgumentError('Expected a time from 0 to 2s with a unit, such as 0.5ms or 20ms.')
+}
+
+/** Returns bits per second. A unit without a time, such as `MB`, could mean bits or bytes. */
+function parseBandwidth(text: string): number {
+  const [, count, prefix = '', unit] =
+    /^(\d+(?:\.\d+)?) ?([kmgKMG])([Bb]it(?:\/s)?|bps|b\/s|B\/s)$/.exec(text) ?? []
+  const scale = 1000 ** ('kmg'.indexOf(prefix.toLowerCase()) + 1) * (unit === 'B/s' ? 8 : 1)
+  const value = Math.round(Number(count) * scale)
+  if (value >= BANDWIDTH.min && value <= BANDWIDTH.max) return value
+  throw new InvalidArgumentError(
+    'Expected a bandwidth from 1Mbit to 100Gbit, such as 100Mbit, 1Gbit or 50MB/s.',
+  )
 }
 
 function brokersOption(min: number, byDefault: string): Option {

@@ -48,7 +48,8 @@ export function benchCommand(): Command {
 }
 
 const LISTS = `
-<sizes> and <counts> accept a comma-separated list, which gives one result per value.`
+An option with a plural argument, such as <sizes>, accepts a comma-separated list. Each
+combination of values is a case.`
 
 const EXAMPLES = `
 Examples:
@@ -57,4 +58,7 @@ Examples:
   kafkette bench throughput --workload fetch --fan-out 8
   kafkette bench throughput --bootstrap-server localhost:9092 --partitions 1,10,100
   kafkette bench latency --rate 5000 --replication-factor 3 --json
+  kafkette bench latency --rate 1000,5000,20000 --html sweep.html
+  kafkette bench throughput --client-bandwidth 100Mbit --payload json --compression none,lz4,zstd
+  kafkette bench throughput --baseline main.json
   kafkette bench failover --signal term`

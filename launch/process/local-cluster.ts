@@ -17,15 +17,18 @@ export interface LocalClusterOptions {
   readonly listener?: ExtraListener
   /** A second controller listener, also only for a cluster with one broker. */
   readonly controllerListener?: ExtraListener
+  /** Opens a proxy for a broker's port, and returns the port that the broker advertises. */
+  readonly proxy?: (port: number) => Promise<number>
 }
 
 interface NodePorts {
   readonly id: number
   readonly port: number
   readonly controllerPort: number
+  readonly proxyPort?: number
 }
 
-/** A cluster in a temporary directory, without proxies. Every node is a broker and a controller. */
+/** A cluster in a temporary directory. Every node is a broker and a controller. */
 export class LocalCluster implements AsyncDisposable {
   readonly clusterId = newClusterId()
   readonly ports: readonly NodePorts[]
@@ -39,10 +42,12 @@ export class LocalCluster implements AsyncDisposable {
   private constructor(
     distribution: Distribution,
     ports: readonly NodePorts[],
-    { properties, brokers: _brokers, ...listeners }: LocalClusterOptions,
+    { properties, brokers: _brokers, proxy: _proxy, ...listeners }: LocalClusterOptions,
   ) {
     this.ports = ports
-    this.bootstrapServers = ports.map(({ port }) => `${HOST}:${port}`).join()
+    this.bootstrapServers = ports
+      .map(({ port, proxyPort }) => `${HOST}:${proxyPort ?? port}`)
+      .join()
     this.controllers = ports.map(({ controllerPort }) => `${HOST}:${controllerPort}`).join()
     const voters = ports.map(({ id, controllerPort }) => ({ id, port: controllerPort }))
     const cluster = { brokers: ports.length, voters, properties }
@@ -67,7 +72,8 @@ export class LocalCluster implements AsyncDisposable {
   ): Promise<LocalCluster> {
     const ports: NodePorts[] = []
     for (let id = 1; id <= (options.brokers ?? 1); id += 1) {
-      ports.push({ id, port: await findFreePort(HOST), controllerPort: await findFreePort(HOST) })
+      const [port, controllerPort] = [await findFreePort(HOST), await findFreePort(HOST)]
+      ports.push({ id, port, controllerPort, proxyPort: await options.proxy?.(port) })
     }
     const cluster = new LocalCluster(distribution, ports, options)
     return await cluster.#stopOnError(async () => {

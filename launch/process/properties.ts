@@ -16,6 +16,8 @@ export interface NodeSpec {
   readonly port: number
   /** Null on a node that is only a broker. */
   readonly controllerPort: number | null
+  /** The port to advertise in place of `port`. */
+  readonly proxyPort?: number
   readonly logDirs: readonly string[]
   readonly listener?: ExtraListener
   readonly controllerListener?: ExtraListener
@@ -55,6 +57,9 @@ export function serverProperties(node: NodeSpec, cluster: ClusterSpec): Properti
     'controller.listener.names': ['CONTROLLER', node.controllerListener?.name ?? []].flat().join(),
     'listener.security.protocol.map': protocols.join(),
     listeners: listeners.map(({ name, port }) => `${name}://${HOST}:${port}`).join(),
+    ...(node.proxyPort !== undefined && {
+      'advertised.listeners': `PLAINTEXT://${HOST}:${node.proxyPort}`,
+    }),
     'log.dirs': node.logDirs.join(),
   }
 }

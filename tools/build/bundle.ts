@@ -26,6 +26,7 @@ const PROGRAMS = [
   'bench/load/bare-process',
   'bench/load/generator-process',
   'bench/load/pacer-thread',
+  'bench/network/proxy-process',
   'bench/cluster/embedded-startup-process',
 ]
 /**

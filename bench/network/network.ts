@@ -1,0 +1,92 @@
+import { once } from 'node:events'
+import { connect, createServer, type AddressInfo } from 'node:net'
+import { extname } from 'node:path'
+import { HOST } from '../../launch/process/properties.ts'
+import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
+import { encodeRequest } from '../../src/wire/request.ts'
+import { ChildProgram } from '../load/child-program.ts'
+import { CLIENT_ID } from '../load/client.ts'
+import { spreadOf, type LinkCheck } from '../report/report.ts'
+import { cpuMs } from '../support/process-figures.ts'
+import type { ProxyRequest } from './proxy-process.ts'
+import { NO_LIMITS, type LinkName, type NetworkLimits, type Traffic } from './shaping-proxy.ts'
+
+const PROGRAM = new URL(`proxy-process${extname(import.meta.url)}`, import.meta.url)
+const PROBE = { ms: 250, minPings: 3, maxPings: 101, transfers: 2, maxBytes: 64 * 1024 * 1024 }
+
+/** Controls the proxy's process. Outside `withLimits`, it forwards at full speed. */
+export class Network extends ChildProgram<ProxyRequest, number | Traffic> {
+  constructor(signal: AbortSignal) {
+    super('the network proxy', PROGRAM, signal)
+  }
+
+  /** Returns the port that a broker advertises in place of `port`. */
+  async listen(port: number): Promise<number> {
+    return (await this.call({ port })) as number
+  }
+
+  async withLimits<T>(
+    limits: NetworkLimits,
+    action: () => Promise<T>,
+  ): Promise<{ readonly result: T; readonly traffic: Traffic; readonly cpuMs: number }> {
+    await this.call({ limits })
+    const beforeMs = cpuMs(this.pid)
+    const result = await action()
+    const traffic = (await this.call({ limits: NO_LIMITS })) as Traffic
+    return { result, traffic, cpuMs: cpuMs(this.pid) - beforeMs }
+  }
+
+  /** Measures the named links against an echo server. */
+  async probe(limits: NetworkLimits, names: readonly LinkName[]): Promise<readonly LinkCheck[]> {
+    await using echo = createServer({ noDelay: true }, (socket) => {
+      socket.on('error', () => undefined).pipe(socket)
+    })
+    await once(echo.listen(0, HOST), 'listening')
+    const port = await this.listen((echo.address() as AddressInfo).port)
+    const { result } = await this.withLimits(limits, async () => {
+      const checks: LinkCheck[] = []
+      for (const link of names) checks.push(await this.#probeLink(port, link, limits))
+      return checks
+    })
+    return result
+  }
+
+  async #probeLink(port: number, link: LinkName, limits: NetworkLimits): Promise<LinkCheck> {
+    const { rttMs, bitsPerSecond } = limits[link]
+    const clientId = link === 'client' ? CLIENT_ID : 'broker'
+    const ping = Buffer.concat(encodeRequest(apiVersionsApi, 0, 0, clientId, {}))
+    const socket = connect({ host: HOST, port, noDelay: true })
+    let [missing, onEcho] = [0, (): void => undefined]
+    socket.on('error', () => undefined)
+    socket.on('data', ({ length }: Buffer) => {
+      missing -= length
+      if (missing === 0) onEcho()
+    })
+    const echoMs = async (bytes: Buffer): Promise<number> => {
+      const startMs = performance.now()
+      const echoed = new Promise<null>((resolve) => (onEcho = () => resolve(null)))
+      missing = bytes.length
+      socket.write(bytes)
+      const exit = await Promise.race([echoed, this.exited])
+      if (exit !== null) throw exit
+      return performance.now() - startMs
+    }
+    try {
+      const pings = Math.min(PROBE.maxPings, Math.max(PROBE.minPings, PROBE.ms / rttMs))
+      const times: number[] = []
+      while (times.length < pings) times.push(await echoMs(ping))
+      const measuredRttMs = spreadOf(times)!.median
+      const check = { link, rttMs, bitsPerSecond, measuredRttMs, measuredBitsPerSecond: null }
+      if (bitsPerSecond === null) return check
+      const bytes = Buffer.alloc(Math.min(PROBE.maxBytes, (bitsPerSecond / 8000) * PROBE.ms))
+      // The first transfer also warms up the proxy.
+      let fastestMs = Infinity
+      for (let count = 0; count < PROBE.transfers; count += 1) {
+        fastestMs = Math.min(fastestMs, await echoMs(bytes))
+      }
+      return { ...check, measuredBitsPerSecond: (bytes.length * 8000) / (fastestMs - rttMs) }
+    } finally {
+      socket.destroy()
+    }
+  }
+}
