@@ -35,6 +35,11 @@ export async function runFailoverBenchmark(
   settings: FailoverSettings,
 ): Promise<Report> {
   checkReplicationFactor(settings.replicationFactor, settings.brokers)
+  const name = session.isExternal
+    ? 'leader stopped by the user'
+    : `SIG${settings.signal!.toUpperCase()} of the leader`
+  const heading = { name, settings: { ...settings } }
+  session.checkPlan('failover', [heading])
   await using generator = new Generator(session.signal)
   const sides = await session.withTargets(settings.brokers, async (targets) => {
     const runs = await alternate(session, targets, (target) =>
@@ -42,10 +47,7 @@ export async function runFailoverBenchmark(
     )
     return targets.map(({ name }, index) => ({ name, warmUp: null, runs: runs[index]! }))
   })
-  const name = session.isExternal
-    ? 'leader stopped by the user'
-    : `SIG${settings.signal!.toUpperCase()} of the leader`
-  return session.report('failover', [caseResult({ name, settings: { ...settings } }, sides)])
+  return session.report('failover', [caseResult(heading, sides)])
 }
 
 async function failOver(

@@ -63,6 +63,8 @@ export async function runLoadBenchmark(
   const jvmLimits = warmUpLimits(WARM_UP.jvm, options)
   const warmUpSettings = { warmUpMs: limits.minMs, maxWarmUpMs: limits.maxMs }
   checkOptions(session, options)
+  const planned = cases.map(({ name, settings }) => ({ name, settings: { ...settings } }))
+  session.checkPlan(benchmark, planned, warmUpSettings)
   await using generator = new Generator(session.signal)
   await using loop = options.bareLoop === true ? new BareLoop(session.signal) : null
   const results = new Map<NamedCase, CaseResult>()

@@ -5,6 +5,7 @@ import { MissingRequirementError } from '../../launch/apache-kafka/requirements.
 import { kafketteDistribution, type Distribution } from '../../launch/process/distribution.ts'
 import type { Properties } from '../../launch/process/properties.ts'
 import { settings as checkSettingNames } from '../../fixture/internal.ts'
+import type { Baseline, Plan } from '../baseline/baseline.ts'
 import type { Network } from '../network/network.ts'
 import type { CaseResult, Report, Run } from '../report/report.ts'
 import { Target } from './target.ts'
@@ -26,6 +27,7 @@ export interface SessionOptions {
   /** Broker properties for every cluster that the session starts. */
   readonly set?: Properties
   readonly runs: number
+  readonly baseline?: Baseline
 }
 
 export interface SessionHooks {
@@ -105,7 +107,18 @@ export class Session {
     }
   }
 
+  /** Throws `ConfigError` if these cases cannot be compared with the baseline. */
+  checkPlan(benchmark: Report['benchmark'], cases: Plan['cases'], settings = {}): void {
+    this.options.baseline?.check({ ...this.#describe(benchmark, settings), cases })
+  }
+
   report(benchmark: Report['benchmark'], cases: readonly CaseResult[], settings = {}): Report {
+    const report = { ...this.#describe(benchmark, settings), cases }
+    const { baseline } = this.options
+    return baseline === undefined ? report : { ...report, baseline: baseline.compare(report) }
+  }
+
+  #describe(benchmark: Report['benchmark'], settings: object): Omit<Report, 'cases'> {
     const { runs, bootstrapServer = null } = this.options
     return {
       format: 1,
@@ -117,7 +130,6 @@ export class Session {
         brokerProperties: redactSettings(this.properties),
         ...settings,
       },
-      cases,
     }
   }
 }

@@ -12,6 +12,9 @@ const BASE: CaseOptions = {
   connections: [8],
 }
 
+/** Baselines from earlier releases lack this case. */
+export const ADDED_CASE = 'fetch with 1 connection'
+
 const SINGLE: CaseOptions = { recordSize: [100], batchSize: [0] }
 
 /** Each cluster starts with single records, whose high request rate warms a JIT compiler fastest. */
@@ -22,7 +25,7 @@ const CASES: Readonly<Record<string, CaseOptions>> = {
   'produce 1 KiB records in 1 MiB batches': { batchSize: [MIB] },
   'produce 100 B records in 1 MiB batches': { recordSize: [100], batchSize: [MIB] },
   'produce with 64 partitions and connections': { partitions: [64], connections: [64] },
-  'fetch with 1 connection': { workload: 'fetch', connections: [1] },
+  [ADDED_CASE]: { workload: 'fetch', connections: [1] },
   'fetch with 8 connections': { workload: 'fetch' },
   'fetch with fan-out to 8': { workload: 'fetch', connections: [1], fanOut: 8 },
   'produce single 100 B records to 3 replicas': { ...SINGLE, replicationFactor: 3 },

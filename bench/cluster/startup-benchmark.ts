@@ -20,6 +20,7 @@ const MAX_REPLICATION_FACTOR = 3
 const EMBEDDED_PROGRAM = fileURLToPath(
   new URL(`embedded-startup-process${extname(import.meta.url)}`, import.meta.url),
 )
+const EMBEDDED_SETTINGS = { brokers: 3 }
 /** By kind of cluster, the cases and the index of their cluster within the process. */
 const EMBEDDED_CASES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   inline: {
@@ -44,6 +45,12 @@ export async function runStartupBenchmark(
 ): Promise<Report> {
   const { distributions } = session
   const name = brokers === 1 ? '1 server process' : `${brokers} server processes`
+  const kinds = embedded ? Object.keys(EMBEDDED_CASES) : []
+  const titles = kinds.flatMap((kind) => Object.keys(EMBEDDED_CASES[kind]!))
+  session.checkPlan('startup', [
+    { name, settings: { brokers } },
+    ...titles.map((title) => ({ name: title, settings: EMBEDDED_SETTINGS })),
+  ])
   session.progress(name)
   for (const distribution of distributions) await startServers(session, distribution, brokers)
   const runs = await alternate(session, distributions, (each) =>
@@ -51,9 +58,7 @@ export async function runStartupBenchmark(
   )
   const sides = distributions.map(({ name }, index) => ({ name, warmUp: null, runs: runs[index]! }))
   const cases = [caseResult({ name, settings: { brokers } }, sides)]
-  for (const kind of embedded ? Object.keys(EMBEDDED_CASES) : []) {
-    cases.push(...(await measureEmbedded(session, kind)))
-  }
+  for (const kind of kinds) cases.push(...(await measureEmbedded(session, kind)))
   return session.report('startup', cases)
 }
 
@@ -107,7 +112,7 @@ async function measureEmbedded(session: Session, kind: string): Promise<readonly
   })
   return cases.map(([title, index]) => {
     const runs = processes.map((clusters) => ({ figures: clusters[index]! }))
-    return caseResult({ name: title, settings: { brokers: 3 } }, [{ name, warmUp: null, runs }])
+    return caseResult({ name: title, settings: EMBEDDED_SETTINGS }, [{ name, warmUp: null, runs }])
   })
 }
 

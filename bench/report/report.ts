@@ -22,6 +22,34 @@ export interface Report {
     readonly maxWarmUpMs?: number
   }
   readonly cases: readonly CaseResult[]
+  readonly baseline?: Comparison
+}
+
+export interface Comparison {
+  readonly file: string
+  readonly startedAt: string
+  /** A change of up to this much is never a regression. */
+  readonly tolerancePercent: number
+  /** A pass rules out a regression of this much. */
+  readonly sensitivityPercent: number
+  readonly verdict: 'pass' | 'regression' | 'inconclusive'
+  readonly figures: readonly FigureChange[]
+  readonly notes: readonly string[]
+}
+
+export interface FigureChange {
+  readonly case: string
+  readonly figure: MetricName
+  /** Whether an inconclusive result makes the whole comparison inconclusive. */
+  readonly isRequired: boolean
+  /** The geometric mean of the runs, as is `current`. */
+  readonly baseline: number
+  readonly current: number
+  readonly changePercent: number
+  /** With `worstPercent`, the confidence bounds of the change. */
+  readonly bestPercent: number
+  readonly worstPercent: number
+  readonly verdict: Comparison['verdict']
 }
 
 export interface CaseResult {

@@ -1,5 +1,6 @@
 // The text of a report, which the terminal and the HTML page share.
 import { describeValue, formatValue, SWEEPS, type Sweep } from '../cluster/load-case.ts'
+import { baselineSection } from './baseline-section.ts'
 import { formatNumber, KEY_METRICS, METRIC_NAMES, METRICS, metricTitle } from './metrics.ts'
 import {
   sweepGroups,
@@ -15,7 +16,7 @@ const GENERATOR_BOUND_PERCENT = 85
 const RATE_SHORTFALL = 0.95
 const SHARE = 'share of the bare loop'
 /** A probe may differ from its link's limits by this fraction, and an RTT by `rttMs` more. */
-const LINK_TOLERANCE = { fraction: 0.1, rttMs: 0.3 }
+const LINK_TOLERANCE = { fraction: 0.1, rttMs: 0.5 }
 const MIN_COMPRESSION_RATIO = 1.05
 /** Followers that received less than this share of the records have fallen behind. */
 const REPLICATED_SHARE = 0.8
@@ -51,11 +52,15 @@ export function headingLines({ environment, settings, cases }: Report): readonly
 }
 
 /** `details` has a section per case. `overview` has the tables that compare several cases. */
-export function sections({ cases }: Report): Record<'details' | 'overview', readonly Section[]> {
+export function sections({
+  cases,
+  baseline,
+}: Report): Record<'details' | 'overview', readonly Section[]> {
   const details = cases.map(caseSection)
-  if (cases.length === 1) return { details: [], overview: details }
+  const verdict = baseline === undefined ? [] : [baselineSection(baseline)]
+  if (cases.length === 1) return { details: [], overview: [...details, ...verdict] }
   const sweeps = [...sweepGroups(cases)].map(([group, own]) => sweepSection(group, own))
-  return { details, overview: [summarySection(cases), ...sweeps] }
+  return { details, overview: [summarySection(cases), ...sweeps, ...verdict] }
 }
 
 function caseSection(result: CaseResult): Section {

@@ -3,11 +3,12 @@ import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/l
 import { CODECS, PAYLOADS } from '../../bench/load/payload.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
-import { addSetting, duration, integer, list, size } from '../option-values.ts'
+import { addSetting, duration, integer, list, single, size } from '../option-values.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB
 const MAX_BROKERS = 20
+const MAX_PERCENT = 90
 const MAX_RTT_MS = 2000
 const BANDWIDTH = { min: 1e6, max: 1e11 }
 const RATE = integer(1, 100_000_000)
@@ -36,6 +37,21 @@ export function commonOptions(runs: string): readonly Option[] {
     option('--runs <count>', `measured runs per side (default: ${runs})`, integer(1, 1000)),
     new Option('--json', 'print JSON instead of tables'),
     new Option('--html <file>', 'also write a page with charts'),
+    new Option(
+      '--baseline <file>',
+      'exit with 1 if a figure is worse than in this output of --json, beyond the noise',
+    ).argParser(single('--baseline')),
+    option(
+      '--tolerance <percent>',
+      'for --baseline: a change that is never a regression (default: 5)',
+      parsePercent,
+    ),
+    option(
+      '--sensitivity <percent>',
+      'for --baseline: a regression that a pass must rule out (default: 25)',
+      parsePercent,
+    ),
+    new Option('--ignore-machine', 'for --baseline: accept another CPU or --bootstrap-server'),
   ]
 }
 
@@ -193,6 +209,11 @@ function networkOptions(link: string, where: string): readonly Option[] {
       list(parseBandwidth),
     ),
   ]
+}
+
+/** Throughput cannot fall by 100%, so that sensitivity would pass everything. */
+function parsePercent(text: string): number {
+  return integer(0, MAX_PERCENT)(text.replace(/%$/, ''))
 }
 
 function parseRtt(text: string): number {

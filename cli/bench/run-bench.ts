@@ -1,5 +1,6 @@
 import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { Baseline } from '../../bench/baseline/baseline.ts'
 import {
   runFailoverBenchmark,
   type FailoverSettings,
@@ -8,6 +9,7 @@ import { runLoadBenchmark } from '../../bench/cluster/load-benchmark.ts'
 import type { LoadBenchmark } from '../../bench/cluster/load-case.ts'
 import { Session, type SessionOptions } from '../../bench/cluster/session.ts'
 import { runStartupBenchmark } from '../../bench/cluster/startup-benchmark.ts'
+import { describeVerdict } from '../../bench/report/baseline-section.ts'
 import { htmlReport } from '../../bench/report/html-report.ts'
 import type { Report } from '../../bench/report/report.ts'
 import { textReport } from '../../bench/report/text-report.ts'
@@ -19,7 +21,13 @@ import { readSettings } from '../secret-input.ts'
 import { INTERRUPTED, listenForShutdown, REPEAT_GRACE_MS } from '../shutdown.ts'
 import { casesOf, type CaseFlags } from './cases.ts'
 
-interface CommonFlags extends Partial<SessionOptions> {
+const EXIT_CODES = { pass: 0, regression: 1, inconclusive: 2 }
+
+interface CommonFlags extends Partial<Omit<SessionOptions, 'baseline'>> {
+  readonly baseline?: string
+  readonly tolerance?: number
+  readonly sensitivity?: number
+  readonly ignoreMachine?: boolean
   readonly setFile?: string
   readonly commandConfig?: string
   readonly json?: boolean
@@ -47,7 +55,7 @@ export async function benchLoad(benchmark: LoadBenchmark, flags: LoadFlags): Pro
     flags,
     cases.map(({ settings }) => settings),
   )
-  await run({ runs: 3, ...flags }, (session) => runLoadBenchmark(benchmark, session, options))
+  await run(flags, 3, (session) => runLoadBenchmark(benchmark, session, options))
 }
 
 export async function benchFailover(flags: FailoverFlags): Promise<void> {
@@ -65,14 +73,13 @@ export async function benchFailover(flags: FailoverFlags): Promise<void> {
     controller: isExternal ? null : (flags.controller ?? false),
     timeoutMs: flags.timeout ?? 120_000,
   }
-  if (isExternal && (flags.runs ?? 1) > 1) {
+  if (isExternal && ((flags.runs ?? 1) > 1 || flags.baseline !== undefined)) {
     throw new ConfigError(
       'failover makes one run with --bootstrap-server, because you stop the broker',
     )
   }
   checkClients(flags, [settings])
-  const runs = isExternal ? 1 : 3
-  await run({ runs, ...flags }, (session) => runFailoverBenchmark(session, settings))
+  await run(flags, isExternal ? 1 : 3, (session) => runFailoverBenchmark(session, settings))
 }
 
 export async function benchStartup(flags: StartupFlags): Promise<void> {
@@ -80,17 +87,20 @@ export async function benchStartup(flags: StartupFlags): Promise<void> {
     throw new ConfigError('startup has to start its own brokers; remove --bootstrap-server')
   }
   const settings = { brokers: flags.brokers ?? 1, embedded: flags.embedded }
-  await run({ runs: 5, ...flags }, (session) => runStartupBenchmark(session, settings))
+  await run(flags, 5, (session) => runStartupBenchmark(session, settings))
 }
 
 async function run(
-  flags: CommonFlags & SessionOptions,
+  flags: CommonFlags,
+  defaultRuns: number,
   benchmark: (session: Session) => Promise<Report>,
 ): Promise<void> {
   if (flags.kafkaHome !== undefined && flags.against === undefined) {
     throw new ConfigError('--kafka-home requires --against kafka')
   }
   if (flags.html !== undefined) checkWritable(flags.html)
+  const baseline = baselineOf(flags)
+  const runs = flags.runs ?? baseline?.runs ?? defaultRuns
   const progress = (line: string): void => void process.stderr.write(`${line}\n`)
   const security = securityConfigs(flags, progress)
   const { signal, release } = listenForShutdown({
@@ -100,7 +110,7 @@ async function run(
   try {
     const report = await benchmark(
       await Session.open(
-        { ...flags, security, set: readSettings(flags) },
+        { ...flags, runs, baseline, security, set: readSettings(flags) },
         { version: VERSION, signal, progress },
       ),
     )
@@ -109,6 +119,9 @@ async function run(
       flags.json === true ? `${JSON.stringify(report, null, 2)}\n` : textReport(report),
     )
     if (flags.html !== undefined) writePage(flags.html, htmlReport(report))
+    if (report.baseline === undefined) return
+    if (flags.json === true) progress(describeVerdict(report.baseline))
+    process.exitCode = EXIT_CODES[report.baseline.verdict]
   } catch (error) {
     if (!signal.aborted) throw error
     progress('Interrupted')
@@ -116,6 +129,21 @@ async function run(
   } finally {
     release()
   }
+}
+
+function baselineOf(flags: CommonFlags & CaseFlags & Partial<StartupFlags>): Baseline | undefined {
+  const { baseline: file, tolerance, sensitivity, ignoreMachine } = flags
+  if (file === undefined) {
+    if ((tolerance ?? sensitivity ?? ignoreMachine) === undefined) return undefined
+    throw new ConfigError('--tolerance, --sensitivity and --ignore-machine require --baseline')
+  }
+  return new Baseline({
+    file,
+    tolerancePercent: tolerance,
+    sensitivityPercent: sensitivity,
+    ignoresMachine: ignoreMachine,
+    isSubset: flags.only !== undefined || flags.embedded === false,
+  })
 }
 
 function checkClients(flags: CommonFlags, cases: readonly { readonly client: string }[]): void {
