@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { Report } from '../../bench/report/report.ts'
+import { caseResult, type Report } from '../../bench/report/report.ts'
 import { faults, startCluster, type Cluster } from '../../fixture/index.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { CliProcess, isAlive, kafketteWith } from '../support/process/cli-process.ts'
@@ -47,7 +47,7 @@ function childrenOf({ pid }: CliProcess) {
 describe('with its own cluster', () => {
   it('warms up, then measures the throughput and resource use for each value of a list', async () => {
     const { cases, environment } = await report(
-      '--runs 2 --warm-up 1ms --max-warm-up 1ms --duration 100ms --max-bytes 1MiB --partitions 1,3',
+      '--runs 2 --warm-up 1ms --max-warm-up 1ms --duration 100ms --max-bytes 1MiB --partitions 1,3 --bare-loop',
     )
     expect(environment).toMatchObject({ node: process.versions.node, java: null })
     expect(cases.map(({ name, sides }) => [name, sides[0]!.warmUp !== null])).toEqual([
@@ -61,6 +61,21 @@ describe('with its own cluster', () => {
     expect(verification!.readBackRecords).toBe(details!['records'])
     expect(figures.mbPerSecond).toBeCloseTo((figures.recordsPerSecond! * 1024) / 1e6)
     expect(summary.brokerRssMib!.min).toBeGreaterThan(0)
+    expect(cases[1]!.bareLoop!.shares[0]!.min).toBeGreaterThan(0)
+  })
+
+  it('delays clients and followers, and never exceeds the bandwidth', async () => {
+    const network = '--client-rtt 20ms --client-bandwidth 10Mbit --broker-rtt 60ms'
+    const { cases } = await report(
+      `${SHORT} --max-bytes 512KiB --replication-factor 2 --partitions 1 --connections 1 ${network}`,
+    )
+    const { figures } = cases[0]!.sides[0]!.runs[0]!
+    expect(figures.latencyP50Ms).toBeGreaterThan(20 + 60)
+    expect(figures.mbPerSecond).toBeLessThan(10 / 8)
+    expect(figures.brokerMbitPerSecond).toBeGreaterThan(figures.mbPerSecond! * 8)
+    const [client, broker] = cases[0]!.links!
+    expect(client!.measuredBitsPerSecond).toBeLessThanOrEqual(10e6)
+    expect(broker!.measuredRttMs).toBeGreaterThanOrEqual(60)
   })
 
   it('kills the leader, measures the failover and finds every record on the new leader', async () => {
@@ -158,6 +173,18 @@ describe('with an external cluster', () => {
     },
   )
 
+  it('exits with 1 if it is slower than the baseline', async () => {
+    const line = `${server} --warm-up 0 --max-bytes 1KiB --batch-size 0 --partitions 1 --connections 1`
+    const saved = await report(line)
+    const runs = [1, 2, 3].map(() => ({ figures: { mbPerSecond: 1e30 } }))
+    const cases = [caseResult(saved.cases[0]!, [{ name: '', warmUp: null, runs }])]
+    const file = join(directory, 'baseline.json')
+    writeFileSync(file, JSON.stringify({ ...saved, cases }))
+    const { code, stdout } = await bench(`${line} --baseline ${file}`).end()
+    expect(code).toBe(1)
+    expect(stdout).toContain('Regression beyond the noise: produce: throughput')
+  })
+
   it('measures the failover of a broker that the user stops', async () => {
     await using run = bench(`failover ${server} --client kafkajs --rate 100`)
     const [, id] = await run.text(/Stop broker (\d+)/, 'stderr')
@@ -191,6 +218,8 @@ it.for([
   ['--set num.io.thread=1', 2, 'did you mean "num.io.threads"'],
   ['--html missing/report.html', 2, 'cannot write --html "missing/report.html"'],
   ['--against kafka --kafka-home docs', 1, '"docs" is not an Apache Kafka installation'],
+  ['--baseline package.json', 2, 'format is missing'],
+  ['--bootstrap-server localhost:1 --client-rtt 1ms', 2, 'network limits cannot be combined'],
   ['--max-bytes 1024TiB', 1, 'GiB is free; lower --max-bytes'],
 ] as const)('rejects bench %s before it starts a broker', async ([line, code, message]) => {
   const result = await bench(line).end()

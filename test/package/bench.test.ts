@@ -15,6 +15,15 @@ it('measures latency with kafkajs, and writes the page', async () => {
   expect(existsSync(join(project.path, pom))).toBe(true)
 })
 
+it('starts the bare loop and the network proxy', async () => {
+  const project = await UserProject.shared()
+  project.write('bench-cases.txt', 'direct:\ndistant: --client-rtt 5ms')
+  const output = await project.run(
+    'kafkette bench --suite bench-cases.txt --bare-loop --warm-up 0 --runs 1 --max-bytes 1MiB',
+  )
+  expect(output).toMatch(/share of the bare loop +│ +\d[^]*client link: configured RTT 5 ms/)
+})
+
 it('measures the startup of servers and of startCluster()', async () => {
   const project = await UserProject.shared()
   const output = await project.run('kafkette bench startup --runs 1')

@@ -51,6 +51,7 @@ it('draws a curve for a list of values, and bars for the other cases', () => {
   const others = ['a', 'b'].map((name) => caseResult({ name, settings: {} }, SIDES))
   const charts = reportCharts(reportOf([...points, ...others]))
   expect(charts.map(({ title }) => title)).toEqual([
+    'latency p99 against throughput, by partitions',
     'throughput (MB/s)',
     'throughput ratio',
     'latency p99 (ms)',
@@ -60,6 +61,39 @@ it('draws a curve for a list of values, and bars for the other cases', () => {
   ])
   expect(charts.at(-1)!.svg.match(/<circle/g)).toHaveLength(4)
   expect(charts.map(({ svg }) => svg).join()).not.toMatch(/NaN|undefined|Infinity/)
+})
+
+it('shows a sweep as latency against throughput, with a line per side and other setting', () => {
+  const cases = ['1', 'all'].flatMap((acks) =>
+    [10, 1000].map((rate) => {
+      const figures = { mbPerSecond: rate, recordsPerSecond: Math.min(rate, 500), latencyP99Ms: 7 }
+      const sides = ['ours', 'theirs'].map((name) => ({ name, warmUp: null, runs: [{ figures }] }))
+      return caseResult({ name: 'p', sweeps: ['acks', 'rate'], settings: { acks, rate } }, sides)
+    }),
+  )
+  const { svg } = reportCharts(reportOf(cases))[0]!
+  expect(svg.match(/<polyline/g)).toHaveLength(4)
+  expect(svg).toContain('theirs, acks all, 1000: throughput (MB/s) 1,000, latency p99 (ms) 7')
+  expect(textReport(reportOf(cases))).toMatch(/theirs +│ +all │ +\* 1000 │ +500 │ +1,000 │ +7 │/)
+})
+
+it("gives each side's share of the bare loop, per round", () => {
+  const result = caseResult(
+    { name: 'p', settings: {} },
+    SIDES,
+    side('bare loop', [200, 400, 400], 1),
+  )
+  expect(textReport(reportOf([result]))).toMatch(/bare loop +│ +0.75 \(0.5-1\) │ +0.5 \(0.25-0.5\)/)
+})
+
+it('warns of a link that differs from its limits', () => {
+  const link = { link: 'client', rttMs: 10, bitsPerSecond: 1e9, measuredRttMs: 10.2 } as const
+  const [good, slow] = [0.99e9, 0.5e9].map((measuredBitsPerSecond) => {
+    const heading = { name: 'p', settings: {}, links: [{ ...link, measuredBitsPerSecond }] }
+    return textReport(reportOf([caseResult(heading, SIDES)]))
+  })
+  expect(good).toContain('measured RTT 10.2 ms, 990 Mbit/s\n')
+  expect(slow).toContain('500 Mbit/s; warning')
 })
 
 it('writes a page that loads nothing and treats names as text', () => {

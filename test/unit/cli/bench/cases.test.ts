@@ -23,7 +23,7 @@ it('parses sizes and durations with units', () => {
 })
 
 it('makes a case for each combination of the listed values', () => {
-  const cases = casesIn('curve: --record-size 100,1KiB --partitions 1,10', { acks: '1' })
+  const cases = casesIn('curve: --record-size 100,1KiB --partitions 1,10', { acks: ['1'] })
   expect(cases.map(({ name }) => name)).toEqual([
     'curve, record size 100 B, partitions 1',
     'curve, record size 100 B, partitions 10',
@@ -47,7 +47,37 @@ it('selects cases of the standard suite by name', () => {
   ])
 })
 
+it('matches the end of a name with a final $', () => {
+  const cases = casesOf('throughput', { suite: true, only: ['1 KiB records$', '1 connection'] })
+  expect(cases.map(({ name }) => name)).toEqual([
+    'produce 1 KiB records',
+    'fetch with 1 connection',
+  ])
+})
+
+it('parses network limits, and lists of acks and rates', () => {
+  const cases = casesIn(
+    'a: --acks 1,-1 --rate 5,unlimited --client-rtt 0.5ms --client-bandwidth 50MB/s',
+  )
+  expect(cases.map(({ name }) => name)).toEqual([
+    'a, acks 1, rate 5',
+    'a, acks 1, rate unlimited',
+    'a, acks all, rate 5',
+    'a, acks all, rate unlimited',
+  ])
+  expect(cases[0]!.settings).toMatchObject({ clientRttMs: 0.5, clientBandwidth: 400e6 })
+})
+
+it('limits the links between brokers only in the cases that replicate', () => {
+  const cases = casesIn('a:\nb: --replication-factor 2', { brokerRtt: [1, 2] })
+  expect(cases.map(({ settings }) => settings.brokerRttMs)).toEqual([null, 1, 2])
+})
+
 it.each([
+  ['a: --broker-rtt 1ms', {}, 'a --replication-factor above 1'],
+  ['a:', { brokerBandwidth: [1e9] }, 'a --replication-factor above 1'],
+  ['a: --client-rtt 20', {}, 'with a unit'],
+  ['a: --client-bandwidth 100MB', {}, 'Expected a bandwidth'],
   ['', {}, 'contains no cases'],
   ['a:\n--acks 1', {}, 'suite.txt:2: expected "NAME: OPTIONS"'],
   ['a:\na:', {}, 'suite.txt:2: the name "a" is used twice'],

@@ -1,0 +1,41 @@
+import { SimRandom } from '../../src/sim/sim-random.ts'
+import { caseResult, type Comparison } from '../report/report.ts'
+import { compareReports, DEFAULT_THRESHOLDS } from './compare.ts'
+
+const STEPS = 2 ** 30
+
+export interface Scenario {
+  readonly runs: number
+  readonly cases: number
+  /** The standard deviation between runs, as a fraction. */
+  readonly noise: number
+  /** The standard deviation between measurements, which their own runs do not show. */
+  readonly drift: number
+  /** The fraction of its throughput that the first case loses. */
+  readonly loss: number
+}
+
+/** Returns how often `--baseline` reaches each verdict on log-normal throughput. */
+export function simulateVerdicts(
+  { runs, cases, noise, drift, loss }: Scenario,
+  trials: number,
+): Record<Comparison['verdict'], number> {
+  const random = new SimRandom(0, 1)
+  const uniform = (): number => (random.below(STEPS) + 0.5) / STEPS
+  const vary = (deviation: number): number =>
+    Math.exp(deviation * Math.sqrt(-2 * Math.log(uniform())) * Math.cos(2 * Math.PI * uniform()))
+  const measure = (firstLevel: number) => ({
+    benchmark: 'throughput' as const,
+    cases: Array.from({ length: cases }, (_, index) => {
+      const level = (index === 0 ? firstLevel : 1) * vary(drift)
+      const figures = Array.from({ length: runs }, () => ({ mbPerSecond: level * vary(noise) }))
+      const side = { name: '', warmUp: null, runs: figures.map((each) => ({ figures: each })) }
+      return caseResult({ name: String(index), settings: { rate: null } }, [side])
+    }),
+  })
+  const counts = { pass: 0, regression: 0, inconclusive: 0 }
+  for (let trial = 0; trial < trials; trial += 1) {
+    counts[compareReports(measure(1), measure(1 - loss), DEFAULT_THRESHOLDS).verdict] += 1
+  }
+  return counts
+}
