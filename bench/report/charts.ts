@@ -27,7 +27,7 @@ export function reportCharts({ cases, benchmark }: Report): readonly Chart[] {
 
 /** Latency against throughput, with a point per value of the last listed setting. */
 function tradeOffs(group: string, cases: readonly CaseResult[]): readonly Chart[] {
-  const { sweeps = [], sides, settings } = cases[0]!
+  const { sweeps = [], sides } = cases[0]!
   const axis = sweeps.at(-1) as Sweep
   const lines = Map.groupBy(cases, (each) =>
     sweeps
@@ -57,7 +57,7 @@ function tradeOffs(group: string, cases: readonly CaseResult[]): readonly Chart[
         title,
         xTitle: metricTitle('mbPerSecond'),
         yTitle: metricTitle(metric),
-        isOrdered: typeof settings[axis] !== 'string',
+        isOrdered: isOrdered(cases[0]!, axis),
         series: all.slice(page * SERIES_COLOURS, (page + 1) * SERIES_COLOURS),
       })
       return { title, svg }
@@ -98,7 +98,8 @@ function curves(cases: readonly CaseResult[]): readonly Chart[] {
     const labels = group.map(({ settings }) => formatValue(sweep, settings[sweep]))
     return keyMetrics(group).map((metric) => {
       const title = `${metricTitle(metric)} by ${label}${name === '' ? '' : `: ${name}`}`
-      return { title, svg: curveChart({ title, labels, series: seriesOf(group, metric) }, label) }
+      const data = { title, labels, series: seriesOf(group, metric) }
+      return { title, svg: isOrdered(group[0]!, sweep) ? curveChart(data, label) : barChart(data) }
     })
   })
 }
@@ -115,6 +116,11 @@ function distributions({ name, sides }: CaseResult): readonly Chart[] {
       const data = { title, labels: Object.keys(PERCENTILES), series }
       return { title, svg: curveChart(data, 'percentile') }
     })
+}
+
+/** A line between two codecs would suggest that there are values in between. */
+function isOrdered({ settings }: CaseResult, sweep: Sweep): boolean {
+  return typeof settings[sweep] !== 'string'
 }
 
 function keyMetrics(cases: readonly CaseResult[]): readonly MetricName[] {
