@@ -218,7 +218,10 @@ function missesRate(
   settings: CaseResult['settings'],
   { summary }: CaseResult['sides'][number],
 ): boolean {
-  return (summary.recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * Number(settings['rate'])
+  // A run also includes the round trips that acknowledge and fetch its last record.
+  const tailMs = 2 * (Number(settings['clientRttMs'] ?? 0) + Number(settings['brokerRttMs'] ?? 0))
+  const expected = Number(settings['rate']) / (1 + tailMs / Number(settings['durationMs'] ?? 1))
+  return (summary.recordsPerSecond?.median ?? Infinity) < RATE_SHORTFALL * expected
 }
 
 function formatSpread(spread: Spread | null | undefined): string {
