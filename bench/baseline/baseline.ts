@@ -5,14 +5,14 @@ import type { CaseResult, Comparison, Report } from '../report/report.ts'
 import { readBaseline } from './baseline-file.ts'
 import { compareReports, DEFAULT_THRESHOLDS, type Thresholds } from './compare.ts'
 
-/** Two runs give no usable estimate of the noise. */
+/** Two runs, or two reports, give no usable estimate of the noise. */
 const MIN_RUNS = 3
 const MAX_LISTED = 5
 /** Reports of earlier releases lack these settings, and these were their values. */
 const ADDED_SETTINGS = { payload: 'letters' }
 
 export interface BaselineOptions extends Partial<Thresholds> {
-  readonly file: string
+  readonly files: readonly string[]
   /** Accepts a baseline from another machine or external cluster. */
   readonly ignoresMachine?: boolean
   /** Whether the user selected some of the cases. */
@@ -24,13 +24,13 @@ export type Plan = Omit<Report, 'cases'> & {
   readonly cases: readonly Pick<CaseResult, 'name' | 'settings'>[]
 }
 
-/** An earlier report, with which a new one is compared. */
+/** One or more earlier reports, with which a new one is compared. */
 export class Baseline {
   readonly #options: BaselineOptions
-  readonly #report: Report
+  readonly #reports: readonly Report[]
   readonly #thresholds: Thresholds
 
-  /** Throws `ConfigError` if the file is damaged or has too few runs. */
+  /** Throws `ConfigError` if a file is damaged or has too few runs. */
   constructor(options: BaselineOptions) {
     const {
       tolerancePercent = DEFAULT_THRESHOLDS.tolerancePercent,
@@ -43,15 +43,11 @@ export class Baseline {
     }
     this.#options = options
     this.#thresholds = { tolerancePercent, sensitivityPercent }
-    this.#report = readBaseline(options.file)
-    if (this.runs >= MIN_RUNS) return
-    throw new ConfigError(
-      `the baseline "${options.file}" was recorded with --runs ${this.runs}, but at least ${MIN_RUNS} are needed to estimate the noise`,
-    )
+    this.#reports = readReports(options.files)
   }
 
   get runs(): number {
-    return this.#report.settings.runs
+    return this.#reports[0]!.settings.runs
   }
 
   /** Throws `ConfigError` unless the plan repeats the baseline's measurement. */
@@ -59,37 +55,36 @@ export class Baseline {
     if (plan.settings.runs < MIN_RUNS) {
       throw new ConfigError(`--baseline requires at least ${MIN_RUNS} runs to estimate the noise`)
     }
-    const problems = this.#mismatches(plan)
-    if (problems.length === 0) return
-    const more = problems.length - MAX_LISTED
-    const lines = [...problems.slice(0, MAX_LISTED), ...(more > 0 ? [`and ${more} more`] : [])]
-    throw new ConfigError(
-      `the baseline "${this.#options.file}" does not match this run; repeat its options, or record a new baseline:\n  ${lines.join('\n  ')}`,
-    )
+    for (const [index, before] of this.#reports.entries()) {
+      const problems = this.#mismatches(before, plan)
+      if (problems.length === 0) continue
+      const more = problems.length - MAX_LISTED
+      const lines = [...problems.slice(0, MAX_LISTED), ...(more > 0 ? [`and ${more} more`] : [])]
+      throw new ConfigError(
+        `the baseline "${this.#options.files[index]}" does not match this run; repeat its options, or record a new baseline:\n  ${lines.join('\n  ')}`,
+      )
+    }
   }
 
   compare(report: Report): Comparison {
-    const before = this.#report
     const { node, os } = report.environment
-    const notes = [
+    const notes = this.#reports.flatMap((before) => [
       ...differences(machineOf(before), machineOf(report)),
       ...differences({ node: before.environment.node, os: before.environment.os }, { node, os }),
       ...namesOnlyIn(before, report).map((name) => `the case "${name}" was not run`),
       ...namesOnlyIn(report, before).map(
         (name) => `the case "${name}" is not in the baseline, so it was not compared`,
       ),
-    ]
+    ])
     return {
-      file: this.#options.file,
-      startedAt: before.startedAt,
+      files: this.#options.files,
       ...this.#thresholds,
-      ...compareReports(before, report, this.#thresholds),
-      notes,
+      ...compareReports(this.#reports, report, this.#thresholds),
+      notes: [...new Set(notes)],
     }
   }
 
-  #mismatches(plan: Plan): readonly string[] {
-    const before = this.#report
+  #mismatches(before: Report, plan: Plan): readonly string[] {
     const kinds = differences(kindOf(before), kindOf(plan))
     if (kinds.length > 0) return kinds
     const { ignoresMachine = false, isSubset = false } = this.#options
@@ -116,6 +111,26 @@ export class Baseline {
       }),
     ]
   }
+}
+
+function readReports(files: readonly string[]): readonly Report[] {
+  if (files.length > 1 && files.length < MIN_RUNS) {
+    throw new ConfigError(
+      `--baseline takes one report, or at least ${MIN_RUNS} to estimate the noise between them`,
+    )
+  }
+  const reports = files.map(readBaseline)
+  for (const [index, { settings, startedAt }] of reports.entries()) {
+    const name = `the baseline "${files[index]}"`
+    if (settings.runs < MIN_RUNS) {
+      throw new ConfigError(
+        `${name} was recorded with --runs ${settings.runs}, but at least ${MIN_RUNS} are needed to estimate the noise`,
+      )
+    }
+    const first = reports.findIndex((each) => each.startedAt === startedAt)
+    if (first < index) throw new ConfigError(`${name} is the same measurement as "${files[first]}"`)
+  }
+  return reports
 }
 
 function kindOf({ benchmark, settings }: Plan): CaseResult['settings'] {

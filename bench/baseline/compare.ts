@@ -5,13 +5,10 @@ import { studentT } from './student-t.ts'
 
 /** The chance of a false alarm over all figures, and of a false pass for one figure. */
 const RISK = 0.01
-/** Tails and resource use vary too much between runs to require a conclusive result. */
-const OPTIONAL: readonly MetricName[] = [
-  'latencyP99Ms',
-  'endToEndP99Ms',
-  'brokerCpuSecondsPerGib',
-  'brokerRssMib',
-]
+/** The runs share a process, so they understate the noise of these. Only a large change counts. */
+const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMib']
+/** These vary too much to require a conclusive result. */
+const OPTIONAL: readonly MetricName[] = ['latencyP99Ms', 'endToEndP99Ms', ...RESOURCES]
 
 export type Thresholds = Pick<Comparison, 'tolerancePercent' | 'sensitivityPercent'>
 export const DEFAULT_THRESHOLDS: Thresholds = { tolerancePercent: 5, sensitivityPercent: 25 }
@@ -32,20 +29,20 @@ export function requiredFigures(
   ]
 }
 
-/** Compares the first side of the cases that both reports have. */
+/** Compares the first side of the cases that all reports have. */
 export function compareReports(
-  baseline: Pick<Report, 'cases'>,
+  baselines: readonly Pick<Report, 'cases'>[],
   report: Pick<Report, 'benchmark' | 'cases'>,
   thresholds: Thresholds,
 ): Pick<Comparison, 'verdict' | 'figures'> {
   const samples = report.cases.flatMap((now) => {
-    const before = baseline.cases.find(({ name }) => name === now.name)
-    if (before === undefined) return []
+    const before = baselines.flatMap(({ cases }) => cases.filter(({ name }) => name === now.name))
+    if (before.length < baselines.length) return []
     const required = requiredFigures(report.benchmark, now.settings)
     return [...required, ...OPTIONAL.filter((figure) => now.sides[0]!.summary[figure])].map(
       (figure) => ({
         heading: { case: now.name, figure, isRequired: required.includes(figure) },
-        before: valuesOf(before, figure),
+        before: before.map((each) => valuesOf(each, figure)),
         now: valuesOf(now, figure),
       }),
     )
@@ -67,38 +64,56 @@ function valuesOf({ sides }: CaseResult, figure: MetricName): readonly number[] 
   return sides[0]!.runs.map(({ figures }) => figures[figure] ?? Number.NaN)
 }
 
-/** A two-sample t-test on logarithms. A value of 0 or NaN makes the result inconclusive. */
+/** Works on logarithms. A value of 0 or NaN makes the result inconclusive. */
 function compareFigure(
   figure: MetricName,
-  before: readonly number[],
+  before: readonly (readonly number[])[],
   now: readonly number[],
   alarmRisk: number,
   { tolerancePercent, sensitivityPercent }: Thresholds,
 ): Omit<FigureChange, 'case' | 'figure' | 'isRequired'> {
-  const [a, b] = [momentsOf(before), momentsOf(now)]
-  const freedom = before.length + now.length - 2
-  const pooled = Math.sqrt(
-    ((a.squares + b.squares) / freedom) * (1 / before.length + 1 / now.length),
-  )
+  const [baseline, current] = [geometricMean(before.flat()), geometricMean(now)]
   const worse = METRICS[figure].better === 'higher' ? -1 : 1
-  const change = b.mean - a.mean
-  const percentOf = (logRatio: number): number => 100 * Math.expm1(logRatio)
-  const bestPercent = percentOf(change - worse * studentT(alarmRisk, freedom) * pooled)
-  const worstPercent = percentOf(change + worse * studentT(RISK, freedom) * pooled)
+  const percentAt = (margin: number): number => 100 * ((current / baseline) * Math.exp(margin) - 1)
+  const bestPercent = percentAt(-worse * marginOf(before, now, alarmRisk))
+  const worstPercent = percentAt(worse * marginOf(before, now, RISK))
+  const isWorse =
+    worse * bestPercent > (RESOURCES.includes(figure) ? sensitivityPercent : tolerancePercent)
   const isRuledOut = worse * worstPercent < sensitivityPercent
   return {
-    baseline: Math.exp(a.mean),
-    current: Math.exp(b.mean),
-    changePercent: percentOf(change),
+    baseline,
+    current,
+    changePercent: percentAt(0),
     bestPercent,
     worstPercent,
-    verdict:
-      worse * bestPercent > tolerancePercent ? 'regression' : isRuledOut ? 'pass' : 'inconclusive',
+    verdict: isWorse ? 'regression' : isRuledOut ? 'pass' : 'inconclusive',
   }
 }
 
-function momentsOf(values: readonly number[]): { readonly mean: number; readonly squares: number } {
-  const logs = values.map((value) => Math.log(value))
-  const mean = logs.reduce((sum, value) => sum + value, 0) / logs.length
-  return { mean, squares: logs.reduce((sum, value) => sum + (value - mean) ** 2, 0) }
+/**
+ * The margin of a two-sample t-test on the runs. Several baselines also show the noise between
+ * measurements, so their prediction interval applies if it is wider.
+ */
+function marginOf(
+  before: readonly (readonly number[])[],
+  now: readonly number[],
+  risk: number,
+): number {
+  const runs = before.flat()
+  const freedom = runs.length + now.length - 2
+  const pooled = (squaresOf(runs) + squaresOf(now)) / freedom
+  const ofRuns = studentT(risk, freedom) * Math.sqrt(pooled * (1 / runs.length + 1 / now.length))
+  const count = before.length
+  if (count === 1) return ofRuns
+  const variance = squaresOf(before.map(geometricMean)) / (count - 1)
+  return Math.max(ofRuns, studentT(risk, count - 1) * Math.sqrt(variance * (1 + 1 / count)))
+}
+
+function geometricMean(values: readonly number[]): number {
+  return Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length)
+}
+
+function squaresOf(values: readonly number[]): number {
+  const mean = geometricMean(values)
+  return values.reduce((sum, value) => sum + Math.log(value / mean) ** 2, 0)
 }

@@ -7,6 +7,8 @@ const STEPS = 2 ** 30
 export interface Scenario {
   readonly runs: number
   readonly cases: number
+  /** The number of reports in the baseline. Default: 1. */
+  readonly reports?: number
   /** The standard deviation between runs, as a fraction. */
   readonly noise: number
   /** The standard deviation between measurements, which their own runs do not show. */
@@ -17,7 +19,7 @@ export interface Scenario {
 
 /** Returns how often `--baseline` reaches each verdict on log-normal throughput. */
 export function simulateVerdicts(
-  { runs, cases, noise, drift, loss }: Scenario,
+  { runs, cases, reports = 1, noise, drift, loss }: Scenario,
   trials: number,
 ): Record<Comparison['verdict'], number> {
   const random = new SimRandom(0, 1)
@@ -35,7 +37,8 @@ export function simulateVerdicts(
   })
   const counts = { pass: 0, regression: 0, inconclusive: 0 }
   for (let trial = 0; trial < trials; trial += 1) {
-    counts[compareReports(measure(1), measure(1 - loss), DEFAULT_THRESHOLDS).verdict] += 1
+    const baselines = Array.from({ length: reports }, () => measure(1))
+    counts[compareReports(baselines, measure(1 - loss), DEFAULT_THRESHOLDS).verdict] += 1
   }
   return counts
 }

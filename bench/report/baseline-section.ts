@@ -3,10 +3,10 @@ import type { Comparison, FigureChange } from './report.ts'
 import type { Section } from './sections.ts'
 
 export function baselineSection(comparison: Comparison): Section {
-  const { file, startedAt, figures, notes } = comparison
+  const { files, figures, notes } = comparison
   return {
     title: 'Comparison with the baseline',
-    description: `${file}, recorded ${startedAt}. Figures are geometric means; noise allows any change from best to worst.`,
+    description: `Baseline: ${files.join(', ')}. Figures are geometric means; the noise allows any change from best to worst.`,
     head: ['', 'baseline', 'now', 'change', 'best', 'worst', 'verdict'],
     rows: figures.map((each) => [
       nameOf(each),

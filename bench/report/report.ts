@@ -26,8 +26,7 @@ export interface Report {
 }
 
 export interface Comparison {
-  readonly file: string
-  readonly startedAt: string
+  readonly files: readonly string[]
   /** A change of up to this much is never a regression. */
   readonly tolerancePercent: number
   /** A pass rules out a regression of this much. */

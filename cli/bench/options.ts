@@ -3,7 +3,7 @@ import { DEFAULTS, formatBytes, type LoadBenchmark } from '../../bench/cluster/l
 import { CODECS, PAYLOADS } from '../../bench/load/payload.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { setFileOption } from '../secret-input.ts'
-import { addSetting, duration, integer, list, single, size } from '../option-values.ts'
+import { addSetting, duration, integer, list, size } from '../option-values.ts'
 
 const MIB = 1024 * 1024
 const MAX_BATCH_BYTES = 32 * MIB
@@ -38,9 +38,9 @@ export function commonOptions(runs: string): readonly Option[] {
     new Option('--json', 'print JSON instead of tables'),
     new Option('--html <file>', 'also write a page with charts'),
     new Option(
-      '--baseline <file>',
+      '--baseline <file...>',
       'exit with 1 if a figure is worse than in this output of --json, beyond the noise',
-    ).argParser(single('--baseline')),
+    ),
     option(
       '--tolerance <percent>',
       'for --baseline: a change that is never a regression (default: 5)',

@@ -24,7 +24,7 @@ import { casesOf, type CaseFlags } from './cases.ts'
 const EXIT_CODES = { pass: 0, regression: 1, inconclusive: 2 }
 
 interface CommonFlags extends Partial<Omit<SessionOptions, 'baseline'>> {
-  readonly baseline?: string
+  readonly baseline?: readonly string[]
   readonly tolerance?: number
   readonly sensitivity?: number
   readonly ignoreMachine?: boolean
@@ -132,13 +132,13 @@ async function run(
 }
 
 function baselineOf(flags: CommonFlags & CaseFlags & Partial<StartupFlags>): Baseline | undefined {
-  const { baseline: file, tolerance, sensitivity, ignoreMachine } = flags
-  if (file === undefined) {
+  const { baseline: files, tolerance, sensitivity, ignoreMachine } = flags
+  if (files === undefined) {
     if ((tolerance ?? sensitivity ?? ignoreMachine) === undefined) return undefined
     throw new ConfigError('--tolerance, --sensitivity and --ignore-machine require --baseline')
   }
   return new Baseline({
-    file,
+    files,
     tolerancePercent: tolerance,
     sensitivityPercent: sensitivity,
     ignoresMachine: ignoreMachine,

@@ -52,7 +52,7 @@ function compare(
     file,
     typeof saved === 'string' || Buffer.isBuffer(saved) ? saved : JSON.stringify(saved),
   )
-  const baseline = new Baseline({ file, ...options })
+  const baseline = new Baseline({ files: [file], ...options })
   baseline.check(report)
   return baseline.compare(report)
 }
@@ -115,6 +115,20 @@ it.each([
   [{ ...reportOf(), benchmark: 'failover' as const }, 'has a run without unavailableMs'],
 ])('rejects unusable baseline %#', (saved, message) => {
   expect(() => compare(saved, reportOf())).toThrow(message)
+})
+
+it('allows for the noise between several baselines', () => {
+  const files = [80, 100, 120].map((level) => {
+    const file = join(directory, `${level}.json`)
+    const report = reportOf([caseOf([level, level + 1, level - 1])])
+    writeFileSync(file, JSON.stringify({ ...report, startedAt: String(level) }))
+    return file
+  })
+  const verdictOf = (some: readonly string[]) =>
+    new Baseline({ files: some }).compare(reportOf([caseOf([60, 61, 59])])).verdict
+  expect([verdictOf(files.slice(1, 2)), verdictOf(files)]).toEqual(['regression', 'inconclusive'])
+  expect(() => verdictOf(files.slice(1))).toThrow('one report, or at least 3')
+  expect(() => verdictOf([...files, files[0]!])).toThrow('is the same measurement as')
 })
 
 it('rejects too few new runs', () => {
