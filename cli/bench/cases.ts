@@ -100,7 +100,7 @@ function parseEntry(benchmark: LoadBenchmark, line: string): SuiteEntry {
     .exitOverride()
     .configureOutput({ writeErr: () => undefined })
   for (const option of caseOptions(benchmark)) parser.addOption(option)
-  parser.parse(args?.match(/\S+/g) ?? [], { from: 'user' })
+  parser.parse(args?.replaceAll(/\s*,\s*/g, ',').match(/\S+/g) ?? [], { from: 'user' })
   return { name, options: toCaseOptions(benchmark, parser.opts()) }
 }
 

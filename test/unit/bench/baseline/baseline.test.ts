@@ -5,16 +5,21 @@ import { afterAll, expect, it } from 'vitest'
 import { Baseline, type BaselineOptions } from '../../../../bench/baseline/baseline.ts'
 import { simulateVerdicts } from '../../../../bench/baseline/simulate.ts'
 import { studentT } from '../../../../bench/baseline/student-t.ts'
-import { caseResult, type Report } from '../../../../bench/report/report.ts'
+import { caseResult, type CaseResult, type Report } from '../../../../bench/report/report.ts'
 import { textReport } from '../../../../bench/report/text-report.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-baseline-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
 const STEADY = [100, 101, 99]
-const SETTINGS = { payload: 'letters', acks: 'all', rate: null, clientRttMs: null }
+const SETTINGS: CaseResult['settings'] = {
+  payload: 'letters',
+  acks: 'all',
+  rate: null,
+  clientRttMs: null,
+}
 
-function caseOf(rates = STEADY, { name = 'a', settings = SETTINGS as object, p99 = STEADY } = {}) {
+function caseOf(rates = STEADY, { name = 'a', settings = SETTINGS, p99 = STEADY } = {}) {
   const runs = rates.map((mbPerSecond, run) => ({
     figures: { mbPerSecond, latencyP99Ms: p99[run] },
   }))
@@ -88,7 +93,7 @@ it('rarely raises a false alarm or passes a loss of 25%, however noisy the runs 
   }
 })
 
-const withSettings = (changes: object) =>
+const withSettings = (changes: CaseResult['settings']) =>
   reportOf([caseOf(STEADY, { settings: { ...SETTINGS, ...changes } })])
 const TWO_CASES = reportOf([caseOf(), caseOf(STEADY, { name: 'b' })])
 const OTHER_MACHINE = reportOf(undefined, { environment: { cores: 8 } })

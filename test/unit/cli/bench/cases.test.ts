@@ -34,8 +34,8 @@ it('makes a case for each combination of the listed values', () => {
 })
 
 it('reads a suite with a BOM, CRLF, comments and trailing spaces like a clean one', () => {
-  expect(casesIn('\uFEFF# Cases\r\n\r\na: --acks 1  \r\nb: \r\n')).toEqual(
-    casesIn('a: --acks 1\nb:'),
+  expect(casesIn('\uFEFF# Cases\r\n\r\na: --acks 1, all  \r\nb: \r\n')).toEqual(
+    casesIn('a: --acks 1,all\nb:'),
   )
 })
 
