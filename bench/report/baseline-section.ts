@@ -1,6 +1,5 @@
 import { formatNumber, metricTitle } from './metrics.ts'
-import type { Comparison, FigureChange } from './report.ts'
-import type { Section } from './sections.ts'
+import type { Comparison, FigureChange, Section } from './report.ts'
 
 export function baselineSection(comparison: Comparison): Section {
   const { files, figures, notes } = comparison

@@ -1,7 +1,7 @@
 import { reportCharts } from './charts.ts'
 import { element, escapeMarkup } from '../../src/base/markup.ts'
-import type { Report } from './report.ts'
-import { headingLines, sections, type Section } from './sections.ts'
+import type { Report, Section } from './report.ts'
+import { headingLines, sections } from './sections.ts'
 
 const STYLE = `
 :root { color-scheme: light dark; --paper: #fff; --ink: #1f2328; --muted: #59636e; --grid: #d8dee4 }

@@ -115,6 +115,15 @@ export interface Spread {
 /** Null stands for a metric that is unavailable. */
 export type Summary = Readonly<Partial<Record<MetricName, Spread | null>>>
 
+/** A table with its text, as the terminal and the page show it. */
+export interface Section {
+  readonly title: string
+  readonly description: string
+  readonly head: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+  readonly notes: readonly string[]
+}
+
 export function caseResult(
   heading: Omit<CaseResult, 'sides' | 'ratios'>,
   sides: readonly Side[],

@@ -7,6 +7,7 @@ import {
   type CaseResult,
   type LinkCheck,
   type Report,
+  type Section,
   type Side,
   type Spread,
 } from './report.ts'
@@ -27,14 +28,6 @@ const SWEEP_METRICS = [
   'latencyP99Ms',
   'endToEndP99Ms',
 ] as const
-
-export interface Section {
-  readonly title: string
-  readonly description: string
-  readonly head: readonly string[]
-  readonly rows: readonly (readonly string[])[]
-  readonly notes: readonly string[]
-}
 
 export function headingLines({ environment, settings, cases }: Report): readonly string[] {
   const { cpu, cores, memoryBytes, os, node, kafkette, java } = environment
