@@ -1,6 +1,7 @@
-// Measures the cost of many partitions on one broker process: creating, listing, idling and
-// restarting. Each partition gets one record, so its files are in use. A start is complete when
-// ListOffsets succeeds for every partition. After SIGKILL, that includes a 2 s broker session.
+// Measures the cost of many partitions on one broker process: creating, using, restarting and
+// deleting them. Each Produce, Fetch, ListOffsets and Metadata request covers every partition. A
+// start is complete when ListOffsets succeeds for every partition. After SIGKILL, that includes a
+// 2 s broker session.
 // A stall is the longest response time of ApiVersions requests that are sent during a step.
 //
 //   npm run bench partitions -- --help
@@ -8,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
 import type { Admin } from '../src/client/index.ts'
 import { produceApi } from '../src/wire/messages/00-produce.ts'
+import { fetchApi } from '../src/wire/messages/01-fetch.ts'
 import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
 import type { Distribution } from '../launch/process/distribution.ts'
@@ -16,6 +18,7 @@ import { rounded, type Figures } from './support/figures.ts'
 import {
   adminOf,
   createServer,
+  endOffsets,
   untilServed,
   type MeasuredTopic,
 } from './support/measured-server.ts'
@@ -32,7 +35,7 @@ const LISTS = 5
 const PARTITIONS_PER_REQUEST = 1000
 /** The controller accepts 10,000 records per request, and the topic itself takes one. */
 const MAX_PER_TOPIC = 9999
-/** The last Produce version that identifies topics by name. */
+/** The last Produce and Fetch version that identifies topics by name. */
 const LAST_VERSION_WITH_NAMES = 12
 
 const program = new Command('npm run bench partitions --')
@@ -91,6 +94,8 @@ async function measure(contender: Distribution, size: number): Promise<Figures> 
     await untilServed(server, topics)
   })
   await steps.run('produce to each partition', () => writeEverywhere(admin, topics))
+  await steps.run('fetch from each partition', () => readEverywhere(admin, topics))
+  await steps.run('list offsets', () => endOffsets(admin, topics))
   await steps.run(`list ${LISTS} times`, async () => {
     for (let round = 0; round < LISTS; round += 1) await list(admin, size)
   })
@@ -105,6 +110,16 @@ async function measure(contender: Distribution, size: number): Promise<Figures> 
   figures['memory after restart, MiB'] = Math.round(residentMib(server.process().pid))
   await server.process().stop('SIGKILL')
   await steps.start('start after SIGKILL', topics)
+  await steps.run('produce in a new leader epoch', () => writeEverywhere(admin, topics))
+  await steps.run('delete', async () => {
+    const names = topics.map(({ name }) => name)
+    await admin.deleteTopics(names)
+    // Kafkette delays this response until it has renamed the logs of these topics.
+    await admin.request(metadataApi, {
+      topics: names.map((name) => ({ name })),
+      allowAutoTopicCreation: false,
+    })
+  })
   return figures
 }
 
@@ -129,6 +144,28 @@ async function writeEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): 
   const responses = body.responses.flatMap((topic) => topic.partitionResponses)
   const failed = responses.find(({ errorCode }) => errorCode !== 0)
   if (failed !== undefined) throw new Error(`Produce failed with error code ${failed.errorCode}`)
+}
+
+async function readEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): Promise<void> {
+  const { body } = await admin.request(
+    fetchApi,
+    {
+      maxWaitMs: 0,
+      minBytes: 1,
+      topics: topics.map(({ name, partitions }) => ({
+        topic: name,
+        partitions: Array.from({ length: partitions }, (_, partition) => ({
+          partition,
+          fetchOffset: 0,
+          partitionMaxBytes: 1024,
+        })),
+      })),
+    },
+    1,
+    { limits: { max: LAST_VERSION_WITH_NAMES } },
+  )
+  const empty = body.responses.flatMap((topic) => topic.partitions).find(({ records }) => !records?.length)
+  if (empty !== undefined) throw new Error(`Fetch returned no records (error code ${empty.errorCode})`)
 }
 
 async function list(admin: Admin, size: number): Promise<void> {
