@@ -164,8 +164,11 @@ async function readEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): P
     1,
     { limits: { max: LAST_VERSION_WITH_NAMES } },
   )
-  const empty = body.responses.flatMap((topic) => topic.partitions).find(({ records }) => !records?.length)
-  if (empty !== undefined) throw new Error(`Fetch returned no records (error code ${empty.errorCode})`)
+  const empty = body.responses
+    .flatMap((topic) => topic.partitions)
+    .find(({ records }) => !records?.length)
+  if (empty !== undefined)
+    throw new Error(`Fetch returned no records (error code ${empty.errorCode})`)
 }
 
 async function list(admin: Admin, size: number): Promise<void> {

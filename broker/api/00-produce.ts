@@ -22,7 +22,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import { rejectedAppend, type AppendResult } from '../log/append-result.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
 import { NO_RECORDS, UNKNOWN_LEADER } from '../replica/fetch/fetch-result.ts'
-import type { AppendEntry } from '../replica/produce/produce-service.ts'
+import type { AppendEntry } from '../replica/produce/append-input.ts'
 import type { TransactionSupport } from '../replica/produce/transaction-verifier.ts'
 import { authorize, DENIED } from './authorization/access.ts'
 import { checkedByHandler } from './authorization/rules.ts'
@@ -64,6 +64,7 @@ export const produceHandler: HandlerOf<typeof produceApi> = {
         transactionalId === null
           ? undefined
           : { transactionalId, support: supportOf(context.apiVersion) },
+      onDeferred: context.onDeferred,
       respond: (results) => {
         if (acks !== 0) return respond(toResponse(context, topics, results))
         // With acks=0 there is no response, so closing the connection signals an error.

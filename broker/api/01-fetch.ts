@@ -95,6 +95,7 @@ export const fetchHandler: HandlerOf<typeof fetchApi> = {
         rackId: request.rackId,
         listenerName: context.listenerName,
         zeroCopy: context.zeroCopy,
+        allowsSlices: true,
         entries: valid.map(({ entry }) => entry),
       },
       finish,

@@ -26,7 +26,7 @@ export const listOffsetsHandler: HandlerOf<typeof listOffsetsApi> = {
       partitions: (topic) => topic.partitions,
       with: (topic, partitions) => ({ ...topic, partitions }),
     })
-    const results = context.services.replicas.listOffsets({
+    const input = {
       replicaId: request.replicaId,
       isolationLevel: request.isolationLevel,
       version: context.apiVersion,
@@ -38,23 +38,25 @@ export const listOffsetsHandler: HandlerOf<typeof listOffsetsApi> = {
           timestamp,
         })),
       ),
-    })
-    let next = 0
-    respond({
-      topics: topics.map(({ name, partitions }) => {
-        const ofTopic = dedupeResults(results.slice(next, next + partitions.length))
-        next += partitions.length
-        return {
-          name,
-          partitions: ofTopic.map(({ partition, error, timestamp, offset, leaderEpoch }) => ({
-            partitionIndex: partition,
-            errorCode: error,
-            timestamp,
-            offset,
-            ...(context.apiVersion >= LEADER_EPOCH_VERSION ? { leaderEpoch } : {}),
-          })),
-        }
-      }),
+    }
+    context.services.replicas.listOffsetsInSlices(input, (results) => {
+      let next = 0
+      respond({
+        topics: topics.map(({ name, partitions }) => {
+          const ofTopic = dedupeResults(results.slice(next, next + partitions.length))
+          next += partitions.length
+          return {
+            name,
+            partitions: ofTopic.map(({ partition, error, timestamp, offset, leaderEpoch }) => ({
+              partitionIndex: partition,
+              errorCode: error,
+              timestamp,
+              offset,
+              ...(context.apiVersion >= LEADER_EPOCH_VERSION ? { leaderEpoch } : {}),
+            })),
+          }
+        }),
+      })
     })
   },
 }

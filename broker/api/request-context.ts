@@ -129,6 +129,8 @@ export interface RequestContext {
   readonly quota?: RequestQuota
   /** Absent if the response must contain its records. */
   readonly zeroCopy?: ZeroCopy
+  /** Call if the request takes effect in a later turn, so that later requests wait for it. */
+  readonly onDeferred?: () => void
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
 }

@@ -25,7 +25,7 @@ export interface ElectionRequest {
   /** The ISR size below which departing replicas join the ELR; null if ELR is disabled. */
   readonly minIsr: number | null
   /** A broker that shut down uncleanly and must be excluded from the ELR. */
-  readonly uncleanReplica?: BrokerId
+  readonly uncleanReplica?: BrokerId | undefined
   /** Defaults to the current ISR. If it is empty and ELR is disabled, the current ISR stays. */
   readonly targetIsr?: readonly BrokerId[]
   readonly targetLeaderRecoveryState?: number
@@ -150,7 +150,9 @@ function updateLastKnownLeader(partition: PartitionState, change: Change): void 
 
 function withElr(request: ElectionRequest, target: Omit<Target, 'elr'>): Target {
   const { partition, minIsr, uncleanReplica = null } = request
-  return { ...target, elr: eligibleReplicas(partition, target.isr, minIsr, uncleanReplica) }
+  const { replicas, isr, addingReplicas, removingReplicas } = target
+  const elr = eligibleReplicas(partition, isr, minIsr, uncleanReplica)
+  return { replicas, isr, addingReplicas, removingReplicas, elr }
 }
 
 /** A reassignment completes, dropping the removing replicas, once all others are in the ISR. */
@@ -189,16 +191,10 @@ function changeAssignment(request: ElectionRequest, target: Target, change: Chan
 
 function isNoChange(change: Change): boolean {
   const { leader = NO_LEADER_CHANGE, isr, replicas, addingReplicas, removingReplicas } = change
-  const { eligibleLeaderReplicas, lastKnownElr, directories } = change
-  const lists = [
-    ...[isr, replicas, addingReplicas, removingReplicas, directories],
-    ...[eligibleLeaderReplicas, lastKnownElr],
-  ]
-  return (
-    leader === NO_LEADER_CHANGE &&
-    change.leaderRecoveryState === undefined &&
-    lists.every((list) => list === undefined)
-  )
+  if (leader !== NO_LEADER_CHANGE || change.leaderRecoveryState !== undefined) return false
+  const { eligibleLeaderReplicas: elr, lastKnownElr, directories } = change
+  const lists = [isr, replicas, addingReplicas, removingReplicas, directories, elr, lastKnownElr]
+  return lists.every((list) => list === undefined)
 }
 
 function areEqual<T extends number | Uuid>(left: readonly T[], right: readonly T[]): boolean {

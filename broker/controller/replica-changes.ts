@@ -1,5 +1,5 @@
 import type { BrokerId } from '../../src/base/ids.ts'
-import type { Uuid } from '../../src/base/uuid.ts'
+import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../../src/wire/records/metadata.ts'
@@ -7,7 +7,9 @@ import { isActiveBroker, type BrokerRegistration } from '../metadata/cluster-ima
 import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.ts'
 import {
   PARTITION_RECORD_VERSION,
+  LeaderRecoveryState,
   NO_LEADER,
+  NO_LEADER_CHANGE,
   type PartitionState,
 } from '../metadata/partition-state.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
@@ -21,8 +23,22 @@ const CORDONED_CHANGE_VERSION = 3
 const SET = 1
 const CLEAR = -1
 
+/** Avoids `metadataRecord`, which is too slow for a change to every partition of a broker. */
 export function partitionChangeRecord(change: Input<PartitionChangeRecord>): MetadataRecord {
-  return metadataRecord('PartitionChangeRecord', change, PARTITION_RECORD_VERSION)
+  const data = {
+    partitionId: change.partitionId ?? -1,
+    topicId: change.topicId ?? ZERO_UUID,
+    isr: change.isr?.slice() ?? null,
+    leader: change.leader ?? NO_LEADER_CHANGE,
+    replicas: change.replicas?.slice() ?? null,
+    removingReplicas: change.removingReplicas?.slice() ?? null,
+    addingReplicas: change.addingReplicas?.slice() ?? null,
+    leaderRecoveryState: change.leaderRecoveryState ?? LeaderRecoveryState.NO_CHANGE,
+    directories: change.directories?.slice() ?? null,
+    eligibleLeaderReplicas: change.eligibleLeaderReplicas?.slice() ?? null,
+    lastKnownElr: change.lastKnownElr?.slice() ?? null,
+  }
+  return { type: 'PartitionChangeRecord', version: PARTITION_RECORD_VERSION, data }
 }
 
 /** Removes the broker from every ISR and leadership, then fences it. */
@@ -218,15 +234,14 @@ function changesOf(
       if (target === null) continue
       const isAcceptableLeader = withOnlineDirectory(context, partition, isAlive)
       const minIsr = elrMinIsr(context, partition)
-      const request = {
+      const change = partitionChange({
         partition,
         election,
         isAcceptableLeader,
         minIsr,
         targetIsr: target,
-      } as const
-      const unclean = uncleanReplica === undefined ? {} : { uncleanReplica }
-      const change = partitionChange({ ...request, ...unclean })
+        uncleanReplica,
+      })
       if (change !== null) records.push(partitionChangeRecord(change))
     }
   }

@@ -64,6 +64,11 @@ export class LeaderEpochs {
     return this.#starts.at(-1)?.epoch ?? -1
   }
 
+  /** Whether the first record of `epoch`, which replaces the file, is still to come. */
+  isUnwritten(epoch: LeaderEpoch): boolean {
+    return this.#hasUnwrittenEpoch || epoch > this.latest
+  }
+
   /** Starts `epoch` in memory only, before its first record. */
   begin(epoch: LeaderEpoch, startOffset: Offset): void {
     const starts = this.#with(epoch, startOffset)

@@ -5,7 +5,11 @@ import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { FileRegion } from '../../src/ports/disk.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { batchBaseOffset } from '../../src/wire/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  batchBaseOffset,
+  batchMaxTimestamp,
+} from '../../src/wire/record-batch.ts'
 import type { AbortedTransaction } from './aborted-transactions.ts'
 import type { AppendResult } from './append-result.ts'
 import type { EpochEnd, EpochStart } from './leader-epochs.ts'
@@ -205,6 +209,23 @@ export class PartitionLog {
   stageAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
     this.#log.assertOpen()
     return this.#writer.appendAsLeader(records, options, 'stage')
+  }
+
+  /** Estimates whether appending these unvalidated batches would create or replace files. */
+  createsFiles(records: Buffer, leaderEpoch: LeaderEpoch, nowMs: TimestampMs): boolean {
+    const { config, epochs, segments } = this.#log
+    if (records.length < BATCH_HEADER_BYTES) return false
+    const isAppendTime = config.messageTimestampType === 'LogAppendTime'
+    return (
+      epochs.isUnwritten(leaderEpoch) ||
+      segments.active.shouldRoll({
+        config,
+        batchBytes: records.length,
+        lastOffset: this.logEndOffset,
+        maxTimestampMs: isAppendTime ? nowMs : batchMaxTimestamp(records, 0),
+        nowMs,
+      })
+    )
   }
 
   /** After a `DiskError`, the log's state is ahead of its files, and it must be abandoned. */

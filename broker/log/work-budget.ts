@@ -4,8 +4,14 @@
  */
 export type Sliced<T> = Generator<void, T, void>
 
+/** The internal broker config for the size of a `WorkBudget`. */
+export const SLICE_BYTES_CONFIG = 'kafkette.log.slice.bytes'
 /** The cost of opening, flushing, closing or removing the files of one log. */
 export const LOG_COST_BYTES = 256 * 1024
+/** The cost of one write to a log's active segment. */
+export const APPEND_COST_BYTES = 16 * 1024
+/** The cost of one read from a log. */
+export const READ_COST_BYTES = 8 * 1024
 /** The cost of parsing and indexing one batch, in addition to its size. */
 export const BATCH_COST_BYTES = 512
 

@@ -102,15 +102,14 @@ export function changedPartition(
 
 /** The ISR must be a subset of the replicas, and the leader, if any, must be in the ISR. */
 function checked(state: PartitionState): PartitionState {
-  const where = `${state.topic}-${state.partition}`
   if (!state.isr.every((id) => state.replicas.includes(id))) {
     throw new CorruptionError(
-      `ISR [${state.isr.join()}] of ${where} is not within its replicas [${state.replicas.join()}]`,
+      `ISR [${state.isr.join()}] of ${state.topic}-${state.partition} is not within its replicas [${state.replicas.join()}]`,
     )
   }
   if (state.leader !== NO_LEADER && !state.isr.includes(state.leader)) {
     throw new CorruptionError(
-      `leader ${state.leader} of ${where} is not in its ISR [${state.isr.join()}]`,
+      `leader ${state.leader} of ${state.topic}-${state.partition} is not in its ISR [${state.isr.join()}]`,
     )
   }
   return state

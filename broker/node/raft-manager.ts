@@ -10,6 +10,7 @@ import { SnapshotGenerator } from './snapshot-generator.ts'
 import { metadataSyncError } from '../controller/quorum/raft-log.ts'
 import type { SnapshotId } from '../controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
+import { SLICE_BYTES_CONFIG } from '../log/work-budget.ts'
 import { MetadataPublisher } from '../metadata/publisher.ts'
 import { QuorumTransport } from '../server/raft-transport.ts'
 
@@ -122,6 +123,7 @@ export class RaftManager {
         retryBackoffMs: config.int('controller.quorum.retry.backoff.ms'),
         fetchMaxWaitMs: fetchMaxWaitMs(config),
       },
+      sliceBytes: config.int(SLICE_BYTES_CONFIG),
       clock: ports.clock.steady,
       random: random.fork('raft'),
       store,

@@ -28,6 +28,7 @@ export class SnapshotGenerator {
   /** `image` must include everything up to the end of the batch. */
   onPublished(batch: CommittedBatch, image: MetadataImage): void {
     this.#bytes += batch.sizeBytes
+    if (batch.isPartial === true) return
     if (this.#isTaking || image.isInTransaction || !this.#isDue()) return
     this.#isTaking = true
     this.#bytes = 0

@@ -3,6 +3,7 @@ import type { ExactInt64 } from '../../src/base/int64.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { FoundRecord } from '../log/timestamp-search.ts'
+import { READ_COST_BYTES, type Sliced, type WorkBudget } from '../log/work-budget.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { Partition } from './partition.ts'
 
@@ -12,6 +13,8 @@ const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 /** First version with OFFSET_NOT_AVAILABLE. Older versions get LEADER_NOT_AVAILABLE. */
 const OFFSET_NOT_AVAILABLE_VERSION = 5
+/** A search by timestamp reads the indexes, batch headers and a batch. */
+const SEARCH_COST_BYTES = 4 * READ_COST_BYTES
 
 /** Special ListOffsets timestamps. `SPECIAL_SINCE` gives the first version that supports each. */
 const LATEST = -1
@@ -60,21 +63,29 @@ export interface ListOffsetsResult {
 const NOTHING: FoundRecord = { offset: -1, timestampMs: -1, leaderEpoch: -1 }
 
 /** Results are in the order of the entries. A partition listed twice gets INVALID_REQUEST. */
-export function lookUpOffsets(
+export function* lookUpOffsets(
   input: ListOffsetsInput,
   hosted: Pick<HostedPartitions, 'find'>,
-): readonly ListOffsetsResult[] {
+  budget: WorkBudget,
+): Sliced<readonly ListOffsetsResult[]> {
   const counts = new Map<string, number>()
   for (const { topic, partition } of input.entries) {
     const key = topicPartitionKey(topic, partition)
     counts.set(key, (counts.get(key) ?? 0) + 1)
   }
-  return input.entries.map((entry) => {
+  const resultOf = (entry: ListOffsetsEntry): ListOffsetsResult => {
     const isRepeated = (counts.get(topicPartitionKey(entry.topic, entry.partition)) ?? 0) > 1
     if (isRepeated) return offsetFailure(entry, ErrorCode.INVALID_REQUEST)
     const { partition, error } = hosted.find(entry.topic, entry.partition)
     return partition === null ? offsetFailure(entry, error) : lookUpOffset(partition, entry, input)
-  })
+  }
+  const results: ListOffsetsResult[] = []
+  for (const entry of input.entries) {
+    if (budget.isSpent) yield
+    if (entry.timestamp >= 0 || entry.timestamp === MAX_TIMESTAMP) budget.spend(SEARCH_COST_BYTES)
+    results.push(resultOf(entry))
+  }
+  return results
 }
 
 /**

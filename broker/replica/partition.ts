@@ -10,6 +10,7 @@ import { rejectedAppend, type AppendResult } from '../log/append-result.ts'
 import type { AppendOrigin, LeaderAppendOptions } from '../log/log-writer.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { VerificationGuard, VerificationRequest } from '../log/verification-states.ts'
+import { APPEND_COST_BYTES, LOG_COST_BYTES } from '../log/work-budget.ts'
 import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.ts'
 import type { BrokerRegistration, PartitionState } from '../metadata/image.ts'
 import type { IsrProposal, AlterPartitionResult } from './isr-state.ts'
@@ -220,6 +221,12 @@ export class Partition {
     const result = this.stageAsLeader(records, requiredAcks, origin, transaction)
     if (this.hasStaged) this.writeStaged()
     return result
+  }
+
+  /** The `WorkBudget` that appending these batches would need, as leader or follower. */
+  appendCostBytes(records: Buffer): number {
+    const isSlow = this.log.createsFiles(records, this.#leaderEpoch, this.context.clock.wallMs())
+    return APPEND_COST_BYTES + (isSlow ? LOG_COST_BYTES : 0)
   }
 
   /** Whether `writeStaged` must be called before the end of the step. */

@@ -1,6 +1,7 @@
 import type { LeaderEpoch, Offset, BrokerId } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { runUnsliced, SLICE_BYTES_CONFIG } from '../log/work-budget.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { DeleteRecordsService, type DeleteRecordsInput } from './delete-records-service.ts'
@@ -20,11 +21,13 @@ import { lookUpOffsets, type ListOffsetsInput, type ListOffsetsResult } from './
 import { PartitionLifecycle, type LeadershipListener } from './partition-lifecycle.ts'
 import type { AppendedTransaction, Partition } from './partition.ts'
 import { PeriodicTasks } from './periodic-tasks.ts'
-import { ProduceService, type AppendInput } from './produce/produce-service.ts'
+import type { AppendInput } from './produce/append-input.ts'
+import { ProduceService } from './produce/produce-service.ts'
 import { TransactionalAppends } from './produce/transactional-appends.ts'
 import type { ReplicaManagerOptions } from './replica-manager-options.ts'
 import { ReplicaStats } from './replica-stats.ts'
 import { replicationQuotas, type ReplicationQuota } from './replication-quota.ts'
+import { RequestSlicer } from './request-slicer.ts'
 import { StepRunner } from './step-runner.ts'
 import { isStorageFailure, readVerified, type StorageFailure } from './storage-failure.ts'
 
@@ -36,6 +39,7 @@ export class ReplicaManager {
   readonly stats = new ReplicaStats()
   readonly #options: ReplicaManagerOptions
   readonly #steps: StepRunner
+  readonly #slicer: RequestSlicer
   readonly #tasks: PeriodicTasks
   readonly #isrUpdates: IsrUpdates
   readonly #hosted: HostedPartitions
@@ -56,19 +60,20 @@ export class ReplicaManager {
     const { config, brokerId, image } = options
     const clock = options.clock.steady
     const steps = new StepRunner(clock)
+    const slicer = new RequestSlicer({ clock, steps, sliceBytes: config.int(SLICE_BYTES_CONFIG) })
     const broker = (id: BrokerId) => image().brokers.get(id)
     // The lifecycle depends on the logs and fetchers, so these two report to it through callbacks.
     const onStorageFailure = (partition: Partition, error: StorageFailure): void =>
       this.#lifecycle.onStorageFailure(partition, error)
     this.#options = options
     this.#steps = steps
+    this.#slicer = slicer
     this.#quotas = replicationQuotas(options)
     this.#tasks = new PeriodicTasks(options.clock, steps)
     this.#isrUpdates = new IsrUpdates({ ...options, clock, steps, send: options.alterPartition })
+    const shared = { ...options, steps, slicer, onStorageFailure }
     const logs = new LogManager({
-      ...options,
-      steps,
-      onStorageFailure,
+      ...shared,
       onDirectoryFailure: (directory, error) => this.#lifecycle.failDirectory(directory, error),
       onMoved: (key, state) => this.#lifecycle.reportDirectory(key, state),
       context: {
@@ -82,16 +87,15 @@ export class ReplicaManager {
     })
     const { hosted, moves, work } = logs
     const fetchers = new FollowerFetchers({
-      ...options,
+      ...shared,
       clock,
-      steps,
-      onStorageFailure,
       quota: this.#quotas.follower,
       settings: fetcherSettingsOf(config),
       afterTruncation: (partition, done) => logs.syncRecoveryPoint(partition, done),
     })
     const lifecycle = new PartitionLifecycle({ ...options, steps, hosted, fetchers, moves, work })
-    const produces = new ProduceService({ hosted, lifecycle, purgatory: steps.producePurgatory })
+    const services = { hosted, lifecycle, steps, slicer }
+    const produces = new ProduceService({ ...services, purgatory: steps.producePurgatory })
     this.#logs = logs
     this.#hosted = hosted
     this.#fetchers = fetchers
@@ -99,9 +103,7 @@ export class ReplicaManager {
     this.#produces = produces
     this.#transactions = new TransactionalAppends({ ...options, clock, steps, hosted, produces })
     this.#fetches = new FetchService({
-      hosted,
-      lifecycle,
-      steps,
+      ...services,
       purgatory: steps.fetchPurgatory,
       quota: this.#quotas.leader,
       maxBytes: config.int('fetch.max.bytes'),
@@ -252,7 +254,7 @@ export class ReplicaManager {
 
   /** Applies retention now and returns the number of deleted segments. */
   applyRetention(): number {
-    return this.#steps.run(() => this.#logs.deleteOldSegments())
+    return this.#steps.run(() => runUnsliced((budget) => this.#logs.deleteOldSegments(budget)))
   }
 
   removeDeletedLogs(): void {
@@ -315,7 +317,18 @@ export class ReplicaManager {
   }
 
   listOffsets(input: ListOffsetsInput): readonly ListOffsetsResult[] {
-    return lookUpOffsets(input, this.#hosted)
+    return runUnsliced((budget) => lookUpOffsets(input, this.#hosted, budget))
+  }
+
+  /** Calls `respond` once, possibly synchronously. */
+  listOffsetsInSlices(
+    input: ListOffsetsInput,
+    respond: (results: readonly ListOffsetsResult[]) => void,
+  ): void {
+    const hosted = this.#hosted
+    this.#slicer.run(function* (budget) {
+      respond(yield* lookUpOffsets(input, hosted, budget))
+    })
   }
 
   offsetForLeaderEpoch(entries: readonly EpochEntry[]): readonly EpochResult[] {
@@ -384,6 +397,7 @@ export class ReplicaManager {
     for (const quota of Object.values(this.#quotas)) quota.close()
     this.#isrUpdates.close()
     this.#transactions.close()
+    this.#slicer.close()
     this.#steps.close()
     this.#logs.close(this.#isLoaded, done)
   }

@@ -41,6 +41,8 @@ interface InFlightRequest {
   /** Null until the request is complete. */
   outcome: RouteOutcome | WireError | null
   allowsPipelining: boolean
+  /** The request takes effect in a later turn of the event loop. */
+  isDeferred: boolean
 }
 
 /**
@@ -78,7 +80,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   #onDisconnect: (() => void) | null = null
   /** Set while the client is throttled. */
   #mute: { readonly timer: Timer; readonly untilMs: number } | null = null
-  /** Whether the client has closed the connection while it was muted and had requests queued. */
+  /** Whether the client has closed the connection while its queued requests had to wait. */
   #isDraining = false
 
   constructor(options: ServerConnectionOptions) {
@@ -96,6 +98,11 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       queuedFrames: this.#queue,
       allowPipelining: () => {
         present(this.#inFlight.at(-1), 'the current request').allowsPipelining = true
+      },
+      onDeferred: () => {
+        // An interceptor may already have responded.
+        const request = this.#inFlight.at(-1)
+        if (request !== undefined) request.isDeferred = true
       },
       mute: (throttleTimeMs) => this.#muteFor(throttleTimeMs),
     }
@@ -138,8 +145,9 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   }
 
   onClose(): void {
-    // A producer with acks=0 may send its last requests and disconnect without noticing a throttle.
-    if (this.#mute !== null && this.#queue.length > 0) this.#isDraining = true
+    // A producer with acks=0 may send its last requests and disconnect without noticing a delay.
+    const isWaiting = this.#mute !== null || this.#inFlight.at(-1)?.isDeferred === true
+    if (isWaiting && this.#queue.length > 0) this.#isDraining = true
     else this.#end()
   }
 
@@ -242,6 +250,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     if (this.#mute !== null) return false
     const last = this.#inFlight.at(-1)
     if (last === undefined) return true
+    if (last.isDeferred) return false
     const hasRoom = last.allowsPipelining && this.#inFlight.length < MAX_PIPELINED_REQUESTS
     return hasRoom && this.#options.route.produces?.accepts(frame) === true
   }
@@ -271,7 +280,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     const isPooled = memory !== this.#lent && requestPool.isLeased(frame)
     const needsCopy = (isPooled || memory === this.#lent) && route.produces?.accepts(frame) !== true
     if (isPooled) this.#spent.push(frame)
-    const request: InFlightRequest = { outcome: null, allowsPipelining: false }
+    const request: InFlightRequest = { outcome: null, allowsPipelining: false, isDeferred: false }
     this.#inFlight.push(request)
     try {
       route.route(needsCopy ? Buffer.from(frame) : frame, this.#origin, (outcome) => {

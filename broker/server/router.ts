@@ -94,6 +94,7 @@ export class Router implements FrameRoute {
       quota,
       // An interceptor may hold a response or read its records.
       zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
+      onDeferred: origin.onDeferred,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
     }
     this.#services.events.emit('request.received', {

@@ -167,10 +167,8 @@ export const QUORUM_MUTANTS: readonly Mutant[] = mutantsOf('quorum', [
     says: 'metadata records are applied on arrival, before they are committed',
     invariants: ['metadata-applied-in-order', 'metadata-agreement', 'CRASH'],
     file: 'broker/controller/quorum/commit-feed.ts',
-    find: `    while (this.#nextOffset < this.#log.highWatermark) {
-      const bytes = this.#log.read(this.#nextOffset, this.#log.highWatermark, MAX_READ_BYTES)`,
-    replace: `    while (this.#nextOffset < this.#log.endOffset) {
-      const bytes = this.#log.read(this.#nextOffset, this.#log.endOffset, MAX_READ_BYTES)`,
+    find: 'const end = this.#log.highWatermark',
+    replace: 'const end = this.#log.endOffset',
   },
   {
     name: 'dead-incarnation-callback',

@@ -24,6 +24,36 @@ function recovering(): SimCluster {
   return cluster
 }
 
+describe('a change of many partitions', () => {
+  it('is published in slices, and snapshots still end at the end of a batch', () => {
+    const properties = {
+      'kafkette.log.slice.bytes': '1',
+      'metadata.log.max.record.bytes.between.snapshots': '1',
+      'metadata.max.retention.bytes': '1',
+    }
+    const cluster = new SimCluster({ seed: 1, brokers: 3, controllers: 1, properties })
+    const { world } = cluster
+    expect(cluster.waitReady()).toBe(true)
+    new SimClient(world.node('client').ports, cluster.bootstrap()).createTopic('t', 5, () => {})
+    world.runFor(1000)
+    const states = () => [...cluster.view(1).image.topicsByName.get('t')!.partitions.values()]
+    const counts = new Set<number>()
+    const hasLeft = (): boolean => {
+      counts.add(states().filter(({ isr }) => isr.includes(3)).length)
+      return counts.has(0)
+    }
+    cluster.crash(3)
+    expect(world.runUntil(hasLeft, 20_000)).toBe(true)
+    expect([...counts]).toEqual([5, 4, 3, 2, 1, 0])
+    const { lastOffset } = cluster.view(1).image
+    world.runFor(200)
+    const ends = cluster.nodes[0]!.ports.disk.list('__cluster_metadata-0')
+      .filter((name) => name.endsWith('.checkpoint'))
+      .map((name) => Number.parseInt(name, 10))
+    expect(Math.max(...ends)).toBeGreaterThan(lastOffset)
+  })
+})
+
 describe('a broker that is loading its logs', () => {
   it('replicates the metadata log, but stays fenced until the last log is open', () => {
     const cluster = recovering()

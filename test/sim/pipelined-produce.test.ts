@@ -65,6 +65,37 @@ function outcomes(frames: readonly Buffer[]): number[][] {
   })
 }
 
+describe('a Produce request that is appended in slices', () => {
+  it('keeps its place on a connection that closes, even without a response', () => {
+    const properties = { 'kafkette.log.slice.bytes': '1', 'min.insync.replicas': '1' }
+    const cluster = new SimCluster({ seed: 1, brokers: 1, controllers: 1, properties })
+    const { world } = cluster
+    expect(cluster.waitReady()).toBe(true)
+    const { ports } = world.node('client')
+    new SimClient(ports, cluster.bootstrap()).createTopic('t', 21, () => {}, 1)
+    const partitions = () => cluster.view(1).partitions()
+    expect(world.runUntil(() => partitions().length === 21, 5000)).toBe(true)
+    const request = (indexes: readonly number[]): Buffer[] => {
+      const records = writeBatch({ records: [{ key: null, value: null }], timestampMs: 1 })
+      const topicData = [{ name: 't', partitionData: indexes.map((index) => ({ index, records })) }]
+      return encodeRequest(produceApi, 9, 1, 'raw', { acks: 0, timeoutMs: 5000, topicData })
+    }
+    const isWritten = (index: number) =>
+      cluster.view(1).partition(`t-${index}`)?.log.logEndOffset === 1
+    cluster.nodes[0]!.costFactor = 100
+    const connection = ports.network.connect(cluster.bootstrap()[0]!, {
+      onData: () => {},
+      onClose: () => {},
+    })
+    connection.write(request(Array.from({ length: 20 }, (_, index) => index)))
+    expect(world.runUntil(() => isWritten(0), 5000)).toBe(true)
+    connection.write(request([20]))
+    connection.close()
+    expect(world.runUntil(() => isWritten(20), 5000)).toBe(true)
+    expect(isWritten(19)).toBe(true)
+  })
+})
+
 describe('a Produce request whose write runs in the background', () => {
   /** Makes the simulated disk defer the completion of appends, on a topic with one replica. */
   function setUpDeferred() {

@@ -51,6 +51,8 @@ export interface RaftOptions {
   /** The voters' listener name, as advertised to other nodes. Defaults to CONTROLLER. */
   readonly listenerName?: string | undefined
   readonly config: RaftConfig
+  /** The `WorkBudget` for delivering committed batches in one turn. Default: unlimited. */
+  readonly sliceBytes?: number
   readonly clock: Clock
   readonly random: Random
   readonly store: Store

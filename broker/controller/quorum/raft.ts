@@ -113,7 +113,7 @@ export class Raft {
     this.#announcer = new EpochAnnouncer(this.#context)
     this.#fetcher = new Fetcher(this.#context)
     this.#fetchServer = new FetchServer(this.#context)
-    this.#feed = new CommitFeed(log, options.listener)
+    this.#feed = new CommitFeed(log, options, () => this.#runStep(() => {}))
   }
 
   /** -1 when unknown. */
@@ -433,7 +433,7 @@ export class Raft {
     if (this.#phase !== 'running') return false
     if (this.#feed.deliver()) return true
     const isReady = role.kind === 'leader' && role.highWatermark > role.epochStartOffset
-    if (!isReady || isActive) return false
+    if (!isReady || isActive || this.#feed.isPaused) return false
     this.#activatedEpoch = role.epoch
     listener.onActivated(role.epoch)
     return true
@@ -492,6 +492,7 @@ export class Raft {
     const { clock, log, state } = this.#context
     this.#phase = 'stopped'
     log.stop()
+    this.#feed.close()
     this.#fetchServer.poll(clock.monoMs())
     if (this.#timer !== null) clock.cancel(this.#timer)
     this.#timer = null

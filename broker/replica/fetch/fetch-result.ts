@@ -21,6 +21,8 @@ export interface FetchInput {
   readonly rackId: string
   /** A consumer is redirected only to brokers that have this listener. */
   readonly listenerName: string
+  /** Whether even a fetch that does not wait may respond in a later turn of the event loop. */
+  readonly allowsSlices?: boolean
   readonly entries: readonly FetchEntry[]
   /** If set, the records of a result may be a placeholder. */
   readonly zeroCopy?: ZeroCopy

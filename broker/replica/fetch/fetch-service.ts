@@ -1,10 +1,12 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { READ_COST_BYTES, WorkBudget, type Sliced } from '../../log/work-budget.ts'
 import type { Lookup, HostedPartitions } from '../hosted-partitions.ts'
 import type { PartitionLifecycle } from '../partition-lifecycle.ts'
 import type { Partition } from '../partition.ts'
 import type { Purgatory } from '../purgatory.ts'
 import type { ReplicationQuota } from '../replication-quota.ts'
+import type { RequestSlicer } from '../request-slicer.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure } from '../storage-failure.ts'
 import { DelayedFetch } from './delayed-fetch.ts'
@@ -23,6 +25,7 @@ const FOLLOWER_READ_VERSION = 11
 export interface FetchServiceOptions {
   readonly purgatory: Purgatory
   readonly steps: StepRunner
+  readonly slicer: RequestSlicer
   /** fetch.max.bytes. */
   readonly maxBytes: number
   readonly hosted: Pick<HostedPartitions, 'find'>
@@ -34,6 +37,26 @@ export interface FetchServiceOptions {
 }
 
 export type FetchRespond = (results: readonly FetchPartitionResult[]) => void
+
+interface FetchRequest {
+  readonly input: FetchInput
+  readonly reader: PartitionReader
+  readonly maxBytes: number
+  readonly minBytes: number
+  readonly respond: FetchRespond
+}
+
+/** The progress of one pass over the partitions of a request. */
+interface Read {
+  readonly request: FetchRequest
+  readonly isFirstRead: boolean
+  readonly results: FetchPartitionResult[]
+  /** The number of entries that have already updated the statistics and the follower's state. */
+  counted: number
+  bytesLeft: number
+  /** Only the first batch of the response may exceed the size limits (KIP-74). */
+  minOneBatch: boolean
+}
 
 /** Serves Fetch requests from consumers and followers. */
 export class FetchService {
@@ -58,7 +81,20 @@ export class FetchService {
     const maxBytes = Math.min(input.maxBytes, this.#options.maxBytes)
     const minBytes = Math.min(input.minBytes, maxBytes)
     const reader = readerOf(input, this.#options.selector)
-    const firstResults = this.#read(input, reader, maxBytes, true)
+    const request = { input, reader, maxBytes, minBytes, respond }
+    this.#read(request, true, (results, isSliced) => {
+      if (!isSliced || canRespondNow(results, minBytes, input.maxWaitMs)) {
+        return this.#respondOrWait(request, results)
+      }
+      // The wait would miss the changes between the slices, so it needs a read in one piece.
+      const read = newRead(request, false)
+      this.#readSlice(read, new WorkBudget(Infinity))
+      this.#respondOrWait(request, read.results)
+    })
+  }
+
+  #respondOrWait(request: FetchRequest, firstResults: readonly FetchPartitionResult[]): void {
+    const { input, reader, minBytes, respond } = request
     if (canRespondNow(firstResults, minBytes, input.maxWaitMs)) return respond(firstResults)
     const keys = input.entries.map(keyOf)
     const { quota } = this.#options
@@ -71,7 +107,7 @@ export class FetchService {
       firstResults,
       find: (entry) => this.#find(entry).partition,
       isReleased: this.#isMetered(input) ? () => quota.releases !== releases : undefined,
-      finish: () => respond(this.#read(input, reader, maxBytes, false)),
+      finish: () => this.#read(request, false, (results) => respond(results)),
     })
     this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
   }
@@ -87,34 +123,64 @@ export class FetchService {
     }
   }
 
-  /** Only the first batch of the response may exceed the size limits (KIP-74). */
   #read(
-    input: FetchInput,
-    reader: PartitionReader,
-    maxBytes: number,
+    request: FetchRequest,
     isFirstRead: boolean,
-  ): readonly FetchPartitionResult[] {
-    let bytesLeft = maxBytes
-    let minOneBatch = true
-    const isMetered = this.#isMetered(input)
-    return input.entries.map((entry) => {
-      const { partition, error } = this.#find(entry)
-      if (partition === null) return fetchFailure(entry, error)
-      if (isFirstRead) partition.context.stats.topic(partition.topic).fetchRequests += 1
-      const limit = Math.min(entry.maxBytes, bytesLeft)
-      if (limit < 0) return fetchFailure(entry, ErrorCode.UNKNOWN_SERVER_ERROR)
-      const result = this.#readOrFail(partition, {
-        reader,
-        entry,
-        maxBytes: limit,
-        minOneBatch,
-        updatesFollower: isFirstRead,
-        isThrottled: isMetered && this.#options.quota.holdsBack(partition, input.replicaId),
-        zeroCopy: input.zeroCopy,
-      })
-      if (result.records.length > 0) minOneBatch = false
-      bytesLeft = Math.max(0, bytesLeft - result.records.length)
-      return result
+    done: (results: readonly FetchPartitionResult[], isSliced: boolean) => void,
+  ): void {
+    const { slicer } = this.#options
+    const read = newRead(request, isFirstRead)
+    const sliceBytes = request.input.allowsSlices === true ? slicer.sliceBytes : Infinity
+    if (this.#readSlice(read, new WorkBudget(sliceBytes))) return done(read.results, false)
+    // A truncation between two slices would invalidate file regions, so start again without them.
+    const input = { ...request.input, zeroCopy: undefined }
+    const again = { ...newRead({ ...request, input }, isFirstRead), counted: read.counted }
+    slicer.run((budget) => this.#readInSlices(again, budget, done))
+  }
+
+  *#readInSlices(
+    read: Read,
+    budget: WorkBudget,
+    done: (results: readonly FetchPartitionResult[], isSliced: boolean) => void,
+  ): Sliced<void> {
+    do yield
+    while (!this.#readSlice(read, budget))
+    done(read.results, true)
+  }
+
+  /** Returns whether the read is complete. Partitions without new records cost nothing. */
+  #readSlice(read: Read, budget: WorkBudget): boolean {
+    const { results } = read
+    const { entries } = read.request.input
+    while (results.length < entries.length && !budget.isSpent) {
+      const result = this.#readEntry(read, entries[results.length] as FetchEntry)
+      results.push(result)
+      read.counted = Math.max(read.counted, results.length)
+      if (result.records.length === 0) continue
+      budget.spend(READ_COST_BYTES)
+      read.minOneBatch = false
+      read.bytesLeft = Math.max(0, read.bytesLeft - result.records.length)
+    }
+    return results.length === entries.length
+  }
+
+  #readEntry(read: Read, entry: FetchEntry): FetchPartitionResult {
+    const { input, reader } = read.request
+    const { partition, error } = this.#find(entry)
+    if (partition === null) return fetchFailure(entry, error)
+    const isNew = read.isFirstRead && read.results.length >= read.counted
+    if (isNew) partition.context.stats.topic(partition.topic).fetchRequests += 1
+    const limit = Math.min(entry.maxBytes, read.bytesLeft)
+    if (limit < 0) return fetchFailure(entry, ErrorCode.UNKNOWN_SERVER_ERROR)
+    return this.#readOrFail(partition, {
+      reader,
+      entry,
+      maxBytes: limit,
+      minOneBatch: read.minOneBatch,
+      updatesFollower: isNew,
+      isThrottled:
+        this.#isMetered(input) && this.#options.quota.holdsBack(partition, input.replicaId),
+      zeroCopy: input.zeroCopy,
     })
   }
 
@@ -131,6 +197,11 @@ export class FetchService {
       return fetchFailure(read.entry, ErrorCode.KAFKA_STORAGE_ERROR)
     }
   }
+}
+
+function newRead(request: FetchRequest, isFirstRead: boolean): Read {
+  const bytesLeft = request.maxBytes
+  return { request, isFirstRead, results: [], counted: 0, bytesLeft, minOneBatch: true }
 }
 
 function readerOf(input: FetchInput, selector: ReplicaSelector | null): PartitionReader {

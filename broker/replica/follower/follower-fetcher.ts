@@ -11,9 +11,11 @@ import {
   type FetchResponse,
 } from '../../../src/wire/messages/01-fetch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
+import { LOG_COST_BYTES, type Sliced, type WorkBudget } from '../../log/work-budget.ts'
 import { completeBatches } from '../batches.ts'
 import type { Partition } from '../partition.ts'
 import type { ReplicationQuota } from '../replication-quota.ts'
+import type { RequestSlicer } from '../request-slicer.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
 import { appendAsFollower } from './follower-append.ts'
@@ -40,6 +42,7 @@ export interface FollowerFetcherOptions {
   /** The follower's replication throttle, which all fetchers of the broker share. */
   readonly quota: ReplicationQuota
   readonly steps: StepRunner
+  readonly slicer: RequestSlicer
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
   /** Makes the recovery point of a truncated log durable. */
   readonly afterTruncation: (partition: Partition, done: (isDurable: boolean) => void) => void
@@ -217,18 +220,39 @@ export class FollowerFetcher {
       // After a session error, start a new session immediately. Other errors need a backoff.
       return isSessionError(response.errorCode) && isIncremental ? this.pump() : this.#onLost()
     }
-    const { responses } = response
+    this.#options.slicer.run((budget) => this.#apply(requested, response, isIncremental, budget))
+  }
+
+  *#apply(
+    requested: ReadonlyMap<PartitionFetchState, Offset>,
+    { responses }: FetchResponse,
+    isIncremental: boolean,
+    budget: WorkBudget,
+  ): Sliced<void> {
     // Skip building the index for the empty responses of an idle leader.
     const fetchedByTopic = responses.length === 0 ? NO_FETCH_STATES : byTopic(requested.keys())
-    const returned = new Set<PartitionFetchState>()
+    const returned = new Map<PartitionFetchState, PartitionResponse>()
     for (const topic of responses) {
       const fetchedByIndex = fetchedByTopic.get(topic.topicId)
       for (const data of topic.partitions) {
         const fetched = fetchedByIndex?.get(data.partitionIndex)
-        if (fetched === undefined) continue
-        returned.add(fetched)
-        this.#processPartition(fetched, requested.get(fetched) ?? -1, data)
+        if (fetched !== undefined) returned.set(fetched, data)
       }
+    }
+    let isBorrowed = true
+    for (const fetched of returned.keys()) {
+      if (budget.isSpent && this.#inFlight === null) {
+        if (isBorrowed) copyRecords(returned)
+        isBorrowed = false
+        // The request counts as in flight during the pause. A disconnect abandons the rest.
+        this.#inFlight = requested
+        yield
+        if (this.#inFlight !== requested) return
+        this.#inFlight = null
+      }
+      const data = returned.get(fetched) as PartitionResponse
+      budget.spend(costOf(fetched.partition, data))
+      this.#processPartition(fetched, requested.get(fetched) ?? -1, data)
     }
     if (isIncremental) this.#processOmitted(requested, returned)
     this.pump()
@@ -247,7 +271,7 @@ export class FollowerFetcher {
    */
   #processOmitted(
     requested: ReadonlyMap<PartitionFetchState, Offset>,
-    returned: ReadonlySet<PartitionFetchState>,
+    returned: ReadonlyMap<PartitionFetchState, PartitionResponse>,
   ): void {
     for (const [fetched, offset] of requested) {
       if (returned.has(fetched)) continue
@@ -440,6 +464,19 @@ export class FollowerFetcher {
       ...this.#session.next(targets),
       rackId: '',
     }
+  }
+}
+
+function costOf(partition: Partition, { divergingEpoch, records }: PartitionResponse): number {
+  if (divergingEpoch.epoch >= 0) return LOG_COST_BYTES
+  return records === null || records.length === 0 ? 0 : partition.appendCostBytes(records)
+}
+
+/** The connection reuses the memory of a response when its callback returns. */
+function copyRecords(returned: Map<PartitionFetchState, PartitionResponse>): void {
+  for (const [fetched, data] of returned) {
+    if (data.records !== null)
+      returned.set(fetched, { ...data, records: Buffer.from(data.records) })
   }
 }
 

@@ -1,23 +1,32 @@
 import { DiskError } from '../../../src/base/errors.ts'
 import type { Offset } from '../../../src/base/ids.ts'
-import { LOG_COST_BYTES } from '../../log/work-budget.ts'
+import {
+  LOG_COST_BYTES,
+  SLICE_BYTES_CONFIG,
+  type Sliced,
+  type WorkBudget,
+} from '../../log/work-budget.ts'
 import { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition, PartitionContext } from '../partition.ts'
 import type { PeriodicTask } from '../periodic-tasks.ts'
+import type { RequestSlicer } from '../request-slicer.ts'
 import { isStorageFailure, storageFailureOf } from '../storage-failure.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { LogCleaner } from './log-cleaner.ts'
 import { LogMoves, type LogMovesOptions } from './log-moves.ts'
 import { LogRemovals } from './log-removals.ts'
-import { LogWorkQueue, SLICE_BYTES_CONFIG } from './log-work-queue.ts'
+import { LogWorkQueue } from './log-work-queue.ts'
 
 const MAX_CONCURRENT_FLUSHES = 64
+/** The cost of storing the offsets of one log. */
+const CHECKPOINT_COST_BYTES = 8 * 1024
 
 export interface LogManagerOptions extends Omit<
   LogMovesOptions,
   'checkpoints' | 'hosted' | 'removals'
 > {
   readonly context: PartitionContext
+  readonly slicer: RequestSlicer
 }
 
 /** Owns the broker's logs and their checkpoints, retention, flushing, compaction and moves. */
@@ -61,20 +70,17 @@ export class LogManager {
   }
 
   periodicTasks(): readonly PeriodicTask[] {
-    const { config, clock, store } = this.#options
+    const { config, clock, slicer } = this.#options
     return [
       {
         everyMs: config.long('replica.high.watermark.checkpoint.interval.ms'),
         tag: 'replica.checkpoint',
-        run: () => {
-          if (this.#checkpoints.write(this.hosted.values())) store.sync(() => {})
-          this.#syncLogStartFiles(() => {})
-        },
+        run: () => slicer.run((budget) => this.#writeCheckpoints(budget)),
       },
       {
         everyMs: config.long('log.retention.check.interval.ms'),
         tag: 'replica.retention',
-        run: () => void this.deleteOldSegments(),
+        run: () => slicer.run((budget) => this.deleteOldSegments(budget)),
       },
       {
         everyMs: config.int('producer.id.expiration.check.interval.ms'),
@@ -95,18 +101,20 @@ export class LogManager {
   }
 
   /** Applies retention to every log and returns the number of deleted segments. */
-  deleteOldSegments(): number {
+  *deleteOldSegments(budget: WorkBudget): Sliced<number> {
     const nowMs = this.#options.clock.wallMs()
     let count = 0
-    for (const partition of this.hosted.values()) {
+    yield* this.#forEachLog(budget, (partition) => {
       const failure = storageFailureOf(() => {
         const { log, discardedBefore } = partition
         // Roll first, because the active segment is never deleted for being below the log start.
         if (discardedBefore > 0 && log.logStartOffset === log.logEndOffset) log.rollActive(nowMs)
-        count += log.deleteOldSegments(nowMs)
+        const deleted = log.deleteOldSegments(nowMs)
+        budget.spend(deleted * LOG_COST_BYTES)
+        count += deleted
       })
       if (failure !== null) this.#options.onStorageFailure(partition, failure)
-    }
+    })
     return count
   }
 
@@ -167,6 +175,26 @@ export class LogManager {
       })
       work.run()
     })
+  }
+
+  /** Skips the partitions that are removed during a pause, and ends at a shutdown. */
+  *#forEachLog(budget: WorkBudget, visit: (partition: Partition) => void): Sliced<void> {
+    for (const partition of this.hosted.values()) {
+      if (budget.isSpent) yield
+      if (this.#isStopped) return
+      if (this.hosted.get(partition.key) === partition) visit(partition)
+    }
+  }
+
+  *#writeCheckpoints(budget: WorkBudget): Sliced<void> {
+    let hasChanged = false
+    yield* this.#forEachLog(budget, (partition) => {
+      if (!this.#checkpoints.write([partition])) return
+      hasChanged = true
+      budget.spend(CHECKPOINT_COST_BYTES)
+    })
+    if (hasChanged) this.#options.store.sync(() => {})
+    this.#syncLogStartFiles(() => {})
   }
 
   /** Flushes a limited number of logs at a time, because each flush opens further files. */

@@ -2,10 +2,10 @@ import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import { WorkBudget, type Sliced } from '../../log/work-budget.ts'
 import type { StepRunner } from '../step-runner.ts'
 
-/** The internal broker config for the size of a `WorkBudget`. */
-export const SLICE_BYTES_CONFIG = 'kafkette.log.slice.bytes'
 /** The first slice is larger, so that the 50 partitions of an internal topic need no second one. */
 const FIRST_SLICE_FACTOR = 2
+/** More jobs start in the next turn, because queueing them has already made this one long. */
+const MAX_JOBS_AT_ONCE = 256
 
 export interface LogWorkQueueOptions {
   readonly clock: Clock
@@ -45,16 +45,16 @@ export class LogWorkQueue {
   }
 
   /** Runs jobs until the budget is spent, and schedules the rest. */
-  run(): void {
+  run(isOwnTurn = false): void {
     if (this.#isRunning || this.#timer !== null) return
     const { clock, steps, sliceBytes } = this.#options
     steps.run(() => {
-      this.#runSlice()
+      if (isOwnTurn || this.#jobs.size <= MAX_JOBS_AT_ONCE) this.#runSlice()
       if (this.#jobs.size === 0) return
       this.#timer = clock.after(0, 'replica.log-work', () => {
         this.#timer = null
         this.budget.refill(sliceBytes)
-        this.run()
+        this.run(true)
       })
     })
   }

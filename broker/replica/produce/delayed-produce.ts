@@ -17,6 +17,8 @@ export class DelayedProduce implements DelayedOperation {
   readonly #respond: (results: readonly AppendResult[]) => void
   /** The appends that are not committed yet, by their index in `#results`. */
   readonly #pending = new Map<number, AppendResult>()
+  /** The indexes of each partition's appends. */
+  readonly #indexes = new Map<string, number[]>()
 
   constructor(
     hosted: Pick<HostedPartitions, 'find'>,
@@ -27,25 +29,26 @@ export class DelayedProduce implements DelayedOperation {
     this.#results = results
     this.#respond = respond
     for (const [index, result] of results.entries()) {
-      if (result.error === ErrorCode.NONE) this.#pending.set(index, result)
+      if (result.error !== ErrorCode.NONE) continue
+      this.#pending.set(index, result)
+      const key = topicPartitionKey(result.topic, result.partition)
+      const indexes = this.#indexes.get(key)
+      if (indexes === undefined) this.#indexes.set(key, [index])
+      else indexes.push(index)
     }
   }
 
   get keys(): readonly string[] {
-    return [...this.#pending.values()].map((each) => topicPartitionKey(each.topic, each.partition))
+    return [...this.#indexes.keys()]
   }
 
-  isReady(): boolean {
-    for (const [index, result] of this.#pending) {
-      const { partition } = this.#hosted.find(result.topic, result.partition)
-      const error =
-        partition === null
-          ? ErrorCode.NOT_LEADER_OR_FOLLOWER
-          : partition.commitOutcome(result.lastOffset + 1)
-      if (error === ErrorCode.NONE) this.#pending.delete(index)
-      else if (error !== null) this.#fail(index, result, error)
+  /** Checking all partitions for each change would take quadratic time. */
+  isReady(key: string | null): boolean {
+    for (const index of (key === null ? this.#pending.keys() : this.#indexes.get(key)) ?? []) {
+      this.#check(index)
     }
-    return this.#pending.size === 0
+    for (const index of this.#pending.keys()) if (!this.#check(index)) return false
+    return true
   }
 
   complete(reason: CompletionReason): void {
@@ -53,6 +56,20 @@ export class DelayedProduce implements DelayedOperation {
       reason === 'closed' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.REQUEST_TIMED_OUT
     for (const [index, result] of this.#pending) this.#fail(index, result, error)
     this.#respond(this.#results)
+  }
+
+  /** Returns whether the append has its outcome. */
+  #check(index: number): boolean {
+    const result = this.#pending.get(index)
+    if (result === undefined) return true
+    const { partition } = this.#hosted.find(result.topic, result.partition)
+    const error =
+      partition === null
+        ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+        : partition.commitOutcome(result.lastOffset + 1)
+    if (error === ErrorCode.NONE) this.#pending.delete(index)
+    else if (error !== null) this.#fail(index, result, error)
+    return error !== null
   }
 
   #fail(index: number, result: AppendResult, error: ErrorCode): void {

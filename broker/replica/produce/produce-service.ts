@@ -1,17 +1,16 @@
 import { assert } from '../../../src/base/assert.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
-import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { rejectedAppend, type AppendResult } from '../../log/append-result.ts'
-import type { AppendOrigin } from '../../log/log-writer.ts'
-import type { VerificationGuard } from '../../log/verification-states.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { PartitionLifecycle } from '../partition-lifecycle.ts'
 import type { AppendedTransaction, Partition } from '../partition.ts'
 import type { Purgatory } from '../purgatory.ts'
+import type { RequestSlicer } from '../request-slicer.ts'
 import { isStorageFailure } from '../storage-failure.ts'
+import type { AppendEntry, AppendInput } from './append-input.ts'
+import { AppendSlicer } from './append-slicer.ts'
 import { DelayedCommit, DelayedProduce } from './delayed-produce.ts'
-import type { ProduceTransaction } from './transaction-verifier.ts'
 
 /** For these, Kafka reports a log start offset of -1 and counts no failed produce request. */
 const EXPECTED_ERRORS: ReadonlySet<number> = new Set([
@@ -23,52 +22,27 @@ const EXPECTED_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ])
 
-export interface AppendInput {
-  /** -1 (all), 0 or 1. The caller validates it. */
-  readonly requiredAcks: number
-  /** Maximum wait for acks=all. */
-  readonly timeoutMs: number
-  readonly origin: AppendOrigin
-  readonly entries: readonly AppendEntry[]
-  /** Set for a transactional producer, whose batches are verified first. */
-  readonly transaction?: ProduceTransaction
-  /** For transaction markers: the coordinator's transaction.version. */
-  readonly transactionVersion?: number
-  /** Called once, possibly synchronously and even for acks=0, with one result per entry. */
-  readonly respond: (results: readonly AppendResult[]) => void
-}
-
-export interface AppendEntry {
-  readonly topic: string
-  /** `ZERO_UUID` if the request identifies topics by name. */
-  readonly topicId: Uuid
-  readonly partition: number
-  /** Modified in place, and not used after `append` or an enclosing `combine` has returned. */
-  readonly records: Buffer
-  /** Proof that the transaction was verified. */
-  readonly guard?: VerificationGuard
-  /** Set if validation or transaction verification failed. Nothing is appended for the entry. */
-  readonly rejection?: AppendResult
-}
-
 export interface ProduceServiceOptions {
   readonly hosted: Pick<HostedPartitions, 'find'>
   readonly lifecycle: Pick<PartitionLifecycle, 'onStorageFailure'>
   readonly purgatory: Purgatory
+  readonly slicer: RequestSlicer
 }
 
 /** Appends to leader replicas and delays acks=all responses until the records are committed. */
 export class ProduceService {
   readonly #options: ProduceServiceOptions
+  readonly #slices: AppendSlicer
   /** Null except during `combine`. */
   #combined: AppendInput[] | null = null
 
   constructor(options: ProduceServiceOptions) {
     this.#options = options
+    this.#slices = new AppendSlicer({ ...options, append: (inputs) => this.#appendAll(inputs) })
   }
 
   append(input: AppendInput): void {
-    if (this.#combined === null) this.#appendAll([input])
+    if (this.#combined === null) this.#slices.append([input])
     else this.#combined.push(input)
   }
 
@@ -82,7 +56,7 @@ export class ProduceService {
     } finally {
       this.#combined = null
     }
-    this.#appendAll(inputs)
+    this.#slices.append(inputs)
   }
 
   /** Applies the checks of acks=all but does not wait for replication. */

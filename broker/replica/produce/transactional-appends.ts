@@ -8,7 +8,9 @@ import { rejectedAppend, type AppendResult } from '../../log/append-result.ts'
 import { tryReadBatchHeader } from '../../log/batch-scan.ts'
 import type { VerificationGuard } from '../../log/verification-states.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
-import type { AppendEntry, AppendInput, ProduceService } from './produce-service.ts'
+import type { AppendEntry, AppendInput } from './append-input.ts'
+import { withCopiedRecords } from './append-slicer.ts'
+import type { ProduceService } from './produce-service.ts'
 import {
   TransactionVerifier,
   type ProduceTransaction,
@@ -206,12 +208,6 @@ export class TransactionalAppends {
     const message = isUnknown ? 'Partition was not added to the transaction' : null
     return rejectedAppend(entry, error, { message, currentLeader: partition?.currentLeader })
   }
-}
-
-/** The records belong to the caller, who may reuse their memory while the verification waits. */
-function withCopiedRecords(input: AppendInput): AppendInput {
-  const entries = input.entries.map((entry) => ({ ...entry, records: Buffer.from(entry.records) }))
-  return { ...input, entries }
 }
 
 function transactionalEntries(entries: readonly AppendEntry[]): readonly TransactionalEntry[] {

@@ -5,6 +5,7 @@ import type {
 } from '../../../../../broker/replica/fetch/fetch-result.ts'
 import { FetchService } from '../../../../../broker/replica/fetch/fetch-service.ts'
 import { DiskError } from '../../../../../src/base/errors.ts'
+import { RequestSlicer } from '../../../../../broker/replica/request-slicer.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { batchOf, fetchEntryOf, fetchInputOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench, TOPIC } from '../../../../support/broker/replica-partition.ts'
@@ -41,6 +42,11 @@ function setUp(maxBytes = 10_000_000): SetUp {
   const { clock } = bench.world.node('broker-1').ports
   const purgatory = new Purgatory({ clock, name: 'test', limit: 100 })
   const service = new FetchService({
+    slicer: new RequestSlicer({
+      clock,
+      steps: bench.partition.context.steps,
+      sliceBytes: Infinity,
+    }),
     purgatory,
     maxBytes,
     hosted: {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { FollowerFetcher } from '../../../../../broker/replica/follower/follower-fetcher.ts'
+import { RequestSlicer } from '../../../../../broker/replica/request-slicer.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import type { Connection } from '../../../../../src/ports/network.ts'
 import { FrameDecoder } from '../../../../../src/wire/frame.ts'
@@ -68,6 +69,11 @@ function setUp(address: () => { host: string; port: number } | null = () => ADDR
   const { clock, network } = bench.world.node('broker-1').ports
   const truncated: number[] = []
   const fetcher = new FollowerFetcher({
+    slicer: new RequestSlicer({
+      clock,
+      steps: bench.partition.context.steps,
+      sliceBytes: Infinity,
+    }),
     brokerId: 1,
     brokerEpoch: () => 101,
     leaderId: 2,

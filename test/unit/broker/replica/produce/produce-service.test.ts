@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { AppendResult } from '../../../../../broker/log/append-result.ts'
 import { ProduceService } from '../../../../../broker/replica/produce/produce-service.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
+import { RequestSlicer } from '../../../../../broker/replica/request-slicer.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { batchOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench, TOPIC } from '../../../../support/broker/replica-partition.ts'
@@ -26,6 +27,11 @@ function setUp(minIsr = 1): SetUp {
   const { clock } = bench.world.node('broker-1').ports
   const purgatory = new Purgatory({ clock, name: 'test', limit: 100 })
   const service = new ProduceService({
+    slicer: new RequestSlicer({
+      clock,
+      steps: bench.partition.context.steps,
+      sliceBytes: Infinity,
+    }),
     purgatory,
     hosted: {
       find: (topic) =>
