@@ -26,7 +26,14 @@ import { recoverLog, type RecoveredLog } from './recovery.ts'
 import { EMPTY, type ReadRequest, type Segment } from './segment.ts'
 import { findByTimestamp, findLargestTimestamp, type FoundRecord } from './timestamp-search.ts'
 import type { VerificationGuard, VerificationRequest } from './verification-states.ts'
-import { runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
+import {
+  APPEND_COST_BYTES,
+  LOG_COST_BYTES,
+  ROLL_COST_PER_BYTE,
+  runUnsliced,
+  type Sliced,
+  type WorkBudget,
+} from './work-budget.ts'
 
 export interface ReadResult {
   /** NONE, OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR. */
@@ -211,21 +218,20 @@ export class PartitionLog {
     return this.#writer.appendAsLeader(records, options, 'stage')
   }
 
-  /** Estimates whether appending these unvalidated batches would create or replace files. */
-  createsFiles(records: Buffer, leaderEpoch: LeaderEpoch, nowMs: TimestampMs): boolean {
+  /** Estimates the `WorkBudget` that appending these unvalidated batches would need. */
+  appendCostBytes(records: Buffer, leaderEpoch: LeaderEpoch, nowMs: TimestampMs): number {
     const { config, epochs, segments } = this.#log
-    if (records.length < BATCH_HEADER_BYTES) return false
+    if (records.length < BATCH_HEADER_BYTES) return 0
     const isAppendTime = config.messageTimestampType === 'LogAppendTime'
-    return (
-      epochs.isUnwritten(leaderEpoch) ||
-      segments.active.shouldRoll({
-        config,
-        batchBytes: records.length,
-        lastOffset: this.logEndOffset,
-        maxTimestampMs: isAppendTime ? nowMs : batchMaxTimestamp(records, 0),
-        nowMs,
-      })
-    )
+    const rolls = segments.active.shouldRoll({
+      config,
+      batchBytes: records.length,
+      lastOffset: this.logEndOffset,
+      maxTimestampMs: isAppendTime ? nowMs : batchMaxTimestamp(records, 0),
+      nowMs,
+    })
+    if (rolls) return LOG_COST_BYTES + segments.active.sizeBytes * ROLL_COST_PER_BYTE
+    return APPEND_COST_BYTES + (epochs.isUnwritten(leaderEpoch) ? LOG_COST_BYTES : 0)
   }
 
   /** After a `DiskError`, the log's state is ahead of its files, and it must be abandoned. */

@@ -10,6 +10,8 @@ export const SLICE_BYTES_CONFIG = 'kafkette.log.slice.bytes'
 export const LOG_COST_BYTES = 256 * 1024
 /** The cost of one write to a log's active segment. */
 export const APPEND_COST_BYTES = 16 * 1024
+/** A roll flushes the segment, and the next file operation may have to wait behind that. */
+export const ROLL_COST_PER_BYTE = 1 / 32
 /** The cost of one read from a log. */
 export const READ_COST_BYTES = 8 * 1024
 /** The cost of parsing and indexing one batch, in addition to its size. */

@@ -10,7 +10,6 @@ import { rejectedAppend, type AppendResult } from '../log/append-result.ts'
 import type { AppendOrigin, LeaderAppendOptions } from '../log/log-writer.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { VerificationGuard, VerificationRequest } from '../log/verification-states.ts'
-import { APPEND_COST_BYTES, LOG_COST_BYTES } from '../log/work-budget.ts'
 import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.ts'
 import type { BrokerRegistration, PartitionState } from '../metadata/image.ts'
 import type { IsrProposal, AlterPartitionResult } from './isr-state.ts'
@@ -225,8 +224,7 @@ export class Partition {
 
   /** The `WorkBudget` that appending these batches would need, as leader or follower. */
   appendCostBytes(records: Buffer): number {
-    const isSlow = this.log.createsFiles(records, this.#leaderEpoch, this.context.clock.wallMs())
-    return APPEND_COST_BYTES + (isSlow ? LOG_COST_BYTES : 0)
+    return this.log.appendCostBytes(records, this.#leaderEpoch, this.context.clock.wallMs())
   }
 
   /** Whether `writeStaged` must be called before the end of the step. */

@@ -14,7 +14,8 @@ import { assert } from '../base/assert.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import { backgroundWriter } from './background-writer.ts'
-import { nextTick } from './system-timers.ts'
+import { diskPressure } from './disk-pressure.ts'
+import { monotonicMs, nextTick } from './system-timers.ts'
 
 const CHUNKS_PER_WRITE = 1024
 /** Node accepts this descriptor, and the operating system fails every call on it with EBADF. */
@@ -119,12 +120,14 @@ export class NodeFile {
   append(chunks: readonly Uint8Array[]): number {
     this.#requireWritten()
     const position = this.#size
+    const startMs = monotonicMs()
     try {
       this.#size += this.#writeAll(chunks, position)
     } catch (error) {
       this.#restoreSize(position)
       throw diskErrorOf(error, `cannot append to ${this.#path}`)
     }
+    diskPressure.onWrite(this.#size - position, monotonicMs() - startMs)
     return position
   }
 
@@ -136,7 +139,7 @@ export class NodeFile {
     const length = totalBytes(chunks)
     const isQueued = backgroundWriter.write(
       [this.#fd, this.#size, chunks],
-      this.#unwrittenBytes > 0,
+      this.#unwrittenBytes > 0 || diskPressure.isBusy,
       (error) => {
         this.#unwrittenBytes -= length
         if (error !== null)
@@ -149,6 +152,7 @@ export class NodeFile {
     if (!isQueued) return false
     this.#size += length
     this.#unwrittenBytes += length
+    diskPressure.onWrite(length, 0)
     return true
   }
 

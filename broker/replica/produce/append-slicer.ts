@@ -6,6 +6,9 @@ import type { Partition } from '../partition.ts'
 import type { RequestSlicer } from '../request-slicer.ts'
 import type { AppendEntry, AppendInput } from './append-input.ts'
 
+/** A smaller append is unlikely to fill several large segments at once. */
+const SMALL_BYTES = 64 * 1024
+
 export interface AppendSlicerOptions {
   readonly hosted: Pick<HostedPartitions, 'find'>
   readonly slicer: RequestSlicer
@@ -65,9 +68,7 @@ export class AppendSlicer {
 
   #divide(inputs: readonly AppendInput[]): (readonly AppendInput[])[] {
     const { sliceBytes } = this.#options.slicer
-    let count = 0
-    for (const { entries } of inputs) count += entries.length
-    if ((count - 1) * (APPEND_COST_BYTES + LOG_COST_BYTES) < sliceBytes) return [inputs]
+    if (isSmall(inputs, sliceBytes)) return [inputs]
     let slice: AppendInput[] = []
     const slices = [slice]
     const counted = new Set<Partition>()
@@ -96,6 +97,18 @@ export class AppendSlicer {
     counted.add(partition)
     return partition.appendCostBytes(entry.records)
   }
+}
+
+/** Avoids the cost of estimating, where an estimate would rarely find a second slice. */
+function isSmall(inputs: readonly AppendInput[], sliceBytes: number): boolean {
+  let count = 0
+  let bytes = 0
+  for (const { entries } of inputs) {
+    count += entries.length
+    for (const { records } of entries) bytes += records.length
+  }
+  if (count <= 1) return true
+  return bytes < SMALL_BYTES && (count - 1) * (APPEND_COST_BYTES + LOG_COST_BYTES) < sliceBytes
 }
 
 /** The records belong to the caller, who may reuse their memory while the append waits. */

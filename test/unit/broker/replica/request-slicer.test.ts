@@ -81,6 +81,19 @@ describe('a Produce request for many partitions', () => {
     expect(append('b')).toHaveLength(100)
   })
 
+  it('rolls fewer segments per turn if they are large', () => {
+    const { manager, append, largestChange, awaited } = setUp(4, {
+      'kafkette.log.slice.bytes': '540000',
+      'log.segment.bytes': '1048576',
+    })
+    const value = 'x'.repeat(600_000)
+    awaited(append(value))
+    append(value)
+    const rolled = () =>
+      manager.hosted().filter(({ log }) => log.segmentBaseOffsets.length > 1).length
+    expect(largestChange(rolled)).toBe(2)
+  })
+
   it('is not overtaken on its own partitions, and does not delay the others', () => {
     const { append, awaited } = setUp(4)
     const first = append('a', [0, 1, 2])
