@@ -1,14 +1,30 @@
 // Measures how soon the dashboard is usable, how it responds under load, and what it costs the
-// cluster. It needs Chromium.
+// cluster. It needs Chromium, which runs headless at 1920×1080 with software rendering.
+//
+// page: Opens the flow view and the cluster view of three brokers ROUNDS times each, with an empty
+// cache, and times the first paint of a partition. It then clicks twice as often on a control that
+// redraws the partitions: "Followers" in the flow view, and the pager in the cluster view. One
+// cluster is idle. In the other, a producer writes to each of 1,000 partitions up to ten times a
+// second, and the events are synthetic elections. There it also counts, for 5 s, the flow view's
+// frames that have a moving message, and the distinct messages.
+//
+// throughput: Compares `kafkette start --dashboard` against `kafkette start`. One broker takes
+// acks=all writes on four connections for 1.5 s. The flow view is open on the same cores, so the
+// ratio of rates includes the browser, while the ratio of CPU time covers only the broker, with its
+// frames and message sampling. Each run follows at least 1 s of light load, which continues until
+// the page has received a Produce message. ROUNDS pairs alternate their order. The processes are
+// replaced after three pairs, and their first pair is a warm-up.
 //
 //   npm run bench dashboard [page|throughput] [ROUNDS]
+//
+// ROUNDS is 9 by default.
 import { buildPackage } from './support/contenders.ts'
 import { launchChromium } from './support/chromium.ts'
-import { measurePage } from './support/dashboard-page.ts'
+import { flowWatcher, measurePage, VIEWPORT } from './support/dashboard-page.ts'
 import { positiveInteger } from './support/options.ts'
 import { comparePairs } from './support/paired-starts.ts'
 
-const [part, rounds = '24'] = process.argv.slice(3)
+const [part, rounds = '9'] = process.argv.slice(3)
 if (part !== undefined && part !== 'page' && part !== 'throughput') {
   throw new Error(`Expected "page" or "throughput", not "${part}"`)
 }
@@ -16,12 +32,8 @@ buildPackage()
 await using browser = await launchChromium()
 if (part !== 'throughput') console.table(await measurePage(browser, positiveInteger(rounds)))
 if (part !== 'page') {
-  // The flow view is open in Chromium, on the same cores as the broker.
-  await using page = await browser.newPage({ viewport: { width: 1920, height: 1080 } })
-  const beforeRun = async (url: string | undefined): Promise<void> => {
-    await page.goto(url ?? 'about:blank')
-    if (url !== undefined) await page.locator('article.block').first().waitFor()
-  }
-  const sides = { plain: { flags: [], beforeRun }, changed: { flags: ['--dashboard'], beforeRun } }
-  console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 6, slices: 1 }))
+  await using page = await browser.newPage({ viewport: VIEWPORT })
+  const watch = await flowWatcher(page)
+  const sides = { plain: { flags: [], watch }, changed: { flags: ['--dashboard'], watch } }
+  console.table(await comparePairs(sides, positiveInteger(rounds), { pairsPerStart: 3, slices: 1 }))
 }

@@ -1,11 +1,40 @@
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
+import { realPorts } from '../../launch/real-ports.ts'
+import { Producer } from '../../src/client/index.ts'
+import { until } from '../../src/real/until.ts'
 import { median, rounded, type Figures } from './figures.ts'
+import type { Contender } from './paired-starts.ts'
+import { showProgress } from './progress.ts'
 
-const VIEWPORT = { width: 1920, height: 1080 }
+export const VIEWPORT = { width: 1920, height: 1080 }
 const EVENTS_PER_SECOND = 10_000
 const TICK_MS = 100
+const POLL_MS = 250
+const TIMEOUT_MS = 30_000
 const CLICK_GAP_MS = 230
+const FRAME_COUNT_MS = 5000
+
+interface View {
+  /** The selector of a partition. */
+  readonly partition: string
+  /** A control that redraws the partitions. */
+  readonly control: (page: Page, click: number) => Locator
+}
+
+const VIEWS = {
+  flow: {
+    partition: 'article.block',
+    control: (page) => page.getByRole('checkbox', { name: 'Followers' }),
+  },
+  cluster: {
+    partition: 'article.partition',
+    control: (page, click) =>
+      page.getByRole('button', { name: `${click % 2 ? 'Previous' : 'Next'} partitions` }),
+  },
+} satisfies Record<string, View>
+
+type ViewName = keyof typeof VIEWS
 
 /** Measures a small idle cluster, and one with 1,000 partitions that all change ten times a second. */
 export async function measurePage(
@@ -19,74 +48,131 @@ export async function measurePage(
       dashboard: true,
       topics: { load: { partitions } },
     })
-    const stop = partitions === 1000 ? await startLoad(k, partitions) : null
-    const loadsMs: number[] = []
-    for (let round = 0; round < rounds; round += 1) {
+    for (const view of ['flow', 'cluster'] as const) {
+      const name = `${view} view, ${partitions} partitions`
+      showProgress(name)
+      await using load = partitions === 1000 ? await startLoad(k, partitions) : null
+      const loadsMs: number[] = []
+      for (let round = 0; round < rounds; round += 1) {
+        await using page = await browser.newPage({ viewport: VIEWPORT })
+        loadsMs.push(await timeLoad(page, k.dashboardUrl!, view))
+      }
       await using page = await browser.newPage({ viewport: VIEWPORT })
-      loadsMs.push(await timeLoad(page, k.dashboardUrl!))
-    }
-    await using page = await browser.newPage({ viewport: VIEWPORT })
-    await timeLoad(page, k.dashboardUrl!)
-    const clicksMs = await timeClicks(page, 2 * rounds)
-    table[`${partitions} partitions`] = {
-      'events/s': Math.round((await stop?.()) ?? 0),
-      'usable ms': Math.round(median(loadsMs)),
-      'usable ms, max': Math.round(Math.max(...loadsMs)),
-      'click to paint ms': rounded(median(clicksMs)),
-      'click to paint ms, max': rounded(Math.max(...clicksMs)),
-      elements: await page.locator('*').count(),
+      await timeLoad(page, k.dashboardUrl!, view)
+      const animation = view === 'flow' && load !== null ? await measureAnimation(page) : {}
+      const clicksMs = await timeClicks(page, VIEWS[view], 2 * rounds)
+      table[name] = {
+        'events/s': Math.round(load?.eventsPerSecond() ?? 0),
+        'usable ms': Math.round(median(loadsMs)),
+        'usable ms, max': Math.round(Math.max(...loadsMs)),
+        'click to paint ms': rounded(median(clicksMs)),
+        'click to paint ms, max': rounded(Math.max(...clicksMs)),
+        elements: await page.locator('*').count(),
+        ...animation,
+      }
     }
   }
+  showProgress('')
   return table
 }
 
-/** From the navigation until a partition has been painted, with an empty browser cache. */
-async function timeLoad(page: Page, url: string): Promise<number> {
-  await page.addInitScript(`window.usable = new Promise((resolve) => {
-    const check = () => document.querySelector('article.partition') === null
-      ? requestAnimationFrame(check)
-      : setTimeout(() => resolve(performance.now()))
-    requestAnimationFrame(check)
-  })`)
-  await page.goto(`${url}/#cluster`)
-  return page.evaluate<number>('window.usable')
+/**
+ * Returns a function that opens the flow view, or no page. Its result tells whether a sampled Produce
+ * message has since reached the page, which draws only the messages of the partitions that fit.
+ */
+export async function flowWatcher(page: Page): Promise<NonNullable<Contender['watch']>> {
+  await page.addInitScript(`window.hasProduce = false; window.EventSource = class extends EventSource {
+    constructor(url) {
+      super(url)
+      this.addEventListener('message', ({ data }) => (hasProduce ||= data.includes('"api":"Produce"')))
+    }
+  }`)
+  return async (url) => {
+    await page.goto('about:blank')
+    if (url === undefined) return () => Promise.resolve(true)
+    await page.goto(`${url}/#flow`)
+    await page.locator(VIEWS.flow.partition).first().waitFor()
+    return () => page.evaluate<boolean>('hasProduce')
+  }
 }
 
-/** Turns the pages of the partitions. The time includes the input's wait for the main thread. */
-async function timeClicks(page: Page, count: number): Promise<readonly number[]> {
+/** From the navigation until a partition has been painted, with an empty browser cache. */
+async function timeLoad(page: Page, url: string, view: ViewName): Promise<number> {
+  await page.addInitScript(`window.usable = null; {
+    const check = () => document.querySelector('${VIEWS[view].partition}') === null
+      ? requestAnimationFrame(check)
+      : setTimeout(() => (usable = performance.now()))
+    requestAnimationFrame(check)
+  }`)
+  await page.goto(`${url}/#${view}`)
+  return valueOf(page, 'usable')
+}
+
+/** Counts the frames in which the flow view has a message on its way. */
+async function measureAnimation(page: Page): Promise<Figures> {
+  await page.locator('.token').first().waitFor({ state: 'attached' })
+  await page.evaluate(`window.animation = null; void (async () => {
+    const [ids, startMs] = [new Set(), await new Promise(requestAnimationFrame)]
+    let [frames, nowMs] = [0, startMs]
+    while (nowMs < startMs + ${FRAME_COUNT_MS}) {
+      nowMs = await new Promise(requestAnimationFrame)
+      const tokens = document.querySelectorAll('.token')
+      if (tokens.length > 0) frames += 1
+      for (const token of tokens) ids.add(token.dataset.message)
+    }
+    animation = [frames, ids.size].map((count) => (count * 1000) / (nowMs - startMs))
+  })()`)
+  const [frames, messages] = await valueOf<[number, number]>(page, 'animation')
+  return { 'frames/s with messages': rounded(frames), 'messages/s': rounded(messages) }
+}
+
+/** The time includes the input's wait for the main thread. */
+async function timeClicks(page: Page, view: View, count: number): Promise<readonly number[]> {
   await page.evaluate(`window.clicks = []; addEventListener('click', ({ timeStamp }) =>
     requestAnimationFrame(() => setTimeout(() => clicks.push(performance.now() - timeStamp))))`)
   for (let click = 0; click < count; click += 1) {
-    await page
-      .getByRole('button', { name: `${click % 2 ? 'Previous' : 'Next'} partitions` })
-      .click()
+    await view.control(page, click).click()
     await page.waitForTimeout(CLICK_GAP_MS)
   }
-  return page.evaluate<number[]>('window.clicks')
+  return valueOf(page, `clicks.length === ${count} && clicks`)
+}
+
+/** Waits until an expression gives a value. `page.evaluate` alone has no timeout. */
+function valueOf<T>(page: Page, expression: string): Promise<T> {
+  const what = `\`${expression}\` in ${page.url()}`
+  const options = { what, timeoutMs: TIMEOUT_MS, everyMs: POLL_MS, abandonsProbe: true }
+  return until(options, () => page.evaluate<T | null | false>(expression))
 }
 
 /**
  * Writes to every partition, and adds synthetic elections to the event stream, because no real
- * workload sustains that many. The returned function stops it and gives the achieved event rate.
+ * workload sustains that many. Brokers do not sample the fixture's own client, so it has another.
  */
-async function startLoad(k: Cluster, partitions: number): Promise<() => Promise<number>> {
+async function startLoad(
+  k: Cluster,
+  partitions: number,
+): Promise<AsyncDisposable & { eventsPerSecond(): number }> {
+  const producer = new Producer({ 'bootstrap.servers': k.bootstrapServers }, realPorts())
   const records = Array.from({ length: partitions }, (_, partition) => ({ partition, value: 'x' }))
-  await k.produce('load', records)
+  const write = (): Promise<unknown> =>
+    Promise.all(records.map((record) => producer.send({ topic: 'load', ...record })))
+  await write()
   const { events } = k.components
   const startMs = performance.now()
   let emitted = 0
   let writing: Promise<unknown> | null = null
   const timer = setInterval(() => {
-    writing ??= k.produce('load', records).finally(() => (writing = null))
+    writing ??= write().finally(() => (writing = null))
     for (; emitted < ((performance.now() - startMs) * EVENTS_PER_SECOND) / 1000; emitted += 1) {
       const fields = { topic: 'load', partition: emitted % partitions, leader: 1, isUnclean: false }
       events.add({ atMs: 0, node: 'broker-1', kind: 'controller.leader-elected', fields })
     }
   }, TICK_MS)
-  return async () => {
-    clearInterval(timer)
-    const rate = (emitted * 1000) / (performance.now() - startMs)
-    await writing
-    return rate
+  return {
+    eventsPerSecond: () => (emitted * 1000) / (performance.now() - startMs),
+    async [Symbol.asyncDispose]() {
+      clearInterval(timer)
+      await producer.close()
+    },
   }
 }

@@ -1,8 +1,8 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { LaunchedProcess } from '../../launch/process/launched-process.ts'
 import { realPorts } from '../../launch/real-ports.ts'
 import { Admin } from '../../src/client/index.ts'
+import { until } from '../../src/real/until.ts'
 import { touchPageCache } from '../cluster/page-cache.ts'
 import { planRoutes } from '../cluster/routes.ts'
 import { PROMPT_DELETION } from '../cluster/session.ts'
@@ -13,6 +13,9 @@ import { median, rounded, type Figures } from './figures.ts'
 import { cpuMs } from './process-figures.ts'
 
 const RUN_MS = 1500
+/** The load that precedes a watched run. It exceeds what a broker samples, but writes little. */
+const LEAD_IN = { durationMs: 1000, rate: 3000 }
+const TIMEOUT_MS = 60_000
 const WARM_UP_PAIRS = 1
 const MAX_BYTES = 2 ** 30
 /** More than a run with one record per request can write. */
@@ -37,7 +40,8 @@ export interface Contender {
   readonly flags: readonly string[]
   /** The command's script. Default: this checkout's build. */
   readonly main?: string
-  readonly beforeRun?: (dashboardUrl: string | undefined) => Promise<void>
+  /** Called before each run. A light load then runs until the returned test passes. */
+  readonly watch?: (dashboardUrl: string | undefined) => Promise<() => Promise<boolean>>
 }
 
 interface Method {
@@ -65,9 +69,10 @@ export async function comparePairs(
   for (const [name, load] of Object.entries(CASES)) {
     const runs: Pair[] = []
     for (let start = 0; runs.length < pairs; start += 1) {
-      runs.push(
-        ...(await runPairs(generator, sides, load, { ...method, isReversed: start % 2 === 1 })),
-      )
+      const pairsPerStart = Math.min(method.pairsPerStart, pairs - runs.length)
+      const part = { ...method, pairsPerStart, isReversed: start % 2 === 1 }
+      runs.push(...(await runPairs(generator, sides, load, part)))
+      process.stderr.write(`${name}: ${runs.length} of ${pairs} pairs\n`)
     }
     const ratios = (figure: keyof Run): number[] =>
       runs.map(({ plain, changed }) => changed[figure] / plain[figure]).sort((a, b) => a - b)
@@ -97,10 +102,18 @@ async function runPairs(
     for (let slice = 0; slice < slices; slice += 1) {
       for (const side of (index + slice) % 2 === 0 ? SIDES : SIDES.toReversed()) {
         const server = servers[side]
-        await sides[side].beforeRun?.(server.dashboardUrl)
+        const isWatched = await sides[side].watch?.(server.dashboardUrl)
         if (slice === 0)
           await touchPageCache(load.batchBytes === 1 ? SINGLE_RECORD_BYTES : MAX_BYTES)
-        await produce(generator, server, { ...load, slices }, usage[side])
+        if (isWatched !== undefined) {
+          const what = 'the dashboard to receive a sampled Produce message'
+          await until({ what, timeoutMs: TIMEOUT_MS, abandonsProbe: true }, async () => {
+            await produce(generator, server, { ...load, slices, ...LEAD_IN }, noUsage())
+            return isWatched()
+          })
+        }
+        const run = { ...load, slices, durationMs: RUN_MS / slices, rate: null }
+        await produce(generator, server, run, usage[side])
         // Otherwise the writeback of this run's records would slow down the next run.
         if (slice === slices - 1) await recreateTopic(server, load)
       }
@@ -138,20 +151,21 @@ async function startServer(
 ): Promise<Server> {
   const deletion = Object.entries(PROMPT_DELETION).map((setting) => `--set=${setting.join('=')}`)
   const args = [main, 'start', '--json', '--port', '0', ...deletion, ...flags]
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
-  const [line] = (await once(child.stdout, 'data')) as [Buffer]
-  const { bootstrapServers, dashboardUrl } = JSON.parse(line.toString()) as Record<string, string>
+  const server = new LaunchedProcess([process.execPath, ...args], { name: 'kafkette start' })
+  const [line] = await server.waitForOutput(/.+\n/, 'stdout', TIMEOUT_MS)
+  const { bootstrapServers, dashboardUrl } = JSON.parse(line) as Record<string, string>
   const admin = new Admin({ 'bootstrap.servers': bootstrapServers! }, realPorts())
   await admin.createTopics([{ name: 'load', partitions }])
   return {
-    pid: child.pid!,
+    pid: server.pid,
     port: Number(bootstrapServers!.split(':')[1]),
     dashboardUrl,
     admin,
     async [Symbol.asyncDispose]() {
       await admin.close()
-      child.stdin.end()
-      await once(child, 'close')
+      server.child.stdin.end()
+      await server.wait(TIMEOUT_MS)
+      await server.succeeded()
     },
   }
 }
@@ -160,10 +174,14 @@ async function startServer(
 async function produce(
   generator: Generator,
   server: Server,
-  load: Case & { readonly slices: number },
+  load: Case & {
+    readonly slices: number
+    readonly durationMs: number
+    readonly rate: number | null
+  },
   usage: Usage,
 ): Promise<void> {
-  const { partitions, slices, ...payload } = load
+  const { partitions, slices, durationMs, rate, ...payload } = load
   const all = Array.from({ length: partitions }, (_, partition) => partition)
   await generator.prepare({
     kind: 'produce',
@@ -175,9 +193,9 @@ async function produce(
     partitions,
     acks: 'all',
     inFlight: IN_FLIGHT,
-    durationMs: RUN_MS / slices,
+    durationMs,
     maxBatches: Math.floor(MAX_BYTES / slices / load.batchBytes),
-    rate: null,
+    rate,
     consumers: [],
   })
   const startCpuMs = cpuMs(server.pid)
