@@ -1,10 +1,11 @@
 // Measures how long a test waits for its cluster in pytest, JUnit and `go test`, from the built
 // wheel, jar and self-contained build. Needs Python, Java 17, Maven and Go.
 //
-//   npm run bench bindings -- [--only python,java,go] [--runs 3] [--tests 8] [--quick]
-//
-// The programs in bindings/ print the time since the previous test's last statement, so a start
-// includes that test's teardown. Each test uses two topics and a group.
+// A start excludes the start of the interpreter, JVM or test runner. The programs in bindings/
+// print the time since the previous test's last statement, so a later start includes that test's
+// teardown and the reset. Each test produces to an initial and a new topic, and commits offsets for
+// a group. In half of the cases it also kills a broker. The first test after installation runs
+// once.
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,22 +1,28 @@
 // Compares Connect workers of Kafkette and Apache Kafka: startup time, memory and task throughput.
-// Each worker is a process with the same settings, using one broker in this process. A file source
-// copies 100-byte lines into a topic, then a file sink copies them back, with one task each.
-// It also times how long three in-process Kafkette workers take to assign 500 idle tasks.
+// Each is one distributed worker in its own process, with the same settings, and uses one Kafkette
+// broker in this process. A start ends when /health reports healthy.
 //
-//   npm run bench connect -- [LINES] [--no-kafka]
+// A file source copies 100-byte lines into a topic, then a file sink copies them back, with one
+// task each. The rates include the task's startup. Neither worker is warmed up, so they describe a
+// short test, not steady-state throughput.
+//
+// It also times how long three in-process Kafkette workers take to assign 100 connectors with 500
+// idle tasks: when the connectors are created one by one, and after a restart.
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { Command } from 'commander'
 import type { SourceConnectorPlugin } from '../connect/index.ts'
 import { ConfigDef } from '../src/base/config-def.ts'
 import { createClient } from '../src/client/index.ts'
 import { startCluster, type Cluster } from '../fixture/index.ts'
-import { poll } from '../src/real/until.ts'
+import { until } from '../src/real/until.ts'
 import type { Distribution } from '../launch/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
 import { median, printFigures, rounded, type Figures } from './support/figures.ts'
 import { putConnector, startWorker } from './support/measured-worker.ts'
+import { positiveInteger } from './support/options.ts'
 import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 import { realPorts } from '../launch/real-ports.ts'
@@ -25,7 +31,7 @@ const STARTS = 3
 const LINES = 300_000
 const LINE = `${'x'.repeat(99)}\n`
 const IDLE_MS = 3000
-const POLLING = { timeoutMs: Infinity, everyMs: 10 }
+const POLLING = { timeoutMs: 600_000, everyMs: 10 }
 const CONNECTORS = 100
 const TASKS = 5
 const WORKERS = 3
@@ -57,13 +63,17 @@ const idlePlugin: SourceConnectorPlugin = {
 }
 const stops = new Map<object, AbortSignal>()
 
-const lines = Number(process.argv.find((each) => /^\d+$/.test(each)) ?? LINES)
+const program = new Command('npm run bench connect --')
+  .argument('[lines]', 'the number of lines to copy', positiveInteger, LINES)
+  .option('--no-kafka', 'measure Kafkette only')
+  .parse(process.argv.slice(3), { from: 'user' })
+const [lines] = program.processedArgs as [number]
 const root = mkdtempSync(join(tmpdir(), 'kafkette-bench-'))
 const ports = realPorts()
 try {
   await using cluster = await startCluster()
   const byContender = new Map<string, Figures>()
-  for (const contender of await contenders(!process.argv.includes('--no-kafka'))) {
+  for (const contender of await contenders(program.opts<{ kafka: boolean }>().kafka)) {
     byContender.set(contender.name, await measure(contender, cluster))
   }
   showProgress('')
@@ -96,7 +106,10 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
     const partition = { topic, partition: 0 }
     const end = async (): Promise<number> =>
       [...(await consumer.endOffsets([partition])).values()][0] ?? 0
-    await poll(POLLING, async () => (await end()) >= lines)
+    await until(
+      { ...POLLING, what: 'the source to copy every line' },
+      async () => (await end()) >= lines,
+    )
   })
   showProgress(`${contender.name}: ${lines} lines from a topic to a file`)
   const sinkMs = await timed(async () => {
@@ -105,7 +118,10 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
       file: to,
       topics: topic,
     })
-    await poll(POLLING, () => sizeOf(to) >= lines * LINE.length)
+    await until(
+      { ...POLLING, what: 'the sink to copy every line' },
+      () => sizeOf(to) >= lines * LINE.length,
+    )
   })
   const usedCpuMs = cpuMs(worker.pid) - cpuFromMs
   const memoryMib = residentMib(worker.pid)
@@ -169,7 +185,10 @@ async function measureGroup(): Promise<Record<string, Record<string, number>>> {
 }
 
 async function untilBalanced(k: Cluster): Promise<void> {
-  await poll(POLLING, () => running.size === CONNECTORS * TASKS && isBalanced(k))
+  await until(
+    { ...POLLING, what: 'balanced tasks' },
+    () => running.size === CONNECTORS * TASKS && isBalanced(k),
+  )
 }
 
 /** Whether all tasks are running and the workers' task counts differ by at most one. */

@@ -1,8 +1,19 @@
-// Measures the connectors against real servers: change data capture against the Java originals, and the
-// sinks against a loop that passes ready rows to the same driver in batches of the same size.
-// Each worker is a process, and the broker runs in this one.
+// Measures the connectors against real servers. One task runs on a worker from the built package,
+// and the Kafkette broker runs in this process. Each run moves rows of six columns, and is timed
+// from its first progress. Figures are medians of alternating pairs, after one pair to warm up.
 //
-//   npm run bench connectors -- [--only NAMES] [--rows N] [--pairs N] [--memory]
+// Change data capture: The peer is Java Debezium, or MongoDB's connector, on an Apache Kafka
+// worker, with the same settings and JsonConverter without schemas. Streaming reads a backlog of
+// transactions with 1,000 inserts each. Memory is the worker's peak resident size.
+//
+// Sinks: The peer is a bare loop that passes ready rows to the same driver in batches of the same
+// size, and waits for each batch before it encodes the next. The connector also fetches and
+// converts its records: Avro for JDBC, and otherwise schemaless JSON. It may divide a batch into
+// several statements, and encode one while the server runs another. The ratio is the median over
+// the pairs. The SQLite and S3 runs are short, so give them more pairs.
+//
+// --memory reports the peak resident size of a new worker, in one run for each size. A short run
+// ends before V8's heap has reached its steady size.
 import { Command } from 'commander'
 import { installServers } from '../launch/servers/server-software.ts'
 import { startCluster } from '../fixture/index.ts'
@@ -18,7 +29,7 @@ import { positiveInteger } from './support/options.ts'
 import { showProgress } from './support/progress.ts'
 
 const NAMES = [...Object.keys(CAPTURED_DATABASES), ...Object.keys(SINK_TARGETS)]
-const program = new Command('connectors')
+const program = new Command('npm run bench connectors --')
   .option('--only <names>', `a comma-separated subset of ${NAMES.join(', ')}`, NAMES.join())
   .option(
     '--rows <n>',

@@ -1,7 +1,20 @@
-// Measures MirrorMaker: the time to the first record of two linked clusters, the throughput and
-// memory of the dedicated process against Apache Kafka's, and its memory while the target is down.
+// Measures MirrorMaker from the built package.
 //
-//   npm run bench mirror -- [--only NAMES] [--quick] [--records N] [--pairs N] [--tasks N]
+// first-record: Each new process imports the package, starts two clusters with one broker each,
+// calls `linkClusters`, and reads the first mirrored record from the target.
+//
+// throughput: `kafkette connect-mirror-maker` and Apache Kafka's MirrorMaker mirror the same topics
+// between the same two Kafkette brokers. Their mm2.properties differ only in the cluster aliases,
+// and leave the clients' batching and fetch settings at their defaults. Java has the JVM flags and
+// heap of connect-mirror-maker.sh (-Xms256M -Xmx2G). In each pair of runs, both copy the same
+// backlog from 8 partitions. Each process is suspended with SIGSTOP outside its own run, and the
+// order alternates. A run fails unless every partition has exactly the source's record count. Rates
+// are medians, and their ratio is the median over the pairs. Memory is the peak resident size over
+// all runs, which is available only on Linux.
+//
+// outage: Kills the target broker under a running `kafkette connect-mirror-maker`, and adds a
+// backlog to the source in four steps. It then restarts the broker and reads the remote topic, and
+// fails if a record is missing. The flow is at least once, so it also counts the duplicates.
 import { firstRecordTimes } from './mirror/first-record.ts'
 import { RECORD_SIZES } from './mirror/mirror-bench.ts'
 import { measureOutage } from './mirror/target-outage.ts'

@@ -3,8 +3,6 @@
 // start is complete when ListOffsets succeeds for every partition. After SIGKILL, that includes a
 // 2 s broker session.
 // A stall is the longest response time of ApiVersions requests that are sent during a step.
-//
-//   npm run bench partitions -- --help
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
 import type { Admin } from '../src/client/index.ts'

@@ -1,6 +1,14 @@
-// Measures the page of `kafkette demo --html`, opened from a file. It needs Chromium.
+// Measures the page of `kafkette demo --html`, opened from a file. It needs Chromium, which runs
+// headless at 1366×768 with software rendering and an empty cache.
 //
-//   npm run bench playground -- [--only size,start,frames,memory] [--minutes 30]
+// start: The time from the navigation until the running cluster of the first lesson, or of the
+// sandbox, is painted.
+//
+// frames: Plays the sandbox with three brokers and 20 records per second. A frame counts only if
+// the playhead has moved and the picture has changed.
+//
+// memory: Plays the same sandbox, and reads the JavaScript heap and its buffers after a garbage
+// collection, ten times. The ratio of simulated to real time shows whether the simulation kept up.
 import { execFileSync } from 'node:child_process'
 import { mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

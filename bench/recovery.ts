@@ -5,8 +5,6 @@
 // record may be missing. The page cache stays warm, as in a real crash. Each write follows a start,
 // so it includes the warm-up of the JIT compiler. A stall is the longest response time of
 // ApiVersions requests that are sent during a step.
-//
-//   npm run bench recovery -- --help
 import { Command } from 'commander'
 import { randomInt } from 'node:crypto'
 import { statfsSync } from 'node:fs'

@@ -1,15 +1,23 @@
-// Measures what the schema registry adds to a cluster, how fast it reloads its schemas, and the Avro
-// converter against JsonConverter.
+// Measures what the schema registry adds to a cluster, how fast it reloads its schemas, and the
+// Avro converter against JsonConverter.
+//
+// New processes start one broker with one topic, with and without the registry. The times are
+// median differences of PAIRS alternating pairs, and the memory is the RSS after garbage collection
+// in 7 pairs. The reload is the median of 7 starts of `kafkette schema-registry`, until it serves
+// the last of 10,000 Avro schemas with 10 to 19 fields. The converters take turns in nine rounds on
+// a struct with ten fields, including a decimal, a timestamp and an array, with the schema already
+// cached.
 //
 //   npm run bench registry [PAIRS] [BASELINE]
 //
-// BASELINE is the directory of a built checkout to compare a cluster without the registry with.
-import { execFileSync, spawn } from 'node:child_process'
-import { once } from 'node:events'
+// PAIRS is 30 by default. BASELINE is the directory of a built checkout to compare a cluster
+// without the registry with.
+import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { startCluster } from '../fixture/index.ts'
+import { LaunchedProcess } from '../launch/process/launched-process.ts'
 import { removeDirectory, temporaryDirectory } from '../src/real/data-directory.ts'
 import { buildPackage, BUILT_MAIN } from './support/contenders.ts'
 import { compareConverters } from './support/converter-speed.ts'
@@ -22,6 +30,7 @@ const SCHEMAS = 10_000
 const VERSIONS = 10
 const RELOADS = 7
 const MEMORY_PAIRS = 7
+const TIMEOUT_MS = 60_000
 
 const [pairsText = '30', baseline] = process.argv.slice(3)
 const pairs = positiveInteger(pairsText)
@@ -92,14 +101,14 @@ async function reloadMs(): Promise<number> {
 async function startMs(file: string): Promise<number> {
   const begunMs = performance.now()
   const args = [fileURLToPath(BUILT_MAIN), 'schema-registry', '--json', '--log-level=warn', file]
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
-  const [line] = (await once(child.stdout, 'data')) as [Buffer]
-  const { schemaRegistryUrl } = JSON.parse(line.toString()) as { schemaRegistryUrl: string }
+  await using registry = new LaunchedProcess([process.execPath, ...args])
+  const [line] = await registry.waitForOutput(/.+\n/, 'stdout', TIMEOUT_MS)
+  const { schemaRegistryUrl } = JSON.parse(line) as { schemaRegistryUrl: string }
   const response = await fetch(`${schemaRegistryUrl}/schemas/ids/${SCHEMAS}`)
   const text = await response.text()
   const ms = performance.now() - begunMs
-  child.stdin.end()
-  await once(child, 'close')
+  registry.child.stdin.end()
+  await registry.wait(TIMEOUT_MS)
   if (!response.ok) throw new Error(`The last schema was not loaded: ${text}`)
   return ms
 }

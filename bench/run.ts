@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { didYouMean } from '../src/base/nearest-name.ts'
 
@@ -9,7 +10,10 @@ const COMMANDS = {
   startup: 'Time until a new cluster acknowledges its first record',
   start: 'Alias of startup; a leading number is the number of runs',
 }
-/** These are the scripts in this folder. */
+/**
+ * These are the scripts in this folder. A script's opening comment is its help, and gives its method.
+ * The comment has a usage line, unless the script parses its options with commander.
+ */
 const SCRIPTS = {
   fixture: 'Startup, reset, fork and memory of a test cluster',
   bindings: 'Time until a Python, Java or Go test has its cluster',
@@ -32,13 +36,17 @@ const ALL = { ...COMMANDS, ...SCRIPTS }
 const LIST = Object.entries(ALL)
   .map(([name, description]) => `  ${name.padEnd(12)}${description}\n`)
   .join('')
+const HINT = '`npm run bench NAME -- --help` gives the method and the options of a benchmark.\n'
 
 const [name, ...args] = process.argv.slice(2)
 
 if (name === undefined || name === '--help') {
-  process.stdout.write(`Usage: npm run bench NAME -- [OPTIONS]\n\n${LIST}`)
+  process.stdout.write(`Usage: npm run bench NAME -- [OPTIONS]\n\n${LIST}\n${HINT}`)
 } else if (Object.hasOwn(SCRIPTS, name)) {
-  await import(`./${name}.ts`)
+  const script = new URL(`${name}.ts`, import.meta.url)
+  const help = args.includes('--help') || args.includes('-h') ? openingComment(script) : null
+  if (help !== null) process.stdout.write(`${help}\n`)
+  if (help?.includes('  npm run bench ') !== true) await import(script.href)
 } else if (Object.hasOwn(COMMANDS, name)) {
   const { buildPackage, BUILT_MAIN } = await import('./support/contenders.ts')
   buildPackage()
@@ -50,4 +58,9 @@ if (name === undefined || name === '--help') {
     `Unknown benchmark "${name}"${didYouMean(name, Object.keys(ALL))}\n\n${LIST}`,
   )
   process.exitCode = 2
+}
+
+function openingComment(script: URL): string {
+  const [comment = ''] = /^(\/\/.*\r?\n)+/.exec(readFileSync(script, 'utf8')) ?? []
+  return comment.replaceAll(/^\/\/ ?/gm, '')
 }

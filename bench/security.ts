@@ -1,7 +1,12 @@
-// Measures what 1,000 ACLs cost in produce throughput. With the path of another build's
-// dist/cli/main.js, it compares this build with that one instead, with security off.
+// Measures what 1,000 ACLs cost in produce throughput, by comparing `kafkette start --acls` against
+// `kafkette start`. A third of the ACLs are for other users of the topic, a third for other topics,
+// and a third are prefixes. One broker takes acks=all writes on four connections. Each pair has its
+// own processes and a warm-up, and its two runs of 1.5 s are interleaved in ten slices.
 //
 //   npm run bench security [PAIRS] [OTHER_MAIN]
+//
+// PAIRS is 16 by default. OTHER_MAIN is the dist/cli/main.js of another build, with which this
+// build is then compared instead, with security off.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Acl } from '../fixture/index.ts'

@@ -1,18 +1,19 @@
 // Measures simulation speed on one core. It runs the standard schedule (60 virtual seconds, three
 // brokers, three controllers and some faults) with all checks on, first with one producer and one
 // consumer, then with six clients and ten times the traffic. Rates use CPU time, including garbage
-// collection threads, so other load on the machine does not affect them.
+// collection threads, so other load on the machine does not affect them. It warms up first,
+// because V8 needs about 60 schedules to compile the code.
 //
 //   npm run bench sim [SECONDS]
 import { runPlan } from '../simulator/run/run-plan.ts'
 import { standardPlan, type StandardClients } from '../simulator/swarm/standard-plan.ts'
+import { positiveInteger } from './support/options.ts'
 
 const WARM_UP_RUNS = 80
-const SECONDS = 20
 const TARGET_SCHEDULES_PER_MINUTE = 600
 const TARGET_VIRTUAL_SECONDS = 600
 
-const seconds = Number(process.argv[3] ?? SECONDS)
+const seconds = positiveInteger(process.argv[3] ?? '20')
 process.stdout.write('One producer and one consumer\n')
 measure('native', TARGET_SCHEDULES_PER_MINUTE, TARGET_VIRTUAL_SECONDS)
 process.stdout.write('Six clients\n')

@@ -1,4 +1,6 @@
 import { execFileSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ApacheKafka } from '../../launch/apache-kafka/apache-kafka.ts'
 import { MissingRequirementError } from '../../launch/apache-kafka/requirements.ts'
@@ -7,8 +9,11 @@ import { kafketteDistribution, type Distribution } from '../../launch/process/di
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 export const BUILT_MAIN = new URL('../../dist/cli/main.js', import.meta.url)
 
+/** Brings `dist` up to date, and removes its code cache, so that a first start is a cold one. */
 export function buildPackage(): void {
-  execFileSync('npm', ['run', 'build'], { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
+  const args = ['run', 'build', '--', '--if-stale']
+  execFileSync('npm', args, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
+  rmSync(join(ROOT, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
 }
 
 /** Returns a fresh build of Kafkette, and Apache Kafka if Java and Maven are installed. */

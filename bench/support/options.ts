@@ -17,7 +17,7 @@ export function parseMeasurements<Counts extends Record<string, number>>(
   counts: readonly Option[],
 ): { readonly names: readonly string[]; readonly options: Counts } {
   const choices = allNames.join(', ')
-  const program = new Command(benchmark)
+  const program = new Command(`npm run bench ${benchmark} --`)
     .option('--only <names>', `a comma-separated subset of ${choices}`, allNames.join())
     .addOption(new Option('--quick', 'small sizes, only to check that it works').implies(quick))
   for (const count of counts) program.addOption(count)

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -235,4 +235,21 @@ it('npm run bench describes every script in its folder', async () => {
   const listed = [...stdout.matchAll(/^ {2}(\w+) +\S/gm)].map(([, name]) => name)
   const commands = ['throughput', 'latency', 'failover', 'startup', 'start']
   expect(new Set(listed)).toEqual(new Set([...commands, ...scripts]))
+  // Otherwise --help would run the benchmark.
+  for (const name of scripts) {
+    const source = readFileSync(new URL(`../../bench/${name}.ts`, import.meta.url), 'utf8')
+    const hasUsage = source.includes('//   npm run bench ')
+    expect({ name, hasUsage }).toEqual({
+      name,
+      hasUsage: !/new Command\(|= parseMeasurements/.test(source),
+    })
+  }
+})
+
+it.each([
+  ['sim', /^Measures simulation.*npm run bench sim \[SECONDS]\s*$/s],
+  ['bindings', /^Measures how long.*Usage: npm run bench bindings -- \[options].*--quick/s],
+])('npm run bench %s -- --help prints the method and the options', async (name, help) => {
+  const result = await new CliProcess('bench/run.ts', [name, '--help']).end()
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(help) })
 })
