@@ -10,6 +10,10 @@ import (
 type ClientOptions struct {
 	User      string `json:"user,omitempty"`
 	Mechanism string `json:"mechanism,omitempty"`
+	// Consumer adds the properties with which a consumer recovers quickly.
+	Consumer bool `json:"consumer,omitempty"`
+	// GroupProtocol is "classic" (the default) or "consumer". It requires Consumer.
+	GroupProtocol string `json:"groupProtocol,omitempty"`
 }
 
 // ClientConfig returns librdkafka's properties for this cluster, such as "bootstrap.servers",

@@ -118,6 +118,11 @@ export class ActiveController {
     this.#deferred.failAll()
   }
 
+  /** Ends the session of a broker that is known to have exited, and fences it. */
+  expireSession(id: BrokerId): void {
+    if (this.context.image.brokers.has(id)) this.#expire(id, 'it has exited')
+  }
+
   onCommitted(offset: Offset): void {
     this.#deferred.onCommitted(offset)
   }
@@ -228,11 +233,11 @@ export class ActiveController {
   }
 
   /** Brokers are fenced one at a time, so that each sees the previous leader changes. */
-  #expire(id: BrokerId): void {
+  #expire(id: BrokerId, reason = 'its session has timed out'): void {
     this.sessions.end(id)
     const broker = this.context.image.brokers.get(id)
     if (broker === undefined || broker.isFenced) return
-    const fields = { broker: id, epoch: broker.epoch, reason: 'its session has timed out' }
+    const fields = { broker: id, epoch: broker.epoch, reason }
     this.#writeInternal(fenceRecords(this.context, broker), {
       kind: 'controller.broker-fenced',
       fields,

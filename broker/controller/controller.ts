@@ -111,6 +111,11 @@ export class Controller {
     this.#active?.onCommitted(lastOffset)
   }
 
+  /** Fences a broker that is known to have exited. Does nothing when inactive. */
+  expireSession(id: number): void {
+    this.#active?.expireSession(id)
+  }
+
   registerBroker(
     request: RequestOf<'BrokerRegistration'>,
     respond: Respond<ResponseOf<'BrokerRegistration'>>,

@@ -8,7 +8,7 @@ export type TimedOperation = () => Outcome<never>
 export class ShardTimers {
   readonly #clock: Clock
   readonly #run: (operation: TimedOperation) => void
-  readonly #timers = new Map<string, Timer>()
+  readonly #timers = new Map<string, { timer: Timer; operation: TimedOperation }>()
 
   constructor(clock: Clock, run: (operation: TimedOperation) => void) {
     this.#clock = clock
@@ -26,22 +26,28 @@ export class ShardTimers {
   schedule(name: string, delayMs: number, operation: TimedOperation): void {
     this.cancel(name)
     const timer = this.#clock.after(delayMs, name, () => {
-      if (this.#timers.get(name) !== timer) return
+      if (this.#timers.get(name)?.timer !== timer) return
       this.#timers.delete(name)
       this.#run(operation)
     })
-    this.#timers.set(name, timer)
+    this.#timers.set(name, { timer, operation })
+  }
+
+  /** Makes a timer due now. Does nothing if it is not running. */
+  expire(name: string): void {
+    const operation = this.#timers.get(name)?.operation
+    if (operation !== undefined) this.schedule(name, 0, operation)
   }
 
   cancel(name: string): void {
-    const timer = this.#timers.get(name)
+    const timer = this.#timers.get(name)?.timer
     if (timer === undefined) return
     this.#timers.delete(name)
     this.#clock.cancel(timer)
   }
 
   cancelAll(): void {
-    for (const timer of this.#timers.values()) this.#clock.cancel(timer)
+    for (const { timer } of this.#timers.values()) this.#clock.cancel(timer)
     this.#timers.clear()
   }
 }

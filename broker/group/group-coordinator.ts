@@ -135,6 +135,10 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     this.runtime.performOnAll((shard) => shard.onTopicsChanged(changes))
   }
 
+  expireMember(groupId: string, memberId: string): void {
+    this.shardOf(this.partitionFor(groupId))?.expireMember(groupId, memberId)
+  }
+
   joinGroup(
     version: number,
     client: GroupClient,

@@ -23,10 +23,11 @@ import type { CoordinatorContext, Group, GroupKind, ShardContext } from './group
 import type { GroupConfig, GroupSetting } from './group-config.ts'
 import { JoinHandler, type Join } from './join.ts'
 import { MembershipHandler } from './membership.ts'
+import { shareSessionTimer } from './modern/member-timers.ts'
 import { ModernGroup } from './modern/modern-group.ts'
 import { committedOffsetOf, OffsetStore, type TopicOffsets } from './offset-store.ts'
 import { OffsetHandler, type DeletedTopic } from './offsets.ts'
-import { Rebalance, syncError } from './rebalance.ts'
+import { Rebalance, sessionTimer, syncError } from './rebalance.ts'
 import { decodeGroupRecord } from './records.ts'
 import { ShareGroups } from './share/share-groups.ts'
 import { StreamsGroups } from './streams/streams-groups.ts'
@@ -188,6 +189,12 @@ export class GroupShard implements CoordinatorShard {
     return isConsumerGroup(group)
       ? this.consumer.withStateEvent(groupId, this.consumer.classic.leave(group, leaving))
       : this.#membership.leave(groupId, leaving)
+  }
+
+  /** As with any session timeout, a member stays while it waits for a JoinGroup or SyncGroup. */
+  expireMember(groupId: string, memberId: string): void {
+    const timerOf = this.groups.get(groupId)?.type === 'share' ? shareSessionTimer : sessionTimer
+    this.#ports.timers.expire(timerOf(groupId, memberId))
   }
 
   /** Deletes an empty group with all its offsets. */

@@ -340,7 +340,8 @@ function isWaiting(group: ClassicGroup, { memberId, isNew }: Member): boolean {
   return !isNew && (group.awaitingJoin.has(memberId) || group.awaitingSync.has(memberId))
 }
 
-function sessionTimer(groupId: string, memberId: string): string {
+/** Consumer and streams groups use the same name. */
+export function sessionTimer(groupId: string, memberId: string): string {
   return `group-session ${groupId} ${memberId}`
 }
 

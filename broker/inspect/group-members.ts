@@ -16,6 +16,11 @@ interface Owned {
   readonly partitions: readonly number[]
 }
 
+interface Identity extends Pick<MemberView, 'memberId' | 'clientId' | 'clientHost'> {
+  readonly groupInstanceId?: string | null
+  readonly instanceId?: string | null
+}
+
 /** A member owns a partition until it has confirmed the revocation (KIP-848). */
 export function* memberViews(group: Group, image: MetadataImage): Generator<MemberView> {
   const named = (assignment: Parameters<typeof topicPartitionsOf>[0]): readonly Owned[] =>
@@ -49,7 +54,7 @@ function inputsOf(group: StreamsGroup, { assigned, revoking }: StreamsMember): r
   })
 }
 
-function viewOf(member: Omit<MemberView, 'partitions'>, owned: readonly Owned[]): MemberView {
+function viewOf(member: Identity, owned: readonly Owned[]): MemberView {
   const { memberId, clientId, clientHost } = member
   const partitions = owned
     .flatMap(({ topic, partitions: all }) => all.map((partition) => ({ topic, partition })))
@@ -57,5 +62,6 @@ function viewOf(member: Omit<MemberView, 'partitions'>, owned: readonly Owned[])
       (a, b) => Number(a.topic > b.topic) - Number(a.topic < b.topic) || a.partition - b.partition,
     )
     .map(({ topic, partition }) => topicPartitionKey(topic, partition))
-  return { memberId, clientId, clientHost, partitions }
+  const isStatic = typeof (member.groupInstanceId ?? member.instanceId) === 'string'
+  return { memberId, clientId, clientHost, partitions, ...(isStatic && { isStatic }) }
 }

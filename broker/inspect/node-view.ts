@@ -111,6 +111,7 @@ export interface MemberView {
   readonly memberId: string
   readonly clientId: string
   readonly clientHost: string
+  readonly isStatic?: true
   /** Formatted as `topic-partition`. */
   readonly partitions: readonly string[]
 }

@@ -174,6 +174,26 @@ export class BrokerNode {
     replicas.removeDeletedLogs()
   }
 
+  /** Fences a broker that has exited. Does nothing unless this node is the active controller. */
+  expireBrokerSession(id: number): void {
+    if (!this.#isStopping) this.#controller?.controller.expireSession(id)
+  }
+
+  /** Starts an election if this node follows a quorum leader with this ID, which has exited. */
+  replaceController(id: number): void {
+    this.#quorum.raft.replaceLeader(id)
+  }
+
+  /** Ends a member's session now. Does nothing unless this node coordinates the group. */
+  expireMember(groupId: string, memberId: string): void {
+    if (!this.#isStopping) this.#broker?.groups.current?.expireMember(groupId, memberId)
+  }
+
+  /** Responds to the waiting Fetch requests, as if their `maxWaitMs` had passed. */
+  expireFetches(): void {
+    if (!this.#isStopping) this.#broker?.replicas.expireFetches()
+  }
+
   /** Transfers quorum leadership to another voter. Does nothing unless this node is the leader. */
   handOverController(successorId: number): void {
     this.#quorum.raft.handOver(successorId)

@@ -92,11 +92,15 @@ export class Purgatory {
     }
   }
 
+  completeAll(reason: CompletionReason): void {
+    const entries = new Set([...this.#byKey.values()].flatMap((watchers) => [...watchers]))
+    for (const entry of entries) this.#finish(entry, reason)
+  }
+
   /** Completes all waiting operations. Later ones complete immediately. */
   close(): void {
     this.#isClosed = true
-    const entries = new Set([...this.#byKey.values()].flatMap((watchers) => [...watchers]))
-    for (const entry of entries) this.#finish(entry, 'closed')
+    this.completeAll('closed')
     for (const { timer } of this.#cohorts.values()) {
       if (timer !== null) this.#options.clock.cancel(timer)
     }

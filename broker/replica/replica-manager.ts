@@ -316,6 +316,10 @@ export class ReplicaManager {
     this.#steps.run(() => this.#fetches.fetch(input, respond))
   }
 
+  expireFetches(): void {
+    this.#steps.run(() => this.#steps.fetchPurgatory.completeAll('expired'))
+  }
+
   listOffsets(input: ListOffsetsInput): readonly ListOffsetsResult[] {
     return runUnsliced((budget) => lookUpOffsets(input, this.#hosted, budget))
   }

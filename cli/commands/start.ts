@@ -61,6 +61,13 @@ export function startCommand(): Command {
         ['real', 'virtual'],
       ),
     )
+    .addOption(
+      choiceOption(
+        '--timing <kind>',
+        '"fast" does not wait for the session timeout of a killed broker or a disconnected group member (default: realistic)',
+        ['realistic', 'fast'],
+      ),
+    )
     .option('--dashboard', 'serve a web page that shows the cluster and injects faults')
     .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
     .addOption(setFileOption())

@@ -15,6 +15,7 @@ const TYPES: Readonly<Record<keyof StartClusterOptions, readonly string[]>> = {
   firstBrokerId: ['Number'],
   isolation: ['String'],
   clock: ['String'],
+  timing: ['String'],
   storage: ['String'],
   dataDir: ['String'],
   logDirs: ['Number'],

@@ -1,5 +1,5 @@
 // Combines the flags of `kafkette start` with its configuration file.
-import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/index.ts'
+import type { ClockKind, Timing, Isolation, StartClusterOptions } from '../../fixture/index.ts'
 import type { LogFlags } from '../log-flags.ts'
 import type { SettingFlags, TokenFlags } from '../secret-input.ts'
 import type { ClusterFlags, PluginPaths } from './cluster-flags.ts'
@@ -26,6 +26,7 @@ export interface StartFlags extends LogFlags, SettingFlags, TokenFlags, ClusterF
   readonly dataDir?: string
   readonly isolation?: Isolation
   readonly clock?: ClockKind
+  readonly timing?: Timing
 }
 
 const PORT = 9092
@@ -70,6 +71,7 @@ function optionsOf(flags: StartFlags): StartClusterOptions {
     dashboard: serverOptions(flags, flags.dashboard, flags.dashboardPort),
     metrics: serverOptions(flags, false, metricsPort),
     clock: flags.clock,
+    timing: flags.timing,
     dataDir: flags.dataDir,
     logLevel: flags.logLevel,
     logFormat: flags.logFormat,

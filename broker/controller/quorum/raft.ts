@@ -198,6 +198,16 @@ export class Raft {
     this.#runStep(() => state.becomeResigned(`handed over to ${successorId}`, successorId))
   }
 
+  /** Starts a pre-vote now if this voter follows `leaderId`, which is known to have exited. */
+  replaceLeader(leaderId: BrokerId): void {
+    const { state, clock } = this.#context
+    this.#runStep(() => {
+      const { role } = state
+      if (role.kind === 'follower' && role.leaderId === leaderId)
+        role.onLeaderResigned(clock.monoMs())
+    })
+  }
+
   /**
    * Leaves the quorum immediately without notifying other nodes, for a fast shutdown of the whole
    * cluster. The log is not accessed afterwards. Safe to call at any time.

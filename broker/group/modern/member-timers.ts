@@ -59,3 +59,7 @@ export class MemberTimers {
 function timerName(groupId: string, memberId: string, deadline: MemberDeadline): string {
   return `group-${deadline} ${groupId} ${memberId}`
 }
+
+export function shareSessionTimer(groupId: string, memberId: string): string {
+  return `share-session ${memberId} ${groupId}`
+}

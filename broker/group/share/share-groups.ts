@@ -2,6 +2,7 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
 import type { GroupKind, ShardContext } from '../group.ts'
 import { assignmentOf } from '../modern/assignment.ts'
+import { shareSessionTimer } from '../modern/member-timers.ts'
 import { replayOf } from '../records.ts'
 import { statePartitionsOf, NO_STATE_PARTITIONS } from './state-partition-metadata.ts'
 import { newMember, ShareGroup, type ShareMember } from './share-group.ts'
@@ -121,7 +122,7 @@ export class ShareGroups implements GroupKind {
       : handleHeartbeat(this.#context, present, request)
     if (response.error !== null) return { records: [], response }
     const onAppended = (): void => {
-      if (isLeaving) this.#context.timers.cancel(sessionTimer(groupId, memberId))
+      if (isLeaving) this.#context.timers.cancel(shareSessionTimer(groupId, memberId))
       else this.#watchSession(groupId, memberId)
       if (records.length > 0) this.#emitState(groupId)
     }
@@ -131,7 +132,7 @@ export class ShareGroups implements GroupKind {
   #watchSession(groupId: string, memberId: string): void {
     const { timers, settingOf } = this.#context
     const timeoutMs = settingOf(groupId, 'share.session.timeout.ms')
-    timers.schedule(sessionTimer(groupId, memberId), timeoutMs, () => {
+    timers.schedule(shareSessionTimer(groupId, memberId), timeoutMs, () => {
       const group = this.find(groupId)
       if (group?.members.has(memberId) !== true) return NO_OUTCOME
       const { records } = leave(this.#context, group, { groupId, memberId, memberEpoch: -1 })
@@ -163,8 +164,4 @@ export class ShareGroups implements GroupKind {
     const fields = { group: groupId, state, generation, members: members.size }
     this.#context.events.emit('group.state-changed', fields)
   }
-}
-
-function sessionTimer(groupId: string, memberId: string): string {
-  return `share-session ${memberId} ${groupId}`
 }

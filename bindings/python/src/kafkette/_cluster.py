@@ -183,10 +183,14 @@ class Cluster:
         *,
         user: str | None = None,
         mechanism: str | None = None,
+        consumer: bool | None = None,
+        group_protocol: Literal["classic", "consumer"] | None = None,
     ) -> dict[str, Any]:
         """Returns a client's settings, with credentials: `Producer(kafka.client_config())`."""
         path = f"/clients/{quote(client, safe='')}"
-        return dict(self.request("GET", path, {"user": user, "mechanism": mechanism}))
+        login = {"user": user, "mechanism": mechanism}
+        role = {"consumer": consumer, "groupProtocol": group_protocol}
+        return dict(self.request("GET", path, {**login, **role}))
 
     def topic(
         self,
