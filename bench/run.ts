@@ -16,6 +16,7 @@ const COMMANDS = {
  */
 const SCRIPTS = {
   fixture: 'Startup, reset, fork and memory of a test cluster',
+  tests: 'Time of whole tests with kafkajs, Platformatic and librdkafka, including failures',
   bindings: 'Time until a Python, Java or Go test has its cluster',
   partitions: 'Creating, listing and restarting many partitions on one broker',
   recovery: 'Recovery of a large log after SIGKILL',
