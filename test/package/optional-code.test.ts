@@ -57,15 +57,16 @@ describe('a default cluster', () => {
     const idle = modules.filter(({ isIdle }) => isIdle).sort((a, b) => b.bytes - a.bytes)
     const advice = [
       `A default cluster loads ${JSON.stringify(used)}, and its budget is ${JSON.stringify(BUDGET)}.`,
-      'Add the files that it does not run to tools/build/optional-code.ts. Change BUDGET only for',
-      'code that every cluster runs, or to keep a saving. The largest files that it never calls:',
+      'Add the files that it does not run to tools/build/optional-code.ts. Raise BUDGET only for',
+      'code that every cluster runs. The largest files that it never calls:',
       ...idle.slice(0, 15).map((module) => `  ${module.path} (${module.bytes} bytes)`),
       'After a build, "node test/package/programs/loaded-code.mjs" lists everything.',
     ].join('\n')
     for (const key of ['bytes', 'files', 'modules'] as const) {
       expect(used[key], `${key}: ${advice}`).toBeLessThanOrEqual(BUDGET[key])
-      // A budget with much room would let the next feature in.
-      expect(used[key], `${key}: ${advice}`).toBeGreaterThan(BUDGET[key] * 0.95)
+      expect(used[key], `Lower BUDGET.${key}, or it will let the next feature in`).toBeGreaterThan(
+        BUDGET[key] * 0.95,
+      )
     }
   })
 })
