@@ -10,6 +10,8 @@ import type { SnapshotId } from './snapshot-files.ts'
 
 /** Decoding and applying a byte of metadata takes as long as scanning this many bytes of a log. */
 const METADATA_COST_FACTOR = 256
+/** More records start in the next turn, because writing them has already made this one long. */
+const MAX_RECORDS_AT_ONCE = 2000
 
 /**
  * Delivers each committed batch to the listener once per process, in order. A snapshot is delivered
@@ -26,6 +28,7 @@ export class CommitFeed {
   /** Decoded batches, from `#nextOffset` on. */
   #decoded: CommittedBatch[] = []
   #pause: Timer | null = null
+  #isOwnTurn = false
 
   constructor(log: RaftLog, { listener, clock, sliceBytes }: RaftOptions, resume: () => void) {
     this.#log = log
@@ -51,7 +54,8 @@ export class CommitFeed {
     const { latest } = this.#log.snapshots
     const isNeeded = start === 0 || start < this.#log.startOffset
     if (latest !== null && isNeeded && latest.endOffset > start) this.#deliverSnapshot(latest)
-    let leftBytes = this.#sliceBytes
+    const isLarge = this.#log.highWatermark - this.#nextOffset > MAX_RECORDS_AT_ONCE
+    let leftBytes = isLarge && !this.#isOwnTurn ? 0 : this.#sliceBytes
     while (leftBytes > 0 && this.#hasMore()) {
       let count = 0
       for (const { sizeBytes } of this.#decoded) {
@@ -66,7 +70,9 @@ export class CommitFeed {
     if (this.#nextOffset < this.#log.highWatermark) {
       this.#pause = this.#clock.after(0, 'raft.deliver', () => {
         this.#pause = null
+        this.#isOwnTurn = true
         this.#resume()
+        this.#isOwnTurn = false
       })
     }
     return this.#nextOffset > start
