@@ -29,6 +29,7 @@ import type { VerificationGuard, VerificationRequest } from './verification-stat
 import {
   APPEND_COST_BYTES,
   LOG_COST_BYTES,
+  REMOVAL_COST_BYTES,
   ROLL_COST_PER_BYTE,
   runUnsliced,
   type Sliced,
@@ -231,7 +232,8 @@ export class PartitionLog {
       nowMs,
     })
     if (rolls) return LOG_COST_BYTES + segments.active.sizeBytes * ROLL_COST_PER_BYTE
-    return APPEND_COST_BYTES + (epochs.isUnwritten(leaderEpoch) ? LOG_COST_BYTES : 0)
+    if (!epochs.isUnwritten(leaderEpoch)) return APPEND_COST_BYTES
+    return APPEND_COST_BYTES + (this.logEndOffset === 0 ? LOG_COST_BYTES : REMOVAL_COST_BYTES)
   }
 
   /** After a `DiskError`, the log's state is ahead of its files, and it must be abandoned. */

@@ -12,7 +12,13 @@ import { ProducerState } from './producer-state.ts'
 import { SegmentList } from './segment-list.ts'
 import { REACHES_LIMIT, Segment } from './segment.ts'
 import { finishSwaps } from './swap-recovery.ts'
-import { LOG_COST_BYTES, runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
+import {
+  LOG_COST_BYTES,
+  REMOVAL_COST_BYTES,
+  runUnsliced,
+  type Sliced,
+  type WorkBudget,
+} from './work-budget.ts'
 
 /** After an unclean shutdown, CRCs are verified in at least this many of a log's newest bytes. */
 const VERIFIED_TAIL_BYTES = 64 * 1024 * 1024
@@ -258,7 +264,7 @@ class Recovery {
     }
     const { position, problem } = yield* segment.rebuild(this.#budget, onBatch, next, fromEpoch)
     this.#rebuilt.add(segment)
-    this.#budget.spend(LOG_COST_BYTES)
+    this.#budget.spend(segment.timeIndex.file.isStored ? REMOVAL_COST_BYTES : LOG_COST_BYTES)
     replay.endOffset = segment.endOffset
     if (problem === null) return false
     if (problem === REACHES_LIMIT || segment.endOffset === next) {

@@ -8,6 +8,8 @@ export type Sliced<T> = Generator<void, T, void>
 export const SLICE_BYTES_CONFIG = 'kafkette.log.slice.bytes'
 /** The cost of opening, flushing, closing or removing the files of one log. */
 export const LOG_COST_BYTES = 256 * 1024
+/** The cost of removing, truncating or replacing files. Freeing blocks may wait for the disk. */
+export const REMOVAL_COST_BYTES = 4 * LOG_COST_BYTES
 /** The cost of one write to a log's active segment. */
 export const APPEND_COST_BYTES = 16 * 1024
 /** A roll flushes the segment, and the next file operation may have to wait behind that. */

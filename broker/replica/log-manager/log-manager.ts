@@ -164,7 +164,8 @@ export class LogManager {
       work.endTurn()
       for (const partition of partitions) {
         work.add(() => {
-          work.budget.spend(LOG_COST_BYTES)
+          // Closing a log with records creates its indexes and a producer snapshot.
+          work.budget.spend((partition.log.sizeBytes > 0 ? 3 : 1) * LOG_COST_BYTES)
           this.#checkpoints.write([partition])
           attempt(() => partition.log.close())
         })

@@ -2,15 +2,12 @@ import type { Config } from '../../../src/base/config-def.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
 import type { Random } from '../../../src/ports/random.ts'
-import { LOG_COST_BYTES, SLICE_BYTES_CONFIG } from '../../log/work-budget.ts'
+import { REMOVAL_COST_BYTES, SLICE_BYTES_CONFIG } from '../../log/work-budget.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import { DeferredRemovalDisk } from './deferred-removal-disk.ts'
 import type { LogDirectories, LogDirectory } from './log-directories.ts'
 import { deletedFolder, isDeletedFolder } from './log-folders.ts'
-
-/** Freeing the blocks of a folder's files takes longer than opening or renaming them. */
-const REMOVAL_COST_BYTES = 4 * LOG_COST_BYTES
 
 export interface LogRemovalsOptions {
   readonly config: Config
