@@ -12,7 +12,14 @@ import type { ProxyRequest } from './proxy-process.ts'
 import { NO_LIMITS, type LinkName, type NetworkLimits, type Traffic } from './shaping-proxy.ts'
 
 const PROGRAM = new URL(`proxy-process${extname(import.meta.url)}`, import.meta.url)
-const PROBE = { ms: 250, minPings: 3, maxPings: 101, transfers: 2, maxBytes: 64 * 1024 * 1024 }
+const PROBE = {
+  ms: 250,
+  minPings: 5,
+  maxPings: 101,
+  maxTransfers: 6,
+  enough: 0.96,
+  maxBytes: 64 * 1024 * 1024,
+}
 
 /** Controls the proxy's process. Outside `withLimits`, it forwards at full speed. */
 export class Network extends ChildProgram<ProxyRequest, number | Traffic> {
@@ -79,12 +86,16 @@ export class Network extends ChildProgram<ProxyRequest, number | Traffic> {
       const check = { link, rttMs, bitsPerSecond, measuredRttMs, measuredBitsPerSecond: null }
       if (bitsPerSecond === null) return check
       const bytes = Buffer.alloc(Math.min(PROBE.maxBytes, (bitsPerSecond / 8000) * PROBE.ms))
-      // The first transfer also warms up the proxy.
-      let fastestMs = Infinity
-      for (let count = 0; count < PROBE.transfers; count += 1) {
-        fastestMs = Math.min(fastestMs, await echoMs(bytes))
+      // A cold or descheduled probe is slow, so a transfer that falls short is repeated.
+      let best = 0
+      for (
+        let count = 0;
+        count < PROBE.maxTransfers && best < PROBE.enough * bitsPerSecond;
+        count += 1
+      ) {
+        best = Math.max(best, (bytes.length * 8000) / ((await echoMs(bytes)) - rttMs))
       }
-      return { ...check, measuredBitsPerSecond: (bytes.length * 8000) / (fastestMs - rttMs) }
+      return { ...check, measuredBitsPerSecond: best }
     } finally {
       socket.destroy()
     }
