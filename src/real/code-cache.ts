@@ -9,15 +9,16 @@ assertSupportedNode()
 
 // Importing a built-in module evaluates all of its lazy getters, which costs milliseconds.
 // The functions are taken now, because a test may have mocked them when a chunk is needed.
-const { mkdirSync, readdirSync, readFileSync, writeFileSync } = process.getBuiltinModule('node:fs')
+const { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } =
+  process.getBuiltinModule('node:fs')
 const paths = process.getBuiltinModule('node:path')
 const { fileURLToPath, pathToFileURL } = process.getBuiltinModule('node:url')
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8')
 const vm = process.getBuiltinModule('node:vm')
 const { crc32 } = process.getBuiltinModule('node:zlib')
 
-/** A built chunk: a function that takes the chunk's imports and returns its exports. */
-type Chunk = (...imported: readonly unknown[]) => readonly unknown[]
+/** A built script: a function that takes the means to get its imports, and returns its exports. */
+type Chunk = (...imported: readonly unknown[]) => object
 /** Each kind of process calls different functions, so each has its own cache. */
 type Profile = 'tests' | 'commands' | 'brokers'
 
@@ -42,7 +43,28 @@ export const OPTIONAL_SCRIPT = /^[^.]+\.[a-z-]+\.cjs$/
 const uncached = new Map<string, UncachedScript>()
 /** The sources of the optional features that a main program has read ahead, by path. */
 const sources = new Map<string, Buffer>()
+/** The exports of the chunks that have run, by the URL of their module. */
+const linked = new Map<string, object>()
 let profile: Profile = 'tests'
+
+/** Returns the exports of a module in `dist/chunks` that the build has turned into a script. */
+export function linkChunk(url: string): object {
+  let exports = linked.get(url)
+  if (exports === undefined) {
+    const link = (specifier: string): object => linkChunk(new URL(specifier, url).href)
+    const importLater = async (specifier: string): Promise<unknown> => {
+      if (!specifier.startsWith('.')) return import(specifier)
+      const { href } = new URL(specifier, url)
+      // As with `import()`, the caller's code continues before the module runs.
+      await Promise.resolve()
+      return isScript(href) ? linkChunk(href) : import(href)
+    }
+    const chunk = loadChunk(scriptOf(url), new URL('../../', url))
+    exports = chunk({ url }, importLater, link, { loadChunk, saveCodeCache, useCodeCacheProfile })
+    linked.set(url, exports)
+  }
+  return exports
+}
 
 export function loadChunk(file: URL, packageRoot: URL): Chunk {
   const path = fileURLToPath(file)
@@ -88,6 +110,15 @@ export function useCodeCacheProfile(name: Profile): void {
   process.once('exit', saveCodeCache)
 }
 
+function isScript(url: string): boolean {
+  // An entry point has a `.cjs` file too, for `require`.
+  return /\/chunks\/[^/]+$/.test(url) && existsSync(scriptOf(url))
+}
+
+function scriptOf(url: string): URL {
+  return new URL(url.replace(/\.js$/, '.cjs'))
+}
+
 /**
  * A server may first need a feature when it has run out of file descriptors, or after its package
  * has been replaced.
@@ -118,6 +149,8 @@ function isCacheEnabled(): boolean {
  * it compares only the length of the source, and crashes on corrupt data.
  */
 function readCache(file: string, sourceCrc: number): Buffer | undefined {
+  // Creating the error for a missing file takes longer than this check.
+  if (!existsSync(file)) return undefined
   try {
     const bytes = readFileSync(file)
     const data = bytes.subarray(CRC_BYTES)

@@ -134,9 +134,14 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
   for (const [file, code] of splitOptionalCode(files, featureOf)) {
     writeFileSync(join(DIST, file), code)
   }
-  for (const { name, fileName } of chunks) {
-    if (CACHED_CHUNKS.has(name)) makeCacheable(DIST, fileName)
-  }
+  const filesOf = (test: (chunk: OutputChunk) => boolean): readonly string[] =>
+    chunks.filter(test).map(({ fileName }) => fileName)
+  makeCacheable(DIST, {
+    // The command `kafkette cluster` has a chunk of the same name as the brokers'.
+    cached: filesOf(({ name, moduleIds }) => CACHED_CHUNKS.has(name) && !moduleIds.some(isCommand)),
+    loader: filesOf(({ name }) => name === 'code-cache')[0]!,
+    entries: filesOf(({ isEntry }) => isEntry),
+  })
   return chunks
 }
 
@@ -254,6 +259,10 @@ function escapeNonAscii(): Plugin {
       }
     },
   }
+}
+
+function isCommand(id: string): boolean {
+  return sourcePath(id).startsWith('cli/')
 }
 
 /** A module's path in the repository, with forward slashes on every platform. */

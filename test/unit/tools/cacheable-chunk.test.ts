@@ -20,16 +20,22 @@ import { makeCacheable } from '../../../tools/build/cacheable-chunk.ts'
 const LOADER = new URL('../../../src/real/code-cache.ts', import.meta.url)
 const PART = `import { sep } from "node:path"
 import { word } from "./word.js"
+import { s as save } from "./loader.js"
 const greet = (name) => word + sep + name
 const later = async () => (await import("./word.js")).word
 const here = () => import.meta.url
-export { greet as g, word as w, later, here }
+const load = (specifier) => import(specifier)
+export { greet as g, word as w, later, here, load, save }
 `
 const USE = `
-import { g, w, later, here } from './dist/chunks/part.js'
-import { saveCodeCache } from './dist/src/real/code-cache.js'
+import { g, w, later, here, save } from './dist/chunks/part.js'
 console.log(g('you'), w, await later(), here())
-saveCodeCache()`
+save()`
+const SHARE = `
+import { load } from './dist/chunks/part.js'
+import { state } from './dist/entry.js'
+const others = [import('./dist/chunks/word.js'), ...['./word.js', './plain.js', '../entry.js'].map(load)]
+console.log((await Promise.all(others)).map((other) => other.state === state).join())`
 
 describe('a cacheable chunk', () => {
   let folder = ''
@@ -37,22 +43,32 @@ describe('a cacheable chunk', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'kafkette-kept-'))
     mkdirSync(join(folder, 'dist/chunks'), { recursive: true })
-    mkdirSync(join(folder, 'dist/src/real'), { recursive: true })
-    const loader = stripTypeScriptTypes(readFileSync(LOADER, 'utf8'))
-    copyFileSync(new URL('node-version.ts', LOADER), join(folder, 'dist/src/real/node-version.ts'))
+    const loader = stripTypeScriptTypes(readFileSync(LOADER, 'utf8')).replaceAll(/^export /gm, '')
+    copyFileSync(new URL('node-version.ts', LOADER), join(folder, 'dist/chunks/node-version.ts'))
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}')
-    writeFileSync(join(folder, 'dist/src/real/code-cache.js'), loader)
-    writeFileSync(join(folder, 'dist/chunks/word.js'), "export const word = 'hello'")
-    writeFileSync(join(folder, 'dist/chunks/part.js'), PART)
-    makeCacheable(join(folder, 'dist'), 'chunks/part.js')
+    write('chunks/loader.js', `${loader}\nexport { linkChunk as l, saveCodeCache as s }`)
+    write('chunks/word.js', "const word = 'hello'\nconst state = {}\nexport { word, state }")
+    write('chunks/plain.js', "export { state } from './word.js'")
+    write('entry.js', "import { state as s } from './chunks/word.js'\nexport { s as state }")
+    split('part', PART, ['entry.js'])
   })
+
+  function write(file: string, code: string): void {
+    writeFileSync(join(folder, 'dist', file), code)
+  }
+
+  function split(name: string, code: string, entries: readonly string[] = []): void {
+    const file = `chunks/${name}.js`
+    write(file, code)
+    makeCacheable(join(folder, 'dist'), { cached: [file], loader: 'chunks/loader.js', entries })
+  }
 
   afterEach(() => {
     rmSync(folder, { recursive: true })
   })
 
-  function use(env: Readonly<Record<string, string>> = {}): string {
-    const args = ['--input-type=module', '-e', USE]
+  function use(env: Readonly<Record<string, string>> = {}, program = USE): string {
+    const args = ['--input-type=module', '-e', program]
     return execFileSync(process.execPath, args, {
       cwd: folder,
       env: { ...process.env, ...env },
@@ -65,16 +81,21 @@ describe('a cacheable chunk', () => {
     return files
       .filter((entry) => entry.isFile() && entry.parentPath.includes('.cache'))
       .map((entry) => join(entry.parentPath, entry.name))
+      .sort()
   }
 
   it('exports the same, and is compiled by the first process only', () => {
     const output = use()
     expect(output).toMatch(/^hello\/you hello hello file:.*\/part\.js\n$/)
     const [file = '', ...others] = cacheFiles()
-    expect(others).toEqual([])
+    expect(others).toEqual([file.replace(/part$/, 'word')])
     const { mtimeMs } = statSync(file)
     expect(use()).toBe(output)
     expect(statSync(file).mtimeMs).toBe(mtimeMs)
+  })
+
+  it('runs once, however it is imported', () => {
+    expect(use({}, SHARE)).toBe('true,true,true,true\n')
   })
 
   it('ignores a stale cache, even if the source has the same length and an older time', () => {
@@ -104,8 +125,7 @@ describe('a cacheable chunk', () => {
 
   it('leaves module syntax inside strings alone', () => {
     const line = 'const hint = "call import(import.meta.url)"'
-    writeFileSync(join(folder, 'dist/chunks/hint.js'), `${line}\nexport { hint }\n`)
-    makeCacheable(join(folder, 'dist'), 'chunks/hint.js')
+    split('hint', `${line}\nexport { hint }\n`)
     expect(readFileSync(join(folder, 'dist/chunks/hint.cjs'), 'utf8')).toContain(line)
   })
 
@@ -115,10 +135,11 @@ describe('a cacheable chunk', () => {
     expect(cacheFiles()).toEqual([])
   })
 
-  it('fails the build if it reassigns an export', () => {
-    writeFileSync(join(folder, 'dist/chunks/odd.js'), 'let count = 0\ncount++\nexport { count }\n')
-    expect(() => makeCacheable(join(folder, 'dist'), 'chunks/odd.js')).toThrow(
-      'reassigns its export "count"',
-    )
+  it.each([
+    ['reassigns its export "count"', 'let count = 0\ncount++\nexport { count }'],
+    ['imports "kafkajs"', 'import "kafkajs"'],
+    ['has an export that is not a list of names', 'export * from "./word.js"'],
+  ])('fails the build if it %s', (reason, code) => {
+    expect(() => split('odd', code)).toThrow(reason)
   })
 })
