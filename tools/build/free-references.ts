@@ -113,7 +113,7 @@ function targets(patterns: unknown): readonly SyntaxNode[] {
   })
 }
 
-function children(node: SyntaxNode): readonly SyntaxNode[] {
+export function children(node: SyntaxNode): readonly SyntaxNode[] {
   return Object.keys(node).flatMap((key) =>
     NAME_PROPERTIES.has(key) && node['computed'] !== true ? [] : nodes(node[key]),
   )

@@ -5,6 +5,7 @@ import { argv, env } from 'node:process'
 import { writeBundle } from './bundle.ts'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
+import { addCompileHints } from './compile-hints.ts'
 import { isBuildCurrent, NOTICES } from './current-main.ts'
 import { writeDashboard } from './dashboard.ts'
 import { addDeclarations } from './declarations.ts'
@@ -35,5 +36,6 @@ async function build(): Promise<void> {
   ]
   await writeCommonJsEntries(chunks)
   for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))
+  addCompileHints()
   writeFileSync(NOTICES, bundledLicenses(modules))
 }

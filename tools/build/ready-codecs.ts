@@ -17,15 +17,15 @@ export async function readyCodecs(): Promise<string> {
         version,
         isFlexible(schema, version),
       )
-      return referenced.length === 0 ? [`codecs[${version}] = (() => {${source}})()`] : []
+      return referenced.length === 0 ? [`[${version}, (function () {${source}})()]`] : []
     })
-    if (codecs.length > 0) lines.push(`case '${schema.name}': ${codecs.join('\n')}\nbreak`)
+    if (codecs.length > 0) lines.push(`${schema.name}: [${codecs.join()}]`)
   }
-  return `function readyCodecs(name) {
+  // Every enclosing function that V8 compiles lazily would make it skim the codecs once more.
+  return `const READY_CODECS = {${lines.join(',\n')}}
+function readyCodecs(name) {
 const codecs = []
-switch (name) {
-${lines.join('\n')}
-}
+for (const [version, codec] of READY_CODECS[name] ?? []) codecs[version] = codec
 return codecs
 }`
 }

@@ -1,0 +1,46 @@
+import { runInNewContext, Script } from 'node:vm'
+import { describe, expect, it } from 'vitest'
+import { withCompileHints } from '../../../tools/build/compile-hints.ts'
+
+/** Treats every function as called. */
+function hinted(code: string): string {
+  return withCompileHints(code, new Set(Array(code.length + 1).keys()))
+}
+
+function compiledBytes(code: string): number {
+  return new Script(code).createCachedData().length
+}
+
+describe('compile hints', () => {
+  it('make V8 compile a called function with its script, and no other', () => {
+    const body = `{ return ${Array.from({ length: 200 }, (_, at) => `a.p${at}`).join('+')} }`
+    const code = `(function () { function f(a) ${body}\nconst g = (a) => ${body}; return [f, g] })`
+    const onlyF = withCompileHints(code, new Set([code.indexOf('\n')]))
+    expect(withCompileHints(code, new Set())).toBe(code)
+    expect(compiledBytes(onlyF)).toBeGreaterThan(compiledBytes(code) + 1000)
+    expect(compiledBytes(hinted(code))).toBeGreaterThan(compiledBytes(onlyF) + 1000)
+  })
+
+  it('keep hoisting, methods and the names in stack traces', () => {
+    const code = `(function () {
+      const early = outer
+      const arrow = () => new Error().stack
+      const object = { method() { return arrow() }, get getter() { return this.method() }, early }
+      class Owner { field = () => object.getter; run() { return this.field() } }
+      function outer() { return inner(); function inner() { return new Owner().run() } }
+      return object.early().match(/(?<=at )[\\w.]+/g).slice(0, 7).join()
+    })()`
+    expect(runInNewContext(code)).toMatch(/^arrow,.*method,.*field,Owner.run,inner,.*outer$/)
+    expect(runInNewContext(hinted(code))).toBe(runInNewContext(code))
+  })
+
+  it('turn a large table into JSON with the same values', () => {
+    const row = String.raw`{ text: "it's \\ \u00e9\n", low: -1, high: Infinity, list: [null, true, .5] }`
+    const others = '{ none: void 0 }, /a/, 1n, -"1", { __proto__: null }'
+    const code = `[${Array(50).fill(row).join()}, ${others}]`
+    expect(hinted(code)).toMatch(/^Object.assign\(JSON.parse\([ -~]+$/)
+    expect(new Script(hinted(code)).runInThisContext()).toStrictEqual(
+      new Script(code).runInThisContext(),
+    )
+  })
+})
