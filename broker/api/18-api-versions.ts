@@ -74,10 +74,13 @@ function respondWithVersions(context: RequestContext, respond: Respond<ApiVersio
     .filter((feature) => apiVersion >= 4 || feature.minVersion > 0)
   respond({
     errorCode: ErrorCode.NONE,
-    apiKeys: services.apiVersions(listener).map((served) => ({
-      ...served,
-      minVersion: served.apiKey === produceApi.key ? PRODUCE_ADVERTISED_MIN : served.minVersion,
-    })),
+    apiKeys: services
+      .apiVersions(listener)
+      .map((served) =>
+        served.apiKey === produceApi.key
+          ? { ...served, minVersion: PRODUCE_ADVERTISED_MIN }
+          : served,
+      ),
     ...(services.advertisesFeatures(listener)
       ? {
           supportedFeatures: supported,

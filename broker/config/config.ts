@@ -56,15 +56,19 @@ export interface BrokerConfigSources {
   readonly staticProperties: Readonly<Record<string, string>>
 }
 
+/** The nodes of a cluster share most of their properties, which need only one check. */
+let lastValid: Readonly<Record<string, string>> = {}
+
 /**
  * Parses a node's properties, ignoring unknown names. Throws `ConfigError` for an invalid value, also
  * under a listener prefix, and for an unsupported one that would weaken security.
  */
 export function parseBrokerConfig(properties: Readonly<Record<string, string>>): Config {
   const entries = Object.entries(properties).map(([name, text]) => {
-    const problem = brokerSettings.problemWith(name, text)
+    const problem = lastValid[name] === text ? null : brokerSettings.problemWith(name, text)
     if (problem !== null) throw new ConfigError(problem)
     return [name, brokerSettings.normalize(name, text)] as const
   })
+  lastValid = { ...properties }
   return brokerConfigDef.parse(Object.fromEntries(entries))
 }

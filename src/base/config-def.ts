@@ -85,17 +85,34 @@ export class ConfigDef {
   readonly keys: ReadonlyMap<string, ConfigKey>
 
   readonly #noun: string
+  readonly #list: readonly ConfigKey[]
+  /** A copy of this map is much faster than a new one with a broker's hundreds of keys. */
+  readonly #defaults = new Map<string, ConfigValue>()
 
   /** `noun` names the configured resource in error messages. */
   constructor(keys: readonly ConfigKey[], noun = 'topic') {
     this.#noun = noun
-    this.keys = new Map(keys.map((key) => [key.name, key]))
+    const byName = new Map<string, ConfigKey>()
+    for (const key of keys) {
+      byName.set(key.name, key)
+      this.#defaults.set(key.name, key.defaultValue ?? null)
+    }
+    this.keys = byName
+    this.#list = [...byName.values()]
   }
 
   /** Throws `ConfigError` if a value is invalid or a required property is missing. */
   parse(properties: Readonly<Record<string, string>>): Config {
-    const values = new Map<string, ConfigValue>()
-    for (const key of this.keys.values()) values.set(key.name, this.#valueOf(key, properties))
+    const values = new Map(this.#defaults)
+    this.#list.forEach((key) => {
+      const text = properties[key.name]
+      if (text !== undefined) values.set(key.name, parseValid(key, text))
+      else if (key.defaultValue === undefined) {
+        throw new ConfigError(
+          `Missing required configuration "${key.name}" which has no default value.`,
+        )
+      }
+    })
     return new Config(values, properties)
   }
 
@@ -113,23 +130,14 @@ export class ConfigDef {
       .filter((name) => !this.keys.has(name))
       .map((name) => ({ name, nearest: nearestName(name, this.keys.keys()) }))
   }
+}
 
-  #valueOf(key: ConfigKey, properties: Readonly<Record<string, string>>): ConfigValue {
-    const text = properties[key.name]
-    if (text === undefined) {
-      if (key.defaultValue === undefined) {
-        throw new ConfigError(
-          `Missing required configuration "${key.name}" which has no default value.`,
-        )
-      }
-      return key.defaultValue
-    }
-    const problem = this.problemWith(key.name, text)
-    if (problem !== null) throw new ConfigError(problem)
-    const parsed = parseConfigValue(key.type, text)
-    assert('value' in parsed, `${key.name} passed validation but cannot be parsed`)
-    return parsed.value
-  }
+function parseValid(key: ConfigKey, text: string): ConfigValue {
+  const parsed = parseConfigValue(key.type, text)
+  if ('problem' in parsed) throw new ConfigError(invalidValue(key.name, text, parsed.problem))
+  const problem = validateParsedValue(key, parsed.value)
+  if (problem !== null) throw new ConfigError(problem)
+  return parsed.value
 }
 
 /** Returns Kafka's error message if a parsed value is invalid, otherwise null. */
