@@ -99,4 +99,46 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
   compression: ['src/wire/compression/{gzip,lz4,snappy,zstd}.ts'],
   'crc-folding': ['src/base/crc-folding.ts'],
   'java-patterns': ['src/base/patterns/*'],
+
+  // The fixture, its client and the real ports.
+  tls: [
+    'fixture/security/certificates.ts',
+    'src/real/{key-stores,tls-client,tls-protocols,tls-server,tls-settings}.ts',
+  ],
+  logins: [
+    'fixture/client/{cluster-acls,needed-acls}.ts',
+    'fixture/cluster/stale-security.ts',
+    'fixture/security/{acl-notation,cluster-security,scram-users,stored-security}.ts',
+    'src/base/{jaas-config,scram}.ts',
+    'src/client/security/!(protocol-mismatch|secured-network).ts',
+  ],
+  'data-directories': [
+    'fixture/node/cluster-file.ts',
+    'src/real/{data-directory,file-lock,lmdb-file-check,lmdb-files}.ts',
+  ],
+  faults: [
+    'fixture/faults/{cut,fault,fault-options,faulty-exchange,hit-count,request-observer,virtual-clock}.ts',
+    'src/wire/partial-errors.ts',
+  ],
+  waits: [
+    'fixture/check/check-options.ts',
+    'fixture/connect/connector-probe.ts',
+    'fixture/waits/{cluster-stability,wait-arguments}.ts',
+    'fixture/watch/{event-kinds,filter-values}.ts',
+  ],
+  'client-groups': [
+    'src/client/consumer/{assignors,classic-consumer-group,consumer-group,consumer-protocol}.ts',
+    'src/client/consumer/{group-*,heartbeat-*,rebalance-steps,reconciling-*}.ts',
+    'src/client/network/coordinator.ts',
+    'src/client/producer/transaction-*',
+    'src/client/{share,topic-log}/*',
+  ],
+  'client-admin': ['src/client/admin/!(admin|admin-channel|admin-topics).ts'],
+  'connect-support': [
+    'node_modules/dot-properties/**',
+    'registry/**',
+    'src/base/dates/*',
+    'src/base/{config-validation,exact-json,java-hash-map,json-limits,properties-text,record-json,redaction,request-guard}.ts',
+    'src/real/{basic-login,http-*,memory-budget,user-module}.ts',
+  ],
 }

@@ -83,23 +83,9 @@ export interface RequestOptions {
 export class Admin {
   /** The supplied properties that are not admin client configs. */
   readonly unknownProperties: readonly UnknownName[]
-  readonly groups: AdminGroups
-  readonly consumerGroups: AdminConsumerGroups
-  readonly shareGroups: AdminShareGroups
-  readonly streamsGroups: AdminStreamsGroups
-  readonly configs: AdminConfigs
-  readonly configResources: AdminConfigResources
   readonly topics: AdminTopics
-  readonly records: AdminRecords
-  readonly cluster: AdminCluster
-  readonly quorum: AdminQuorum
-  readonly features: AdminFeatures
-  readonly logDirs: AdminLogDirs
-  readonly reassignments: AdminReassignments
-  readonly quotas: AdminQuotas
-  readonly acls: AdminAcls
-  readonly transactions: AdminTransactions
   readonly #channel: AdminChannel
+  readonly #parts = new Map<unknown, unknown>()
 
   /**
    * `includeBroker` filters the recipients of requests that go to every broker. Throws
@@ -112,22 +98,67 @@ export class Admin {
   ) {
     this.#channel = new AdminChannel(properties, ports, includeBroker)
     this.unknownProperties = this.#channel.unknownProperties
-    this.groups = new AdminGroups(this.#channel)
-    this.consumerGroups = new AdminConsumerGroups(this.#channel)
-    this.shareGroups = new AdminShareGroups(this.#channel)
-    this.streamsGroups = new AdminStreamsGroups(this.#channel)
-    this.configs = new AdminConfigs(this.#channel)
-    this.configResources = new AdminConfigResources(this.#channel)
     this.topics = new AdminTopics(this.#channel)
-    this.records = new AdminRecords(this.#channel)
-    this.cluster = new AdminCluster(this.#channel)
-    this.quorum = new AdminQuorum(this.#channel)
-    this.features = new AdminFeatures(this.#channel)
-    this.logDirs = new AdminLogDirs(this.#channel)
-    this.reassignments = new AdminReassignments(this.#channel)
-    this.quotas = new AdminQuotas(this.#channel)
-    this.acls = new AdminAcls(this.#channel)
-    this.transactions = new AdminTransactions(this.#channel)
+  }
+
+  get groups(): AdminGroups {
+    return this.#part(AdminGroups)
+  }
+
+  get consumerGroups(): AdminConsumerGroups {
+    return this.#part(AdminConsumerGroups)
+  }
+
+  get shareGroups(): AdminShareGroups {
+    return this.#part(AdminShareGroups)
+  }
+
+  get streamsGroups(): AdminStreamsGroups {
+    return this.#part(AdminStreamsGroups)
+  }
+
+  get configs(): AdminConfigs {
+    return this.#part(AdminConfigs)
+  }
+
+  get configResources(): AdminConfigResources {
+    return this.#part(AdminConfigResources)
+  }
+
+  get records(): AdminRecords {
+    return this.#part(AdminRecords)
+  }
+
+  get cluster(): AdminCluster {
+    return this.#part(AdminCluster)
+  }
+
+  get quorum(): AdminQuorum {
+    return this.#part(AdminQuorum)
+  }
+
+  get features(): AdminFeatures {
+    return this.#part(AdminFeatures)
+  }
+
+  get logDirs(): AdminLogDirs {
+    return this.#part(AdminLogDirs)
+  }
+
+  get reassignments(): AdminReassignments {
+    return this.#part(AdminReassignments)
+  }
+
+  get quotas(): AdminQuotas {
+    return this.#part(AdminQuotas)
+  }
+
+  get acls(): AdminAcls {
+    return this.#part(AdminAcls)
+  }
+
+  get transactions(): AdminTransactions {
+    return this.#part(AdminTransactions)
   }
 
   /**
@@ -308,6 +339,12 @@ export class Admin {
     const metadata = new Metadata()
     metadata.apply(body, true)
     return metadata
+  }
+
+  /** Creates each part on first use, so that the built package loads its code only then. */
+  #part<Part>(type: new (channel: AdminChannel) => Part): Part {
+    if (!this.#parts.has(type)) this.#parts.set(type, new type(this.#channel))
+    return this.#parts.get(type) as Part
   }
 }
 
