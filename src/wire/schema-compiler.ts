@@ -121,12 +121,10 @@ class Program {
         lines.push(`if (${test}) runtime.rejectUnsupported('${field.name}')`)
       }
     }
-    for (const field of this.plain(fields)) {
-      const name = `${field.name}_`
-      lines.push(`let ${name} = value.${field.name}`)
-      lines.push(`if (${name} === undefined) ${name} = ${defaultSource(field)}`)
-      lines.push(this.write(field, 'writer', name))
-    }
+    const plain = this.plain(fields)
+    const names = plain.map((field) => `${field.name}: ${field.name}_ = ${defaultSource(field)}`)
+    if (plain.length > 0) lines.push(`const { ${names.join(', ')} } = value`)
+    for (const field of plain) lines.push(this.write(field, 'writer', `${field.name}_`))
     if (this.isFlexible) lines.push(...this.tagSectionWriter(this.tagged(fields)))
     return `function encode${number}(writer, value) {\n${lines.join('\n')}\n}`
   }
@@ -213,13 +211,16 @@ ${element}
   private decoder(fields: readonly Field[], number: number): string {
     const plain = new Set(this.plain(fields))
     const lines: string[] = []
-    for (const field of fields) {
-      const isRead = plain.has(field)
-      lines.push(isRead ? this.read(field, `let ${field.name}_`) : declareDefault(field))
-    }
-    if (this.isFlexible) lines.push(this.tagSectionReader(this.tagged(fields)))
-    const members = fields.map((field) => `${field.name}: ${field.name}_`).join(', ')
-    return `function decode${number}(reader) {\n${lines.join('\n')}\nreturn { ${members} }\n}`
+    const tagged = this.tagged(fields)
+    const members = fields.map((field) => {
+      if (plain.has(field)) lines.push(this.read(field, `const ${field.name}_`))
+      else if (tagged.includes(field)) lines.push(declareDefault(field))
+      else return `${field.name}: ${defaultSource(field)}`
+      return `${field.name}: ${field.name}_`
+    })
+    if (this.isFlexible) lines.push(this.tagSectionReader(tagged))
+    lines.push(`return { ${members.join(', ')} }`)
+    return `function decode${number}(reader) {\n${lines.join('\n')}\n}`
   }
 
   private tagSectionReader(fields: readonly Field[]): string {
