@@ -70,8 +70,8 @@ export function loadChunk(file: URL, packageRoot: URL): Chunk {
   const path = fileURLToPath(file)
   const source = sources.get(path) ?? readFileSync(path)
   if (!isCacheEnabled()) return runWithoutCache(source.toString(), path) as Chunk
-  const fileIn = (directory: string): string =>
-    paths.join(fileURLToPath(packageRoot), directory, profile, paths.basename(path, '.cjs'))
+  const [root, name] = [fileURLToPath(packageRoot), paths.basename(path, '.cjs')]
+  const fileIn = (directory: string): string => `${root}${directory}/${profile}/${name}`
   const cacheFile = fileIn(`${WRITTEN_CACHES}/${RUNTIME}`)
   const sourceCrc = crc32(source)
   const cachedData = readCache(cacheFile, sourceCrc) ?? readCache(fileIn(SHIPPED_CACHE), sourceCrc)

@@ -1,6 +1,7 @@
 import { realpathSync, writeFileSync } from 'node:fs'
 import { join, posix, relative, sep } from 'node:path'
 import { rolldown, type OutputChunk, type Plugin } from 'rolldown'
+import { escapeNonAscii } from './ascii.ts'
 import { filterBundlerLog } from './bundler-log.ts'
 import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
 import { BUNDLED_PACKAGES } from './libraries.ts'
@@ -104,7 +105,7 @@ export async function writeBundle(): Promise<readonly OutputChunk[]> {
       listBundledPackages(),
       preserveModuleUrls(),
       markSplitChunks(),
-      escapeNonAscii(),
+      escapeChunks(),
     ],
   })
   const { output } = await bundle.write({
@@ -247,15 +248,12 @@ function preserveModuleUrls(): Plugin {
   }
 }
 
-/** V8 retains each module's source. ASCII decodes fastest and takes one byte per character. */
-function escapeNonAscii(): Plugin {
-  const escape = (character: string): string =>
-    `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+function escapeChunks(): Plugin {
   return {
     name: 'escape-non-ascii',
     generateBundle(_, files) {
       for (const file of Object.values(files)) {
-        if (file.type === 'chunk') file.code = file.code.replaceAll(/[\u0080-\uffff]/g, escape)
+        if (file.type === 'chunk') file.code = escapeNonAscii(file.code)
       }
     },
   }

@@ -9,9 +9,6 @@ import { parseAst } from 'rolldown/parseAst'
 
 export const CACHE_LOADER = 'src/real/code-cache'
 
-/** The file works as a script, which evaluates to the function, and as a CommonJS module. */
-const SCRIPT_HEAD = "'use strict';(typeof module==='object'?module:{}).exports="
-
 /** Syntax that scripts lack. Each parameter is as long as its keyword, so node positions hold. */
 const MODULE_SYNTAX = [
   { type: 'MetaProperty', keyword: 'import.meta', parameter: '$importMeta', value: 'import.meta' },
@@ -19,7 +16,7 @@ const MODULE_SYNTAX = [
 ] as const
 export const SCRIPT_ARGUMENTS: readonly string[] = MODULE_SYNTAX.map(({ value }) => value)
 
-interface AstNode {
+export interface AstNode {
   readonly type: string
   readonly start: number
   readonly end: number
@@ -112,7 +109,7 @@ function linkedScript(module: Module, origins: readonly string[]): string {
   const own = MODULE_SYNTAX.map(({ parameter }) => parameter)
   const links = origins.map((origin, index) => `const $${index}=${origin};`).join('')
   const call = `${functionSource(code, names, result)}(${[...own, ...values].join()})`
-  return `${SCRIPT_HEAD}(function(${own.join()},$link,$loader){${links}return${call}})\n`
+  return `'use strict';(function(${own.join()},$link,$loader){${links}return${call}})\n`
 }
 
 function linkEntry(
@@ -154,9 +151,9 @@ function importLoader(importer: string, { file, exports }: Module): string {
   return `import { ${external} as linkChunk } from './${path}'`
 }
 
-/** A script with one function, which takes `SCRIPT_ARGUMENTS` and then the given names. */
+/** A script that evaluates to one function, which takes `SCRIPT_ARGUMENTS` and then the given names. */
 export function scriptSource(code: string, names: readonly string[], result: string): string {
-  return `${SCRIPT_HEAD}${functionSource(code, names, result)}\n`
+  return `'use strict';${functionSource(code, names, result)}\n`
 }
 
 /** The parentheses make V8 compile the function eagerly instead of parsing it twice. */
@@ -192,7 +189,7 @@ function assertNeverAssigned(
   })
 }
 
-function walk(value: unknown, visit: (node: AstNode) => void): void {
+export function walk(value: unknown, visit: (node: AstNode) => void): void {
   if (typeof value !== 'object' || value === null) return
   if ('type' in value) visit(value as AstNode)
   for (const child of Object.values(value)) walk(child, visit)

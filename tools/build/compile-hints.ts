@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAst } from 'rolldown/parseAst'
+import { compactScript } from './compact-script.ts'
 import { children, type SyntaxNode } from './free-references.ts'
 import { DIST } from './manifest.ts'
 
@@ -13,7 +14,10 @@ type CalledFunctions = Readonly<Record<string, readonly number[]>>
 
 /** A shorter table is not worth making unreadable. */
 const TABLE_CHARACTERS = 2000
+/** optional-scripts.ts writes this before the statements of each of our source files. */
+const FILE_COMMENT = /\/\/ \S+\.ts\n$/
 
+/** Rewrites the scripts that a first test loads. */
 export function addCompileHints(): void {
   const output = execFileSync(
     process.execPath,
@@ -24,7 +28,8 @@ export function addCompileHints(): void {
     },
   )
   for (const [path, ends] of Object.entries(JSON.parse(output) as CalledFunctions)) {
-    writeFileSync(path, withCompileHints(readFileSync(path, 'utf8'), new Set(ends)))
+    const hinted = withCompileHints(readFileSync(path, 'utf8'), new Set(ends))
+    writeFileSync(path, compactScript(path, hinted))
   }
 }
 
@@ -54,22 +59,22 @@ export function withCompileHints(code: string, called: ReadonlySet<number>): str
   }
   const printChildren = (node: SyntaxNode, parent: SyntaxNode | null): string => {
     const isBody = node.type === 'BlockStatement' && parent?.type.includes('Function') === true
-    const hoisted: string[] = []
-    let text = ''
-    let at = node.start
+    const parts = [isBody ? '{' : '']
+    let at = node.start + (isBody ? 1 : 0)
+    // Where the body or the current source file starts. Files do not import each other in cycles.
+    let top = 0
     for (const child of children(node).toSorted((a, b) => a.start - b.start)) {
       // A shorthand property's key and value overlap.
       if (child.start < at) continue
-      text += code.slice(at, child.start)
+      parts.push(code.slice(at, child.start))
+      if (isBody && FILE_COMMENT.test(parts.at(-1)!)) top = parts.length - 1
       at = child.end
       if (isBody && child.type === 'FunctionDeclaration' && isCalled(child)) {
         const { name } = child['id'] as { name: string }
-        hoisted.push(`\nvar ${name} = (${print(child, node)});`)
-      } else text += print(child, node)
+        parts[top] += `var ${name} = (${print(child, node)});\n`
+      } else parts.push(print(child, node))
     }
-    text += code.slice(at, node.end)
-    // A declaration is initialized before the body's first statement.
-    return hoisted.length === 0 ? text : `{${hoisted.join('')}${text.slice(1)}`
+    return parts.join('') + code.slice(at, node.end)
   }
   return print({ ...(parseAst(code) as unknown as SyntaxNode), start: 0, end: code.length }, null)
 }
@@ -97,7 +102,7 @@ function toJson(node: SyntaxNode | null): string | null {
     }
     case 'Literal':
       if ('regex' in node || 'bigint' in node || node['value'] === Infinity) return null
-      return escapeNonAscii(JSON.stringify(node['value']))
+      return JSON.stringify(node['value'])
     case 'UnaryExpression': {
       const value = toJson(node['argument'] as SyntaxNode)
       return node['operator'] === '-' && /^\d/.test(value ?? '') ? `-${value}` : null
@@ -107,11 +112,4 @@ function toJson(node: SyntaxNode | null): string | null {
     default:
       return null
   }
-}
-
-function escapeNonAscii(text: string): string {
-  return text.replaceAll(
-    /[\u0080-\uffff]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  )
 }

@@ -1,10 +1,11 @@
 import { runInNewContext, Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { compactScript } from '../../../tools/build/compact-script.ts'
 import { withCompileHints } from '../../../tools/build/compile-hints.ts'
 
 /** Treats every function as called. */
 function hinted(code: string): string {
-  return withCompileHints(code, new Set(Array(code.length + 1).keys()))
+  return compactScript('a.cjs', withCompileHints(code, new Set(Array(code.length + 1).keys())))
 }
 
 function compiledBytes(code: string): number {
@@ -26,19 +27,26 @@ describe('compile hints', () => {
       const early = outer
       const arrow = () => new Error().stack
       const object = { method() { return arrow() }, get getter() { return this.method() }, early }
-      class Owner { field = () => object.getter; run() { return this.field() } }
+      class Owner { field = () => object.getter; #own() { return this.field() } run() { return #own in this && this.#own() } }
       function outer() { return inner(); function inner() { return new Owner().run() } }
-      return object.early().match(/(?<=at )[\\w.]+/g).slice(0, 7).join()
+      return object.early().match(/(?<=at )[\\w.#]+/g).slice(0, 8).join()
     })()`
-    expect(runInNewContext(code)).toMatch(/^arrow,.*method,.*field,Owner.run,inner,.*outer$/)
+    expect(runInNewContext(code)).toMatch(/^arrow,.*method,.*field,.*#own,Owner.run,inner,.*outer$/)
     expect(runInNewContext(hinted(code))).toBe(runInNewContext(code))
+  })
+
+  it('shorten variable names, and keep texts and the names of source files', () => {
+    const text = '`#one\n\t// two.ts\n\t${longName}`'
+    const code = `(function () {\n// src/a.ts\n\tconst longName = 3\n\treturn ${text}\n})()`
+    expect(hinted(code)).toMatch(/\n\/\/ src\/a.ts\nconst \w = 3/)
+    expect(runInNewContext(hinted(code))).toBe('#one\n\t// two.ts\n\t3')
   })
 
   it('turn a large table into JSON with the same values', () => {
     const row = String.raw`{ text: "it's \\ \u00e9\n", low: -1, high: Infinity, list: [null, true, .5] }`
     const others = '{ none: void 0 }, /a/, 1n, -"1", { __proto__: null }'
     const code = `[${Array(50).fill(row).join()}, ${others}]`
-    expect(hinted(code)).toMatch(/^Object.assign\(JSON.parse\([ -~]+$/)
+    expect(hinted(code)).toMatch(/^Object.assign\(JSON.parse\([ -~\n]+$/)
     expect(new Script(hinted(code)).runInThisContext()).toStrictEqual(
       new Script(code).runInThisContext(),
     )
