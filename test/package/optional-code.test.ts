@@ -25,7 +25,7 @@ import { eventually } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'
 
 /** What a default cluster may load: about 1% more than it does. */
-const BUDGET = { bytes: 1_900_000, files: 19, modules: 567 }
+const BUDGET = { bytes: 1_230_000, files: 12, modules: 463 }
 
 interface LoadedCode {
   readonly files: readonly { name: string; bytes: number; neededBy: readonly string[] }[]
@@ -226,6 +226,22 @@ describe('optional code', () => {
     expect((await k.read('orders')).map((record) => record.value === value)).toEqual(
       Array(2).fill(true),
     )
+  })
+
+  it("injects faults, and runs the fixture's clients, Connect and the schema registry", async () => {
+    await using k = await startCluster({
+      brokers: 1,
+      connect: { workers: 1 },
+      registry: true,
+      topics: { orders: { partitions: 1 } },
+    })
+    k.fault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS', times: 1 })
+    await using client = clientOf(k)
+    await client.producer().send({ topic: 'orders', value: '{"id":1}' })
+    k.endFaults()
+    expect((await k.read('orders')).map(({ json }) => json)).toEqual([{ id: 1 }])
+    expect(k.events({ kind: 'broker.unfenced' })).toHaveLength(1)
+    await k.check.noAckedLoss()
   })
 
   it('imitates an older release', async () => {

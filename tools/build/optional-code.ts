@@ -127,6 +127,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'fixture/watch/{event-kinds,filter-values}.ts',
   ],
   'client-groups': [
+    'src/base/java-hash-map.ts',
     'src/client/consumer/{assignors,classic-consumer-group,consumer-group,consumer-protocol}.ts',
     'src/client/consumer/{group-*,heartbeat-*,rebalance-steps,reconciling-*}.ts',
     'src/client/network/coordinator.ts',
@@ -138,7 +139,7 @@ export const OPTIONAL_CODE: Readonly<Record<string, readonly string[]>> = {
     'node_modules/dot-properties/**',
     'registry/**',
     'src/base/dates/*',
-    'src/base/{config-validation,exact-json,java-hash-map,json-limits,properties-text,record-json,redaction,request-guard}.ts',
+    'src/base/{config-validation,exact-json,json-limits,properties-text,record-json,redaction,request-guard}.ts',
     'src/real/{basic-login,http-*,memory-budget,user-module}.ts',
   ],
 }
