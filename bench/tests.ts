@@ -1,4 +1,16 @@
 // Measures whole tests on the built package, each in a new process.
+//
+// Each test starts three brokers with a topic of three partitions, starts a consumer, produces a
+// record to each partition and waits for lag 0. Except for "plain", it then causes a failure, produces
+// again and waits for lag 0 ("recover"). Finally it closes the consumer and stops the cluster.
+//
+//   leader       kills a partition leader that is not the group's coordinator
+//   coordinator  kills the coordinator, which also leads a partition
+//   member       kills a second member, which runs in another process
+//
+// "tuned" settings are k.clientConfig(client, { consumer: true }); "default" are the library's own.
+// The figures are medians in ms, and exclude loading the libraries and starting the second member.
+// librdkafka needs python3 with confluent-kafka.
 import { execFile, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,18 +22,6 @@ import { CONSUMERS } from './support/test-consumers.ts'
 import type { Phases, TestCase } from './support/test-once.ts'
 
 const ONCE = join(import.meta.dirname, 'support/test-once.ts')
-const METHOD = `
-Each test starts three brokers with a topic of three partitions, starts a consumer, produces a
-record to each partition and waits for lag 0. Except for "plain", it then causes a failure, produces
-again and waits for lag 0 ("recover"). Finally it closes the consumer and stops the cluster.
-
-  leader       kills a partition leader that is not the group's coordinator
-  coordinator  kills the coordinator, which also leads a partition
-  member       kills a second member, which runs in another process
-
-"tuned" settings are k.clientConfig(client, { consumer: true }); "default" are the library's own.
-The figures are medians in ms, and exclude loading the libraries and starting the second member.
-librdkafka needs python3 with confluent-kafka.`
 
 interface Options {
   readonly client: readonly TestCase['client'][]
@@ -34,7 +34,7 @@ interface Options {
   readonly timeline?: true
 }
 
-const options = new Command('tests')
+const options = new Command('npm run bench tests --')
   .addOption(subset('--client', Object.keys(CONSUMERS)))
   .addOption(subset('--test', ['plain', 'leader', 'coordinator', 'member']))
   .addOption(subset('--settings', ['tuned', 'default']))
@@ -43,7 +43,6 @@ const options = new Command('tests')
   .addOption(countOption('--runs <count>', 'runs of each combination', 3))
   .addOption(countOption('--parallel <count>', 'tests at a time, for those that mostly wait', 1))
   .option('--timeline', 'print the events and client requests of each run')
-  .addHelpText('after', METHOD)
   .parse(process.argv.slice(3), { from: 'user' })
   .opts<Options>()
 
