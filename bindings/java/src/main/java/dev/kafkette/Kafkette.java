@@ -40,7 +40,16 @@ public final class Kafkette implements AutoCloseable {
 
   /** Returns a new map with the settings of a Java client, including any credentials. */
   public Map<String, Object> clientConfig() {
-    Map<String, Object> config = Json.cast(request("GET", "/clients/java", Map.of()));
+    return javaConfig(Map.of());
+  }
+
+  /** Like {@link #clientConfig}, with the settings that let a classic consumer recover quickly. */
+  public Map<String, Object> consumerConfig() {
+    return javaConfig(Map.of("consumer", true));
+  }
+
+  private Map<String, Object> javaConfig(Map<String, ?> options) {
+    Map<String, Object> config = Json.cast(request("GET", "/clients/java", options));
     // Java clients that share an ID fail to register their metrics.
     config.remove("client.id");
     return config;

@@ -131,9 +131,10 @@ class ClientTest {
     String group = "a/b c&d";
     assertTrue(assertFails("TIMEOUT", () -> kafka.until(SHORT).assigned(group)).contains(group));
     kafka.produce("orders", "one");
-    Map<String, Object> config = kafka.clientConfig();
+    Map<String, Object> config = kafka.consumerConfig();
+    assertEquals("3000", String.valueOf(config.get("session.timeout.ms")));
     config.putAll(
-        Map.of("group.id", group, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 10));
+        Map.of("group.id", group, "auto.offset.reset", "earliest", "enable.auto.commit", false));
     try (var consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of("orders"));
