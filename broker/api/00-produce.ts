@@ -41,6 +41,8 @@ const IMPLICIT_TRANSACTION_VERSION = 12
 /** First Produce version that supports zstd (KIP-110). */
 const ZSTD_VERSION = 7
 const ZSTD = 4
+/** First Produce version that identifies topics by ID (KIP-516). */
+const TOPIC_ID_VERSION = 13
 const ADMIN_CLIENT_ID = '__admin_client'
 
 export const produceHandler: HandlerOf<typeof produceApi> = {
@@ -150,7 +152,7 @@ function validateTopic(
   requestError: ErrorCode,
 ): ErrorCode {
   if (requestError === DENIED.TRANSACTIONAL_ID) return requestError
-  if (!isKnown && context.apiVersion >= 13) return ErrorCode.UNKNOWN_TOPIC_ID
+  if (!isKnown && context.apiVersion >= TOPIC_ID_VERSION) return ErrorCode.UNKNOWN_TOPIC_ID
   if (!authorize(context, 'WRITE', 'TOPIC', topic)) return DENIED.TOPIC
   if (requestError !== ErrorCode.NONE) return requestError
   if (!isKnown) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -182,7 +184,7 @@ function toResponse(
 ): Input<ProduceResponse> {
   const leaderIds: number[] = []
   const partitions = results.map((result) => {
-    const response = toPartitionResponse(result)
+    const response = toPartitionResponse(result, context.apiVersion)
     const { error, currentLeader = UNKNOWN_LEADER } = result
     const hasNewLeader = error === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader.leaderId !== -1
     if (!hasNewLeader || context.apiVersion < CURRENT_LEADER_VERSION) return response
@@ -199,10 +201,12 @@ function toResponse(
   return { responses, nodeEndpoints }
 }
 
-function toPartitionResponse(result: AppendResult): PartitionResponse {
+function toPartitionResponse(result: AppendResult, version: number): PartitionResponse {
+  // The topic can be deleted while an append waits.
+  const isUnknownName = result.error === ErrorCode.UNKNOWN_TOPIC_ID && version < TOPIC_ID_VERSION
   return {
     index: result.partition,
-    errorCode: result.error,
+    errorCode: isUnknownName ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : result.error,
     baseOffset: result.baseOffset,
     logAppendTimeMs: result.logAppendTimeMs,
     logStartOffset: result.logStartOffset,

@@ -7,6 +7,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
+import { deleteTopicsApi } from '../../src/wire/messages/20-delete-topics.ts'
 import { writeBatch, type BatchInput } from '../../src/wire/record-batch.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../src/wire/request.ts'
 import { SimClient } from '../support/sim/sim-client.ts'
@@ -93,6 +94,31 @@ describe('a Produce request that is appended in slices', () => {
     connection.close()
     expect(world.runUntil(() => isWritten(20), 5000)).toBe(true)
     expect(isWritten(19)).toBe(true)
+  })
+
+  it('gets an error of its own version if its topic is deleted between two slices', () => {
+    const properties = { 'kafkette.log.slice.bytes': '1', 'min.insync.replicas': '1' }
+    const cluster = new SimCluster({ seed: 1, brokers: 1, controllers: 1, properties })
+    const { world } = cluster
+    expect(cluster.waitReady()).toBe(true)
+    const { ports } = world.node('client')
+    new SimClient(ports, cluster.bootstrap()).createTopic('t', 200, () => {}, 1)
+    expect(world.runUntil(() => cluster.view(1).partitions().length === 200, 5000)).toBe(true)
+    cluster.nodes[0]!.costFactor = 100
+    const frames: Buffer[] = []
+    const decoder = new FrameDecoder(1_000_000, (frame) => frames.push(frame))
+    const connect = (onData: (bytes: Buffer) => void) =>
+      ports.network.connect(cluster.bootstrap()[0]!, { onData, onClose: () => {} })
+    const records = writeBatch({ records: [{ key: null, value: null }], timestampMs: 1 })
+    const partitionData = Array.from({ length: 200 }, (_, index) => ({ index, records }))
+    const body = { acks: 1, timeoutMs: 5000, topicData: [{ name: 't', partitionData }] }
+    connect((bytes) => decoder.push(bytes)).write(encodeRequest(produceApi, 9, 1, 'raw', body))
+    const deletion = { topicNames: ['t'], timeoutMs: 5000 }
+    connect(() => {}).write(encodeRequest(deleteTopicsApi, 5, 1, 'raw', deletion))
+    expect(world.runUntil(() => frames.length > 0, 20_000)).toBe(true)
+    const { partitionResponses } = decodeResponse(produceApi, 9, frames[0]!).body.responses[0]!
+    expect(partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE)
+    expect(partitionResponses.at(-1)!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 })
 

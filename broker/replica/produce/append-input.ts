@@ -23,7 +23,7 @@ export interface AppendInput {
 
 export interface AppendEntry {
   readonly topic: string
-  /** `ZERO_UUID` if the request identifies topics by name. */
+  /** `ZERO_UUID` accepts any topic of that name. */
   readonly topicId: Uuid
   readonly partition: number
   /** Modified in place, and not used after `append` or an enclosing `combine` has returned. */
