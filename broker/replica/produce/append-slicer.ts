@@ -1,6 +1,11 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { AppendResult } from '../../log/append-result.ts'
-import { APPEND_COST_BYTES, LOG_COST_BYTES, type Sliced } from '../../log/work-budget.ts'
+import {
+  APPEND_COST_BYTES,
+  LOG_COST_BYTES,
+  type Sliced,
+  type WorkBudget,
+} from '../../log/work-budget.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition } from '../partition.ts'
 import type { RequestSlicer } from '../request-slicer.ts'
@@ -41,7 +46,7 @@ export class AppendSlicer {
       const wasIdle = this.#backlog.length === 0
       for (const slice of slices) this.#enqueue(slice.map(withCopiedRecords))
       inputs.at(-1)?.onDeferred?.()
-      if (wasIdle) return slicer.run(() => this.#drain(first))
+      if (wasIdle) return slicer.run((budget) => this.#drain(budget, first))
     }
     if (first !== undefined) append(first)
   }
@@ -53,10 +58,16 @@ export class AppendSlicer {
     for (const key of keysOf(slice)) this.#lastSlices.set(key, slice)
   }
 
-  *#drain(first: readonly AppendInput[] = []): Sliced<void> {
+  /** Small slices share a turn, or one request per turn would keep the backlog from ending. */
+  *#drain(budget: WorkBudget, first: readonly AppendInput[] = []): Sliced<void> {
     this.#options.append(first)
+    yield
     for (let slice = this.#backlog[0]; slice !== undefined; slice = this.#backlog[0]) {
-      yield
+      if (budget.isSpent) yield
+      const counted = new Set<Partition>()
+      for (const { entries } of slice) {
+        for (const entry of entries) budget.spend(this.#costOf(entry, counted))
+      }
       for (const key of keysOf(slice)) {
         if (this.#lastSlices.get(key) === slice) this.#lastSlices.delete(key)
       }

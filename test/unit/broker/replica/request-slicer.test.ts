@@ -103,6 +103,19 @@ describe('a Produce request for many partitions', () => {
     expect(first.map(({ baseOffset }) => baseOffset)).toEqual([0, 0, 0])
   })
 
+  it('does not keep a busy partition in the backlog', () => {
+    const { cluster, append } = setUp(100, {})
+    append('a')
+    const { clock } = cluster.broker(1).node.ports
+    const isImmediate: boolean[] = []
+    const next = () => {
+      if (isImmediate.push(append('b', [99]).length > 0) < 20) clock.after(0, 'append', next)
+    }
+    next()
+    cluster.until(() => isImmediate.length === 20, 'the appends')
+    expect([isImmediate[0], isImmediate.at(-1)]).toEqual([false, true])
+  })
+
   it('is finished by a shutdown', () => {
     const { manager, append, written } = setUp(3)
     const results = append('a')
