@@ -6,7 +6,7 @@ const SLOW_WRITE_MS = 30
 /** Writeback comes in bursts, so the disk counts as busy for this long after the last sign. */
 const BUSY_MS = 10_000
 /** A process that writes less, such as a typical test, never starts the write thread. */
-const CHECK_EVERY_BYTES = 8 * 1024 * 1024
+const CHECK_EVERY_BYTES = 32 * 1024 * 1024
 /** Fewer pages under writeback make too short a queue to matter. */
 const WRITEBACK_PAGES_MIN = 8192
 /** Starts early enough for the write thread to be running when writeback begins. */

@@ -31,6 +31,10 @@ const LINGER_MS = 250
  */
 const TURN_BYTES = 512 * 1024
 const SMALL_READ_BYTES_MAX = 4096
+/** A connection keeps its block while it is idle, so the blocks get only half of the shared memory. */
+const HELD_BLOCKS_MAX = 64
+
+let heldBlocks = 0
 
 export interface ConnectionOptions {
   /** `write` returns false when more bytes than this are unsent. */
@@ -153,6 +157,8 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     const target = this.handler?.readTarget?.() ?? null
     if (target !== null || this.#isOutgoing || !backgroundWriter.takes(this.#lastReadBytes))
       return target
+    if (heldBlocks >= HELD_BLOCKS_MAX) return null
+    heldBlocks += 1
     return (this.#block = requestPool.take(READ_BYTES_MAX))
   }
 
@@ -171,8 +177,10 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   }
 
   #releaseBlock(): void {
-    if (this.#block !== null) requestPool.release(this.#block)
+    if (this.#block === null) return
+    requestPool.release(this.#block)
     this.#block = null
+    heldBlocks -= 1
   }
 
   #hasRoom(): boolean {

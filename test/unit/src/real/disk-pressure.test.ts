@@ -14,7 +14,7 @@ describe('DiskPressure', () => {
     ['writeback in progress', vmstat(0, 20_000), 0, true],
     ['writeback that is about to start', vmstat(95_000, 0), 0, true],
     ['a slow write', '', 100, true],
-  ])('judges %s once 8 MiB are written', (_name, text, blockedMs, isBusy) => {
+  ])('judges %s once 32 MiB are written', (_name, text, blockedMs, isBusy) => {
     let nowMs = 0
     const pressure = new DiskPressure(
       () => text,
@@ -22,7 +22,7 @@ describe('DiskPressure', () => {
     )
     pressure.onWrite(MIB, blockedMs)
     expect(pressure.isBusy).toBe(false)
-    pressure.onWrite(7 * MIB, 0)
+    pressure.onWrite(31 * MIB, 0)
     expect(pressure.isBusy).toBe(isBusy)
     nowMs += 10_000
     expect(pressure.isBusy).toBe(false)
