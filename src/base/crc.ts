@@ -29,6 +29,7 @@ function loadAddon(): (bytes: Buffer) => number {
   try {
     return withFolding(library().crc32c)
   } catch (error) {
+    // oxlint-disable-next-line no-restricted-globals -- a browser has crc.browser.ts
     process.emitWarning(
       `Checksums are slow, because @node-rs/crc32 cannot be loaded: ${messageOf(error)}`,
       { type: 'KafketteWarning', code: 'KAFKETTE_SLOW_CRC' },
