@@ -67,6 +67,7 @@ export const produceHandler: HandlerOf<typeof produceApi> = {
           ? undefined
           : { transactionalId, support: supportOf(context.apiVersion) },
       onDeferred: context.onDeferred,
+      onAppend: context.onAppend,
       respond: (results) => {
         if (acks !== 0) return respond(toResponse(context, topics, results))
         // With acks=0 there is no response, so closing the connection signals an error.

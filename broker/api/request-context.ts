@@ -16,6 +16,7 @@ import type { NodeQuotas } from '../quota/node-quotas.ts'
 import type { RequestQuota } from '../quota/request-quota.ts'
 import type { ZeroCopy } from '../replica/fetch/fetch-result.ts'
 import type { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
+import type { AppendInput } from '../replica/produce/append-input.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import type { SaslSession } from '../security/sasl-session.ts'
 import type { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
@@ -131,6 +132,8 @@ export interface RequestContext {
   readonly zeroCopy?: ZeroCopy
   /** Call if the request takes effect in a later turn, so that later requests wait for it. */
   readonly onDeferred?: () => void
+  /** Set by an interceptor that needs to know when the batches of a Produce request are appended. */
+  readonly onAppend?: AppendInput['onAppend']
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
 }

@@ -1,5 +1,6 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { Principal } from '../../src/base/principal.ts'
+import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import { errorResponse, errorCodesIn } from '../../src/wire/error-response.ts'
@@ -135,7 +136,7 @@ export class RequestExchange {
   }
 
   /** Where this broker would append a batch; null unless it leads the partition. */
-  logPosition({ topic, partition }: SentBatch): LogPosition | null {
+  logPosition({ topic, partition }: TopicPartition): LogPosition | null {
     const replica = this.#context.services.replicas.partition(topic, partition)
     if (replica?.isLeader !== true) return null
     const { topicId, leaderEpoch, log } = replica
@@ -187,8 +188,10 @@ export class RequestExchange {
     }
   }
 
-  handle(respond: Respond<unknown>): void {
-    this.#handler.handle(this.#context, this.request, respond)
+  /** A Produce request can be appended in parts and in later turns. `onAppend` precedes each part. */
+  handle(respond: Respond<unknown>, onAppend?: RequestContext['onAppend']): void {
+    const context = onAppend === undefined ? this.#context : { ...this.#context, onAppend }
+    this.#handler.handle(context, this.request, respond)
   }
 
   /** The response that fails the entire request with this error, or `close` for acks=0. */

@@ -17,6 +17,8 @@ export interface AppendInput {
   readonly transactionVersion?: number
   /** Called if the append continues in a later turn of the event loop. See `AppendSlicer`. */
   readonly onDeferred?: () => void
+  /** Called with the entries of each slice, immediately before they are appended. */
+  readonly onAppend?: (entries: readonly AppendEntry[]) => void
   /** Called once, possibly synchronously and even for acks=0, with one result per entry. */
   readonly respond: (results: readonly AppendResult[]) => void
 }

@@ -90,6 +90,7 @@ export class ProduceService {
     const results: AppendResult[][] = []
     try {
       for (const input of inputs) {
+        input.onAppend?.(input.entries)
         results.push(
           input.entries.map((each) => each.rejection ?? this.#stage(each, input, staged)),
         )
