@@ -18,6 +18,8 @@ const SCENARIOS = [
   { runs: 5, cases: 10, noise: 0.05, drift: 0 },
   { runs: 5, cases: 1, noise: 0.02, drift: 0.05 },
   { runs: 5, cases: 1, noise: 0.02, drift: 0.05, reports: 5 },
+  { runs: 3, cases: 1, noise: 0.15, baselineNoise: 0.02, drift: 0 },
+  { runs: 3, cases: 1, noise: 0.15, baselineNoise: 0.02, drift: 0, reports: 5 },
 ]
 
 const reports = process.argv.slice(2).map(readBaseline)

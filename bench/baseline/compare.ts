@@ -5,6 +5,7 @@ import { studentT } from './student-t.ts'
 
 /** The chance of a false alarm over all figures, and of a false pass for one figure. */
 const RISK = 0.01
+const ROUNDING_ERROR = 1e-9
 /** The runs share a process, so they understate the noise of these. Only a large change counts. */
 const RESOURCES: readonly MetricName[] = ['brokerCpuSecondsPerGib', 'brokerRssMib']
 /** These vary too much to require a conclusive result. */
@@ -76,7 +77,8 @@ function compareFigure(
   const worse = METRICS[figure].better === 'higher' ? -1 : 1
   const percentAt = (margin: number): number => 100 * ((current / baseline) * Math.exp(margin) - 1)
   const bestPercent = percentAt(-worse * marginOf(before, now, alarmRisk))
-  const worstPercent = percentAt(worse * marginOf(before, now, RISK))
+  const worstMargin = Math.max(marginOf(before, now, RISK), welchMargin(before.flat(), now, RISK))
+  const worstPercent = percentAt(worse * worstMargin)
   const isWorse =
     worse * bestPercent > (RESOURCES.includes(figure) ? sensitivityPercent : tolerancePercent)
   const isRuledOut = worse * worstPercent < sensitivityPercent
@@ -107,6 +109,21 @@ function marginOf(
   if (count === 1) return ofRuns
   const variance = squaresOf(before.map(geometricMean)) / (count - 1)
   return Math.max(ofRuns, studentT(risk, count - 1) * Math.sqrt(variance * (1 + 1 / count)))
+}
+
+/** The margin of Welch's t-test, in which a quiet sample cannot hide the noise of the other. */
+function welchMargin(before: readonly number[], now: readonly number[], risk: number): number {
+  const [first, second] = [varianceOfMean(before), varianceOfMean(now)]
+  const variance = first + second
+  if (variance === 0) return 0
+  const freedom =
+    variance ** 2 / (first ** 2 / (before.length - 1) + second ** 2 / (now.length - 1))
+  // `studentT` needs a whole number, and rounding down widens the margin.
+  return studentT(risk, Math.floor(freedom + ROUNDING_ERROR)) * Math.sqrt(variance)
+}
+
+function varianceOfMean(values: readonly number[]): number {
+  return squaresOf(values) / (values.length - 1) / values.length
 }
 
 function geometricMean(values: readonly number[]): number {

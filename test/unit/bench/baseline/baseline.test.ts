@@ -93,6 +93,11 @@ it('rarely raises a false alarm or passes a loss of 25%, however noisy the runs 
   }
 })
 
+it('does not let a quiet baseline hide the noise of the current runs', () => {
+  const scenario = { runs: 3, cases: 1, reports: 5, noise: 0.15, baselineNoise: 0.02, drift: 0 }
+  expect(simulateVerdicts({ ...scenario, loss: 0.25 }, 1000).pass).toBeLessThanOrEqual(10)
+})
+
 const withSettings = (changes: CaseResult['settings']) =>
   reportOf([caseOf(STEADY, { settings: { ...SETTINGS, ...changes } })])
 const TWO_CASES = reportOf([caseOf(), caseOf(STEADY, { name: 'b' })])
