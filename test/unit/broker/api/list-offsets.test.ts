@@ -6,15 +6,17 @@ import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 it('returns one error for a duplicate partition, after the other results', () => {
   const replicas = {
-    listOffsets: ({ entries }: ListOffsetsInput) =>
-      entries.map(({ topic, partition }) => ({
-        topic,
-        partition,
-        error: partition === 0 ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE,
-        timestamp: -1,
-        offset: -1,
-        leaderEpoch: -1,
-      })),
+    listOffsetsInSlices: ({ entries }: ListOffsetsInput, respond: (results: unknown) => void) =>
+      respond(
+        entries.map(({ topic, partition }) => ({
+          topic,
+          partition,
+          error: partition === 0 ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE,
+          timestamp: -1,
+          offset: -1,
+          leaderEpoch: -1,
+        })),
+      ),
   }
   const world = new ApiWorld({ services: { replicas: replicas as never } })
   const partitions = [0, 0, 1].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }))

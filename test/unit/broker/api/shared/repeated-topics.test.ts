@@ -36,15 +36,20 @@ describe('topics that a request names twice, or without partitions', () => {
 
   it('appear once in a ListOffsets response', () => {
     const replicas = {
-      listOffsets: ({ entries }: { entries: readonly { topic: string; partition: number }[] }) =>
-        entries.map(({ topic, partition }) => ({
-          topic,
-          partition,
-          error: ErrorCode.INVALID_REQUEST,
-          timestamp: -1,
-          offset: -1,
-          leaderEpoch: -1,
-        })),
+      listOffsetsInSlices: (
+        { entries }: { entries: readonly { topic: string; partition: number }[] },
+        respond: (results: unknown) => void,
+      ) =>
+        respond(
+          entries.map(({ topic, partition }) => ({
+            topic,
+            partition,
+            error: ErrorCode.INVALID_REQUEST,
+            timestamp: -1,
+            offset: -1,
+            leaderEpoch: -1,
+          })),
+        ),
     } as unknown as NodeServices['replicas']
     const partitions = [{ partitionIndex: 0, timestamp: -1 }]
     const topics = [
