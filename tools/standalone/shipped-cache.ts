@@ -26,8 +26,12 @@ export function addShippedCache(node: string, packageRoot: string): void {
     })
   }
   try {
-    start({ brokers: 3, storage: 'memory' }, join(import.meta.dirname, 'typical-test.ts'))
-    start({ brokers: 1, isolation: 'process' }, '--version')
+    // A script gets its cache from the first run that loads it, and each run loads other features.
+    const test = join(import.meta.dirname, 'typical-test.ts')
+    start({ brokers: 3, storage: 'memory' }, test)
+    start({ brokers: 3, isolation: 'process' }, test)
+    start({}, '--version')
+    start({ isolation: 'process' }, '--version')
   } finally {
     rmSync(scratch, { recursive: true })
   }
