@@ -8,7 +8,7 @@ const MIB = 1024 * 1024
 /** Bounds the bytes that are waiting to be written. */
 const PENDING_BYTES_MAX = 8 * MIB
 /** For a smaller write, the handover costs as much as the thread saves. */
-const WRITE_BYTES_MIN = 128 * 1024
+const WRITE_BYTES_MIN = 512 * 1024
 /** V8 ignores shared memory when it decides to collect garbage, so its total needs a limit. */
 const SHARED_BYTES_MAX = 64 * MIB
 
@@ -38,11 +38,6 @@ class BackgroundWriter {
   #reported = 0
   #thread: WriteThreadData | null = null
   #isStarted = false
-
-  /** Whether a write of this size would go to the thread, and should be read into `requestPool`. */
-  takes(bytes: number): boolean {
-    return bytes >= WRITE_BYTES_MIN && this.#thread !== null
-  }
 
   /**
    * Queues a write, or returns false if the caller must write the chunks itself. `isBehind` means

@@ -9,16 +9,9 @@ import type {
   ConnectionHandler,
   FileSender,
 } from '../ports/network.ts'
-import { requestPool } from '../base/buffer-pool.ts'
-import { backgroundWriter } from './background-writer.ts'
 import { resetSocket } from './reset-socket.ts'
 import { loadSendFile } from './send-file.ts'
-import {
-  READ_BYTES_MAX,
-  readOptions,
-  reopenWithReader,
-  type SocketReader,
-} from './socket-reader.ts'
+import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
 import { SocketWriter } from './socket-writer.ts'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
 import { connectTls, tlsFailure } from './tls-client.ts'
@@ -31,10 +24,6 @@ const LINGER_MS = 250
  */
 const TURN_BYTES = 512 * 1024
 const SMALL_READ_BYTES_MAX = 4096
-/** A connection keeps its block while it is idle, so the blocks get only half of the shared memory. */
-const HELD_BLOCKS_MAX = 64
-
-let heldBlocks = 0
 
 export interface ConnectionOptions {
   /** `write` returns false when more bytes than this are unsent. */
@@ -58,7 +47,6 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   readonly #writer: SocketWriter
   readonly #highWaterBytes: number
   readonly #batchesSmallResponses: boolean
-  readonly #isOutgoing: boolean
   #local: Address
   #remote: Address
   #error: Error | null = null
@@ -70,8 +58,6 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   #turnBytes = 0
   #lastReadBytes = 0
   #isFlushDue = false
-  /** Takes the next read instead of the common buffer, so that the write thread can keep it. */
-  #block: Buffer | null = null
 
   /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
   constructor(
@@ -79,7 +65,6 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     { highWaterBytes, batchesSmallResponses }: ConnectionOptions,
   ) {
     const isOutgoing = !(peer instanceof Socket)
-    this.#isOutgoing = isOutgoing
     const socket = isOutgoing ? this.#create(peer) : this.#adopt(peer)
     this.#socket = socket
     this.#writer = new SocketWriter(socket, {
@@ -150,16 +135,8 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
     else handler.onBorrowedData(bytes)
   }
 
-  /** Node asks after each read, and keeps the answer until the next one. */
   readTarget(): Buffer | null {
-    this.#releaseBlock()
-    if (this.#isEnding) return null
-    const target = this.handler?.readTarget?.() ?? null
-    if (target !== null || this.#isOutgoing || !backgroundWriter.takes(this.#lastReadBytes))
-      return target
-    if (heldBlocks >= HELD_BLOCKS_MAX) return null
-    heldBlocks += 1
-    return (this.#block = requestPool.take(READ_BYTES_MAX))
+    return this.#isEnding ? null : (this.handler?.readTarget?.() ?? null)
   }
 
   close(): void {
@@ -174,13 +151,6 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
   destroy(): void {
     this.#isEnding = true
     if (!this.#socket.destroyed) resetSocket(this.#socket)
-  }
-
-  #releaseBlock(): void {
-    if (this.#block === null) return
-    requestPool.release(this.#block)
-    this.#block = null
-    heldBlocks -= 1
   }
 
   #hasRoom(): boolean {
@@ -233,7 +203,6 @@ export class NodeConnection implements Connection, FileSender, SocketReader {
       if (isTlsClient) socket.destroy()
     })
     socket.once('close', () => {
-      this.#releaseBlock()
       const failure = isTlsClient && this.#error !== null ? tlsFailure(this.#error, socket) : null
       if (failure !== null && !this.#isEnding) return this.handler?.onClose(failure)
       const isClean = this.#isEnding || this.#isEndedByPeer || this.#error === null

@@ -1,7 +1,7 @@
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net'
 
 /** Large enough for a producer's five requests in flight, and small enough for a CPU cache. */
-export const READ_BYTES_MAX = 512 * 1024
+const SHARED_BUFFER_BYTES = 512 * 1024
 
 /** Reads are never nested, so all sockets of a thread can use the same buffer. */
 let sharedBuffer: Buffer | null = null
@@ -17,7 +17,8 @@ export interface SocketReader {
 /** The `onread` option of a socket, which reads without allocating a buffer each time. */
 export function readOptions(reader: SocketReader): OnReadOpts {
   return {
-    buffer: () => reader.readTarget() ?? (sharedBuffer ??= Buffer.allocUnsafeSlow(READ_BYTES_MAX)),
+    buffer: () =>
+      reader.readTarget() ?? (sharedBuffer ??= Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES)),
     callback: (count, buffer) => {
       reader.onRead((buffer as Buffer).subarray(0, count), count === buffer.length)
       return true

@@ -3,8 +3,8 @@ import { createHash, randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { expect, it } from 'vitest'
 import { ServerNode } from '../../fixture/server/server-node.ts'
+import { requestPool } from '../../src/base/buffer-pool.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
-import { backgroundWriter } from '../../src/real/background-writer.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
@@ -130,9 +130,9 @@ it.skipIf(availableParallelism() < 2)(
     await server.createTopics({ t: { partitions: PARTITIONS.length }, first: {} })
     await eventually(async () => {
       expect(await produceAll(port, 0, [Buffer.alloc(900_000)], 'first')).not.toEqual([-1])
-      expect(backgroundWriter.takes(900_000)).toBe(true)
+      expect(requestPool.take(900_000).buffer).toBeInstanceOf(SharedArrayBuffer)
     })
-    const sizes = [...Array.from({ length: 30 }, () => 65_000), ...SIZES]
+    const sizes = [...Array.from({ length: 10 }, () => 600_000), ...SIZES]
     const values = PARTITIONS.map(() => sizes.map((size) => randomBytes(size)))
     await Promise.all(PARTITIONS.map((index) => produceAll(port, index, values[index]!)))
     const read = await Promise.all(PARTITIONS.map((index) => fetchAll(port, index, sizes.length)))
