@@ -1,7 +1,7 @@
 // A standalone server reuses its buffers between connections. Each byte must still arrive intact.
 import { createHash, randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { ServerNode } from '../../fixture/server/server-node.ts'
 import { requestPool } from '../../src/base/buffer-pool.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
@@ -131,6 +131,13 @@ it.skipIf(availableParallelism() < 2)(
     await eventually(async () => {
       expect(await produceAll(port, 0, [Buffer.alloc(900_000)], 'first')).not.toEqual([-1])
       expect(requestPool.take(900_000).buffer).toBeInstanceOf(SharedArrayBuffer)
+    })
+    // The thread would usually be faster than the next read into a released buffer.
+    const release = requestPool.release.bind(requestPool)
+    using _spy = vi.spyOn(requestPool, 'release').mockImplementation((view) => {
+      const wasLeased = requestPool.isLeased(view)
+      release(view)
+      if (wasLeased && !requestPool.isLeased(view)) Buffer.from(view.buffer).fill(0)
     })
     const sizes = [...Array.from({ length: 10 }, () => 600_000), ...SIZES]
     const values = PARTITIONS.map(() => sizes.map((size) => randomBytes(size)))
