@@ -124,7 +124,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
 
   /** Serves requests straight from the network's buffer, and copies only those that must wait. */
   onBorrowedData(bytes: Buffer): void {
-    this.#lent = this.#decoder.isReadTarget(bytes) ? null : bytes.buffer
+    this.#lent = requestPool.isLeased(bytes) ? null : bytes.buffer
     this.#receive(bytes, requestPool)
     const queue = this.#queue
     for (let index = 0; index < queue.length; index += 1) {

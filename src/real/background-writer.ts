@@ -40,25 +40,25 @@ class BackgroundWriter {
   #isStarted = false
 
   /**
-   * Queues a write, or returns false if the caller must write the chunks itself. `isBehind` means
-   * that the caller would first have to wait for a queued write. Chunks in a buffer of `requestPool`
-   * are retained, and others are copied. `done` runs in order of the writes, from the event loop or
-   * from a method of this class.
+   * Queues a write, or returns false if the caller must write the chunks itself. `wouldBlock` means
+   * that the caller's own write would wait for a queued write or a busy disk. Chunks in a buffer of
+   * `requestPool` are retained, and others are copied. `done` runs in order of the writes, from the
+   * event loop or from a method of this class.
    */
   write(
     [fd, position, chunks]: WriteCommand,
-    isBehind: boolean,
+    wouldBlock: boolean,
     done: PendingWrite['done'],
   ): boolean {
     const length = totalBytes(chunks)
-    if (length < WRITE_BYTES_MIN && !isBehind) return false
+    if (length < WRITE_BYTES_MIN && !wouldBlock) return false
     if (!this.#isStarted) this.#start()
     if (this.#thread === null) return false
     const { port, completed } = this.#thread
     // A busy event loop would report these only after it has read every other socket.
     while (((Atomics.load(completed, 0) - this.#reported) | 0) > 0) this.waitForNext()
     while (this.#pending.length > 0 && this.#pendingBytes + length > PENDING_BYTES_MAX) {
-      if (!isBehind) return false
+      if (!wouldBlock) return false
       this.waitForNext()
     }
     const held = chunks.map(hold)

@@ -73,7 +73,7 @@ export class FrameDecoder {
    */
   push(chunk: Buffer, pool: BufferPool | null = null): void {
     this.pool = pool
-    if (this.isReadTarget(chunk)) return this.pushInPlace(chunk)
+    if (this.partialBytes > 0 && this.isReadTarget(chunk)) return this.pushInPlace(chunk)
     let position = 0
     while (position < chunk.length) {
       if (this.partialBytes > 0) position += this.extendPartial(chunk, position)
@@ -81,10 +81,8 @@ export class FrameDecoder {
     }
   }
 
-  /** Whether the chunk was read into `readTarget`. */
-  isReadTarget({ buffer, byteOffset }: Buffer): boolean {
+  private isReadTarget({ buffer, byteOffset }: Buffer): boolean {
     const { partial, partialBytes } = this
-    if (partialBytes === 0) return false
     // A chunk from Node's own pool can lie directly behind a full buffer by coincidence.
     if (buffer !== partial.buffer || partialBytes === partial.length) return false
     return byteOffset === partial.byteOffset + partialBytes
