@@ -18,7 +18,10 @@ export const INVARIANTS = {
   'real-time-order': ['R4', 'A record sent after another was acknowledged has a higher offset.'],
   'one-leader-per-epoch': ['R5', 'A partition has at most one leader in each leader epoch.'],
   'leader-epoch-monotonic': ['R6', 'The leader epoch that a broker acts on never decreases.'],
-  'leader-completeness': ['R7', 'A cleanly elected leader has every committed record.'],
+  'leader-completeness': [
+    'R7',
+    'A cleanly elected leader has every record that was committed in earlier epochs.',
+  ],
   'isr-completeness': ['R8', 'Every live ISR member has every committed record.'],
   'leader-waits-for-isr': [
     'R9',

@@ -50,7 +50,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const now = replica.partition.log.highWatermark
     const { model } = replica
     this.#checkMinIsr(replica, role, model.trueHighWatermark, now)
-    this.#watch.raise(model, now)
+    this.#watch.raise(replica, now)
     this.#checkMembers(replica, role, now)
     this.#checkControllerIsr(replica, role)
   }

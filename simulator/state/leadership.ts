@@ -1,14 +1,15 @@
 import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { batchAt } from './batch.ts'
-import type { ReplicaModel, ReplicaObserver } from './partition-model.ts'
+import type { PartitionModel, ReplicaModel, ReplicaObserver } from './partition-model.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
  * Each leader epoch has at most one leader, and a broker's leader epoch never decreases, even
- * across restarts. A cleanly elected leader has every committed record, unless the faults allow
- * data loss.
+ * across restarts. A cleanly elected leader has every record that was committed in earlier epochs,
+ * unless the faults allow data loss. Later epochs do not count: as in Kafka, a broker whose metadata
+ * lags may start to lead an epoch after its successor has committed records.
  */
 export class LeadershipCheck implements StateCheck, ReplicaObserver {
   readonly #watch: ReplicaWatch
@@ -44,7 +45,7 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     }
     if (known === undefined) {
       model.leaders.set(leaderEpoch, node.nodeId)
-      this.#checkComplete(replica, committedEnd)
+      this.#checkComplete(replica, Math.min(committedEnd, committedUpTo(model, leaderEpoch)))
     }
   }
 
@@ -78,7 +79,7 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
       )
       return
     }
-    const last = model.committed.at(-1)
+    const last = model.committed.findLast(({ base }) => base < committedEnd)
     const keptFrom = Math.max(partition.log.logStartOffset, model.compactedTo)
     if (last === undefined || last.base < keptFrom) return
     if (!replica.log.isRooted || replica.log.endOffset < last.end) return
@@ -91,4 +92,13 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
       )
     }
   }
+}
+
+/** The end of the records that were committed in this leader epoch or an earlier one. */
+function committedUpTo(model: PartitionModel, leaderEpoch: number): number {
+  let end = 0
+  for (const [epoch, highWatermark] of model.epochHighWatermarks) {
+    if (epoch <= leaderEpoch) end = Math.max(end, highWatermark)
+  }
+  return end
 }

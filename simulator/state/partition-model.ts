@@ -16,6 +16,8 @@ export class PartitionModel {
   readonly known = new Map<number, Batch>()
   /** The highest high watermark that any leader has had. */
   trueHighWatermark = 0
+  /** The highest high watermark in each leader epoch. */
+  readonly epochHighWatermarks = new Map<number, number>()
   /** The committed batches in order, as far as a leader's history was known. */
   readonly committed: Batch[] = []
   /** The leader of each epoch. */

@@ -104,8 +104,11 @@ export class ReplicaWatch implements StateCheck {
     )
   }
 
-  raise(model: PartitionModel, highWatermark: number): void {
+  /** Records the high watermark of a leader. */
+  raise({ model, partition }: ReplicaModel, highWatermark: number): void {
     if (highWatermark > model.trueHighWatermark) model.trueHighWatermark = highWatermark
+    const known = model.epochHighWatermarks.get(partition.leaderEpoch) ?? 0
+    if (highWatermark > known) model.epochHighWatermarks.set(partition.leaderEpoch, highWatermark)
   }
 
   #onCompacted(event: NodeEvent): void {
@@ -190,7 +193,7 @@ export class ReplicaWatch implements StateCheck {
     }
     const before = replica.highWatermark
     if (highWatermark !== before) {
-      if (isLeader) this.raise(replica.model, highWatermark)
+      if (isLeader) this.raise(replica, highWatermark)
       for (const observer of this.#observers) {
         observer.onHighWatermark?.(replica, before, highWatermark)
       }

@@ -220,6 +220,26 @@ describe('leaders', () => {
     expect(late.broken).toContain('leader-completeness')
   })
 
+  // Node 2 is elected in epoch 2, and learns of that only after node 3 has committed in epoch 3.
+  it.each([
+    { lacks: 'only what its successor committed', keeps: 2, broken: [] },
+    { lacks: 'records of an earlier epoch', keeps: 0, broken: ['leader-completeness'] },
+  ])('leader-completeness: a superseded leader that lacks $lacks', ({ keeps, broken }) => {
+    const bench = new StateBench()
+    const [, second, third] = committed(bench)
+    third.makeLeader(stateOf({ leader: 3, leaderEpoch: 3, partitionEpoch: 3, isr: [3] }))
+    bench.look(3)
+    produce(third, producedBatch(['c']))
+    third.log.updateHighWatermark(3)
+    bench.look(3)
+    second.log.truncateTo(keeps)
+    bench.look(2)
+    bench.messages.length = 0
+    second.makeLeader(stateOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
+    bench.look(2)
+    expect(bench.broken).toEqual(broken)
+  })
+
   it('leader-completeness is not checked beyond the fault budget', () => {
     const bench = new StateBench()
     bench.budget.holdsDurability = false
