@@ -13,6 +13,8 @@ const TIMELINE_KINDS =
   /^(node\.|fault\.|disk\.|partition\.(leader-changed|isr-|offline)|quorum\.(elected|resigned|truncated|failed)|controller\.(activated|resigned|broker-fenced)|replica\.truncated|coordinator\.(loaded|unloaded|load-failed)|group\.state|broker\.fenced|log\.(flush-failed|storage-error|tail-cut)|run\.phase)/
 /** A follower's leader change only repeats the leader's. */
 const ECHO = 'follower'
+const UNAVAILABLE_NOTE =
+  "This is not a failure: the faults exceed the cluster's fault tolerance, so it need not recover."
 
 export interface RunReport {
   readonly result: RunResult
@@ -110,9 +112,12 @@ function firedLine({ row, node, atMs, isIdle }: FiredFault): string {
 }
 
 function endingOf(result: RunResult, wallMs: number): readonly string[] {
-  const { reason, atMs, virtualMs, eventsRun, traceHash } = result
+  const { verdict, reason, atMs, virtualMs, eventsRun, traceHash } = result
   return [
     ...(reason === null ? [] : [`${seconds(atMs)}  ${reasonOf(result)}`]),
+    ...(verdict === 'unavailable'
+      ? [`${' '.repeat(seconds(atMs).length)}  ${UNAVAILABLE_NOTE}`]
+      : []),
     `${(virtualMs / 1000).toFixed(1)} virtual seconds, ${eventsRun} events in ${Math.round(wallMs)} ms`,
     `trace: ${traceHash ?? 'none'}`,
     `verdict: ${verdictOf(result)}`,

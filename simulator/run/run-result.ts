@@ -9,7 +9,7 @@ export type Verdict =
   | 'fail'
   /** The cluster did not recover after healing; `reason` says what was still pending. */
   | 'stuck'
-  /** Recovery was impossible because every replica of some data was lost. */
+  /** The cluster did not recover from faults that exceed its fault tolerance. Not a failure. */
   | 'unavailable'
   /** A check was inconclusive, or the harness itself failed. */
   | 'harness-error'

@@ -436,7 +436,7 @@ export class SimRun {
     // A cluster cannot recover topics whose metadata the voters have lost.
     const isGone = this.#watch.isMetadataLost || lostTopics.length > 0
     const isByDesign =
-      (isGone && !holdsQuorum) ||
+      (isGone && !holdsQuorum && this.#hasDamagedVoter()) ||
       (unrecoverable.length > 0 && !(holdsDurability && holdsQuorum)) ||
       (needsRecords === true && !holdsDurability)
     const broken = this.#brokenInvariant()
@@ -447,6 +447,15 @@ export class SimRun {
       reason: `${where}${reason}`,
       atMs: this.#nowMs(),
     }
+  }
+
+  /** The plan's budget counts every node that a target can resolve to; this uses the actual ones. */
+  #hasDamagedVoter(): boolean {
+    const { fired, plan } = this.backend
+    const faults = fired.flatMap(({ row, node, isIdle }) =>
+      isIdle ? [] : { ...row, target: node },
+    )
+    return !budgetOf({ ...plan, faults }).holdsQuorum
   }
 
   /** Returns the ending if a state check has failed and the run should stop. */

@@ -41,6 +41,14 @@ it("reports a hanging transaction as unavailable if the plan destroyed its coord
   })
 })
 
+it('explains that it is not a failure if brokers cannot start after the only voter was wiped', () => {
+  const { status, out } = sim('--replay', 'test/sim/schedules/only-voter-wiped.json')
+  expect(out).toContain('The leader has lost committed records.')
+  expect(out).toMatch(/\(L1\): n2 failed to start: .*\n +This is not a failure: /)
+  expect(out).toMatch(/verdict: unavailable \(L1\), as the schedule says\n$/)
+  expect(status).toBe(0)
+})
+
 describe('every hundredth seed', () => {
   it('evaluates task-isolation, even if the sink starts late', async () => {
     const { verdict, evaluated } = await runAnyPlan(

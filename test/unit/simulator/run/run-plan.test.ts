@@ -125,6 +125,20 @@ describe('a run', () => {
     expect(verdict).toBe('stuck')
   })
 
+  it('is stuck if a topic is missing and the wiped node was not a voter', () => {
+    const faults = [
+      { atMs: 200, kind: 'wipe-disk' as const, target: 'any-broker(1)', untilMs: 700 },
+    ]
+    const plan = chaosPlan({ faults, layout: 'combined', chaosMs: 6000 })
+    const { verdict, reason, fired } = runWith(
+      ({ backend }) => backend.admin.deleteTopic('t', () => {}),
+      { ...plan, cluster: { ...plan.cluster, controllers: 1 }, healLimitMs: 5000 },
+    )
+    expect(fired).toMatchObject([{ node: 'n2', isIdle: false }])
+    expect(reason).toBe('topic t is no longer in the metadata')
+    expect(verdict).toBe('stuck')
+  })
+
   it('is stuck when nothing can be acknowledged from the start', () => {
     const topics = short.topics.map((topic) => ({
       ...topic,
