@@ -57,8 +57,11 @@ export class RequestSlicer {
     if (this.#timer !== null || this.#paused.size === 0) return
     this.#timer = this.#options.clock.after(0, 'replica.request-slice', () => {
       this.#timer = null
-      this.#resumeNext()
-      this.#schedule()
+      try {
+        this.#resumeNext()
+      } finally {
+        this.#schedule()
+      }
     })
   }
 }

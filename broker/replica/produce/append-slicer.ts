@@ -1,5 +1,7 @@
+import { messageOf, WireError } from '../../../src/base/errors.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { AppendResult } from '../../log/append-result.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { rejectedAppend, type AppendResult } from '../../log/append-result.ts'
 import {
   APPEND_COST_BYTES,
   LOG_COST_BYTES,
@@ -48,7 +50,9 @@ export class AppendSlicer {
       inputs.at(-1)?.onDeferred?.()
       if (wasIdle) return slicer.run((budget) => this.#drain(budget, first))
     }
-    if (first !== undefined) append(first)
+    if (first === undefined) return
+    if (slices.length > 0) this.#appendOrReject(first)
+    else append(first)
   }
 
   readonly #isInBacklog = (key: string): boolean => this.#lastSlices.has(key)
@@ -58,10 +62,20 @@ export class AppendSlicer {
     for (const key of keysOf(slice)) this.#lastSlices.set(key, slice)
   }
 
-  /** Small slices share a turn, or one request per turn would keep the backlog from ending. */
+  /** An exception ends the generator, so a new one takes over the rest of the backlog. */
   *#drain(budget: WorkBudget, first: readonly AppendInput[] = []): Sliced<void> {
-    this.#options.append(first)
-    yield
+    try {
+      this.#appendOrReject(first)
+      yield
+      yield* this.#appendBacklog(budget)
+    } catch (error) {
+      if (this.#backlog.length > 0) this.#options.slicer.run((next) => this.#drain(next))
+      throw error
+    }
+  }
+
+  /** Small slices share a turn, or one request per turn would keep the backlog from ending. */
+  *#appendBacklog(budget: WorkBudget): Sliced<void> {
     for (let slice = this.#backlog[0]; slice !== undefined; slice = this.#backlog[0]) {
       if (budget.isSpent) yield
       const counted = new Set<Partition>()
@@ -71,9 +85,29 @@ export class AppendSlicer {
       for (const key of keysOf(slice)) {
         if (this.#lastSlices.get(key) === slice) this.#lastSlices.delete(key)
       }
-      this.#options.append(slice)
-      // Only now, because a response can start another request, which would start a second drain.
-      this.#backlog.shift()
+      try {
+        this.#appendOrReject(slice)
+      } finally {
+        // Only now, because a response can start another request, which would start a second drain.
+        this.#backlog.shift()
+      }
+    }
+  }
+
+  /**
+   * If the append throws, the slice's partitions get UNKNOWN_SERVER_ERROR, as in Kafka. Any error
+   * other than a `WireError` is a bug, and is rethrown.
+   */
+  #appendOrReject(slice: readonly AppendInput[]): void {
+    const inputs = slice.map(respondingOnce)
+    try {
+      this.#options.append(inputs)
+    } catch (error) {
+      const reject = (entry: AppendEntry): AppendResult =>
+        entry.rejection ??
+        rejectedAppend(entry, ErrorCode.UNKNOWN_SERVER_ERROR, { message: messageOf(error) })
+      for (const { entries, respond } of inputs) respond(entries.map(reject))
+      if (!(error instanceof WireError)) throw error
     }
   }
 
@@ -126,6 +160,18 @@ function isSmall(inputs: readonly AppendInput[], sliceBytes: number): boolean {
 export function withCopiedRecords(input: AppendInput): AppendInput {
   const entries = input.entries.map((entry) => ({ ...entry, records: Buffer.from(entry.records) }))
   return { ...input, entries }
+}
+
+function respondingOnce(input: AppendInput): AppendInput {
+  let hasResponded = false
+  return {
+    ...input,
+    respond: (results) => {
+      if (hasResponded) return
+      hasResponded = true
+      input.respond(results)
+    },
+  }
 }
 
 /** Cuts the entries at `starts`. The request gets its response when all parts have theirs. */

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { AppendResult } from '../../../../broker/log/append-result.ts'
 import type { FetchPartitionResult } from '../../../../broker/replica/fetch/fetch-result.ts'
+import type { AppendInput } from '../../../../broker/replica/produce/append-input.ts'
+import { WireError } from '../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { readRecords } from '../../../../src/wire/record-batch.ts'
@@ -24,7 +26,7 @@ function setUp(count: number, properties: Record<string, string> = TINY_SLICES, 
   )
   cluster.until(() => cluster.isQuiet(), 'the partitions')
   const { manager } = cluster.broker(1)
-  const append = (value: string, partitions = indexes) => {
+  const append = (value: string, partitions = indexes, onAppend?: AppendInput['onAppend']) => {
     const results: AppendResult[] = []
     const entries = partitions.map((partition) => ({
       topic: 't',
@@ -33,7 +35,7 @@ function setUp(count: number, properties: Record<string, string> = TINY_SLICES, 
       records: batchOf(value),
     }))
     const respond = (all: readonly AppendResult[]) => void results.push(...all)
-    manager.append({ requiredAcks: -1, timeoutMs: 60_000, origin: 'client', entries, respond })
+    manager.append({ requiredAcks: -1, timeoutMs: 60_000, origin: 'client', entries, onAppend, respond })
     // A connection reuses the memory of a request.
     for (const { records } of entries) records.fill(0)
     return results
@@ -68,6 +70,12 @@ function setUp(count: number, properties: Record<string, string> = TINY_SLICES, 
     return results
   }
   return { cluster, manager, indexes, append, fetch, written, largestChange, awaited }
+}
+
+function throwAt(broken: number, error: Error): AppendInput['onAppend'] {
+  return (entries) => {
+    if (entries.some(({ partition }) => partition === broken)) throw error
+  }
 }
 
 describe('a Produce request for many partitions', () => {
@@ -114,6 +122,31 @@ describe('a Produce request for many partitions', () => {
     next()
     cluster.until(() => isImmediate.length === 20, 'the appends')
     expect([isImmediate[0], isImmediate.at(-1)]).toEqual([false, true])
+  })
+
+  it.each([0, 1, 2])('rejects only slice %i if that slice throws a WireError', (broken) => {
+    const { append, indexes, awaited } = setUp(3)
+    const first = append('a', indexes, throwAt(broken, new WireError('malformed')))
+    const second = append('b')
+    expect(awaited(first).map(({ error, message }) => [error, message])).toEqual(
+      indexes.map((index) =>
+        index === broken ? [ErrorCode.UNKNOWN_SERVER_ERROR, 'malformed'] : [ErrorCode.NONE, null],
+      ),
+    )
+    expect(awaited(second).map(({ baseOffset }) => baseOffset)).toEqual(
+      indexes.map((index) => (index === broken ? 0 : 1)),
+    )
+  })
+
+  it('rethrows any other error, and then continues the backlog and the other requests', () => {
+    const { cluster, append, fetch, indexes, awaited } = setUp(3)
+    awaited(append('a'))
+    const first = append('b', indexes, throwAt(1, new Error('a bug')))
+    const [second, fetched] = [append('c'), fetch()]
+    expect(() => cluster.until(() => first.length > 0, 'the error')).toThrow('a bug')
+    expect(awaited(first).map(({ error }) => error)).toEqual([0, ErrorCode.UNKNOWN_SERVER_ERROR, 0])
+    expect(awaited(second).map(({ baseOffset }) => baseOffset)).toEqual([2, 1, 2])
+    expect(awaited(fetched)).toHaveLength(3)
   })
 
   it('is finished by a shutdown', () => {
