@@ -137,3 +137,8 @@ function quotasOf({ brokerConfigs, plan, ports, quorum }: NodeServicesOptions): 
   })
   return quotas
 }
+
+/** The versions that a broker listener accepts from a client that is exempt from the cap. */
+export function uncappedApis(): readonly ServedApi[] {
+  return servedApis(API_ROUTES, 'broker')
+}

@@ -13,9 +13,11 @@ const OWN_RELEASE = '4.4'
 const FEATURES_SINCE = '3.3'
 /**
  * Brokers fetch, verify transactions and write markers over the client listener, using versions
- * that a cap may exclude. The cap is meant for clients only, so these client ids are exempt.
+ * that a cap may exclude. So do the fixture's helpers. The cap is meant for the clients under test,
+ * so these client ids are exempt.
  */
-const BROKER_CLIENT_ID = /^broker-\d+-(fetcher-\d+|txn-verifier|txn-marker-sender)$/
+const EXEMPT_CLIENT_ID =
+  /^(broker-\d+-(fetcher-\d+|txn-verifier|txn-marker-sender)|kafkette-fixture)$/
 
 /** The valid values of `kafkette.protocol.version`. */
 export function protocolVersions(): readonly string[] {
@@ -63,6 +65,6 @@ export class ProtocolCap {
 
   /** Whether the cap applies to this client id. */
   appliesTo(clientId: string | null): boolean {
-    return clientId === null || !BROKER_CLIENT_ID.test(clientId)
+    return clientId === null || !EXEMPT_CLIENT_ID.test(clientId)
   }
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../ports/clock.ts'
 import type { EventSink } from '../ports/events.ts'
 import type { Address, Network } from '../ports/network.ts'
 import type { Random } from '../ports/random.ts'
+import type { ApiVersionsResponse } from '../wire/messages/18-api-versions.ts'
 
 export interface ClientPorts {
   readonly clock: Clock
@@ -10,6 +11,8 @@ export interface ClientPorts {
   readonly random: Random
   /** Receives connection, metadata, group membership and retry events. */
   readonly events?: EventSink
+  /** By client ID, the API versions to use in place of those that the brokers advertise. */
+  readonly knownApis?: ReadonlyMap<string | null, ApiVersionsResponse['apiKeys']>
 }
 
 /** Replaces the clock with `Clock.steady`, which is the clock that clients must use. */

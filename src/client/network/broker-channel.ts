@@ -29,6 +29,8 @@ export interface BrokerChannelOptions {
   readonly clock: Clock
   readonly address: Address
   readonly clientId: string | null
+  /** Replaces the API versions that the broker advertises. */
+  readonly knownApis?: ApiVersionsResponse['apiKeys']
   readonly setupTimeoutMs: number
   /** Applies to the ApiVersions request, and to calls without a timeout. */
   readonly requestTimeoutMs: number
@@ -175,7 +177,8 @@ export class BrokerChannel {
       this.#connection.close()
       return
     }
-    this.#versions = new ApiVersions(response)
+    const { knownApis: apiKeys = response.apiKeys } = this.#options
+    this.#versions = new ApiVersions({ ...response, apiKeys })
     this.#options.onReady?.()
     for (const waiting of this.#takeWaiting()) waiting.start()
   }

@@ -260,6 +260,7 @@ export class Cluster {
       clock,
       address: { host, port },
       clientId: this.clientId,
+      knownApis: this.ports.knownApis?.get(this.clientId),
       setupTimeoutMs: this.config.long('socket.connection.setup.timeout.ms'),
       requestTimeoutMs: this.requestTimeoutMs,
       onReady: () => {

@@ -35,7 +35,14 @@ function setUp(count: number, properties: Record<string, string> = TINY_SLICES, 
       records: batchOf(value),
     }))
     const respond = (all: readonly AppendResult[]) => void results.push(...all)
-    manager.append({ requiredAcks: -1, timeoutMs: 60_000, origin: 'client', entries, onAppend, respond })
+    manager.append({
+      requiredAcks: -1,
+      timeoutMs: 60_000,
+      origin: 'client',
+      entries,
+      onAppend,
+      respond,
+    })
     // A connection reuses the memory of a request.
     for (const { records } of entries) records.fill(0)
     return results
