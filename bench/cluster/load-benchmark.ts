@@ -72,21 +72,22 @@ export async function runLoadBenchmark(
   for (const group of groups.values()) {
     await using network = needsProxy(group[0]!) ? new Network(session.signal) : null
     const measureGroup = async (targets: readonly Target[]): Promise<void> => {
-      const warmed = new Set<string>()
+      // The bare loop skips some cases, so each server has its own code paths.
+      const warmed = new Map<Target | BareLoop, Set<string>>()
       for (const each of group) {
         const { settings } = each
         const run = { generator, network, settings, measuresEndToEnd: benchmark === 'latency' }
         session.progress(`Case ${results.size + 1} of ${cases.length}: ${each.name}`)
         const servers = loop !== null && hasBareLoop(settings) ? [loop, ...targets] : targets
         const warmUps = new Map<Target | BareLoop, WarmUp>()
-        if (limits.maxMs > 0 && !warmed.has(codePathOf(settings))) {
-          for (const target of servers) {
-            const full = target === targets[0] ? limits : jvmLimits
-            const own = warmed.size === 0 ? full : shortened(full)
-            const chosen = target === loop ? LOOP_WARM_UP : own
-            warmUps.set(target, await warmUpTarget(session, { ...run, target }, chosen))
-          }
-          warmed.add(codePathOf(settings))
+        for (const target of servers) {
+          const paths = warmed.get(target) ?? new Set<string>()
+          if (limits.maxMs === 0 || paths.has(codePathOf(settings))) continue
+          const full = target === targets[0] ? limits : jvmLimits
+          const own = paths.size === 0 ? full : shortened(full)
+          const chosen = target === loop ? LOOP_WARM_UP : own
+          warmUps.set(target, await warmUpTarget(session, { ...run, target }, chosen))
+          warmed.set(target, paths.add(codePathOf(settings)))
         }
         if (network !== null) for (const target of targets) await target.untilQuiet()
         const links = await network?.probe(networkLimits(settings), limitedLinks(settings))

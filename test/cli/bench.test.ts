@@ -64,6 +64,14 @@ describe('with its own cluster', () => {
     expect(cases[1]!.bareLoop!.shares[0]!.min).toBeGreaterThan(0)
   })
 
+  it('warms up the bare loop although an earlier case without it has warmed up the broker', async () => {
+    const { cases } = await report(
+      '--runs 1 --warm-up 1ms --max-warm-up 1ms --duration 100ms --max-bytes 1MiB --rate 1000,unlimited --bare-loop',
+    )
+    expect(cases[1]!.sides[0]!.warmUp).toBeNull()
+    expect(cases[1]!.bareLoop!.warmUp).not.toBeNull()
+  })
+
   it('delays clients and followers, and never exceeds the bandwidth', async () => {
     const network = '--client-rtt 20ms --client-bandwidth 10Mbit --broker-rtt 60ms'
     const { cases } = await report(
