@@ -1,7 +1,6 @@
 import { ConfigError, hasErrorCode, KafketteError, messageOf } from '../../src/base/errors.ts'
 import {
   Admin,
-  UnsupportedVersionError,
   type ClientPorts,
   type ConsumerRecord,
   type Properties,
@@ -180,7 +179,8 @@ export class SchemaStore {
 
   async #prepare(isWanted: () => boolean): Promise<void> {
     const { topic: name, topicConfigs, initTimeoutMs, skipsValidation } = this.#options
-    const replicationFactor = Math.min(this.#options.replicationFactor, await this.#liveBrokers())
+    const { brokers } = await this.#admin.describeCluster()
+    const replicationFactor = Math.min(this.#options.replicationFactor, brokers.length)
     const topic = { name, partitions: 1, replicationFactor, configs: topicConfigs }
     const creation = { timeoutMs: initTimeoutMs, isWanted, onRetry: this.#warn }
     const options = { ...creation, Failure: StoreError }
@@ -201,16 +201,6 @@ export class SchemaStore {
     }
     if (partitions.length !== 1) {
       throw new ConfigError(`Topic ${name} must have 1 partition, but has ${partitions.length}`)
-    }
-  }
-
-  async #liveBrokers(): Promise<number> {
-    try {
-      return (await this.#admin.describeCluster()).brokers.length
-    } catch (error) {
-      // DescribeCluster requires Kafka 2.8.
-      if (error instanceof UnsupportedVersionError) return Infinity
-      throw error
     }
   }
 

@@ -12,7 +12,7 @@ export interface ClientPorts {
   /** Receives connection, metadata, group membership and retry events. */
   readonly events?: EventSink
   /** By client ID, the API versions to use in place of those that the brokers advertise. */
-  readonly knownApis?: ReadonlyMap<string | null, ApiVersionsResponse['apiKeys']>
+  readonly knownApis?: ReadonlyMap<string | null, Readonly<ApiVersionsResponse['apiKeys']>>
 }
 
 /** Replaces the clock with `Clock.steady`, which is the clock that clients must use. */

@@ -3,11 +3,15 @@ import type { BrokerId, Offset } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import type { Uuid } from '../../base/uuid.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
+import type { MetadataResponse } from '../../wire/messages/03-metadata.ts'
 import { createTopicsApi, type CreateTopicsRequest } from '../../wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../wire/messages/20-delete-topics.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { createPartitionsApi } from '../../wire/messages/37-create-partitions.ts'
-import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
+import {
+  describeClusterApi,
+  type DescribeClusterResponse,
+} from '../../wire/messages/60-describe-cluster.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import { AdminAcls } from './admin-acls.ts'
 import { AdminChannel, type AdminResponse, type AdminTarget } from './admin-channel.ts'
@@ -28,7 +32,7 @@ import { AdminTransactions } from './admin-transactions.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
 import type { Properties } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
-import { firstError, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
 import { Metadata, type ClusterNode, type TopicMetadata } from '../network/metadata.ts'
 import {
   lookUpOffsets,
@@ -304,29 +308,34 @@ export class Admin {
   }
 
   async describeCluster(): Promise<ClusterDescription> {
-    const { body } = await this.#channel.request({
-      what: 'describe the cluster',
-      to: 'any',
-      api: describeClusterApi,
-      body: () => ({}),
-      check: (response) => firstError([response]),
+    const { clusterId, controllerId, brokers } = await this.#describeCluster()
+    const nodes = brokers.map((each) => {
+      const { host, port, rack } = each
+      return { id: 'brokerId' in each ? each.brokerId : each.nodeId, host, port, rack }
     })
-    return {
-      clusterId: body.clusterId,
-      controllerId: body.controllerId,
-      brokers: body.brokers.map(({ brokerId, host, port, rack }) => ({
-        id: brokerId,
-        host,
-        port,
-        rack,
-      })),
-    }
+    return { clusterId, controllerId, brokers: nodes }
   }
 
   /** Closes the connections and rejects pending calls. Safe to call twice. */
   close(): Promise<void> {
     this.#channel.close()
     return Promise.resolve()
+  }
+
+  /** DescribeCluster requires Kafka 2.8, so this falls back to Metadata, as Java does. */
+  async #describeCluster(): Promise<DescribeClusterResponse | MetadataResponse> {
+    const common = {
+      what: 'describe the cluster',
+      to: 'any',
+      check: (response: DescribeClusterResponse | MetadataResponse) => firstError([response]),
+    } as const
+    try {
+      return (await this.#channel.request({ ...common, api: describeClusterApi, body: () => ({}) }))
+        .body
+    } catch (error) {
+      if (!(error instanceof UnsupportedVersionError)) throw error
+      return (await this.#channel.request({ ...common, ...metadataCall([]) })).body
+    }
   }
 
   async #metadata(names: readonly string[] | null): Promise<Metadata> {

@@ -15,8 +15,12 @@ export class ApiVersions {
   /** The finalized features epoch, or -1 if unknown. */
   readonly featuresEpoch: number
 
-  constructor(response: ApiVersionsResponse) {
-    for (const each of response.apiKeys) {
+  /** `apiKeys` replaces the advertised ranges. */
+  constructor(
+    response: ApiVersionsResponse,
+    apiKeys: Readonly<typeof response.apiKeys> = response.apiKeys,
+  ) {
+    for (const each of apiKeys) {
       this.#ranges.set(each.apiKey, [each.minVersion, each.maxVersion])
     }
     this.featuresEpoch = response.finalizedFeaturesEpoch

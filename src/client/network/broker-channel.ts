@@ -30,7 +30,7 @@ export interface BrokerChannelOptions {
   readonly address: Address
   readonly clientId: string | null
   /** Replaces the API versions that the broker advertises. */
-  readonly knownApis?: ApiVersionsResponse['apiKeys']
+  readonly knownApis?: Readonly<ApiVersionsResponse['apiKeys']>
   readonly setupTimeoutMs: number
   /** Applies to the ApiVersions request, and to calls without a timeout. */
   readonly requestTimeoutMs: number
@@ -64,6 +64,7 @@ export class BrokerChannel {
       clock: options.clock,
       address: options.address,
       clientId: options.clientId,
+      knownApis: options.knownApis,
       setupTimeoutMs: options.setupTimeoutMs,
       onClosed: (error) => this.#onClosed(error),
     })
@@ -177,8 +178,7 @@ export class BrokerChannel {
       this.#connection.close()
       return
     }
-    const { knownApis: apiKeys = response.apiKeys } = this.#options
-    this.#versions = new ApiVersions({ ...response, apiKeys })
+    this.#versions = new ApiVersions(response, this.#options.knownApis)
     this.#options.onReady?.()
     for (const waiting of this.#takeWaiting()) waiting.start()
   }

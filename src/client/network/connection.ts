@@ -11,6 +11,7 @@ import {
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { Address, Connection, Network } from '../../ports/network.ts'
 import { FrameDecoder } from '../../wire/frame.ts'
+import type { ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../wire/request.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import { mismatchHint, tlsAlertError, type Progress } from '../security/protocol-mismatch.ts'
@@ -38,6 +39,8 @@ export interface ClientConnectionOptions {
   readonly clock: Clock
   readonly address: Address
   readonly clientId: string | null
+  /** For the SASL exchange, replaces the API versions that the broker advertises. */
+  readonly knownApis?: Readonly<ApiVersionsResponse['apiKeys']>
   /** The maximum response size. Default: 100 MiB. */
   readonly maxFrameBytes?: number
   /** The maximum number of requests in flight. Further requests are queued. Default: 100. */
@@ -214,6 +217,7 @@ export class ClientConnection {
     if (mechanism === null) return null
     return new SaslSession(mechanism, this.#clock, {
       send: (api, version, body, done) => this.#sendSasl(api, version, body, done),
+      knownApis: this.#options.knownApis,
       onAuthenticated: () => this.#flushQueue(),
       onFailed: (error) => this.#failAuthentication(error),
     })

@@ -2,7 +2,7 @@ import { ConnectionError } from '../../base/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { saslHandshakeApi } from '../../wire/messages/17-sasl-handshake.ts'
-import { apiVersionsApi } from '../../wire/messages/18-api-versions.ts'
+import { apiVersionsApi, type ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts'
 import { saslAuthenticateApi } from '../../wire/messages/36-sasl-authenticate.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 import { KafkaError } from '../kafka-error.ts'
@@ -25,6 +25,7 @@ export interface SaslTransport {
     body: Input<Req>,
     done: (response: Res) => void,
   ) => void
+  readonly knownApis?: Readonly<ApiVersionsResponse['apiKeys']>
   readonly onAuthenticated: () => void
   readonly onFailed: (error: Error) => void
 }
@@ -72,7 +73,9 @@ export class SaslSession {
         const { code } = new KafkaError(response.errorCode)
         return this.#transport.onFailed(new ConnectionError(`ApiVersions failed with ${code}`))
       }
-      const version = new ApiVersions(response).choose(saslAuthenticateApi)
+      const version = new ApiVersions(response, this.#transport.knownApis).choose(
+        saslAuthenticateApi,
+      )
       if (version instanceof Error) return this.#transport.onFailed(version)
       this.#version = version
       this.#handshake(client, version)
