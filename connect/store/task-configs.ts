@@ -38,6 +38,24 @@ export function needsNewTasks(state: ConnectorState, configs: readonly Propertie
   )
 }
 
+/**
+ * Whether `stored` is the result of writing `configs` to the config topic. Only strings are compared,
+ * because the topic converts or drops any other value that an untyped connector generates.
+ */
+export function isStoredAs(configs: readonly Properties[], stored: readonly Properties[]): boolean {
+  return (
+    configs.length === stored.length &&
+    configs.every((config, task) => {
+      const found = stored[task] ?? {}
+      return Object.keys({ ...config, ...found }).every(
+        (name) =>
+          Object.hasOwn(config, name) &&
+          (typeof config[name] !== 'string' || config[name] === found[name]),
+      )
+    })
+  )
+}
+
 function taskClassOf(plugin: ConnectorPlugin): string {
   return plugin.taskClassName ?? plugin.className.replace(/Connector$/, 'Task')
 }

@@ -15,6 +15,7 @@ export interface AssignedWorkOptions {
   readonly checksOf: (id: TaskId) => ExactlyOnceChecks | null
   /** Called after every start of a connector, because its task configs may have changed. */
   readonly onConnectorStarted: (name: string) => void
+  readonly onConnectorStopping: (name: string) => void
   readonly log: WorkerLogger
 }
 
@@ -51,6 +52,7 @@ export class AssignedWork {
   async stop(work: Work): Promise<void> {
     const stopped = commonWork(this.#running, work)
     this.#running = withoutWork(this.#running, stopped)
+    for (const name of stopped.connectors) this.#options.onConnectorStopping(name)
     const shutdown = this.#shutDown(stopped)
     for (const name of stopped.connectors) this.#stopping.set(name, shutdown)
     await shutdown

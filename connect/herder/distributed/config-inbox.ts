@@ -19,6 +19,8 @@ export interface ConfigChanges {
 export interface ConfigInboxOptions {
   readonly state: () => ConfigState
   readonly onChange: () => void
+  readonly onRebalanceNeeded: () => void
+  readonly onTaskConfigs: (name: string) => void
   readonly onSessionKey: (key: SessionKey) => void
   readonly onLoggerLevel: (namespace: string, level: string) => void
 }
@@ -44,6 +46,9 @@ export class ConfigInbox implements ConfigListener {
 
   /** The config offset of the latest change that requires a rebalance. */
   get rebalanceOffset(): number {
+    // An unclean leader election can truncate the config topic. No assignment would reach an offset
+    // beyond its new end, so the group would rebalance forever.
+    this.#rebalanceOffset = Math.min(this.#rebalanceOffset, this.#options.state().offset)
     return this.#rebalanceOffset
   }
 
@@ -75,6 +80,7 @@ export class ConfigInbox implements ConfigListener {
   onTaskConfigs(name: string): void {
     this.#tasks.add(name)
     this.#requestRebalance()
+    this.#options.onTaskConfigs(name)
     this.#options.onChange()
   }
 
@@ -102,6 +108,7 @@ export class ConfigInbox implements ConfigListener {
 
   #requestRebalance(): void {
     this.#rebalanceOffset = this.#options.state().offset
+    this.#options.onRebalanceNeeded()
   }
 }
 

@@ -14,7 +14,7 @@ import type { ConnectorState, RestartRequest } from '../../store/config-store.ts
 import type { ConnectorReport } from '../herder.ts'
 import { restartPlan } from '../restart-plan.ts'
 import type { InstanceId } from '../../store/status-store.ts'
-import { needsNewTasks } from '../../store/task-configs.ts'
+import { isStoredAs, needsNewTasks } from '../../store/task-configs.ts'
 import { AssignedWork } from './assigned-work.ts'
 import { ConfigInbox } from './config-inbox.ts'
 import { ZombieFencer } from './zombie-fencer.ts'
@@ -75,6 +75,8 @@ export class HerderComponents {
     this.inbox = new ConfigInbox({
       state: () => configs.state(),
       onChange: () => this.loop.wake(),
+      onRebalanceNeeded: () => this.loop.onRebalanceNeeded(),
+      onTaskConfigs: (name) => void this.publisher.repair(name),
       onSessionKey: () => undefined,
       onLoggerLevel: (namespace, level) => void this.setLoggerLevel(namespace, level),
     })
@@ -94,7 +96,10 @@ export class HerderComponents {
       clock,
       log: this.#log,
       taskConfigs: (name) => worker.taskConfigs(name),
-      publish: (name, generated) => this.#publish(name, generated),
+      publish: (name, generated, isCurrent) => this.#publish(name, generated, isCurrent),
+      isStored: (name, generated) =>
+        isStoredAs(generated, configs.state().connectors.get(name)?.taskConfigs ?? []),
+      catchUp: () => this.loop.queue.add(() => this.loop.refresh()).catch(() => undefined),
       isDue: (name) => this.#needsTasks(name),
       onTooManyTasks: (name, error) => {
         const text = `Connector failed: ${error.message}`
@@ -107,6 +112,7 @@ export class HerderComponents {
       config: () => this.loop.config,
       checksOf: (id) => this.#checksOf(id),
       onConnectorStarted: (name) => this.publisher.request(name),
+      onConnectorStopping: (name) => this.publisher.cancel(name),
       log: this.#log,
     })
     this.loop = this.#createLoop()
@@ -187,10 +193,14 @@ export class HerderComponents {
     return this.work.has(name) && target === 'STARTED'
   }
 
-  async #publish(name: string, generated: readonly Properties[]): Promise<void> {
+  async #publish(
+    name: string,
+    generated: readonly Properties[],
+    isCurrent: () => boolean,
+  ): Promise<void> {
     const { leaderUrl, written } = await this.loop.queue.add(() => {
       const state = this.#options.configs.state().connectors.get(name)
-      if (state === undefined || !this.#needsTasks(name) || !needsNewTasks(state, generated)) {
+      if (state === undefined || !isCurrent() || !needsNewTasks(state, generated)) {
         return { leaderUrl: null, written: null }
       }
       if (!this.writes.isLeader) return { leaderUrl: this.writes.leaderUrl, written: null }

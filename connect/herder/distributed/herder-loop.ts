@@ -165,6 +165,14 @@ export class HerderLoop {
     this.#idle.wake()
   }
 
+  /**
+   * Handles a config change that requires a rebalance. One that arrives after the work has started
+   * is newer than the assignment, even if it has a lower offset because the topic was truncated.
+   */
+  onRebalanceNeeded(): void {
+    if (this.#isWorkStarted) this.#isRejoinDue = true
+  }
+
   /** Stops all work, because this worker may have lost its membership and its assignment. */
   revokeAllWork(): void {
     const { membership, work } = this.#options

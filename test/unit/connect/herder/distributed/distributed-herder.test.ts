@@ -135,6 +135,81 @@ describe('a group of workers', () => {
   })
 })
 
+/** Starts a separate group whose only worker runs connector "a" with two red tasks. */
+async function startRedTasks(name: string): Promise<TestWorker> {
+  group = new ConnectWorkers({
+    'bootstrap.servers': cluster.bootstrapServers,
+    'group.id': name,
+    'config.storage.topic': `${name}-configs`,
+    'offset.storage.topic': `${name}-offsets`,
+    'status.storage.topic': `${name}-status`,
+  })
+  groups.push(group)
+  const worker = group.create(name, ports)
+  await worker.herder.start()
+  await worker.herder.put('a', countingSource('a', 2, { colour: 'red' }), PUT)
+  await whenColour('red')
+  return worker
+}
+
+function whenColour(colour: string, since = 0): Promise<unknown> {
+  return until({ what: `${colour} tasks`, timeoutMs: 10_000, state }, () => {
+    const running = group.runs.slice(since).filter(({ endMs }) => endMs === null)
+    return running.length === 2 && running.every((run) => run.properties.colour === colour)
+  })
+}
+
+describe('task configs that a delayed write overwrites', () => {
+  it("are published again by the connector's owner", async () => {
+    const { herder, stores } = await startRedTasks('delayed')
+    const outdated = stores.configs.state().connectors.get('a')!.taskConfigs
+    await herder.put('a', countingSource('a', 2, { colour: 'blue' }), PUT)
+    await whenColour('blue')
+    const before = group.runs.length
+    await stores.configs.putTaskConfigs('a', outdated)
+    await whenColour('blue', before)
+  })
+})
+
+describe('a worker whose config topic has lost its records', () => {
+  async function loseConfigs({ name, stores }: TestWorker): Promise<void> {
+    const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
+    await client.admin().deleteTopics([`${name}-configs`])
+    await client
+      .admin()
+      .createTopics([
+        { name: `${name}-configs`, partitions: 1, configs: { 'cleanup.policy': 'compact' } },
+      ])
+    await client.close()
+    await stores.configs.putLoggerLevel('test', 'INFO')
+    await until({ what: 'the first record', timeoutMs: 10_000, state }, () => {
+      return stores.configs.state().offset === 1
+    })
+  }
+
+  it('restarts reconfigured tasks', async () => {
+    const worker = await startRedTasks('restarts')
+    // Advance the assignment's config offset beyond any that the new topic reaches.
+    for (let count = 0; count < 5; count += 1)
+      await worker.stores.configs.putLoggerLevel('t', 'INFO')
+    await worker.herder.put('b', countingSource('b', 0), PUT)
+    await until({ what: 'b', timeoutMs: 10_000, state }, () => {
+      return worker.stores.configs.state().connectors.get('b')!.appliedProperties !== null
+    })
+    await worker.herder.health()
+    await loseConfigs(worker)
+    await worker.herder.put('a', countingSource('a', 2, { colour: 'blue' }), PUT)
+    await whenColour('blue')
+  })
+
+  it('completes the next rebalance', async () => {
+    const worker = await startRedTasks('rebalances')
+    await loseConfigs(worker)
+    await group.create('joins', ports).herder.start()
+    expect(await worker.herder.health()).toMatchObject({ status: 'healthy' })
+  })
+})
+
 describe('a worker that the group coordinator rejects', () => {
   it('fails to start and reports the reason', async () => {
     const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
