@@ -61,6 +61,8 @@ class WorkerIncarnation implements Incarnation {
   #worker: DistributedWorker | null = null
   #isCalm = false
   #isStopped = false
+  /** The wall-clock time of `stop`. */
+  #stoppedMs = Infinity
   #isOver = false
   #isAbandoned = false
   /** The last known reason for waiting. */
@@ -94,6 +96,7 @@ class WorkerIncarnation implements Incarnation {
 
   stop(): void {
     this.#isStopped = true
+    this.#stoppedMs = Math.min(this.#stoppedMs, this.#context.ports.clock.wallMs())
     this.#group.lines.isClosed = true
   }
 
@@ -127,6 +130,7 @@ class WorkerIncarnation implements Incarnation {
     let worker = await this.#startWorker()
     this.#worker = worker
     for (;;) {
+      this.#problem = 'its herder does not respond'
       await this.#operator.care(worker.herder, this.#isCalm || this.#isStopped)
       this.#problem = this.#unsettledPart() ?? this.#lagBehind()
       if (this.#isStopped && this.#problem === null) break
@@ -160,8 +164,10 @@ class WorkerIncarnation implements Incarnation {
   #unsettledPart(): string | null {
     const { script } = this.#group
     if (script.hasSteps) return 'the plan has more steps'
-    const isSettled = script.isSettled(this.#context.ports.clock.wallMs())
-    return isSettled ? null : 'settings have just changed'
+    const wallMs = this.#context.ports.clock.wallMs()
+    if (!script.isSettled(wallMs)) return 'settings have just changed'
+    const connector = script.reconfiguring(wallMs, this.#stoppedMs)
+    return connector === null ? null : `the tasks of ${connector} do not have its last config`
   }
 
   async #startWorker(): Promise<DistributedWorker> {

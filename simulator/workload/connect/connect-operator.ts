@@ -68,13 +68,16 @@ export class ConnectOperator {
     } catch (error) {
       if (isAbandoned()) return
       const change = { connector, edition }
-      if (error instanceof ForwardError)
+      if (error instanceof ForwardError) {
         history.note(process, { op: 'settings-refused', ...change })
-      else history.note(process, { op: 'connector-changed', ...change, isUnknown: true })
+      } else {
+        script.mayHaveChanged(connector)
+        history.note(process, { op: 'connector-changed', ...change, isUnknown: true })
+      }
       return
     }
     if (isAbandoned()) return
-    script.changed(clock.wallMs())
+    script.changed(clock.wallMs(), connector, edition)
     history.note(process, { op: 'connector-changed', connector, edition })
     await this.#readBack(herder, connector)
   }

@@ -2,6 +2,11 @@ import type { ConnectGroupPlan, ConnectorStep, WorkerRestart } from '../../plan/
 import type { Line } from '../line.ts'
 
 const SETTLED_MS = 1500
+/**
+ * How long stopping workers wait for tasks to get the last config, before `configs-converge` reports
+ * them. It covers two rebalances that each wait for a task's shutdown and for a lost worker.
+ */
+const CONVERGE_MS = 15_000
 
 /** The planned steps, restarts and failures of a Connect cluster, shared by its workers. */
 export class ConnectScript {
@@ -14,6 +19,10 @@ export class ConnectScript {
   #plannedFailure: ConnectGroupPlan['misfortune']
   #beganMs: number | null = null
   #changedMs = -Infinity
+  /** The last accepted config version of each connector. Null once an update's outcome is unknown. */
+  readonly #accepted = new Map<string, number | null>()
+  /** The config version with which each task last started, by connector. */
+  readonly #started = new Map<string, Map<string, number>>()
 
   constructor(plan: ConnectGroupPlan) {
     this.plan = plan
@@ -32,8 +41,32 @@ export class ConnectScript {
     return this.#editions
   }
 
-  changed(wallMs: number): void {
+  changed(wallMs: number, connector: string, edition: number): void {
     this.#changedMs = wallMs
+    if (this.#accepted.get(connector) !== null) this.#accepted.set(connector, edition)
+  }
+
+  mayHaveChanged(connector: string): void {
+    this.#accepted.set(connector, null)
+  }
+
+  taskStarted(connector: string, task: string, edition: number): void {
+    const editions = this.#started.get(connector) ?? new Map<string, number>()
+    this.#started.set(connector, editions.set(task, edition))
+  }
+
+  /**
+   * Returns a connector whose tasks may still be on their way to its last config, or null. Statuses
+   * cannot show this: as in Kafka, a task stays RUNNING while it is restarted with a new config.
+   */
+  reconfiguring(wallMs: number, stoppedMs: number): string | null {
+    if (wallMs - Math.max(stoppedMs, this.#changedMs) >= CONVERGE_MS) return null
+    for (const [connector, accepted] of this.#accepted) {
+      const editions = new Set(this.#started.get(connector)?.values())
+      if (accepted !== null) editions.add(accepted)
+      if (editions.size > 1) return connector
+    }
+    return null
   }
 
   isSettled(wallMs: number): boolean {

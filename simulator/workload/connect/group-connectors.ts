@@ -69,8 +69,10 @@ class TaskRun {
     this.#options = options
   }
 
-  begin({ task = '', edition = '0' }: Properties): void {
-    this.#run = { task, edition: Number(edition), generation: this.#options.generation() }
+  begin({ name = '', task = '', edition = '0' }: Properties): void {
+    const { script, generation, isAbandoned } = this.#options
+    this.#run = { task, edition: Number(edition), generation: generation() }
+    if (!isAbandoned()) script.taskStarted(name, task, Number(edition))
     this.#note('task-started')
   }
 
