@@ -89,6 +89,10 @@ export class RequestExchange {
     return this.#context.client.port
   }
 
+  get listenerName(): string {
+    return this.#context.listenerName
+  }
+
   get principal(): Principal {
     return this.#context.principal
   }
