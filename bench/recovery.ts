@@ -2,7 +2,7 @@
 // receives batches of 1 KiB records. At each size it serves fetches from random offsets, is killed
 // and is restarted, and then the same logs grow to the next size. Recovery is complete when
 // ListOffsets succeeds for every partition, and includes a 2 s broker session. No acknowledged
-// record may be missing. The page cache is not dropped, as in a crash. Each write follows a start,
+// record may be missing. As in a process crash, the page cache is kept. Each write follows a start,
 // so it includes the warm-up of the JIT compiler. A stall is the longest response time of
 // ApiVersions requests that are sent during a step.
 import { Command } from 'commander'

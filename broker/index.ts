@@ -71,6 +71,7 @@ export {
   type SentBatch,
 } from './server/sent-batches.ts'
 export { protocolVersions } from './server/protocol-cap.ts'
+export { endpointNamed } from './metadata/cluster-image.ts'
 export { uncappedApis } from './node/node-services.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
 export { controllerNetwork } from './node/peer-networks.ts'
