@@ -136,6 +136,8 @@ export interface RequestContext {
   readonly onAppend?: AppendInput['onAppend']
   /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
+  /** Absent for forwarded requests, which have no connection. */
+  readonly isDisconnected?: () => boolean
 }
 
 /** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */

@@ -95,6 +95,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       whenDisconnected: (end) => {
         this.#onDisconnect = end
       },
+      isDisconnected: () => this.#isClosed || this.#isDraining,
       queuedFrames: this.#queue,
       allowPipelining: () => {
         present(this.#inFlight.at(-1), 'the current request').allowsPipelining = true

@@ -11,6 +11,7 @@ export interface RequestOrigin {
   sasl?: RequestContext['sasl']
   /** See `RequestContext`. Absent for forwarded requests, which have no connection. */
   readonly whenDisconnected?: RequestContext['whenDisconnected']
+  readonly isDisconnected?: RequestContext['isDisconnected']
   readonly onDeferred?: RequestContext['onDeferred']
   readonly zeroCopy?: RequestContext['zeroCopy']
   /** A live view of the requests that wait behind this one on its connection. */

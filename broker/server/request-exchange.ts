@@ -108,6 +108,11 @@ export class RequestExchange {
     return this.api !== 'Produce' || (this.request as RequestOf<'Produce'>).acks !== 0
   }
 
+  /** Whether the connection has closed, so that a response would be discarded. */
+  get isDisconnected(): boolean {
+    return this.#context.isDisconnected?.() === true
+  }
+
   /** The node's clock. Delays must use it, so that they do not fire after the node stops. */
   get clock(): Clock {
     return this.#context.services.clock

@@ -96,6 +96,7 @@ export class Router implements FrameRoute {
       zeroCopy: this.#interceptor === null ? origin.zeroCopy : undefined,
       onDeferred: origin.onDeferred,
       whenDisconnected: origin.whenDisconnected ?? (() => undefined),
+      isDisconnected: origin.isDisconnected,
     }
     this.#services.events.emit('request.received', {
       api: handler.api.name,
