@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { requestPool } from '../../../../src/base/buffer-pool.ts'
 import type { DiskError } from '../../../../src/base/errors.ts'
+import { diskPressure } from '../../../../src/real/disk-pressure.ts'
 import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import { eventually } from '../../../support/eventually.ts'
 
@@ -17,6 +18,12 @@ function open(name: string) {
   const results: (DiskError | null)[] = []
   const queue = (bytes: Buffer) => file.appendInBackground!([bytes], (error) => results.push(error))
   return { file, results, queue, stored: () => readFileSync(join(root, name)) }
+}
+
+/** The real estimate depends on what else the machine is writing. */
+function setDiskBusy(isBusy: boolean) {
+  const spy = vi.spyOn(diskPressure, 'isBusy', 'get').mockReturnValue(isBusy)
+  onTestFinished(() => spy.mockRestore())
 }
 
 afterAll(() => rmSync(root, { recursive: true, force: true }))
@@ -61,12 +68,23 @@ describe.skipIf(availableParallelism() < 2)('background appends', () => {
     file.close()
   })
 
-  it('take a small write only if it would have to wait for a large one', async () => {
+  it('take a small write to an idle disk only if it would wait for a large one', async () => {
+    setDiskBusy(false)
     const { file, results, queue, stored } = open('small')
     const [small, large] = [randomBytes(9), randomBytes(MIB)]
     expect([queue(small), queue(large), queue(small)]).toEqual([false, true, true])
     await eventually(() => expect(results).toEqual([null, null]))
     expect(stored().equals(Buffer.concat([large, small]))).toBe(true)
+    file.close()
+  })
+
+  it('take a small write to a busy disk', async () => {
+    setDiskBusy(true)
+    const { file, results, queue, stored } = open('busy')
+    const small = randomBytes(9)
+    expect(queue(small)).toBe(true)
+    await eventually(() => expect(results).toEqual([null]))
+    expect(stored()).toEqual(small)
     file.close()
   })
 
