@@ -240,10 +240,9 @@ export function postgresSinkCases(getDatabase: () => TestDatabase) {
     const wide = structOf(
       ...Array.from({ length: 700 }, (_, index) => [`c${index}`, INT32_SCHEMA, index] as const),
     )
-    await db.produce(
-      'wide',
-      Array.from({ length: 100 }, () => [null, wide]),
-    )
+    // Each record is a batch, and on a busy machine 100 of them exceed one delivery timeout.
+    const records = Array.from({ length: 10 }, () => [null, wide] as const)
+    for (let round = 0; round < 10; round += 1) await db.produce('wide', records)
     const fetchAll = { 'consumer.override.max.partition.fetch.bytes': 50_000_000 }
     const connector = await db.sink('wide', { 'auto.create': true, ...fetchAll })
     await expectRows(db, connector, 'SELECT count(*), min(c699) FROM wide', [['100', '699']])
