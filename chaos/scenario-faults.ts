@@ -53,7 +53,7 @@ export interface ProcessFault extends FaultTiming {
    * request, or else the first. `worker` is the worker whose task sent it, or else one with a task.
    */
   readonly target?: string | number
-  /** For killing a broker: blocks its replication for 300 ms first, so its last writes are lost. */
+  /** For killing a broker: blocks its replication first, so that its last writes are lost. */
   readonly unreplicated?: boolean
   /** For pausing the application: removes it from its groups, as a session timeout would. */
   readonly evict?: boolean

@@ -1,19 +1,18 @@
 import { parseDurationMs } from '../../src/base/duration.ts'
-import type { Broker, Cluster, Fault } from '../../fixture/index.ts'
+import type { Broker, Cluster } from '../../fixture/index.ts'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { AlterOperation, ConfigResourceType } from '../../src/client/index.ts'
 import { AppFaults } from './app-faults.ts'
 import { describePosition } from '../verdict/delivery.ts'
-import { DEFAULT_MS, durationMs, type Firing, type InjectorOptions } from './firing.ts'
-import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
 import {
-  demote,
-  hasCaughtUp,
-  hasUnreplicatedTail,
-  readReplicaSizes,
-  restoreLeaderships,
-} from './replica-sizes.ts'
-import type { FaultStep } from '../report.ts'
+  DEFAULT_MS,
+  durationMs,
+  type BrokerLog,
+  type Firing,
+  type InjectorOptions,
+} from './firing.ts'
+import { diskOptionsOf, isMachineFault, MACHINE_EFFECTS } from './machine-faults.ts'
+import { demote, restoreLeaderships } from './replica-sizes.ts'
 import { formatMs, type RunClock } from '../run-clock.ts'
 import type {
   CustomFault,
@@ -25,22 +24,16 @@ import type {
   ScheduledFault,
 } from '../scenario.ts'
 import { ServiceFaults } from './service-faults.ts'
+import { leaveUnreplicated } from './unreplicated-records.ts'
 import { WorkerFaults } from './worker-faults.ts'
 import type { HeldRequest } from '../watch/traffic.ts'
 
-const UNREPLICATED_MS = 300
-const UNREPLICATED_ATTEMPTS = 3
-/** Longer than the default `replica.fetch.wait.max.ms`. */
-const PARKED_FETCH_MS = 700
 /** Limits the wait for other brokers to take over, which they cannot if there are none. */
 const TAKEOVER_LIMIT_MS = 5000
 const HANDOVER_MS = 400
 const CUT_MS = 2000
 /** How long a disk fault waits for an operation to affect. */
 const DISK_HIT_MS = 10_000
-
-/** Like `Firing.log`, for a text that continues "Broker 2". */
-type BrokerLog = (step: FaultStep, text: string) => void
 
 /** Applies faults to the cluster and the application, and undoes them. */
 export class FaultInjector {
@@ -268,7 +261,12 @@ export class FaultInjector {
     log: BrokerLog,
   ): Promise<void> {
     if (fault.unreplicated === true) {
-      const blocks = await this.#leaveUnreplicated(broker, held, log)
+      // A broker that leads nothing would have no records to lose.
+      // Another fault may prevent the move, which must not end the run.
+      if (held === null && this.#busy.size === 1) {
+        await restoreLeaderships(this.#cluster, broker.id).catch(() => undefined)
+      }
+      const blocks = await leaveUnreplicated(this.#options, broker.id, held, log)
       log('injected', 'is killed')
       await broker.kill()
       for (const block of blocks) block.remove()
@@ -283,67 +281,6 @@ export class FaultInjector {
     else await this.#clock.until(TAKEOVER_LIMIT_MS, () => this.#options.environment.isStable())
     log('undone', fault.fault === 'pause' ? 'resumes' : 'restarts')
     await (fault.fault === 'pause' ? broker.resume() : broker.start())
-  }
-
-  /** Blocks replication, and starts again if the broker receives no records that it could lose. */
-  async #leaveUnreplicated(
-    broker: Broker,
-    held: HeldRequest | null,
-    log: BrokerLog,
-  ): Promise<readonly Fault[]> {
-    const read = (): ReturnType<typeof readReplicaSizes> =>
-      readReplicaSizes(this.#cluster, broker.id)
-    // A broker that leads nothing would have no records to lose.
-    // Another fault may prevent the move, which must not end the run.
-    if (held === null && this.#busy.size === 1) {
-      await restoreLeaderships(this.#cluster, broker.id).catch(() => undefined)
-    }
-    for (let attempt = 1; ; attempt += 1) {
-      log('replication-blocked', 'can no longer replicate')
-      const blocks = await this.#blockReplication(broker)
-      held?.release()
-      await this.#clock.sleep(UNREPLICATED_MS)
-      // The write to lose is the held request, which cannot be repeated.
-      if (held !== null || attempt === UNREPLICATED_ATTEMPTS) return blocks
-      // Another fault may keep a broker from responding.
-      const sizes = await this.#clock.within(
-        DEFAULT_MS,
-        read().catch(() => undefined),
-      )
-      if (sizes === undefined || sizes.size === 0) return blocks
-      if (hasUnreplicatedTail([...sizes.values()])) return blocks
-      log('replication-restored', 'has no records to lose yet, and replicates again')
-      for (const block of blocks) block.remove()
-      await this.#clock.until(TAKEOVER_LIMIT_MS, async () => hasCaughtUp(sizes, await read()))
-    }
-  }
-
-  /**
-   * Internal topics keep replicating. Otherwise a broker that is also the coordinator would lose the
-   * offset commit together with the record, and the redelivery would hide the loss.
-   */
-  async #blockReplication({ id }: Broker): Promise<readonly Fault[]> {
-    const cluster = this.#cluster
-    const blocks = (await cluster.admin.listTopics()).map(({ name }) =>
-      cluster.fault({
-        api: 'Fetch',
-        from: 'brokers',
-        broker: id,
-        topic: name,
-        error: 'NOT_LEADER_OR_FOLLOWER',
-        // The leader still learns the followers' positions, and acknowledges what they already have.
-        applied: true,
-        times: Infinity,
-        optional: true,
-      }),
-    )
-    // A fetch that is already waiting at the leader would still return new records.
-    const followers = cluster.brokers.filter((each) => each.id !== id && each.isResponsive)
-    await this.#clock.until(PARKED_FETCH_MS, () => {
-      const clients = blocks.flatMap(({ requests }) => requests.map(({ clientId }) => clientId))
-      return new Set(clients).size >= followers.length
-    })
-    return blocks
   }
 
   async #custom(fault: CustomFault, { held, log }: Firing): Promise<null> {

@@ -43,6 +43,9 @@ export interface Firing {
   readonly log: (step: FaultStep, text: string, broker?: number) => void
 }
 
+/** Like `Firing.log`, for a text that continues "Broker 2". */
+export type BrokerLog = (step: FaultStep, text: string) => void
+
 export function durationMs(fault: FaultTiming, defaultMs: number): number {
   return parseDurationMs(fault.for ?? defaultMs)
 }

@@ -56,6 +56,18 @@ async function listPartitions({ admin }: Cluster): Promise<readonly Partition[]>
   )
 }
 
+/** The responsive brokers that replicate a non-internal partition from this one. */
+export async function listFollowers(
+  cluster: Cluster,
+  leaderId: number,
+): Promise<readonly number[]> {
+  const led = (await listPartitions(cluster)).filter(({ leader }) => leader === leaderId)
+  const replicas = new Set(led.flatMap((each) => each.replicas))
+  return cluster.brokers
+    .filter(({ id, isResponsive }) => id !== leaderId && isResponsive && replicas.has(id))
+    .map(({ id }) => id)
+}
+
 /** Covers the non-internal partitions that a broker leads, if they have a responsive follower. */
 export async function readReplicaSizes(
   cluster: Cluster,

@@ -6,6 +6,7 @@ import type {
   ObserverResult,
   RecordedEvent,
 } from '../../fixture/index.ts'
+import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { Evidence, RequestEntry } from './evidence.ts'
 import {
   eventEntry,
@@ -25,6 +26,8 @@ export interface HeldRequest {
   readonly broker: number
   readonly clientId: string | null
   readonly clientPort: number
+  /** The `topic-partition` keys of a Produce request that the broker has not handled yet. */
+  readonly writesTo: readonly string[]
   /** Resolves when it has been released or dropped. */
   readonly ended: Promise<unknown>
   /** Lets it continue. Only the first call of either method has an effect. */
@@ -212,6 +215,7 @@ export class Traffic {
         broker,
         clientId,
         clientPort,
+        writesTo: api === 'Produce' && moment === 'before' ? partitionKeysOf(info) : [],
         ended: promise,
         release: () => end(undefined),
         drop: () => end('drop'),
@@ -228,6 +232,12 @@ export class Traffic {
     trigger.left -= 1
     return trigger.left === 0 && this.#armed.delete(trigger)
   }
+}
+
+function partitionKeysOf({ topics }: ArrivedRequest): readonly string[] {
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map((partition) => topicPartitionKey(name, partition)),
+  )
 }
 
 /** Whether a decoded response has an error code at any level. */

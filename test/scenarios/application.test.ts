@@ -175,6 +175,30 @@ describe.concurrent('a scenario', { timeout: 180_000 }, () => {
     expect(violation).toMatchObject({ kind: 'lost', cause, suspects: [1] })
   })
 
+  function killDuringSlowWrite(delayMs: number) {
+    let cluster: Cluster
+    const change: Partial<Scenario> = {
+      app: example('acks-1/buggy.mjs'),
+      setup: (k) => void (cluster = k),
+      faults: [{ fault: 'kill', before: 'Produce', unreplicated: true }],
+    }
+    const delayHeldRequest = () => cluster.fault({ api: 'Produce', topic: 'invoices', delayMs })
+    return run(change, {
+      onProgress: ({ text }) =>
+        void (text.includes('can no longer replicate') && delayHeldRequest()),
+    })
+  }
+
+  it('waits for a slow write before an unreplicated kill', async ({ expect }) => {
+    const { violation } = await killDuringSlowWrite(800)
+    expect(violation).toMatchObject({ kind: 'lost', cause: 'weak-acks' })
+  })
+
+  it('warns if an unreplicated kill has no write to lose', async ({ expect }) => {
+    const { warnings } = await killDuringSlowWrite(60_000)
+    expect(warnings).toContainEqual(expect.stringContaining('had no unreplicated records'))
+  })
+
   it('suspects a fault that follows a slow response', async ({ expect }) => {
     const { violation } = await run({
       app: example('commit-before-processing/buggy.mjs'),

@@ -1,0 +1,97 @@
+// Prepares an `unreplicated` kill by leaving records on one broker alone.
+import type { Fault } from '../../fixture/index.ts'
+import { formatMs } from '../run-clock.ts'
+import type { HeldRequest } from '../watch/traffic.ts'
+import { DEFAULT_MS, type BrokerLog, type InjectorOptions } from './firing.ts'
+import {
+  hasCaughtUp,
+  hasUnreplicatedTail,
+  listFollowers,
+  readReplicaSizes,
+} from './replica-sizes.ts'
+
+const UNREPLICATED_MS = 300
+const ATTEMPTS = 3
+/** Allows for a busy machine, but is below the fixture's `replica.lag.time.max.ms`. */
+const PARKED_FETCH_LIMIT_MS = 2000
+/** Limits the waits for an append and for the followers to catch up. */
+const WRITE_LIMIT_MS = 5000
+
+/** Blocks replication, and starts again if the broker receives no records that it could lose. */
+export async function leaveUnreplicated(
+  options: InjectorOptions,
+  id: number,
+  held: HeldRequest | null,
+  log: BrokerLog,
+): Promise<readonly Fault[]> {
+  const { clock, environment } = options
+  const read = (): ReturnType<typeof readReplicaSizes> => readReplicaSizes(environment.cluster, id)
+  for (let attempt = 1; ; attempt += 1) {
+    log('replication-blocked', 'can no longer replicate')
+    const blocks = await blockReplication(options, id)
+    held?.release()
+    if (held !== null) await awaitAppend(options, id, held)
+    await clock.sleep(UNREPLICATED_MS)
+    // The write to lose is the held request, which cannot be repeated.
+    if (held !== null || attempt === ATTEMPTS) return blocks
+    // Another fault may keep a broker from responding.
+    const sizes = await clock.within(
+      DEFAULT_MS,
+      read().catch(() => undefined),
+    )
+    if (sizes === undefined || sizes.size === 0) return blocks
+    if (hasUnreplicatedTail([...sizes.values()])) return blocks
+    log('replication-restored', 'has no records to lose yet, and replicates again')
+    for (const block of blocks) block.remove()
+    await clock.until(WRITE_LIMIT_MS, async () => hasCaughtUp(sizes, await read()))
+  }
+}
+
+/**
+ * Internal topics keep replicating. Otherwise a broker that is also the coordinator would lose the
+ * offset commit together with the record, and the redelivery would hide the loss.
+ */
+async function blockReplication(
+  { clock, environment: { cluster } }: InjectorOptions,
+  id: number,
+): Promise<readonly Fault[]> {
+  // Another fault may prevent the lookup. The wait below then runs to its limit.
+  const followers = await listFollowers(cluster, id).catch(() => cluster.brokers)
+  const blocks = (await cluster.admin.listTopics()).map(({ name }) =>
+    cluster.fault({
+      api: 'Fetch',
+      from: 'brokers',
+      broker: id,
+      topic: name,
+      error: 'NOT_LEADER_OR_FOLLOWER',
+      // The leader still learns the followers' positions, and acknowledges what they already have.
+      applied: true,
+      times: Infinity,
+      optional: true,
+    }),
+  )
+  // A fetch that is already waiting at the leader would still return new records.
+  await clock.until(PARKED_FETCH_LIMIT_MS, () => {
+    const clients = blocks.flatMap(({ requests }) => requests.map(({ clientId }) => clientId))
+    return new Set(clients).size >= followers.length
+  })
+  return blocks
+}
+
+/** A kill before the append would only make the producer retry, which hides weak `acks`. */
+async function awaitAppend(
+  { clock, environment: { cluster }, warn }: InjectorOptions,
+  id: number,
+  { writesTo }: HeldRequest,
+): Promise<void> {
+  if (writesTo.length === 0) return
+  const isAppended = await clock.until(WRITE_LIMIT_MS, async () => {
+    const sizes = await readReplicaSizes(cluster, id)
+    const written = writesTo.flatMap((key) => sizes.get(key) ?? [])
+    const isAhead = written.some(({ leader, followers }) => Math.max(...followers) < leader)
+    return written.length === 0 || isAhead
+  })
+  if (isAppended) return
+  const wait = `${formatMs(WRITE_LIMIT_MS)} after the Produce request`
+  warn(`Broker ${id} had no unreplicated records ${wait}, so its kill does not test acks`)
+}
