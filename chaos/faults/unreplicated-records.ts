@@ -8,6 +8,7 @@ import {
   hasUnreplicatedTail,
   listFollowers,
   readReplicaSizes,
+  type ReplicaSizes,
 } from './replica-sizes.ts'
 
 const UNREPLICATED_MS = 300
@@ -34,16 +35,15 @@ export async function leaveUnreplicated(
     await clock.sleep(UNREPLICATED_MS)
     // The write to lose is the held request, which cannot be repeated.
     if (held !== null || attempt === ATTEMPTS) return blocks
-    // Another fault may keep a broker from responding.
-    const sizes = await clock.within(
-      DEFAULT_MS,
-      read().catch(() => undefined),
-    )
-    if (sizes === undefined || sizes.size === 0) return blocks
-    if (hasUnreplicatedTail([...sizes.values()])) return blocks
-    log('replication-restored', 'has no records to lose yet, and replicates again')
+    // Another fault may keep a broker from responding, which leaves nothing to compare.
+    const reading = read().catch(() => new Map<string, ReplicaSizes>())
+    // A longer block could shrink the ISR, so a slow response means another attempt.
+    const sizes = await clock.within(DEFAULT_MS, reading)
+    if (sizes?.size === 0 || hasUnreplicatedTail([...(sizes?.values() ?? [])])) return blocks
+    const state = sizes === undefined ? 'may have' : 'has'
+    log('replication-restored', `${state} no records to lose yet, and replicates again`)
     for (const block of blocks) block.remove()
-    await clock.until(WRITE_LIMIT_MS, async () => hasCaughtUp(sizes, await read()))
+    await clock.until(WRITE_LIMIT_MS, async () => hasCaughtUp(await reading, await read()))
   }
 }
 
