@@ -3,7 +3,7 @@ import type { Producer } from 'kafkajs'
 import type { ClusterOptions, RunContext } from '../../chaos/index.ts'
 import type { Cluster, ClusterLink } from '../../fixture/index.ts'
 import { OffsetSpec } from '../../src/client/index.ts'
-import { AppClient } from '../../launch/app-client.ts'
+import { AppClient } from './app-client.ts'
 import type { Order, RemoteTopic } from './mirror-checks.ts'
 
 export const TOPIC = 'orders'

@@ -7,7 +7,7 @@ import kafkajs, {
   type Producer,
   type ProducerConfig,
 } from 'kafkajs'
-import type { Cluster } from '../fixture/index.ts'
+import type { Cluster } from '../../fixture/index.ts'
 
 const SESSION_TIMEOUT_MS = 6000
 const KILLED = 'The client was killed'
