@@ -15,7 +15,7 @@ export interface ToolIo {
 
 interface ToolDefinition {
   readonly name: string
-  /** The tool's line in `kafkette --help`. */
+  /** The tool's line in `kafkette --help-all`. */
   readonly summary: string
   /** The first line of the tool's help, which matches Kafka's. */
   readonly about: string

@@ -1,7 +1,9 @@
-import { Command, CommanderError } from 'commander'
+import { CommanderError, type Command } from 'commander'
 import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { COMMANDS } from './commands.ts'
 import { VERSION } from './environment.ts'
+import { BriefHelpCommand } from './help/brief-help-command.ts'
+import { programHelp } from './help/brief-help.ts'
 import { HIDDEN, redactText } from '../src/base/redaction.ts'
 
 /** Commands that mirror Kafka's tools use Kafka's exit codes instead of these. */
@@ -24,7 +26,7 @@ export async function run(argv: readonly string[]): Promise<void> {
 
 /** Loads the commands that the first argument needs, or all of them without one. */
 export async function createProgram(wanted = ''): Promise<Command> {
-  const program = new Command('kafkette')
+  const program = new BriefHelpCommand('kafkette', programHelp)
     .description('An embeddable Kafka in TypeScript: brokers, Connect and CLI tools without a JVM.')
     .version(VERSION, '-V, --version')
     .addHelpText('after', MANUAL)

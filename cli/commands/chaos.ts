@@ -1,4 +1,4 @@
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { InvalidArgumentError, Option, type Command } from 'commander'
 import {
   APPLICATION_KINDS,
   CONNECTOR_KINDS,
@@ -9,6 +9,8 @@ import { MAX_INSTANCES, MAX_KEYS } from '../../chaos/limits.ts'
 import { isRecordMatch } from '../../chaos/record-id.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { strictOption } from '../connect/worker-options.ts'
+import { BriefHelpCommand } from '../help/brief-help-command.ts'
+import { CHAOS_HELP } from '../help/brief-help.ts'
 import { parsePort } from '../http-flags.ts'
 import { choiceOption, parseChoice } from '../log-flags.ts'
 import { collect, duration, integer, single } from '../option-values.ts'
@@ -23,7 +25,7 @@ import { parseSeed, runOptions, viewOptions } from '../scenario/run-flags.ts'
 import { javaPluginPathOption } from '../start/cluster-flags.ts'
 
 export function chaosCommand(): Command {
-  const command = new Command('chaos')
+  const command = new BriefHelpCommand('chaos', () => CHAOS_HELP)
     .description(
       'Run an application or connectors under faults, and check that they lose or duplicate no record.',
     )

@@ -51,13 +51,13 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
     },
     {
       name: 'add-controller',
-      description: 'Add a controller to the voters.',
+      description: 'Add a controller to a dynamic quorum. The voters of Kafkette are static.',
       oneOf: [],
       options: [DRY_RUN],
     },
     {
       name: 'remove-controller',
-      description: 'Remove a controller from the voters.',
+      description: 'Remove a controller from a dynamic quorum. The voters of Kafkette are static.',
       oneOf: [],
       options: [
         {
@@ -79,7 +79,7 @@ const METADATA_QUORUM_TOOL: ArgumentTool = {
 }
 
 export function metadataQuorumCommand(): ToolCommand {
-  const summary = 'Describe the metadata quorum, add and remove voters (kafka-metadata-quorum.sh).'
+  const summary = 'Describe the metadata quorum and its replication (kafka-metadata-quorum.sh).'
   return argumentToolCommand(METADATA_QUORUM_TOOL, summary, runMetadataQuorum)
 }
 

@@ -1,6 +1,8 @@
-import { Command, InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, type Command } from 'commander'
 import { ConfigError } from '../../src/base/errors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
+import { BriefHelpCommand } from '../help/brief-help-command.ts'
+import { START_HELP } from '../help/brief-help.ts'
 import { allowedHostOption, parsePort } from '../http-flags.ts'
 import { setFileOption, tokenFileOption } from '../secret-input.ts'
 import { singleFile } from '../input-file.ts'
@@ -18,7 +20,7 @@ import { serviceOf } from '../start/ready-output.ts'
 import { addServeOptions, serve } from '../start/serve.ts'
 
 export function startCommand(): Command {
-  const command = new Command('start')
+  const command = new BriefHelpCommand('start', () => START_HELP)
     .description('Start a local cluster until Ctrl-C, or until the given command exits.')
     .argument('[command...]', 'command to run with KAFKA_BOOTSTRAP_SERVERS set')
     .option(

@@ -105,7 +105,7 @@ function fishCondition(path: string, words: CommandWords): string {
 /** The commands and options of a program, two levels deep. */
 export function commandWords(program: Command): CommandWords {
   const words = new Map<string, readonly string[]>()
-  words.set('', [...visible(program), '--help', '--version'].sort())
+  words.set('', [...new Set([...wordsOf(program), '--version'])].sort())
   for (const command of program.commands) {
     words.set(command.name(), wordsOf(command))
     for (const nested of command.commands) {
