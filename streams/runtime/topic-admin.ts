@@ -76,7 +76,7 @@ export class TopicAdmin {
       } else if (elapsedMs >= MISSING_SOURCE_GRACE_MS) throw missingSources(missing)
       if (elapsedMs >= this.channel.timeoutMs) {
         throw new TimeoutError(
-          `The internal topics did not appear within ${Math.round(elapsedMs)} ms`,
+          `The internal topics did not appear within ${this.channel.timeoutMs} ms`,
         )
       }
       const delayMs = backoffMs(attempt, this.channel.cluster.retryBackoff, ports.random)

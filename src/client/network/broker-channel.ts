@@ -107,8 +107,9 @@ export class BrokerChannel {
         call.api,
         version,
         call.body(version),
-        remainingMs,
+        this.#timeoutOf(call),
         (failed, response) => done(failed, response, version),
+        remainingMs,
       )
     })
   }
@@ -123,7 +124,14 @@ export class BrokerChannel {
       const version = versions.choose(call.api, call.limits)
       if (version instanceof KafkaError) return finish(version)
       const body = call.body(version)
-      const isQueued = this.#connection.requestOneWay(call.api, version, body, remainingMs, finish)
+      const isQueued = this.#connection.requestOneWay(
+        call.api,
+        version,
+        body,
+        this.#timeoutOf(call),
+        finish,
+        remainingMs,
+      )
       if (!isQueued) finish(new ConnectionError(`${call.api.name} was not sent`))
     })
   }
@@ -132,11 +140,15 @@ export class BrokerChannel {
     this.#connection.close()
   }
 
+  #timeoutOf<Req, Res>(call: Call<Req, Res>): number {
+    return call.timeoutMs ?? this.#options.requestTimeoutMs
+  }
+
   #whenReady<Req, Res>(
     call: Call<Req, Res>,
     proceed: (error: Error | null, versions: ApiVersions | null, remainingMs: number) => void,
   ): void {
-    const timeoutMs = call.timeoutMs ?? this.#options.requestTimeoutMs
+    const timeoutMs = this.#timeoutOf(call)
     if (this.#versions !== null) return proceed(null, this.#versions, timeoutMs)
     const { name } = call.api
     const { clock, address } = this.#options

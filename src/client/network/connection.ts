@@ -141,7 +141,8 @@ export class ClientConnection {
   /**
    * Sends a request. It fails with `TimeoutError` after `timeoutMs` (which may be `Infinity`), with
    * `ConnectionError` if the connection closes, with the cause if authentication fails, or with `WireError` if the request cannot be
-   * encoded or the response cannot be decoded.
+   * encoded or the response cannot be decoded. A caller that has already used part of `timeoutMs`
+   * passes the rest as `remainingMs`.
    */
   request<Req, Res>(
     api: Api<Req, Res>,
@@ -149,6 +150,7 @@ export class ClientConnection {
     body: Input<Req>,
     timeoutMs: number,
     done: ResponseCallback<Res>,
+    remainingMs: number = timeoutMs,
   ): void {
     const rejection = this.#checkCanSend(api.name)
     if (rejection !== null) return this.#later(() => done(rejection, null))
@@ -160,7 +162,7 @@ export class ClientConnection {
       const failure = error instanceof Error ? error : new WireError(messageOf(error))
       return this.#later(() => done(failure, null))
     }
-    const deadlineMs = this.#sendableAtMs() + Math.max(0, timeoutMs)
+    const deadlineMs = this.#sendableAtMs() + Math.max(0, remainingMs)
     const finish = done as (error: Error | null, response: unknown) => void
     this.#enqueue({
       correlationId,
@@ -186,11 +188,12 @@ export class ClientConnection {
     body: Input<Req>,
     timeoutMs: number,
     done: (error: Error | null) => void,
+    remainingMs: number = timeoutMs,
   ): boolean {
     if (this.#checkCanSend(api.name) !== null) return false
     const correlationId = this.#nextCorrelationId()
     const chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
-    const deadlineMs = this.#sendableAtMs() + timeoutMs
+    const deadlineMs = this.#sendableAtMs() + remainingMs
     this.#enqueue({
       correlationId,
       api,

@@ -111,19 +111,23 @@ export class MetadataUpdater {
     this.#schedule()
   }
 
-  /** Waits for at least `partitionCount` partitions, a non-retriable error or the timeout. */
+  /**
+   * Waits for at least `partitionCount` partitions, a non-retriable error or the timeout. A caller
+   * that has already used part of `timeoutMs` passes the rest as `remainingMs`.
+   */
   whenTopic(
     topic: string,
     partitionCount: number,
     timeoutMs: number,
     done: (error: Error | null, topic: TopicMetadata | null) => void,
+    remainingMs: number = timeoutMs,
   ): void {
     const { clock } = this.#cluster.ports
     const waiter: TopicWaiter = {
       topic,
       partitionCount,
       done,
-      timer: clock.after(timeoutMs, 'client.topic.timeout', () => {
+      timer: clock.after(remainingMs, 'client.topic.timeout', () => {
         this.#waiters = this.#waiters.filter((each) => each !== waiter)
         done(withHint(this.#timedOut(waiter, timeoutMs), this.#cluster), null)
       }),

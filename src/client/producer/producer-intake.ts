@@ -103,10 +103,9 @@ export class ProducerIntake {
       return
     }
     const remainingMs = Math.max(0, head.deadlineMs - this.#nowMs())
-    const { updater } = this.#options
-    updater.whenTopic(topic, minPartitionCount(head.record), remainingMs, (error) =>
-      this.#onTopic(topic, error),
-    )
+    const { updater, maxBlockMs } = this.#options
+    const done = (error: Error | null): void => this.#onTopic(topic, error)
+    updater.whenTopic(topic, minPartitionCount(head.record), maxBlockMs, done, remainingMs)
   }
 
   #onTopic(topic: string, error: Error | null): void {

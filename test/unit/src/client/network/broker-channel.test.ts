@@ -59,6 +59,17 @@ describe('BrokerChannel', () => {
     expect([ended, events]).toEqual([['a v3', 'b v2'], ['ready']])
   })
 
+  it('reports the whole timeout of a request that has waited for ApiVersions', () => {
+    const { world, broker, channel } = setUp()
+    const errors: unknown[] = []
+    broker.on(heartbeatApi, () => undefined)
+
+    channel.request({ api: heartbeatApi, body: () => ({}) }, (error) => errors.push(error?.message))
+    world.runFor(1010)
+
+    expect(errors).toEqual(['broker:9092 did not respond to Heartbeat within 1000 ms'])
+  })
+
   it('names itself in ApiVersions', () => {
     const { world, broker, send } = setUp()
     send('a')

@@ -502,6 +502,18 @@ describe('Producer', () => {
     expect(scripted.values('later', 0)).toEqual(['a', 'b'])
   })
 
+  it('reports max.block.ms for a record that has waited behind another', () => {
+    const { world, producer, send } = setUp({ 'max.block.ms': '1000' })
+    const errors: unknown[] = []
+    send('a', { topic: 'never' })
+    world.runFor(300)
+
+    producer.produce({ topic: 'never', value: 'b' }, (error) => errors.push(error?.message))
+    world.runFor(1010)
+
+    expect(errors).toEqual(['Topic never not present in metadata after 1000 ms.'])
+  })
+
   it('immediately fails all records for an invalid topic', () => {
     const { scripted, world, ended, send } = setUp()
     scripted.broker(1).on(metadataApi, (request, reply) =>
