@@ -1,0 +1,82 @@
+# This workflow has never run, because the project has no public host. It passes actionlint.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  # .ci/run names the steps, so a new step gets a job without a change to this file.
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          names=$(.ci/run --list | grep '^Steps: ' | cut -d ' ' -f 2- | sed 's/ /","/g')
+          echo "steps=[\"$names\"]" >>"$GITHUB_OUTPUT"
+
+  linux:
+    name: ${{ matrix.step }}
+    needs: plan
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # .ci/run installs Debian's packages as root. --init reaps the processes that tests kill.
+    container:
+      image: node:24-bookworm
+      options: --init --shm-size 2g
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.plan.outputs.steps) }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The package tests install from a git URL of this clone.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let root use the runner's clone
+        run: git config --system safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run "$STEP"
+        env:
+          STEP: ${{ matrix.step }}
+
+  other-platforms:
+    name: npm test (${{ matrix.os }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - name: Keep line endings, because tests compare generated files
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm test
